@@ -95,7 +95,16 @@ void five_writers() {
   std::vector<std::thread> writers;
   for (std::uint64_t i = 0; i < sets.size(); ++i)
     writers.emplace_back([&, i] { added += add_until(over, sets[i], i << 40); });
-  std::this_thread::sleep_for(duration);
+  bench::times lags;
+  for (const auto end = stopwatch::now() + duration; stopwatch::now() < end; ++added) {
+    const auto begin = stopwatch::now();
+    const std::uint64_t mark = ~lags.all.size();
+    sets[mark % sets.size()].update([&](auto& set, auto& me) { set.add(me, mark); });
+    for (const auto& each : sets) {
+      while (!each.contains(mark)) std::this_thread::sleep_for(5ms);
+    }
+    lags.all.push_back(milliseconds_since(begin));
+  }
   over = true;
   for (auto& each : writers) each.join();
   const auto start = stopwatch::now();
@@ -105,8 +114,12 @@ void five_writers() {
   rusage used{};
   getrusage(RUSAGE_SELF, &used);
   row(load, "added by all, a second", static_cast<double>(added) / 10, "");
+  row("", "time until one is everywhere, median", lags.quantile(0.5), "ms");
+  row("", "the slowest one", lags.most(), "ms");
   row("", "time until the last one is everywhere", milliseconds_since(start), "ms");
-  row("", "memory of the process, at most", static_cast<double>(used.ru_maxrss) / 1024, "MB");
+  double beside = static_cast<double>(used.ru_maxrss) * 1024;
+  for (const auto& each : sets) beside -= static_cast<double>(each.read(hearsay::metrics_of<numbers>).bytes);
+  row("", "memory of a node beside its set, at most", beside / 5 / (1 << 20), "MiB");
 }
 
 }  // namespace
@@ -115,7 +128,7 @@ int main(int count, char** words) {
   std::set<int> wanted;
   for (int i = 1; i < count; ++i) wanted.insert(std::atoi(words[i]));
   int number = 0;
-  for (const auto run : {slow_read, two_writers, five_writers}) {
+  for (const auto run : {five_writers, slow_read, two_writers}) {
     if (++number; wanted.empty() || wanted.contains(number)) run();
   }
 }

@@ -130,13 +130,14 @@ void measure(std::uint64_t count) {
     wait_until([&] { return all.arrivals == i * count; }, 1ms);
     found.all.push_back(milliseconds_since(all.updated));
   }
+  fmt::print("{:>7} {:>13.0f} ms {:>10.0f} ms {:>8.0f} ms", count, joined, found.quantile(0.5), found.most());
+  std::fflush(stdout);
   std::this_thread::sleep_for(count * turn_time + rest);
   ++all.turn;
   wait_until([&] { return all.measured == count; });
   const auto each = [&](std::uint64_t sum) { return static_cast<double>(sum) / static_cast<double>(count); };
   const double share = each(all.processor_us) / std::chrono::duration<double, std::micro>(idle_time).count();
-  fmt::print("{:>7} {:>13.0f} ms {:>10.0f} ms {:>8.0f} ms {:>9.2f} % {:>6.0f}\n", count, joined,
-             found.quantile(0.5), found.most(), 100 * share, each(all.files));
+  fmt::print(" {:>9.2f} % {:>6.0f}\n", 100 * share, each(all.files));
   std::fflush(stdout);
   for (const pid_t process : processes) kill(process, SIGKILL);
   for (const pid_t process : processes) waitpid(process, nullptr, 0);

@@ -48,7 +48,8 @@ constexpr std::string_view gossip_names[] = {"frames_received",
                                              "frames_refused",
                                              "frames_of_unknown_senders",
                                              "frames_dropped",
-                                             "frames_of_unknown_kinds"};
+                                             "frames_of_unknown_kinds",
+                                             "partial_answers"};
 constexpr std::string_view transport_names[] = {"messages_sent",
                                                 "message_bytes_sent",
                                                 "messages_received",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
+#include <bit>
 #include <functional>
 
 #include <hearsay/gossip/peers.hpp>
@@ -176,7 +177,11 @@ void peer_table::on_answer(peer& one, std::uint32_t time, std::size_t size, inst
   usual_trip_ = smooth(usual_trip_);
   if (size < demand{one.room}.bytes() / 2) return;  // says little about the link
   const duration delay = trip - one.shortest_trip;
-  if (delay <= max_delay / 2) one.room = std::min<std::uint8_t>(one.room + 1, 30);
+  // On a short way, small answers lose no time, and other frames come in between: 32 KiB for each
+  // millisecond.
+  const auto way = static_cast<std::uint64_t>(one.shortest_trip / std::chrono::milliseconds(1));
+  const auto most = static_cast<std::uint8_t>(std::min(15 + static_cast<int>(std::bit_width(way)), 30));
+  if (delay <= max_delay / 2) one.room = std::min<std::uint8_t>(one.room + 1, most);
   if (delay > max_delay) one.room = std::max<std::uint8_t>(one.room - 1, 13);
 }
 

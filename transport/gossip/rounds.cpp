@@ -61,7 +61,9 @@ void rounds::wake(instant now) {
 
 void rounds::notice(instant now) {
   const std::uint64_t before = std::exchange(noticed_, shared_.ledger.versions().hash());
-  if (before != noticed_) wake(now);
+  if (before == noticed_) return;
+  if (contact_ && !expects_answer(now)) contact_->until = now;
+  wake(now);
 }
 
 void rounds::on_frame() {
@@ -134,7 +136,7 @@ void rounds::begin_contact(instant now) {
     body.hot.add(*versions.rank(origin), sequence, sequence - past.settled);
   }
   body.states = audit_.take(now);
-  contact_ = contact{to->id, body.demand.time, now + shared_.peers.wait_for(*to)};
+  contact_ = contact{to->id, body.demand.time, now + shared_.peers.wait_for(*to), body.hash};
   ++shared_.stats.rounds;
   if (now < introduce_until_) shared_.out.send(to->endpoint, hello{shared_.options.endpoint, true});
   shared_.out.send(to->endpoint, body);
@@ -147,9 +149,16 @@ void rounds::end_contact() {
     shared_.peers.prefer(other->id);
     ++contacts_left_;
   }
+  silent_hash_ = contact_->hash;
   contact_.reset();
   if (silent_contacts_ < search_after) ++silent_contacts_;
   if (may_retry()) try_another();
+}
+
+// If the same digest has got no answer from another peer, the vectors are probably equal. New batches should
+// not wait for such a contact to end.
+bool rounds::expects_answer(instant now) const {
+  return contact_ && contact_->until > now && contact_->hash != silent_hash_;
 }
 
 void rounds::try_another() {
@@ -307,7 +316,7 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
   if (behind_log) comparison_.offer_to(to, now);
   // Do not request the same batches twice. This node's own digest will bring them, if there is one. But a
   // whole version vector is itself the answer to a digest, even if it is late.
-  if (ranked && contact_ && contact_->until > now) {
+  if (ranked && expects_answer(now)) {
     if (!lacking.empty()) contact_->next_peer = to.id;
   } else {
     request(body, lacking, ranked, to, now);
@@ -333,7 +342,7 @@ void rounds::request(exchange& body, std::vector<version_vector::entry>& lacking
     } else {
       body.missing.push_back({origin, merged});
     }
-    claims_[origin] = {theirs, now + shared_.peers.wait_for(from)};
+    claims_[origin] = {theirs, now + shared_.peers.wait_for(from), from.id, body.demand.time};
   }
 }
 
@@ -341,7 +350,10 @@ void rounds::add_run(exchange& body, replica_id origin, std::uint64_t known, std
   origin_run run{origin, known + 1, {}};
   while (const bytes* next = shared_.ledger.log().find(origin, run.first + run.batches.size())) {
     const std::size_t size = next->size() + batch_overhead + (run.batches.empty() ? run_overhead : 0);
-    if (size > left && !(body.runs.empty() && run.batches.empty())) break;
+    if (size > left && !(body.runs.empty() && run.batches.empty())) {
+      ++shared_.stats.partial_answers;
+      break;
+    }
     left -= std::min(size, left);
     run.batches.push_back(*next);
   }
@@ -379,6 +391,12 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     const auto claimed = claims_.find(run.origin);
     if (claimed != claims_.end() && (more || merged >= claimed->second.sequence)) claims_.erase(claimed);
   }
+  // The peer sends nothing more for this request. It has had no room for the other origins, or lacks them.
+  std::erase_if(claims_, [&](const auto& each) {
+    if (each.second.peer != from.id || each.second.time != body.answers) return false;
+    if (full) lacking.push_back({each.first, each.second.sequence});
+    return true;
+  });
   if (!body.runs.empty()) comparison_.on_batches(now);
   from.agreed = mine.versions().hash();  // most likely, once the peer has the answer
   exchange answer;
@@ -394,15 +412,18 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     }
   }
   const bool may_send = takes_more(from, wanted, now);
+  bool has_all = !wanted.empty();  // then an empty answer ends the wait of the peer
   for (const auto& [origin, known] : wanted) {
-    if (!may_send || mine.versions().at(origin) <= known) continue;
+    if (mine.versions().at(origin) <= known) continue;
+    has_all = false;
+    if (!may_send) continue;
     if (known < mine.log().floor(origin)) {
       comparison_.offer_to(from, now);
       continue;
     }
     add_run(answer, origin, known, left);
   }
-  if (!answer.runs.empty() || !answer.missing.empty()) send(from, answer, now);
+  if (has_all || !answer.runs.empty() || !answer.missing.empty()) send(from, answer, now);
 }
 
 std::size_t rounds::room_for(const demand& demand) const {
@@ -412,10 +433,13 @@ std::size_t rounds::room_for(const demand& demand) const {
   return std::min(frame - std::min(taken, frame / 2), demand.bytes());
 }
 
-// True if a peer can take more data now. `theirs` holds the sequences that it has of some origins.
+// True if a peer can take more data now. `theirs` holds the sequences that it has of some origins. Data
+// that the peer cannot use is no reason to wait: a sketch of a request is misread if this node has made
+// hundreds of batches since its digest.
 bool rounds::takes_more(const peer& to, const std::vector<version_vector::entry>& theirs, instant now) const {
   const bool arriving = to.sent.until > now && std::ranges::any_of(theirs, [&](const auto& each) {
-                          return each.origin == to.sent.origin && each.sequence < to.sent.sequence;
+                          return each.origin == to.sent.origin && each.sequence >= to.sent.after &&
+                                 each.sequence < to.sent.sequence;
                         });
   return !arriving && shared_.peers.may_answer(to, now);
 }
@@ -427,7 +451,7 @@ void rounds::send(peer& to, const exchange& body, instant now) {
   if (!body.runs.empty()) {
     const origin_run& run = body.runs.back();
     const instant arrived = now + shared_.peers.wait_for(to) + size * time_per_byte;
-    to.sent = {run.origin, run.first + run.batches.size() - 1, arrived};
+    to.sent = {run.origin, run.first + run.batches.size() - 1, arrived, run.first - 1};
   }
   shared_.out.send(to.endpoint, body);
 }

@@ -36,7 +36,7 @@ void connection_guard::opened(int socket) {
   const duplicate same(socket);
   std::string ends = ends_of(same.get(), port_);
   if (ends.empty()) return;  // closed already, or not a tcp connection
-  activity_.add(same, socket);
+  activity_.add(same.get(), socket);
   connections_.insert_or_assign(socket, connection{.ends = std::move(ends), .number = ++opened_});
 }
 
@@ -79,7 +79,9 @@ void connection_guard::measure(int socket, connection& each) const {
 
 std::pair<std::string, std::uint64_t> connection_guard::worst(const cost_function& cost) const {
   std::map<std::string_view, std::uint64_t> sums;
-  for (const auto& [socket, each] : connections_) sums[each.owner] += cost(each);
+  for (const auto& [socket, each] : connections_) {
+    if (const std::uint64_t some = cost(each); some != 0) sums[each.owner] += some;
+  }
   const auto found = std::ranges::max_element(sums, {}, [](const auto& each) { return each.second; });
   if (found == sums.end()) return {};
   return {std::string(found->first), found->second};

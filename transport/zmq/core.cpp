@@ -24,8 +24,7 @@ void core_ptr::touched(const std::shared_ptr<gossip::object>& object) const {
 }
 
 void core_ptr::flush() const {
-  if (lock_count::held != 0) return;
-  (*this)->run([](gossip::engine& engine) { engine.flush(transport::steady_now()); });
+  if (lock_count::held == 0) (*this)->pace_writer();
 }
 
 std::shared_ptr<callback> core_ptr::add_listener(std::string object, std::function<void()> listen) const {

@@ -8,8 +8,6 @@
 
 #include <hearsay/node/detail/fork.hpp>
 
-#include "transport/zmq/system.hpp"
-
 namespace hearsay::transport {
 namespace {
 
@@ -78,6 +76,11 @@ void link_pool::dial(link& to, instant now) {
     fail(to, now);
     return;
   }
+  if (const int file = to.connection->file; activity_.add(file, file)) {
+    to.connection->watched = std::shared_ptr<void>(this, [this, file](void*) { activity_.remove(file); });
+  } else {
+    all_watched_ = false;
+  }
   to.stage = link::state::dialling;
   // The monitor normally reports the outcome earlier. This time limit is for the case that it does not.
   to.due = now + options_.connect_timeout + options_.handshake_timeout + std::chrono::seconds(1);
@@ -128,16 +131,23 @@ void link_pool::fail(link& to, instant now) {
 }
 
 void link_pool::add_to(std::vector<zmq_pollitem_t>& items) {
-  for (auto& [endpoint, each] : links_) {
-    if (!each.connection) continue;
-    each.connection->item = items.size();
-    items.push_back({nullptr, each.connection->monitor.file(), ZMQ_POLLIN, 0});
+  first_item_ = items.size();
+  if (links_.empty()) return;
+  if (all_watched_) return items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
+  for (const auto& [endpoint, each] : links_) {
+    if (each.connection) items.push_back({nullptr, each.connection->file, ZMQ_POLLIN, 0});
   }
 }
 
 void link_pool::on_poll(const std::vector<zmq_pollitem_t>& items, instant now) {
+  std::vector<int> ready;
+  for (const zmq_pollitem_t& each : std::span(items).subspan(first_item_)) {
+    if (each.revents != 0) ready.push_back(each.fd);
+  }
+  if (ready.empty()) return;
+  if (all_watched_) ready = activity_.busy();
   for (auto& [endpoint, each] : links_) {
-    if (!each.connection || items[each.connection->item].revents == 0) continue;
+    if (!each.connection || std::ranges::find(ready, each.connection->file) == ready.end()) continue;
     while (each.connection) {
       const auto event = each.connection->monitor.next();
       if (!event) break;

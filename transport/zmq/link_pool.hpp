@@ -18,6 +18,7 @@
 #include "transport/zmq/reporter.hpp"
 #include "transport/zmq/security.hpp"
 #include "transport/zmq/sockets.hpp"
+#include "transport/zmq/system.hpp"
 
 namespace hearsay::transport {
 
@@ -65,7 +66,8 @@ class link_pool {
     zmq::socket_t socket;
     socket_monitor monitor;           // destroyed before the socket
     std::shared_ptr<void> only_here;  // no child process keeps the socket
-    std::size_t item = 0;             // index of the monitor in the items of `zmq_poll`
+    int file = monitor.file();
+    std::shared_ptr<void> watched{};  // keeps `file` in `activity_`; null if the system cannot do that
   };
   struct link {
     enum class state { waiting, dialling, up };
@@ -92,6 +94,9 @@ class link_pool {
   transport_counters& counters_;
   reporter& log_;
   std::mt19937_64 random_;
+  socket_activity activity_;  // of the monitors, so that a wait costs the same with any number of links
+  bool all_watched_ = true;
+  std::size_t first_item_ = 0;  // of `add_to`
   std::map<std::string, link> links_;
   std::vector<std::string> lost_;
   std::string refusing_;

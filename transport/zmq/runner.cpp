@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::size_t frames_per_turn = 256;
 constexpr gossip::duration receive_per_turn = std::chrono::milliseconds(10);
+constexpr gossip::duration backlog_time = std::chrono::milliseconds(10);  // see `pace_writer`
 
 }  // namespace
 
@@ -79,6 +80,11 @@ void runner::run(const mailbox::work& what) {
   if (mail_->run(what)) return;
   const std::lock_guard alone(engine_mutex_);
   what(engine_);
+}
+
+void runner::pace_writer() {
+  run([](gossip::engine& engine) { engine.flush(steady_now()); });
+  std::this_thread::sleep_for(backlog_until_.load() - steady_now());
 }
 
 void runner::save() {
@@ -275,12 +281,14 @@ bool runner::receive() {
   const instant start = steady_now();
   instant now = start;
   std::size_t received = 0;
+  const std::uint64_t partial = engine_.stats().partial_answers;
   while (network_ && received < frames_per_turn && now - start < receive_per_turn &&
          network_->receive(now, [&](const inbox::message& each) { on_frame(each, now); })) {
     ++received;
     send(now);
     now = steady_now();
   }
+  if (engine_.stats().partial_answers != partial) backlog_until_ = now + backlog_time;
   return received > 0;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -42,6 +43,10 @@ class runner {
   /// Does some work with the engine on the node's thread, and waits for it. Does it on the calling thread if
   /// the node's thread has ended. Rethrows what it throws.
   void run(const mailbox::work& what);
+  /// Waits until the node's thread has taken all updates. Waits up to 10 ms longer if that thread has just
+  /// sent a part of a backlog, behind which all other updates queue. Peers that are slow or gone ask for few
+  /// parts or none, so they do not hold up writers.
+  void pace_writer();
   /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
   void save();
   /// The same, until `end` at the latest. Returns whether it has succeeded. Without a disk, the updates are
@@ -92,6 +97,7 @@ class runner {
   std::uint64_t exchanges_before_ = 0;  // the result of `exchanges` when that hash last changed
   instant next_refusal_{0};             // earliest next report of a peer that refuses this node's key
   std::vector<zmq_pollitem_t> items_;
+  std::atomic<instant> backlog_until_{};  // see `pace_writer`
 
   shared_runs save_{[this] { disk_->sync(*flush(instant::max())); }};
   std::shared_ptr<detail::callback> taker_;  // calls `take_found`

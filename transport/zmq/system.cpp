@@ -79,11 +79,15 @@ socket_activity::~socket_activity() {
   if (epoll_ >= 0) ::close(epoll_);
 }
 
-void socket_activity::add(const duplicate& same, int socket) const {
+bool socket_activity::add(int descriptor, int socket) const {
   epoll_event wanted{};
   wanted.events = EPOLLIN;
   wanted.data.fd = socket;
-  ::epoll_ctl(epoll_, EPOLL_CTL_ADD, same.get(), &wanted);
+  return ::epoll_ctl(epoll_, EPOLL_CTL_ADD, descriptor, &wanted) == 0;
+}
+
+void socket_activity::remove(int descriptor) const {
+  ::epoll_ctl(epoll_, EPOLL_CTL_DEL, descriptor, nullptr);
 }
 
 std::vector<int> socket_activity::busy() const {
@@ -99,7 +103,8 @@ std::vector<int> socket_activity::busy() const {
 traffic traffic_of(int) { return {}; }
 socket_activity::socket_activity() = default;
 socket_activity::~socket_activity() = default;
-void socket_activity::add(const duplicate&, int) const {}
+bool socket_activity::add(int, int) const { return false; }
+void socket_activity::remove(int) const {}
 std::vector<int> socket_activity::busy() const { return {}; }
 
 #endif

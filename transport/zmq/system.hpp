@@ -55,8 +55,10 @@ class socket_activity {
   socket_activity& operator=(const socket_activity&) = delete;
   ~socket_activity();
 
-  /// Watches the connection of `same` until it is closed. `busy` calls it `socket`.
-  void add(const duplicate& same, int socket) const;
+  /// Watches what `descriptor` refers to until it is closed or removed. `busy` calls it `socket`. Returns
+  /// false if that is impossible.
+  bool add(int descriptor, int socket) const;
+  void remove(int descriptor) const;
   /// Some of the sockets that have unread bytes. Later calls return the others.
   std::vector<int> busy() const;
   /// The descriptor, or -1.

@@ -175,8 +175,9 @@ struct counters {
   /// Frames ignored because the sender never said hello, or because they are about members and this node has
   /// none.
   std::uint64_t unknown_sender = 0;
-  std::uint64_t dropped_frames = 0;  ///< outgoing frames dropped because the outbox was full
-  std::uint64_t unknown_kinds = 0;   ///< frames ignored because only later versions know their kind
+  std::uint64_t dropped_frames = 0;   ///< outgoing frames dropped because the outbox was full
+  std::uint64_t unknown_kinds = 0;    ///< frames ignored because only later versions know their kind
+  std::uint64_t partial_answers = 0;  ///< times that an answer had no room for all batches of an origin
 };
 
 }  // namespace hearsay::gossip

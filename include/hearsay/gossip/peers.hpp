@@ -21,6 +21,7 @@ struct peer {
     replica_id origin;           ///< the origin of the last batch
     std::uint64_t sequence = 0;  ///< the sequence of the last batch
     instant until{0};            ///< when the data has arrived, even over a slow link
+    std::uint64_t after = 0;     ///< the sequence that the peer has to have to use the data
   };
 
   std::string endpoint;      ///< the address of the peer

@@ -65,15 +65,19 @@ class rounds {
     replica_id peer;
     std::uint32_t time;  // in the demand
     instant until;
+    std::uint64_t hash;      // in the digest
     replica_id next_peer{};  // a peer with newer batches, contacted next if no answer comes
   };
   struct claim {  // batches of an origin that were requested
     std::uint64_t sequence;
     instant until;
+    replica_id peer;
+    std::uint32_t time;  // in the demand
   };
 
   void begin_contact(instant now);
   void end_contact();
+  bool expects_answer(instant now) const;
   void search(instant now);
   bool has_changes() const { return shared_.ledger.versions().hash() != spread_hash_; }
   bool may_retry() const { return has_changes() && retries_left_ > 0; }
@@ -101,9 +105,10 @@ class rounds {
   instant introduce_until_{0};
   std::uint64_t noticed_ = 0;      // hash of the version vector at the last `notice`
   std::uint64_t spread_hash_ = 0;  // hash of the last version vector that a peer is assumed to have
-  std::uint64_t acked_hash_ = 0;   // hash of the last version vector that an ack confirmed
-  instant acked_at_{0};            // when it did
-  unsigned silent_contacts_ = 0;   // contacts in a row without a frame from any peer
+  std::optional<std::uint64_t> silent_hash_;  // in the last digest that got no answer
+  std::uint64_t acked_hash_ = 0;              // hash of the last version vector that an ack confirmed
+  instant acked_at_{0};                       // when it did
+  unsigned silent_contacts_ = 0;              // contacts in a row without a frame from any peer
   unsigned contacts_left_ = 0;
   unsigned retries_left_ = 0;
   std::optional<contact> contact_;
