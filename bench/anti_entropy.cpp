@@ -4,6 +4,7 @@
 //
 //     bench_anti_entropy [RUN...]      makes only the runs with these numbers, from 1
 #include <fmt/format.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <atomic>
@@ -131,22 +132,26 @@ void many_objects() {
   row("a new node copies 10,000 objects, 50 ms away", "time", seconds(nodes.now() - begin), "s");
 }
 
-void new_node() {
+/// A node that has `common` elements copies `fresh` others, while its peer writes.
+void copy(std::string_view what, std::uint64_t common, std::uint64_t fresh) {
   constexpr std::uint64_t rate = 12'500'000;  // bytes a second
   pair nodes({.latency_min = 5ms, .latency_max = 5ms, .bytes_per_second = rate, .queue_bytes = 64 << 20});
-  nodes.crash(1);
-  auto here = nodes[0].open<numbers>("x");
-  std::size_t size = 0;
-  nodes[0].update(
-      here,
-      [&](numbers& all, hearsay::replica& me) {
-        for (std::uint64_t i = 0; i < 5 * million; ++i) all.add(me, i * 0x9e3779b97f4a7c15);
-        size = hearsay::wire::encode(all).size();
-      },
-      nodes.now());
-  nodes.run_for(1s);
+  auto here = nodes[0].open<numbers>("x"), there = nodes[1].open<numbers>("x");
+  const auto add = [&](std::uint64_t first, std::uint64_t count) {
+    nodes[0].update(
+        here,
+        [&](numbers& all, hearsay::replica& me) {
+          for (std::uint64_t i = first; i < first + count; ++i) all.add(me, i * 0x9e3779b97f4a7c15);
+        },
+        nodes.now());
+    nodes.run_for(5s);
+    return here->read([](const numbers& all) { return hearsay::wire::encode(all).size(); });
+  };
+  const std::size_t before = add(0, common);
+  nodes.cut({1});
+  const std::size_t size = add(common, fresh) - before;
+  nodes.heal();
   const auto begin = nodes.now();
-  auto there = nodes.restart(1, pair::options()).open<numbers>("x");
   std::uint64_t next = 1;
   const auto equal = [&] {
     while (nodes.now() - begin > next * 1ms)
@@ -157,8 +162,12 @@ void new_node() {
   };
   nodes.run_until(begin + 10min, equal);
   const double least = static_cast<double>(size) / static_cast<double>(rate);
-  row("a new node copies 5M elements, 1000 writes a second", "time, times that of the bytes",
-      seconds(nodes.now() - begin) / least, "");
+  row(what, "time, times that of the bytes", seconds(nodes.now() - begin) / least, "");
+}
+
+void copies() {
+  copy("a new node copies 5M elements, 1000 writes a second", 0, 5 * million);
+  copy("a node returns to 3M new of 3.5M, 1000 writes a second", million / 2, 3 * million);
 }
 
 hearsay::node_options member(const std::vector<std::string>& seeds = {}) {
@@ -181,6 +190,13 @@ double longest_use(const std::atomic<bool>& over, hearsay::shared<numbers> objec
   return longest;
 }
 
+/// The most bytes that the process has had.
+double peak_memory() {
+  rusage used{};
+  getrusage(RUSAGE_SELF, &used);
+  return static_cast<double>(used.ru_maxrss) * 1024;
+}
+
 void real_new_node() {
   constexpr std::string_view what = "a new node copies 5M elements, on loopback";
   hearsay::node a(member());
@@ -191,6 +207,7 @@ void real_new_node() {
     });
   }
   std::atomic<bool> over = false;
+  const double state = peak_memory();
   double longest = 0;
   std::thread user([&] { longest = longest_use(over, set); });
   const auto begin = stopwatch::now();
@@ -205,30 +222,27 @@ void real_new_node() {
   auto found = beats.end();
   row("", "update of another object, p99", found.quantile(0.99), "ms");
   row("", "the slowest one", found.most(), "ms");
+  row("", "memory beside both states", (peak_memory() - 2 * state) / (1 << 20), "MiB");
+  bench::pulse idle(b, a, "idle pulse");
+  std::this_thread::sleep_for(3s);
+  row("", "an update without a copy, p99", idle.end().quantile(0.99), "ms");
 }
 
 void two_writers() {
   hearsay::node a(member()), b(member({a.endpoint()}));
-  std::atomic<bool> over = false;
-  const auto add = [&](hearsay::node& node, std::uint64_t first) {
-    auto set = node.open<hearsay::or_set<std::string>>("set");
-    for (; !over; ++first) set.update([&](auto& all, auto& me) { all.add(me, std::to_string(first)); });
-  };
-  std::thread one([&] { add(a, 0); }), other([&] { add(b, std::uint64_t{1} << 40); });
-  std::this_thread::sleep_for(10s);
-  over = true;
-  one.join();
-  other.join();
-  const auto begin = stopwatch::now();
   auto here = a.open<hearsay::or_set<std::string>>("set"),
        there = b.open<hearsay::or_set<std::string>>("set");
-  row("two nodes add strings to a set for 10 s, and stop", "elements apart",
-      static_cast<double>(std::max(here.size(), there.size()) - std::min(here.size(), there.size())), "");
+  b.set_online(false);
+  for (std::uint64_t i = 0; i < 3 * million; ++i)
+    (i % 2 == 0 ? here : there).update([&](auto& all, auto& me) { all.add(me, std::to_string(i)); });
+  b.set_online(true);
+  const auto begin = stopwatch::now();
   const auto equal = [&] {
     return a.stats().versions_hash == b.stats().versions_hash && here.size() == there.size();
   };
   while (!equal() && stopwatch::now() < begin + 5min) std::this_thread::sleep_for(10ms);
-  row("", "time until they are equal", seconds(stopwatch::now() - begin), "s");
+  row("two writers of a set are 3M strings apart", "time until they are equal",
+      seconds(stopwatch::now() - begin), "s");
 }
 
 }  // namespace
@@ -238,7 +252,7 @@ int main(int count, char** words) {
   for (int i = 1; i < count; ++i) wanted.insert(std::atoi(words[i]));
   int number = 0;
   for (const auto run :
-       {set_differences, map_differences, many_objects, new_node, real_new_node, two_writers}) {
+       {real_new_node, set_differences, map_differences, many_objects, copies, two_writers}) {
     if (++number; wanted.empty() || wanted.contains(number)) run();
   }
 }

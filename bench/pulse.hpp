@@ -35,10 +35,10 @@ class pulse {
   using counter = hearsay::g_counter;
 
  public:
-  pulse(hearsay::node& from, hearsay::node& to)
-      : to_(to.open<counter>("pulse")),
+  pulse(hearsay::node& from, hearsay::node& to, const std::string& name = "pulse")
+      : to_(to.open<counter>(name)),
         subscription_(to_.on_change([this](const counter&) { arrived(); })),
-        beat_([this, here = from.open<counter>("pulse")](const std::stop_token& stop) mutable {
+        beat_([this, here = from.open<counter>(name)](const std::stop_token& stop) mutable {
           while (!stop.stop_requested()) {
             {
               const std::lock_guard lock(mutex_);

@@ -9,7 +9,7 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr std::size_t part_bytes = 32 * 1024;  // merging one takes less than a millisecond
+constexpr std::size_t part_bytes = 8 * 1024;   // merging one takes less than a millisecond
 constexpr std::size_t small_object = 1024;     // is sent as a whole if it differs
 constexpr std::size_t most_departures = 1024;  // of an object; the peer remembers the others for longer
 constexpr std::size_t piece_overhead = 32;     // bytes of a piece without its parts

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
-#include <bit>
 #include <functional>
 #include <utility>
 
@@ -11,6 +10,7 @@ namespace {
 
 constexpr unsigned most_tries = 3;   // of a question
 constexpr unsigned most_passes = 5;  // while the peer itself copies objects
+constexpr unsigned most_splits = 8;  // of the questions about an object, until a copy is cheaper
 constexpr duration retry_min = std::chrono::milliseconds(250);
 constexpr duration busy_pause = std::chrono::milliseconds(5);     // while the program uses an object
 constexpr duration pull_pause = std::chrono::milliseconds(100);   // between requests for the last batches
@@ -43,14 +43,6 @@ strips smaller_strips(const strips& all, const std::vector<std::uint32_t>& unequ
     next.add(by, events, count);
   }
   return next;
-}
-
-// On a short way, small answers lose no time, and other frames come in between.
-demand demand_for(const peer& to, instant now) {
-  demand wanted = peer_table::demand_for(to, now);
-  const auto trips = static_cast<std::uint64_t>(to.rtt / std::chrono::milliseconds(5));
-  wanted.room = std::min(wanted.room, static_cast<std::uint8_t>(16 + std::bit_width(trips)));
-  return wanted;
 }
 
 }  // namespace
@@ -139,7 +131,7 @@ void comparison::ask(instant now) {
   if (!to) return stop();
   fetch body{.claims = !my.first || (!my.done && my.open.empty()),
              .time = shared_.ledger.self().time().wall(),
-             .demand = demand_for(*to, now)};
+             .demand = peer_table::demand_for(*to, now)};
   const expiry expired = shared_.ledger.expired(body.time);
   std::size_t room = std::min(shared_.options.chunk_bytes, body.demand.bytes());
   for (auto each = my.open.begin(); each != my.open.end() && room > 0;) {
@@ -170,7 +162,7 @@ void comparison::send(instant now) {
   if (!to) return stop();
   // Each retry waits longer, since the answer may be large or the link slow.
   my.retry = now + std::max(retry_min, 2 * shared_.peers.wait_for(*to)) * (std::int64_t{1} << my.tries);
-  my.asked.demand = demand_for(*to, now);
+  my.asked.demand = peer_table::demand_for(*to, now);
   shared_.out.send(to->endpoint, my.asked);
 }
 
@@ -314,9 +306,12 @@ void comparison::advance(const question& asked, const piece* found) {
     next = {.object = asked.object, .seen = asked.seen, .at = found->next, .open = found->open};
   } else if (asked.tells == about::sum) {
     if (found && found->has == piece::extent::more) next = {.object = asked.object};
+  } else if (found && found->has == piece::extent::more && split(asked)) {
+    // Its halves are asked next.
   } else if (asked.seen.replicas() > strips::most_pieces || (found && found->has == piece::extent::more) ||
              (found && found->unequal.size() > strips::most_pieces / 8)) {
     next = everything;
+    run_->held[asked.object].unasked.clear();
   } else if (asked.tells == about::events) {
     strips all = first_strips(asked.seen);
     if (all.pieces() != 0) next = {.object = asked.object, .tells = about::pieces, .pieces = std::move(all)};
@@ -325,8 +320,24 @@ void comparison::advance(const question& asked, const piece* found) {
             .tells = about::pieces,
             .pieces = smaller_strips(asked.pieces, found->unequal)};
   }
+  const auto held = run_->held.find(asked.object);
+  if (!next && held != run_->held.end() && !held->second.unasked.empty()) {
+    next = {.object = asked.object, .tells = about::pieces, .pieces = std::move(held->second.unasked.back())};
+    held->second.unasked.pop_back();
+  }
   run_->open.erase(asked.object);
   if (next) run_->open.emplace(asked.object, std::move(*next));
+}
+
+// Replaces a question whose answer does not fit into a frame by its halves. False if that is of no use.
+bool comparison::split(const question& asked) {
+  withheld& waits = run_->held[asked.object];
+  strips first = asked.pieces;
+  strips second = first.split();
+  if (second.pieces() == 0 || ++waits.splits > most_splits) return false;
+  waits.unasked.push_back(std::move(second));
+  waits.unasked.push_back(std::move(first));
+  return true;
 }
 
 // Merges the next parts that have arrived, but for those of objects that the program is using. Other frames

@@ -40,6 +40,18 @@ class strips {
     pieces_ = all_.back().first + static_cast<std::size_t>(size / width + 1);
   }
 
+  /// Removes the later half of the strips, and returns it. A single strip stays.
+  strips split() {
+    const auto half = all_.end() - static_cast<std::ptrdiff_t>(all_.size() / 2);
+    const std::size_t kept = half == all_.end() ? pieces_ : half->first;
+    strips later;
+    later.all_.assign(half, all_.end());
+    for (strip& each : later.all_) each.first -= kept;
+    later.pieces_ = std::exchange(pieces_, kept) - kept;
+    all_.erase(half, all_.end());
+    return later;
+  }
+
   /// The number of pieces.
   std::size_t pieces() const noexcept { return pieces_; }
   /// A piece: its writer, and its events.

@@ -62,6 +62,8 @@ class comparison {
     std::unique_ptr<object> fresh{};    // receives all parts if the object is outdated
     std::vector<departure> departed{};  // see `object::learn`
     causal_context lacks{};             // the batches that the peer lacks
+    std::vector<strips> unasked{};      // halves of questions whose answers were too large
+    unsigned splits = 0;                // of such questions
     bool refused = false;               // a part could not be merged or kept
   };
   struct run {
@@ -96,6 +98,7 @@ class comparison {
   void add_others(fetch& body, std::size_t& room, const expiry& expired, instant now);
   void take(piece& one, const question* asked, replica_id from, instant now);
   void advance(const question& asked, const piece* found);
+  bool split(const question& asked);
   void merge(instant now);
   bool release(instant now);
   void finish(instant now);

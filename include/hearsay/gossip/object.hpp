@@ -553,11 +553,13 @@ class replicated final : public object {
   }
 
   std::optional<bytes> part(cursor& at, std::size_t max_bytes, const causal_context& seen) const override {
-    const turn mine(*this);
-    if (!mine) return std::nullopt;
-    if (seen.empty()) return encode_part(state_, at, max_bytes, wire::limits::none());
-    const T found = hearsay::part(state_, at, max_bytes, seen);
-    return is_bottom(found) ? bytes() : wire::encode(found);
+    std::optional<T> found;  // is encoded without the lock
+    try_read([&](const T& state) {
+      found.emplace(seen.empty() ? hearsay::part(state, at, max_bytes)
+                                 : hearsay::part(state, at, max_bytes, seen));
+    });
+    if (!found) return std::nullopt;
+    return !seen.empty() && is_bottom(*found) ? bytes() : wire::encode(*found, wire::limits::none());
   }
 
  private:

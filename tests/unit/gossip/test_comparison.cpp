@@ -68,4 +68,29 @@ TEST_CASE("a copy of a large map that was cut off is completed by the next compa
   CHECK(size() == 100'000);
 }
 
+TEST_CASE("removals that exceed one answer are sent without the elements that stay") {
+  using words = or_set<std::string>;
+  network net(5);
+  auto options = network::defaults(2);
+  options.log_bytes = 0;
+  options.wire.frame_bytes = 16'384;
+  options.flush_bytes = options.chunk_bytes = 4'096;
+  for (int i = 0; i < 2; ++i) net.add(options);
+  const auto word = [](int i) { return std::string(20, 'x') + std::to_string(i); };
+  const auto change = [&](auto how) {
+    net[0].update(net[0].open<words>("set"), how, net.now());
+    net.run_for(1s);
+    REQUIRE(net.run_until(net.now() + 60s, [&] { return net.equal(); }));
+  };
+  net[1].open<words>("set");
+  change([&](auto& all, auto& me) {
+    for (int i = 0; i < 20'000; ++i) all.add(me, word(i));
+  });
+  const auto whole = net.totals().payload_out;
+  change([&](auto& all, auto& me) {
+    for (int i = 0; i < 20'000; i += 10) all.remove(me, word(i));
+  });
+  CHECK(net.totals().payload_out - whole < whole / 20);
+}
+
 }  // namespace comparison_test
