@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <exception>
 #include <limits>
-#include <map>
 #include <optional>
 #include <tuple>
 #include <type_traits>
@@ -228,19 +227,16 @@ class causal : public detail::assignable<Self>, public Contents {
     to.merge(context_);
     at.end = true;
   }
-  /// See hearsay::add_sums.
+  /// See hearsay::add_sums. `at.first` is the next piece, and `at.second` the next dot in it, or 0.
   void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, timestamp,
                 const summary_key& key) const {
-    std::map<std::size_t, hearsay::summary> ending;
-    for_each_ending(all.endings_from, [&](dot which) {
-      const auto piece = all.find(which.by, which.counter);
-      if (piece) ending[*piece] += store_.summary(which.by, {which.counter, which.counter}, key);
-    });
-    for (std::size_t i = 0; i < to.size(); ++i) {
-      const auto [by, within] = all.piece(i);
-      auto sum = store_.summary(by, within, key);
-      if (const auto found = ending.find(i); found != ending.end()) sum -= found->second;
-      to[i].sum += static_cast<std::uint64_t>(sum >> 64);  // the low half does not show each dead dot
+    for (std::size_t leaves = leaves_at_once; at.first < to.size(); ++at.first, at.second = 0) {
+      auto [by, within] = all.piece(at.first);
+      within.lo = std::max(within.lo, at.second);
+      const std::uint64_t last = end_of_step(by, within, leaves);
+      to[at.first].add(live_sum(by, {within.lo, last}, all.endings_from, key));
+      at.second = last + 1;
+      if (last != within.hi) return;
     }
     at.end = true;
   }
@@ -256,7 +252,7 @@ class causal : public detail::assignable<Self>, public Contents {
       const auto [by, within] = all.piece(at.first);
       const std::uint64_t size = within.hi - within.lo;
       if (looked != 0 && looked + size >= step) return out;
-      looked += std::min(size, step) + 1;
+      looked += detail::weakening<store> ? std::min(size, always) * always + 1 : std::min(size, step) + 1;
       if (detail::weakening<store> && size < always) {  // what is alive can differ, too
         for_each_interval({{0, by.value, within.lo}, {0, by.value, within.hi + 1}},
                           [&](replica_id writer, interval seen) {
@@ -293,14 +289,22 @@ class causal : public detail::assignable<Self>, public Contents {
     for_each_interval(within, [&](replica_id by, const interval& seen) {
       sum +=
           key(by.value, seen.hi + 1) - key(by.value, seen.lo);  // adjacent intervals cancel out at the border
-      sum += store_.summary(by, seen, key);
+      sum += live_sum(by, seen, within.endings_from, key);
       return true;
     });
-    for_each_ending(within.endings_from, [&](dot which) {
-      if (within.contains({0, which.by.value, which.counter}))
-        sum -= store_.summary(which.by, {which.counter, which.counter}, key);
-    });
     return sum;
+  }
+  /// The same in steps. The cursor holds the replica id and the counter of the next dot.
+  hearsay::summary summary(cursor& at, range within, const summary_key& key) const {
+    within.from = std::max(within.from, place{0, at.first, at.second});
+    std::size_t leaves = leaves_at_once;
+    at.end = for_each_interval(within, [&](replica_id by, const interval& seen) {
+      const std::uint64_t last = end_of_step(by, seen, leaves);
+      std::tie(at.first, at.second) = std::pair(by.value, last + 1);
+      return last == seen.hi;
+    });
+    if (!at.end) within.to = {0, at.first, at.second};
+    return summary(within, key);
   }
   /// See hearsay::part. Takes time proportional to the result, plus O(log n) for each interval.
   Self part(const range& within, const summary_key&) const {
@@ -442,9 +446,33 @@ class causal : public detail::assignable<Self>, public Contents {
 
   const Self& self() const noexcept { return static_cast<const Self&>(*this); }
 
-  template <class F>
-  void for_each_ending(deadline before, F&& f) const {
-    if constexpr (detail::ending<store>) store_.for_each_ending(before, f);
+  // Counters, texts and entries with deadlines are hashed one by one. A step takes less than a millisecond.
+  static constexpr std::size_t leaves_at_once = 1024;
+
+  // The last dot of an interval that a step reaches, which may still hash `left` leaves.
+  std::uint64_t end_of_step(replica_id by, interval within, std::size_t& left) const {
+    std::uint64_t last = within.hi;
+    if constexpr (detail::weakening<store> || detail::ending<store>) {
+      store_.for_each(by, within, [&](interval run, const auto&) {
+        if (left != 0) --left;
+        if (left == 0) last = run.hi;
+        return left != 0;
+      });
+    }
+    return last;
+  }
+
+  // The summary of what is alive in an interval, and does not end before a time.
+  hearsay::summary live_sum(replica_id by, interval within, deadline from, const summary_key& key) const {
+    hearsay::summary sum = store_.summary(by, within, key);
+    if constexpr (detail::ending<store>) {
+      if (from <= store_.next_deadline()) return sum;
+      store_.for_each(by, within, [&](interval run, const auto& leaf) {
+        if (store::until(leaf) < from) sum -= store_.summary(by, run, key);
+        return true;
+      });
+    }
+    return sum;
   }
 
   // Calls `f(replica_id, run, leaf)` for all leaves in dot order, until it returns false. Returns false if

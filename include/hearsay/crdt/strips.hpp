@@ -12,6 +12,7 @@
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
+#include <hearsay/crdt/range.hpp>
 
 namespace hearsay {
 
@@ -24,6 +25,14 @@ class strips {
     std::uint64_t sum = 0;  ///< the sum of keyed hashes of what is alive; or the difference of two such sums
     std::uint32_t entries = 0;  ///< how many entries there are; only some types count them
     bool open = false;          ///< it differs, and is too large to be sent
+    std::uint64_t low = 0;      ///< the low half of what was passed to `add`
+
+    /// Adds a summary. `sum` is the high half of the total, since the low half does not show each dead dot.
+    void add(summary more) noexcept {
+      more += low;
+      low = static_cast<std::uint64_t>(more);
+      sum += static_cast<std::uint64_t>(more >> 64);
+    }
   };
 
   /// Entries whose deadline is earlier are left out. Nodes remove them at different times.

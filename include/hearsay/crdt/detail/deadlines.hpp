@@ -20,9 +20,9 @@ namespace hearsay::detail {
 /// A store whose items can have a deadline.
 template <class S>
 concept ending = requires(S& store, const S& other, std::uint64_t now, causal_context& removed,
-                          void (*each)(dot)) {
+                          const typename S::leaf& leaf) {
   { other.next_deadline() } -> std::same_as<deadline>;  // the first one of an item
-  other.for_each_ending(deadline(), each);  // calls `each(dot)` for the items that end before a time
+  { S::until(leaf) } -> std::same_as<deadline>;
   store.expire(now,
                removed);  // removes the items whose deadline has passed, and adds their dots to `removed`
 };
@@ -34,12 +34,6 @@ class deadlines {
   void set(slot_number slot, deadline until) noexcept;
   /// The slot with the first deadline, and this deadline.
   std::pair<deadline, slot_number> next() const noexcept;
-  /// Calls `f(slot)` for the slots whose first deadline is before a time.
-  template <class F>
-  void for_each_before(deadline end, F&& f) const {
-    if (!all_) return;
-    for (auto at = all_->in_order.begin(); at != all_->in_order.end() && at->first < end; ++at) f(at->second);
-  }
   /// Forgets everything, so that all slots can be set again.
   void reset() noexcept {
     all_.reset();

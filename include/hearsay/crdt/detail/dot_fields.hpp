@@ -191,10 +191,10 @@ class dot_fields<Fields, std::index_sequence<I...>> {
     });
     return first;
   }
-  template <class F>
-  void for_each_ending(deadline before, F&& f) const requires((ending<inner<I>> || ...)) {
-    for_each_store([&]<class Store>(auto, const Store& store) {
-      if constexpr (ending<Store>) store.for_each_ending(before, f);
+  static deadline until(const leaf& at) {
+    return at_leaf(at, [](auto i, const auto& mine) {
+      if constexpr (ending<inner<i>>) return inner<i>::until(mine);
+      return deadline();
     });
   }
   void expire(std::uint64_t now, causal_context& removed) requires((ending<inner<I>> || ...)) {

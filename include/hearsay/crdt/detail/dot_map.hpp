@@ -245,11 +245,7 @@ class dot_map {
   void cancel(causal_context& seen, dot_map& delta) requires lasting<store> { clear(seen, delta); }
 
   deadline next_deadline() const noexcept requires ending<store> { return deadlines_.next().first; }
-  template <class F>
-  void for_each_ending(deadline before, F&& f) const requires ending<store> {
-    deadlines_.for_each_before(
-        before, [&](slot_number slot) { store_of(entries_[slot].cell).for_each_ending(before, f); });
-  }
+  static deadline until(const leaf& at) requires ending<store> { return store::until(at.inner); }
   void expire(std::uint64_t now, causal_context& removed) requires ending<store> {
     for (auto next = deadlines_.next(); next.first.passed(now); next = deadlines_.next()) {
       if (next.second == no_slot) {

@@ -106,9 +106,8 @@ class dot_pair {
     first.clear(seen);
   }
   deadline next_deadline() const noexcept requires ending<inner> { return content().next_deadline(); }
-  template <class F>
-  void for_each_ending(deadline before, F&& f) const requires ending<inner> {
-    content().for_each_ending(before, f);
+  static deadline until(const leaf& at) requires ending<inner> {
+    return at.index() == 0 ? deadline() : inner::until(std::get<1>(at));
   }
   void expire(std::uint64_t now, causal_context& removed) requires ending<inner> {
     content().expire(now, removed);

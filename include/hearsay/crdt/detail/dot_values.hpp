@@ -172,15 +172,12 @@ class dot_values {
     for_each([&](dot, const Payload& payload) { first = std::min(first, payload.until); });
     return first;
   }
-  template <class F>
-  void for_each_ending(deadline before, F&& f) const {
-    for_each([&](dot which, const Payload& payload) {
-      if (payload.until < before) f(which);
-    });
-  }
+  static deadline until(leaf at) requires ends { return at->until; }
   void expire(std::uint64_t now, causal_context& removed) requires ends {
     boost::container::small_vector<dot, 1> over;
-    for_each_ending(deadline::from_milliseconds(now + 1), [&](dot which) { over.push_back(which); });
+    for_each([&](dot which, const Payload& payload) {
+      if (payload.until.passed(now)) over.push_back(which);
+    });
     for (const dot which : over) {
       removed.insert(which);
       erase(which.by, {which.counter, which.counter}, nullptr);
