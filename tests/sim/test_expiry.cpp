@@ -117,6 +117,27 @@ TEST_CASE("erased keys and characters expire, with and without members") {
   }
 }
 
+TEST_CASE("an idle cluster compares no objects for a day, while it forgets writers and tombstones",
+          "[long]") {
+  nodes all(4);
+  for (std::size_t i = 0; i < 4; ++i) {
+    all.put(i, static_cast<int>(i));
+    all.erase(i, static_cast<int>(i));
+    all.change(i, all.names_of(i), [](names& set, replica& me) { set.add(me, "x"), set.remove(me, "x"); });
+    all.run_for(1min);
+  }
+  all.crash(3);
+  all.run_for(1min);
+  const auto questions = [&] {
+    return all.totals().frames_out[static_cast<std::size_t>(gossip::kind::fetch)];
+  };
+  const auto before = questions();
+  all.run_for(24h);
+  CHECK(questions() == before);
+  CHECK(all.map_of(0)->read(metrics_of<map>).dots == 0);
+  CHECK(all.names_of(0)->read(metrics_of<names>).replicas == 3);
+}
+
 TEST_CASE("a node that was cut off brings back no erased key, unless it was away for longer than agreed") {
   for (const std::size_t with_members : {0u, 2u, 4u}) {
     for (const auto away : {9min, 60min}) {

@@ -332,11 +332,10 @@ void comparison::advance(const question& asked, const piece* found) {
 // Replaces a question whose answer does not fit into a frame by its halves. False if that is of no use.
 bool comparison::split(const question& asked) {
   withheld& waits = run_->held[asked.object];
-  strips first = asked.pieces;
-  strips second = first.split();
-  if (second.pieces() == 0 || ++waits.splits > most_splits) return false;
-  waits.unasked.push_back(std::move(second));
-  waits.unasked.push_back(std::move(first));
+  const std::size_t count = asked.pieces.pieces();
+  if (count < 2 || ++waits.splits > most_splits) return false;
+  waits.unasked.push_back(asked.pieces.slice(count / 2, count));
+  waits.unasked.push_back(asked.pieces.slice(0, count / 2));
   return true;
 }
 

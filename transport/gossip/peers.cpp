@@ -168,6 +168,7 @@ const peer* peer_table::random_peer(generator& random, instant now) const {
 demand peer_table::demand_for(const peer& one, instant now) { return {one.room, ticks(now)}; }
 
 void peer_table::on_answer(peer& one, std::uint32_t time, std::size_t size, instant now) {
+  if (time == 0) return;  // a request for more, which answers no demand
   const duration trip = tick * (1 + (ticks(now) - time) % tick_range);
   const auto smooth = [trip](duration before) {
     return before > duration{0} ? (7 * before + trip) / 8 : trip;

@@ -132,7 +132,8 @@ void link_pool::fail(link& to, instant now) {
 
 void link_pool::add_to(std::vector<zmq_pollitem_t>& items) {
   first_item_ = items.size();
-  if (links_.empty()) return;
+  if (std::ranges::none_of(links_, [](const auto& each) { return each.second.connection.has_value(); }))
+    return;
   if (all_watched_) return items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
   for (const auto& [endpoint, each] : links_) {
     if (each.connection) items.push_back({nullptr, each.connection->file, ZMQ_POLLIN, 0});

@@ -49,16 +49,18 @@ class strips {
     pieces_ = all_.back().first + static_cast<std::size_t>(size / width + 1);
   }
 
-  /// Removes the later half of the strips, and returns it. A single strip stays.
-  strips split() {
-    const auto half = all_.end() - static_cast<std::ptrdiff_t>(all_.size() / 2);
-    const std::size_t kept = half == all_.end() ? pieces_ : half->first;
-    strips later;
-    later.all_.assign(half, all_.end());
-    for (strip& each : later.all_) each.first -= kept;
-    later.pieces_ = std::exchange(pieces_, kept) - kept;
-    all_.erase(half, all_.end());
-    return later;
+  /// The pieces from one index up to another one, which is not included.
+  strips slice(std::size_t from, std::size_t to) const {
+    strips some;
+    for (std::size_t i = 0; i < all_.size(); ++i) {
+      const std::size_t first = std::max(from, all_[i].first);
+      const std::size_t end = std::min(to, i + 1 < all_.size() ? all_[i + 1].first : pieces_);
+      if (first >= end) continue;
+      some.all_.push_back(
+          {all_[i].by, {piece(first).second.lo, piece(end - 1).second.hi}, all_[i].width, some.pieces_});
+      some.pieces_ += end - first;
+    }
+    return some;
   }
 
   /// The number of pieces.

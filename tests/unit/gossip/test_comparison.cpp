@@ -68,6 +68,22 @@ TEST_CASE("a copy of a large map that was cut off is completed by the next compa
   CHECK(size() == 100'000);
 }
 
+TEST_CASE("requests for the rest of a backlog do not distort the round-trip time") {
+  sim::cluster net(1, {.latency_min = 1ms, .latency_max = 1ms});
+  net.add(sim::ring(2));
+  net.run_for(30s);
+  net[0].update(
+      net[0].open<or_set<int>>("set"),
+      [](auto& all, auto& me) {
+        for (int i = 0; i < 100'000; ++i) all.add(me, i);
+      },
+      net.now());
+  net.run_for(100ms);
+  CHECK(net[0].stats().partial_answers > 0);
+  CHECK(net[0].versions().hash() == net[1].versions().hash());
+  CHECK(net[0].peers().all().begin()->second.rtt < 3ms);
+}
+
 TEST_CASE("removals that exceed one answer are sent without the elements that stay") {
   using words = or_set<std::string>;
   network net(5);
