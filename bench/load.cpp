@@ -20,6 +20,7 @@
 #include <hearsay/node.hpp>
 
 #include "bench/pulse.hpp"
+#include "examples/rate_limiter/limiter.hpp"
 
 namespace {
 
@@ -122,13 +123,25 @@ void five_writers() {
   row("", "memory of a node beside its set, at most", beside / 5 / (1 << 20), "MiB");
 }
 
+void decisions() {
+  constexpr int count = 2'000'000;
+  hearsay::node a(member()), b(member({a.endpoint()}));
+  limiter here(a, 2, count, 1s), there(b, 2, count, 1s);
+  for (const int users : {50, 1000}) {
+    const auto start = stopwatch::now();
+    for (int i = 0; i < count; ++i) here.allow(std::to_string(i % users));
+    row(fmt::format("a rate limiter allows requests of {} users", users), "a decision",
+        milliseconds_since(start) * 1e6 / count, "ns");
+  }
+}
+
 }  // namespace
 
 int main(int count, char** words) {
   std::set<int> wanted;
   for (int i = 1; i < count; ++i) wanted.insert(std::atoi(words[i]));
   int number = 0;
-  for (const auto run : {five_writers, slow_read, two_writers}) {
+  for (const auto run : {five_writers, slow_read, two_writers, decisions}) {
     if (++number; wanted.empty() || wanted.contains(number)) run();
   }
 }

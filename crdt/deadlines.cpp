@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <new>
 
 #include <hearsay/crdt/detail/deadlines.hpp>
 
 namespace hearsay::detail {
 
-void deadlines::set(slot_number slot, deadline until) noexcept {
-  if (!all_ && until == deadline()) return;
+void deadlines::set_other(slot_number slot, deadline until) noexcept {
   try {
     auto& [in_order, of] = all_.make();
     const auto known = of.find(slot);
@@ -27,7 +27,8 @@ void deadlines::set(slot_number slot, deadline until) noexcept {
 
 std::pair<deadline, slot_number> deadlines::next() const noexcept {
   if (incomplete_) return {deadline::from_milliseconds(0), no_slot};
-  return all_ ? *all_->in_order.begin() : std::pair(deadline(), no_slot);
+  const std::pair<deadline, slot_number> first(first_, 0);
+  return all_ ? std::min(first, *all_->in_order.begin()) : first;
 }
 
 std::size_t deadlines::heap() const noexcept {

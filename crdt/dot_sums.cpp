@@ -84,13 +84,15 @@ void dot_sums::cancel(causal_context& seen, dot_sums& delta) {
   for (const dot which : all) find(which)->join(*delta.find(which));
 }
 
-std::int64_t dot_sums::value() const {
+dot_sums::total dot_sums::sum() const noexcept {
   total all = 0;
   for_each([&](dot, const tally& each) {
     all += static_cast<total>(each.up - each.erased_up) - static_cast<total>(each.down - each.erased_down);
   });
-  return checked(all);
+  return all;
 }
+
+std::int64_t dot_sums::value() const { return checked(sum()); }
 
 bool dot_sums::live() const noexcept {
   bool found = false;

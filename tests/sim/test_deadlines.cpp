@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <random>
@@ -68,6 +69,27 @@ TEST_CASE("an entry ends in time although another one lasts longer") {
       CHECK(x.contains("long"));
       CHECK_FALSE(x.contains("short"));
     });
+  }
+}
+
+TEST_CASE("a limiter with 1000 windows a second keeps memory for the open ones only") {
+  sim::cluster all(1, {.latency_max = 5ms});
+  all.add(sim::ring(2));
+  const auto here = all[0].open<windows>("windows"), there = all[1].open<windows>("windows");
+  std::size_t early = 0;
+  for (const std::uint64_t second : sim::seeds(40, 86'400)) {
+    all[0].update(
+        here,
+        [&](windows& x, replica& me) {
+          for (std::uint64_t i = 0; i < 1000; ++i)
+            x.increment(me, std::to_string(second * 1000 + i), me.time().after(2500ms));
+        },
+        all.now());
+    all.run_for(1s);
+    const metrics size = there->read(metrics_of<windows>);
+    if (second <= 10) early = std::max(early, size.bytes);
+    REQUIRE(size.items == std::min<std::uint64_t>(second, 2) * 1000);
+    REQUIRE(size.bytes <= 2 * early);
   }
 }
 

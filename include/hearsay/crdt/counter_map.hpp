@@ -159,10 +159,16 @@ class counter_map : public causal<counter_map<K>, counter_map_contents<K>> {
     counter_map delta;
     if (amount == 0) return delta;
     detail::journal::require_sendable(this, key);
-    this->store_.edit(std::move(key), delta.context_, delta.store_, [&](auto& cell, auto& news) {
-      cell.count(this->context_, by, amount, down, until, delta.context_, news);
-    });
-    return report(*this, std::move(delta));
+    const auto count_on = [&](auto& cell, auto& news) {
+      return cell.count_on(by, amount, down, delta.context_, news);
+    };
+    if (!this->store_.amend(key, delta.store_, count_on)) {
+      this->store_.edit(std::move(key), delta.context_, delta.store_, [&](auto& cell, auto& news) {
+        cell.count(this->context_, by, amount, down, until, delta.context_, news);
+      });
+    }
+    detail::journal::tell(*this, delta, false);  // as `report`, without moving the delta
+    return delta;
   }
 };
 

@@ -109,12 +109,12 @@ class record : public causal<record<Fields>, record_contents<Fields>> {
   /// Changes one field with `change(field)`, which calls mutators of the field. Returns the delta of the
   /// record. Has the cost and the exceptions of `change`. What it has changed before an exception stays.
   template <detail::causal_type Field, class Change>
-  record update(replica& by, Field Fields::*which, Change&& change) {
+  record update(replica&, Field Fields::*which, Change&& change) {
     record delta;
     const Fields& none = this->bottom();
     fields::for_each([&](auto i) {
       if constexpr (std::is_same_v<Field, detail::field_type<i, Fields>>) {
-        if (&detail::field<i>(none) == &(none.*which)) delta = update<i>(by, change);
+        if (&detail::field<i>(none) == &(none.*which)) this->template edit<i>(change, delta);
       }
     });
     return delta;
@@ -123,6 +123,13 @@ class record : public causal<record<Fields>, record_contents<Fields>> {
   template <std::size_t I, class Change>
   record update(replica&, Change&& change) {
     record delta;
+    edit<I>(change, delta);
+    return delta;
+  }
+
+ private:
+  template <std::size_t I, class Change>
+  void edit(Change& change, record& delta) {
     const auto failure = this->store_.template edit<I>([&](auto& field) {
       return delta.store_.template edit<I>([&](auto& news) {
         auto ended = detail::causal_access::change(field, this->context_, news, change);
@@ -130,9 +137,8 @@ class record : public causal<record<Fields>, record_contents<Fields>> {
         return ended;
       });
     });
-    if (!failure) return report(*this, std::move(delta));
-    report(*this, std::move(delta));
-    std::rethrow_exception(failure);
+    if (!delta.is_bottom()) detail::journal::tell(*this, delta, false);
+    if (failure) std::rethrow_exception(failure);
   }
 };
 

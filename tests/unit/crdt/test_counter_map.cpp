@@ -98,6 +98,36 @@ TEST_CASE("an erase cancels what it has seen, in all orders of delivery") {
                         [](const counts& x) { CHECK(x.value("k") == 1'005); });
 }
 
+TEST_CASE("a large counter_map is hashed in steps, with the same result as at once") {
+  hearsay::replica alice, bob;
+  hearsay::counter_map<int> all;
+  const auto soon = alice.time().after(std::chrono::hours(1)),
+             later = alice.time().after(std::chrono::hours(2));
+  for (int key = 0; key < 6000; ++key)
+    all.increment(key % 2 == 0 ? alice : bob, key, key % 3 == 0 ? soon : later);
+  const hearsay::summary_key secret({});
+  hearsay::counter_map<int> ended = all;
+  ended.expire(soon.milliseconds());
+  hearsay::summary sum = 0;
+  int steps = 0;
+  for (hearsay::cursor at; !at.end; ++steps) sum += all.summary(at, {.endings_from = later}, secret);
+  CHECK(steps == 6);
+  CHECK((sum == ended.summary({}, secret)));
+
+  hearsay::strips pieces;
+  pieces.add(alice.id(), {1, 3000}, 2);
+  pieces.endings_from = later;
+  const auto sums = [&](const hearsay::counter_map<int>& of) {
+    std::vector<hearsay::strips::tally> found(2);
+    for (hearsay::cursor at; !at.end;) of.add_sums(at, pieces, found, {}, secret);
+    return std::pair(found[0].sum, found[1].sum);
+  };
+  CHECK(sums(all) == sums(ended));  // whose steps end at other dots
+  ended.increment(alice, 5998);
+  CHECK(sums(all).first == sums(ended).first);
+  CHECK(sums(all).second != sums(ended).second);
+}
+
 TEST_CASE("missing_from includes increments after the first one") {
   auto alice = replica_with_id(1);
   counts here;

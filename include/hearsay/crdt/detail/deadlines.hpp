@@ -30,12 +30,30 @@ concept ending = requires(S& store, const S& other, std::uint64_t now, causal_co
 /// The slots of a map by the first deadline in each. Those without a deadline take no memory.
 class deadlines {
  public:
+  deadlines() = default;
+  deadlines(const deadlines&) = default;
+  deadlines(deadlines&& other) noexcept { *this = std::move(other); }
+  deadlines& operator=(const deadlines&) = default;
+  deadlines& operator=(deadlines&& other) noexcept {
+    first_ = std::exchange(other.first_, {});
+    all_ = std::move(other.all_);
+    incomplete_ = std::exchange(other.incomplete_, false);
+    return *this;
+  }
+
   /// Notes the deadline of a slot. If memory runs out, `next` is a deadline that has passed, until `reset`.
-  void set(slot_number slot, deadline until) noexcept;
+  void set(slot_number slot, deadline until) noexcept {
+    if (slot == 0) {
+      first_ = until;
+    } else if (all_ || until != deadline()) {
+      set_other(slot, until);
+    }
+  }
   /// The slot with the first deadline, and this deadline.
   std::pair<deadline, slot_number> next() const noexcept;
   /// Forgets everything, so that all slots can be set again.
   void reset() noexcept {
+    first_ = {};
     all_.reset();
     incomplete_ = false;
   }
@@ -48,7 +66,10 @@ class deadlines {
     boost::unordered_flat_map<slot_number, deadline> of;
   };
 
-  boxed<body> all_;
+  void set_other(slot_number slot, deadline until) noexcept;
+
+  deadline first_;   // of slot 0, so that a delta allocates no memory
+  boxed<body> all_;  // of the others
   bool incomplete_ = false;
 };
 

@@ -83,6 +83,15 @@ class dot_fields<Fields, std::index_sequence<I...>> {
 
   template <class F>
   bool for_each(replica_id by, interval within, F&& f) const {
+    if (within.lo == within.hi || size() == 1) {  // then there is nothing to sort
+      bool go_on = true;
+      for_each_store([&](auto i, const auto& store) {
+        go_on = go_on && store.for_each(by, within, [&](interval run, const auto& at) {
+          return f(run, leaf(std::in_place_index<decltype(i)::value>, at));
+        });
+      });
+      return go_on;
+    }
     std::array<std::optional<std::pair<interval, leaf>>, sizeof...(I)> next;  // of each field
     const auto find = [&](auto i, const auto& store, std::uint64_t from) {
       store.for_each(by, {from, within.hi}, [&](interval run, const auto& at) {

@@ -122,7 +122,6 @@ class dot_map {
     const auto reached = reach(std::move(key));
     const slot_number slot = reached.first;
     Cell& cell = entries_[slot].cell;
-    const std::uint64_t before = weakening<store> ? store_of(cell).dots() : 0;
     try {
       change(cell, news);
     } catch (...) {
@@ -136,14 +135,17 @@ class dot_map {
       settle(slot);
       throw;
     }
-    if (weakening<store> && store_of(cell).dots() != before) ++weakened_;
+    if (weakening<store> && !seen.empty()) ++weakened_;
     keep_index([&](index& dots) {
       seen.for_each_interval([&](replica_id by, interval within) {
-        const auto has = [&](const auto& all) {
-          return !all.for_each(by, within, [](interval, const auto&) { return false; });
-        };
-        if (lasting<store> && within.lo == within.hi && has(dots) && has(store_of(cell)))
-          return;  // the same sum
+        if (lasting<store> && within.lo == within.hi) {  // often a sum that has risen, and stays in the index
+          const auto has = [&](const auto& all) {
+            return !all.for_each(by, within, [](interval, const auto&) { return false; });
+          };
+          if (!has(store_of(cell))) return dots.erase(by, within);
+          if (!has(dots)) dots.insert(by, within, slot);
+          return;
+        }
         if (!reached.second) dots.erase(by, within);
         store_of(cell).for_each(by, within, [&](interval run, const auto&) {
           dots.insert(by, run, slot);
@@ -153,6 +155,20 @@ class dot_map {
     });
     settle(slot);
     delta.settle(in_delta);
+  }
+
+  /// A shorter way for a change that keeps the dots and the deadline of a cell. `change` returns false, and
+  /// does nothing, if it is another one. So does this function then, and if the key is new. `delta` must be
+  /// empty.
+  template <class Change>
+  bool amend(const Key& key, dot_map& delta, const Change& change) {
+    const slot_number slot = find(key);
+    if (slot == no_slot) return false;
+    Cell& news = delta.entries_[delta.reach(key).first].cell;
+    if (!change(entries_[slot].cell, news)) return false;
+    ++weakened_;
+    delta.changed(0);
+    return true;
   }
 
   /// Erases a key. `seen` and `delta` are the context and the store of the delta.

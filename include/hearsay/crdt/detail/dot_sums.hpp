@@ -65,9 +65,28 @@ class dot_sums : public dot_values<tally> {
   /// Throws std::overflow_error if a sum or the value would become too large. Strong exception guarantee.
   void count(causal_context& context, replica& by, std::uint64_t amount, bool down, deadline until,
              causal_context& seen, dot_sums& delta);
+  /// The common case of `count`: the replica continues a sum, and all numbers are far from their limits.
+  /// Otherwise returns false and does nothing. `seen` and `delta` must be empty.
+  bool count_on(replica& by, std::uint64_t amount, bool down, causal_context& seen, dot_sums& delta) {
+    dot at;
+    total all = amount;
+    for_each([&](dot which, const tally& each) {
+      all += total{each.up} + each.down;
+      if (which.by == by.id()) at = which;
+    });
+    if (at.counter == 0 || all >> 63 != 0) return false;
+    tally& mine = *find(at);
+    if (mine.erased() || (mine.until != deadline() && mine.until.passed(by.time().wall()))) return false;
+    (down ? mine.down : mine.up) += amount;
+    seen.insert(at);
+    delta.insert(at, mine);
+    return true;
+  }
   /// Erases everything that is here, and keeps the sums. Strong exception guarantee.
   void cancel(causal_context& seen, dot_sums& delta);
-  /// The sum of what was not erased. Throws std::overflow_error if it does not fit into 64 bits.
+  /// The sum of what was not erased.
+  total sum() const noexcept;
+  /// The same. Throws std::overflow_error if it does not fit into 64 bits.
   std::int64_t value() const;
   /// Whether anything was not erased.
   bool live() const noexcept;

@@ -160,7 +160,8 @@ class journal_of final : journal {
   /// Joins all changes into `changes`. `whole` is true if the state can be sent as a whole, which the value
   /// of a map cannot. Without `most`, the limits are those of the journal around this one.
   journal_of(T& state, std::optional<T>& changes, bool whole, const size_limits* most)
-      : journal(state, most), state_(state), changes_(changes), whole_(whole), mark_(fingerprint_of(state)) {
+      : journal(state, most), state_(state), changes_(changes), whole_(whole) {
+    if (whole) mark_.emplace(fingerprint_of(state));
 #ifndef NDEBUG
     if (whole && (!reports_changes<T> || !comparable)) first_.emplace(state);  // a type of the program
 #endif
@@ -175,6 +176,7 @@ class journal_of final : journal {
       if constexpr (std::is_void_v<std::invoke_result_t<Change&, T&, Others&...>>) {
         std::invoke(change, state_, others...);
       } else {
+        if (!mark_) mark_.emplace(fingerprint_of(state_));
         take(std::invoke(change, state_, others...));
       }
     } catch (...) {
@@ -211,7 +213,7 @@ class journal_of final : journal {
   // The delta that the function returned.
   void take(const T& delta) {
     const bool empty = is_bottom(delta);
-    if (copied_ && !told_ && !before_ && !empty && fingerprint_of(state_) == mark_) {
+    if (copied_ && !told_ && !before_ && !empty && fingerprint_of(state_) == *mark_) {
       throw std::logic_error(
           "hearsay: the function that was passed to `update` has changed a copy of the state. Take the state "
           "by reference, as in [](auto& set, auto& me)");
@@ -227,7 +229,7 @@ class journal_of final : journal {
 #ifndef NDEBUG
     if (auto wrong = failed ? nullptr : find_omission()) return wrong;
 #endif
-    if (whole_ && (missed_ || (!told_ && (comparable || failed) && !(fingerprint_of(state_) == mark_)))) {
+    if (whole_ && (missed_ || (!told_ && (comparable || failed) && !(fingerprint_of(state_) == *mark_)))) {
       changes_.emplace(state_);
     }
     return nullptr;
@@ -278,7 +280,7 @@ class journal_of final : journal {
   bool told_ = false;    // there was a report, or a returned delta
   bool missed_ = false;  // a change is not in `changes_`
   std::optional<T> before_;
-  decltype(fingerprint_of(std::declval<T&>())) mark_;
+  std::optional<decltype(fingerprint_of(std::declval<T&>()))> mark_;  // at the start, if it is needed
 #ifndef NDEBUG
   std::optional<T> first_;
 #endif
