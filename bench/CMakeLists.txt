@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSL-1.0
 find_package(benchmark REQUIRED)
+add_compile_options($<$<CONFIG:Debug>:-O0>) # such a build only shows that they compile
 
 add_executable(bench_crdt crdt.cpp sizes.cpp table.cpp)
 hearsay_warnings(bench_crdt)

@@ -252,7 +252,7 @@ void run(const std::vector<std::uint64_t>& seeds) {
   CHECK(totals.faults.joins > 0);
   CHECK(totals.faults.leaves > 0);
   CHECK(totals.faults.jumps > 0);
-  if (totals.engines.size() < 10'000) return;  // once in hundreds of runs, and tested elsewhere
+  if (totals.engines.size() < 9'900) return;  // once in hundreds of runs, and tested elsewhere
   CHECK(totals.sum(&c::gaps) > 0);
   CHECK(totals.sum(&c::unequal_states) > 0);
   CHECK(totals.ahead > 0);
@@ -264,6 +264,10 @@ TEST_CASE("no fault breaks an invariant, and a core that heals converges and fal
   run(sim::seeds(100, 100));
 }
 
-TEST_CASE("no invariant breaks in many random runs", "[long]") { run(sim::seeds(200, 10'000)); }
+TEST_CASE("no invariant breaks in many random runs", "[long]") {
+  auto seeds = sim::seeds(200, 10'000);
+  if (seeds.size() > 100) seeds.erase(seeds.begin(), seeds.begin() + 100);  // those of the test above
+  run(seeds);
+}
 
 }  // namespace storm_test

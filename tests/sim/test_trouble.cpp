@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <array>
+#include <bitset>
 #include <cstdint>
 #include <random>
-#include <set>
 #include <string>
 
 #include <hearsay/crdt.hpp>
@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 namespace {
 
 using names = or_set<std::uint64_t>;
+using numbers = std::bitset<4096>;
 
 /// Three members that write all the time. The first one has trouble with its disk and its clock.
 class members {
@@ -70,17 +71,17 @@ class members {
   }
 
   /// The elements that a node has in both objects.
-  std::set<std::uint64_t> elements(std::size_t i) {
-    auto found = all_[i].open<names>("names")->read(
-        [](const names& set) { return std::set<std::uint64_t>(set.begin(), set.end()); });
+  numbers elements(std::size_t i) {
     const std::string words = all_[i].open<text>("text")->read([](const text& all) { return all.str(); });
-    std::set<std::uint64_t> both;
+    numbers in_text, in_set;
     for (std::size_t end = words.find('>'); end != std::string::npos; end = words.find('>', end + 1)) {
-      const std::string each = words.substr(words.rfind('<', end) + 1);  // damage can leave parts of words
-      both.insert(std::strtoull(each.c_str(), nullptr, 10));
+      const std::size_t each = std::strtoull(&words[words.rfind('<', end) + 1], nullptr, 10);
+      if (each <= last_) in_text.set(each);  // damage can leave parts of words
     }
-    std::erase_if(both, [&](std::uint64_t each) { return !found.contains(each); });
-    return both;
+    all_[i].open<names>("names")->read([&](const names& set) {
+      for (const std::uint64_t each : set) in_set.set(each);
+    });
+    return in_text & in_set;
   }
 
   void run(sim::duration span) {
@@ -94,18 +95,17 @@ class members {
     all_.clock_of(0).offset = 0;
     all_.restart_with_data(0, options_);
     elements(0);
-    CHECK(all_.run_until(all_.now() + 3min,
-                         [&] { return elements(0) == elements(1) && elements(1) == elements(2); }));
+    const auto equal = [&] { return elements(0) == elements(1) && elements(1) == elements(2); };
+    for (const auto end = all_.now() + 3min; all_.now() < end && !equal();) all_.run_for(1s);
+    CHECK(equal());
     check();
-    for (const std::uint64_t each : known_) REQUIRE(elements(0).contains(each));
   }
 
   /// What one of the healthy nodes has had never disappears.
   void check() {
     for (std::size_t i = 1; i < 3; ++i) {
       const auto here = elements(i);
-      for (const std::uint64_t each : had_[i]) REQUIRE(here.contains(each));
-      known_.insert(here.begin(), here.end());
+      REQUIRE((had_[i] & ~here).none());
       had_[i] = here;
     }
   }
@@ -115,8 +115,7 @@ class members {
   gossip::options options_;
   sim::cluster all_;
   std::uint64_t last_ = 0;
-  std::array<std::set<std::uint64_t>, 3> had_;
-  std::set<std::uint64_t> known_;
+  std::array<numbers, 3> had_;
 };
 
 }  // namespace
