@@ -2,7 +2,7 @@
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-# There are two components, and two Debian packages: the library, and the programs.
+# Each component is a Debian package: the library, the programs, and the module for Redis.
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 
 # Libraries and headers. Each component has an export file of its own, so that using one never needs the dependencies of another.
@@ -66,7 +66,11 @@ if(TARGET hearsay)
   install(FILES cmake/debian/hearsay.service DESTINATION lib/systemd/system COMPONENT programs)
 endif()
 
-# `cpack` in the build folder makes the Debian packages libhearsay-dev and hearsay.
+if(TARGET hearsay_redis)
+  install(TARGETS hearsay_redis DESTINATION lib/redis/modules COMPONENT redis)
+endif()
+
+# `cpack` in the build folder makes the Debian packages libhearsay-dev, hearsay and hearsay-redis.
 set(CPACK_GENERATOR DEB)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_PACKAGE_CONTACT "The developers of hearsay")
@@ -84,4 +88,9 @@ set(CPACK_DEBIAN_PROGRAMS_PACKAGE_NAME hearsay)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SHLIBDEPS ON) # the dependencies; needs dpkg-dev
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/cmake/debian/postinst;${PROJECT_SOURCE_DIR}/cmake/debian/prerm)
+set(CPACK_DEBIAN_REDIS_PACKAGE_NAME hearsay-redis)
+set(CPACK_DEBIAN_REDIS_PACKAGE_SECTION database)
+set(CPACK_DEBIAN_REDIS_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_REDIS_PACKAGE_DEPENDS "redis-server (>= 5:7.0.15) | valkey-server")
+set(CPACK_DEBIAN_REDIS_PACKAGE_RECOMMENDS hearsay) # creates the keys of a cluster
 include(CPack)

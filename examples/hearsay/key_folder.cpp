@@ -143,6 +143,15 @@ bool key_folder::has_next_key() const { return std::filesystem::exists(path_ / "
 hearsay::key_pair key_folder::next_key() const { return load_or_create(path_ / "key.next"); }
 void key_folder::use_next_key() const { std::filesystem::rename(path_ / "key.next", path_ / "key"); }
 
+std::string default_listen(const std::vector<std::string>& seeds) {
+  const std::string seed = seeds.empty() ? "" : seeds.front();  // tcp://ADDRESS:PORT/KEY
+  const std::string address = own_address(seed.empty() ? "" : seed.substr(6, seed.rfind(':') - 6));
+  if (address.empty())
+    throw std::invalid_argument(
+        "this machine has no address at which others reach it: choose one with --listen tcp://ADDRESS:7400");
+  return fmt::format("tcp://{}:7400", address);
+}
+
 std::string default_keys() {
   const auto variable = [](const char* name) {
     const char* const value = std::getenv(name);

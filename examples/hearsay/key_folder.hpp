@@ -58,6 +58,10 @@ class key_folder {
   std::filesystem::path path_;
 };
 
+/// Port 7400 of the address at which the first seed, or any other machine, reaches this one. Throws
+/// `std::invalid_argument` if there is none.
+std::string default_listen(const std::vector<std::string>& seeds);
+
 /// The default folder, in $XDG_CONFIG_HOME or in the home of the user.
 std::string default_keys();
 

@@ -239,13 +239,7 @@ void use_keys(arguments& given) {
   given.agent.keys = given.keys;
   folder.apply(node);
   node.name = machine_name(given);
-  if (!given.listen.empty()) return;
-  const std::string seed = node.seeds.empty() ? "" : node.seeds.front();  // tcp://ADDRESS:PORT/KEY
-  const std::string address = program::own_address(seed.empty() ? "" : seed.substr(6, seed.rfind(':') - 6));
-  if (address.empty())
-    throw std::invalid_argument(
-        "this machine has no address at which others reach it: choose one with --listen tcp://ADDRESS:7400");
-  node.listen = fmt::format("tcp://{}:7400", address);
+  if (given.listen.empty()) node.listen = program::default_listen(node.seeds);
 }
 
 int run_agent(arguments& given) {

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "database.hpp"
+
+#include <span>
+#include <stdexcept>
+#include <utility>
+
+namespace redis {
+namespace {
+
+struct free_string {
+  void operator()(api::string* text) const { api::FreeString(nullptr, text); }
+};
+using owned_string = std::unique_ptr<api::string, free_string>;
+
+owned_string own(std::string_view text) {
+  return owned_string(api::CreateString(nullptr, text.data(), text.size()));
+}
+
+std::string text_in(api::reply* raw) {
+  std::size_t size = 0;
+  const char* const text = api::CallReplyStringPtr(raw, &size);
+  return text == nullptr ? std::string() : std::string(text, size);
+}
+
+void add_texts(api::reply* raw, std::vector<std::string>& to) {
+  const int type = api::CallReplyType(raw);
+  if (type == api::string_reply) to.push_back(text_in(raw));
+  if (type != api::array_reply && type != api::set_reply) return;
+  const auto& element = type == api::set_reply ? api::CallReplySetElement : api::CallReplyArrayElement;
+  for (std::size_t i = 0; i < api::CallReplyLength(raw); ++i) add_texts(element(raw, i), to);
+}
+
+std::unique_ptr<api::key, void (*)(api::key*)> peek(api::context* context, std::string_view key) {
+  return {api::OpenKey(context, own(key).get(), api::peek), api::CloseKey};
+}
+
+}  // namespace
+
+std::string_view view(const api::string* text) {
+  std::size_t size = 0;
+  const char* const begin = api::StringPtrLen(text, &size);
+  return {begin, size};
+}
+
+std::string lower(std::string_view text) {
+  std::string made(text);
+  for (char& each : made) each = each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
+  return made;
+}
+
+reply::reply(api::reply* owned) : raw_(owned, api::FreeCallReply) {
+  if (!raw_)
+    throw std::runtime_error("Redis lacks a command that the module needs: remove rename-command for it");
+}
+
+std::string reply::text() const { return text_in(get()); }
+
+std::vector<std::string> reply::texts(api::reply* in) {
+  std::vector<std::string> all;
+  add_texts(in, all);
+  return all;
+}
+
+reply database::call(const char* command, const std::vector<std::string_view>& words) const {
+  boost::container::small_vector<owned_string, 4> owned;
+  boost::container::small_vector<api::string*, 4> arguments;
+  for (const std::string_view each : words) arguments.push_back(owned.emplace_back(own(each)).get());
+  return reply(api::Call(context_, command, "!v", arguments.data(), arguments.size()));
+}
+
+std::optional<kind> database::type_of(std::string_view key) const {
+  switch (api::KeyType(peek(context_, key).get())) {
+    case api::string_key:
+      return kind::string;
+    case api::hash_key:
+      return kind::hash;
+    case api::set_key:
+      return kind::set;
+    case api::scores_key:
+      return kind::scores;
+    default:
+      return std::nullopt;
+  }
+}
+
+std::int64_t database::deadline_of(std::string_view key) const {
+  const auto found = peek(context_, key);
+  const long long at = found ? api::GetAbsExpire(found.get()) : -1;
+  return at < 0 ? never : at;
+}
+
+// Not with StringDMA, which frees a value that the running command may still use.
+std::optional<std::string> database::text_of(std::string_view key, const slot& at) const {
+  const reply found = at.type == kind::string
+                          ? call("get", {key})
+                          : call(at.type == kind::hash ? "hget" : "zscore", {key, at.member});
+  return found.null() || found.failed() ? std::nullopt : std::optional(found.text());
+}
+
+std::vector<change> database::read(std::string_view key) const {
+  std::vector<change> all{{change::drop}};
+  const auto type = type_of(key);
+  if (type == kind::string) {
+    all.push_back({change::put, {}, call("get", {key}).text()});
+  } else if (type == kind::set) {
+    for (std::string& member : call("smembers", {key}).texts())
+      all.push_back({change::put, {*type, std::move(member)}});
+  } else if (type) {
+    auto pairs =
+        (type == kind::hash ? call("hgetall", {key}) : call("zrange", {key, "0", "-1", "withscores"}))
+            .texts();
+    for (std::size_t i = 0; i + 1 < pairs.size(); i += 2)
+      all.push_back({change::put, {*type, std::move(pairs[i])}, std::move(pairs[i + 1])});
+  }
+  if (const std::int64_t at = deadline_of(key); at != never)
+    all.push_back({.does = change::expire, .number = at});
+  return all;
+}
+
+void database::for_each_key(const std::function<void(const std::string&)>& visit) const {
+  std::string cursor = "0";
+  do {
+    const std::vector<std::string> found = call("scan", {cursor, "count", "1000"}).texts();
+    cursor = found.at(0);
+    for (const std::string& key : std::span(found).subspan(1)) visit(key);
+  } while (cursor != "0");
+}
+
+void database::write(std::string_view key, const slot& at, const std::optional<std::string>& text) const {
+  switch (at.type) {
+    case kind::string:
+      return void(call("set", {key, text.value(), "keepttl"}));
+    case kind::hash:
+      return void(text ? call("hset", {key, at.member, *text}) : call("hdel", {key, at.member}));
+    case kind::set:
+      return void(call(text ? "sadd" : "srem", {key, at.member}));
+    case kind::scores:
+      return void(text ? call("zadd", {key, *text, at.member}) : call("zrem", {key, at.member}));
+  }
+}
+
+void database::set_deadline(std::string_view key, std::int64_t at) const {
+  if (deadline_of(key) != at)
+    at == never ? call("persist", {key}) : call("pexpireat", {key, std::to_string(at)});
+}
+
+}  // namespace redis

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A module that lets unchanged Redis servers share keys, and take writes everywhere; see docs/redis.md. This
+// file connects the callbacks of Redis to the parts of the module. No exception leaves it.
+#include <cstdlib>
+#include <exception>
+#include <span>
+#include <stdexcept>
+#include <utility>
+
+#include <hearsay/version.hpp>
+
+#include "admin.hpp"
+#include "bridge.hpp"
+#include "writes.hpp"
+
+namespace redis {
+namespace {
+
+void schedule_tick();
+
+struct parts {
+  parts(api::context* context, const settings& given)
+      : shared(given, schedule_tick), written(context, shared), commands(shared) {}
+
+  bridge shared;
+  writes written;
+  admin commands;
+};
+
+// They last as long as the process.
+api::context* detached = nullptr;
+parts* loaded = nullptr;
+
+void warn(const char* text) { api::Log(detached, "warning", "%s", text); }
+
+void logging_errors(const auto& work) noexcept {
+  try {
+    work();
+  } catch (const std::exception& error) {
+    warn(error.what());
+  }
+}
+
+// A server must not answer with keys that the cluster may have deleted. It ends without touching its files.
+void start(api::context* context) noexcept {
+  if (loaded->shared.started()) return;
+  try {
+    const int selected = api::GetSelectedDb(context);
+    api::SelectDb(context, 0);
+    loaded->shared.start(database(context));
+    api::SelectDb(context, selected);
+  } catch (const std::exception& error) {
+    warn(error.what());
+    std::_Exit(1);
+  }
+}
+
+void on_tick(api::context* context, void*) {
+  logging_errors([&] { loaded->shared.tick(database(context)); });
+}
+
+// Only the serving thread may set a timer, and only a timer never fires within a script.
+void schedule_tick() {
+  api::EventLoopAddOneShot(
+      [](void*) { api::CreateTimer(detached, loaded->shared.given().delay.count(), on_tick, nullptr); },
+      nullptr);
+}
+
+void save_regularly(api::context*, void*) {
+  logging_errors([] { loaded->commands.save(); });
+  api::CreateTimer(detached, 10'000, save_regularly, nullptr);
+}
+
+void on_event(api::context* context, api::event event, std::uint64_t step, void*) {
+  if (event.id == api::event_loop.id && step == api::before_sleep && !loaded->shared.started() &&
+      api::AvoidReplicaTraffic() == 0)
+    start(context);
+  if (event.id == api::loading.id && step == api::loading_ended) loaded->shared.reloaded();
+  if (event.id == api::shutdown.id) {
+    logging_errors([] { loaded->commands.save(); });
+    logging_errors([] { loaded->shared.stop(); });
+  }
+}
+
+int on_evicted(api::context* context, int, const char*, api::string* key) {
+  if (api::GetSelectedDb(context) == 0 && loaded->shared.given().shares(view(key)))
+    logging_errors([&] { loaded->shared.evicted(view(key)); });
+  return api::ok;
+}
+
+std::vector<std::string> texts_of(api::string** first, api::string** end) {
+  std::vector<std::string> all;
+  for (const api::string* each : std::span(first, end)) all.emplace_back(view(each));
+  return all;
+}
+
+int answering_errors(api::context* client, const auto& work) noexcept {
+  try {
+    work();
+  } catch (const std::exception& error) {
+    reply_error(client, error);
+  }
+  return api::ok;
+}
+
+int on_write(api::context* client, api::string** words, int count) {
+  start(client);
+  return answering_errors(client, [&] { loaded->written.run(client, {words + 1, words + count}); });
+}
+
+template <auto Command>
+int on_admin(api::context* client, api::string** words, int count) {
+  return answering_errors(client,
+                          [&] { (loaded->commands.*Command)(client, texts_of(words + 1, words + count)); });
+}
+
+void load(api::context* context, const std::vector<std::string>& arguments) {
+  if ((api::GetContextFlags(context) & (api::is_replica | api::is_cluster)) != 0)
+    throw std::runtime_error(
+        "a replica or a node of Redis Cluster cannot share keys: load the module on a single primary");
+  settings given(arguments);
+  given.node.log = [](std::string_view line) { warn(std::string(line).c_str()); };
+  api::SelectDb(context, 0);
+  bridge::check_existing(given, database(context));  // MODULE LOAD fails here, and the server goes on
+  loaded = new parts(context, given);
+  api::CreateCommand(context, "hearsay.write", on_write, "write no-monitor no-slowlog", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.members", on_admin<&admin::members>, "", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.sync", on_admin<&admin::sync>, "", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.online", on_admin<&admin::online>, "admin", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.keys", on_admin<&admin::keys>, "admin", 0, 0, 0);
+  api::RegisterCommandFilter(
+      context, [](api::filter* command) noexcept { loaded->written.filter(command); }, api::not_own_calls);
+  api::RegisterInfoFunc(context, [](api::info* to, int crashed) {
+    if (crashed == 0) logging_errors([&] { loaded->commands.info(to); });
+  });
+  api::SubscribeToKeyspaceEvents(context, api::evictions, on_evicted);
+  for (const api::event each : {api::event_loop, api::loading, api::shutdown})
+    api::SubscribeToServerEvent(context, each, on_event);
+  save_regularly(context, nullptr);
+  api::Log(context, "notice", "sharing keys as %s at %s", given.node.name.c_str(),
+           loaded->shared.node().endpoint().c_str());
+}
+
+}  // namespace
+}  // namespace redis
+
+extern "C" [[gnu::visibility("default")]] int RedisModule_OnLoad(redis::api::context* context,
+                                                                 redis::api::string** words, int count) {
+  using namespace redis;
+  if (const char* const missing = api::load(context)) {
+    api::Log(context, "warning", "this server lacks %s: hearsay needs Redis 7.0 or later, or Valkey",
+             missing);
+    return api::failed;
+  }
+  if (api::IsModuleNameBusy("hearsay") != 0) return api::failed;
+  api::SetModuleAttribs(context, "hearsay",
+                        HEARSAY_VERSION_MAJOR * 10'000 + HEARSAY_VERSION_MINOR * 100 + HEARSAY_VERSION_PATCH,
+                        1);
+  detached = api::GetDetachedThreadSafeContext(context);
+  logging_errors([&] { load(context, texts_of(words, words + count)); });
+  return loaded == nullptr ? api::failed : api::ok;
+}
+
+// Writes after MODULE UNLOAD would stay on this server without a word.
+extern "C" [[gnu::visibility("default")]] int RedisModule_OnUnload(redis::api::context*) {
+  return redis::api::failed;
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <hearsay/node/options.hpp>
+
+namespace redis {
+
+/// The limit of a shared key, member or value, in bytes.
+inline constexpr std::size_t longest_word = std::size_t{4} << 20;
+
+/// The arguments of the module; see docs/redis.md.
+struct settings {
+  /// Reads pairs of a name and a value, and the keys of a closed cluster, which it joins if it has to. Throws
+  /// an exception that says what is wrong.
+  explicit settings(const std::vector<std::string>& words);
+
+  bool shares(std::string_view key) const {
+    return prefixes.empty() ||
+           std::ranges::any_of(prefixes, [&](const auto& each) { return key.starts_with(each); });
+  }
+
+  hearsay::node_options node;
+  std::string keys;  ///< the folder of the cluster's keys, or empty
+  std::vector<std::string> prefixes;
+  std::chrono::milliseconds delay{2};
+  bool may_flush = false;
+  enum { refuse, adopt, discard } existing = refuse;
+};
+
+}  // namespace redis
