@@ -169,7 +169,12 @@ void add_commands(CLI::App& app, arguments& given) {
 
   auto& incr = add_command(app, given, "incr", operation::incr, "Add to a counter and print the new count");
   incr.add_option("NAME", wanted.name, "Name of a pn_counter, or with a key, of a counter_map")->required();
-  const auto set_amount = [&wanted](const std::string& text) { wanted.amount = parse_amount(text); };
+  const auto set_amount = [&wanted, &incr](std::string text) {
+    if (!parse_number<std::int64_t>(text)) {  // the message then names all words that are wrong
+      for (const std::string& extra : incr.get_parent()->remaining(true)) text += ' ' + extra;
+    }
+    wanted.amount = parse_amount(text);
+  };
   incr.add_option_function<std::string>("KEY", set_key, "Needs an amount");
   incr.add_option_function<std::string>("AMOUNT", set_amount, "May be negative; default: 1");
   incr.callback([&wanted, &incr, set_amount] {

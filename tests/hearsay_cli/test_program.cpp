@@ -537,6 +537,7 @@ TEST_CASE("commands tell scripts what they need to know") {
   const auto unknown = one({"frobnicate", "it"});
   CHECK(unknown.code == 2);
   CHECK(unknown.text.find("no command frobnicate") != std::string::npos);
+  CHECK(one({"incr", "visits", "5", "apples", "pears"}).text.find("apples pears") != std::string::npos);
   CHECK(one({"incr", "visits", "x", "5", "apples", "pears"}).text.find("apples pears") != std::string::npos);
   CHECK(one({"incr", "--quickly", "visits"}).code == 2);
   const auto all = run(home.path("none"), {"--help-all"});
