@@ -133,11 +133,19 @@ void admin::info(api::info* to) {
   };
   const hearsay::node& node = shared_.node();
   const hearsay::node_stats stats = node.stats();
-  const auto problems = node.health();
+  const auto members = node.members();
+  auto problems = node.health();
+  for (const auto& [id, member] : members) {
+    const auto theirs = member.profile.tags.find("prefixes");
+    if (theirs != member.profile.tags.end() &&
+        theirs->second != shared_.given().node.gossip.members->tags.at("prefixes"))
+      problems.push_back(
+          {{}, member.profile.name, "it shares other keys: give all servers the same 'prefix'"});
+  }
   add("name", shared_.given().node.name);
   add("endpoint", node.endpoint());
   add("online", node.online() ? 1 : 0);
-  add("members", node.members().size());
+  add("members", members.size());
   add("members_behind",
       std::ranges::count_if(stats.unacknowledged, [](const auto& each) { return each.second != 0; }));
   add("copying", stats.transferring ? 1 : 0);
@@ -145,7 +153,8 @@ void admin::info(api::info* to) {
   add("bytes_received", stats.transport.bytes_received);
   add("problems", problems.size());
   for (std::size_t i = 0; i < problems.size(); ++i)
-    add(fmt::format("problem{}", i), problems[i].name + ' ' + problems[i].text);
+    add(fmt::format("problem{}", i),
+        problems[i].name + (problems[i].name.empty() ? "" : ": ") + problems[i].text);
 }
 
 }  // namespace redis

@@ -24,7 +24,7 @@ using command = int(context*, string**, int);
 
 inline constexpr int ok = 0, failed = 1;
 inline constexpr int peek = 1 | 1 << 16;  // reads a key, which does not count as its use
-inline constexpr int is_replica = 1 << 3, is_cluster = 1 << 5, cannot_block = 1 << 21;
+inline constexpr int in_script = 1, is_replica = 1 << 3, is_cluster = 1 << 5, cannot_block = 1 << 21;
 inline constexpr int evictions = 1 << 9, not_own_calls = 1;
 inline constexpr int string_key = 1, hash_key = 3, set_key = 4, scores_key = 5;
 inline constexpr int string_reply = 0, error_reply = 1, integer_reply = 2, array_reply = 3, null_reply = 4,

@@ -4,11 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <stdexcept>
 #include <utility>
 
-#include "../hearsay/system.hpp"
+#include "adoption.hpp"
 
 namespace redis {
 namespace {
@@ -19,14 +18,6 @@ constexpr std::size_t most_behind = 4;
 constexpr std::size_t slots_at_once = 4096;
 constexpr auto sweep_pause = 100ms;
 constexpr std::int64_t keep_ended = 60'000;  // ms, for extensions that are on their way, and for other clocks
-
-// The file says that the folder has all shared keys of this server, so that Redis' own copies do not count.
-std::filesystem::path marker(const settings& given) {
-  return std::filesystem::path(given.node.data_dir) / "started";
-}
-bool first_start(const settings& given) {
-  return given.node.data_dir.empty() || !std::filesystem::exists(marker(given));
-}
 
 // Whether a member may have writes that it cannot deliver. A server that has restarted has several entries.
 bool any_cut_off(const hearsay::node& node) {
@@ -78,49 +69,26 @@ void bridge::require_working() {
   throw std::runtime_error("shared keys take no writes, since " + failure_);
 }
 
-void bridge::check_existing(const settings& given, const database& redis) {
-  if (!first_start(given) || given.existing == settings::discard) return;
-  redis.for_each_key([&](const std::string& key) {
-    if (!given.shares(key)) return;
-    if (given.existing != settings::adopt)
-      throw std::runtime_error(
-          fmt::format("Redis has the shared key '{}', which the module does not know. Add 'existing adopt' "
-                      "to share such keys, or 'existing discard' to delete them here, or choose a 'prefix'",
-                      key));
-    const auto large = [&](const change& each) {
-      return std::max({key.size(), each.text.size(), each.at.member.size()}) > longest_word;
-    };
-    if (redis.type_of(key) ? std::ranges::any_of(redis.read(key), large)
-                           : redis.call("exists", {key}).integer() != 0)
-      throw std::runtime_error(
-          fmt::format("the key '{}' has a type that does not merge, or a value of more than {} bytes: "
-                      "delete it, or choose a 'prefix' without it",
-                      key, longest_word));
-  });
-}
-
 void bridge::start(const database& redis) {
   started_ = true;
-  const bool first = !std::exchange(adopted_, true) && first_start(given_);
-  if (first) check_existing(given_, redis);
+  const auto adopted =
+      std::exchange(adopted_, true) ? std::vector<std::string>() : keys_to_adopt(given_, redis);
+  // A key that the cluster has stays as it is. The copy of a counter would add to the original.
+  if (!adopted.empty() && !given_.node.seeds.empty()) node_.catch_up(3s, 1h);
   settled([&](keyspace& state, hearsay::replica& me) {
-    if (first && given_.existing == settings::adopt) {
-      redis.for_each_key([&](const std::string& key) {
-        if (!given_.shares(key)) return;
-        for (const change& each : redis.read(key)) {
-          if (each.does != change::drop) state.apply(me, key, each);
-        }
-      });
+    for (const std::string& key : adopted) {
+      if (state.type_of(key)) continue;
+      for (const change& each : redis.read(key)) state.apply(me, key, each);
     }
     state.watch(&unshown_);
     show_all(redis, state);
   });
-  if (!first || given_.node.data_dir.empty()) return;
-  node_.sync();
-  program::write_file(marker(given_), {});
+  if (!adopted.empty()) node_.sync();
+  save_prefixes(given_);
 }
 
-void bridge::stop() {
+void bridge::stop(bool within_script) {
+  if (within_script) open_ = {};
   settled([](keyspace&, hearsay::replica&) {});
   node_.leave();
   worker_ = {};

@@ -35,15 +35,13 @@ class bridge {
   hearsay::node& node() { return node_; }
   const settings& given() const { return given_; }
 
-  /// Throws `std::runtime_error` if Redis has shared keys that the module can neither adopt nor discard.
-  static void check_existing(const settings& given, const database& redis);
-  /// Replaces the shared keys that Redis has loaded by those of the node.
+  /// Replaces the shared keys that Redis has loaded by those of the node. Throws as `keys_to_adopt`.
   void start(const database& redis);
   bool started() const { return started_; }
   /// Notes that Redis has loaded a file again.
   void reloaded() { started_ = false; }
-  /// Hands over the last changes, and leaves the cluster.
-  void stop();
+  /// Hands over the last changes, and leaves the cluster. A window with half a script is dropped.
+  void stop(bool within_script);
 
   /// Throws `std::runtime_error` if a write would stay on this server.
   void require_working();

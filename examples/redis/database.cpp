@@ -49,11 +49,6 @@ std::string lower(std::string_view text) {
   return made;
 }
 
-reply::reply(api::reply* owned) : raw_(owned, api::FreeCallReply) {
-  if (!raw_)
-    throw std::runtime_error("Redis lacks a command that the module needs: remove rename-command for it");
-}
-
 std::string reply::text() const { return text_in(get()); }
 
 std::vector<std::string> reply::texts(api::reply* in) {
@@ -66,7 +61,11 @@ reply database::call(const char* command, const std::vector<std::string_view>& w
   boost::container::small_vector<owned_string, 4> owned;
   boost::container::small_vector<api::string*, 4> arguments;
   for (const std::string_view each : words) arguments.push_back(owned.emplace_back(own(each)).get());
-  return reply(api::Call(context_, command, "!v", arguments.data(), arguments.size()));
+  reply made(api::Call(context_, command, "!v", arguments.data(), arguments.size()));
+  if (made.get() == nullptr)
+    throw std::runtime_error(std::string(command) +
+                             " is a command that the module needs: remove its rename-command");
+  return made;
 }
 
 std::optional<kind> database::type_of(std::string_view key) const {
@@ -113,7 +112,7 @@ std::vector<change> database::read(std::string_view key) const {
     for (std::size_t i = 0; i + 1 < pairs.size(); i += 2)
       all.push_back({change::put, {*type, std::move(pairs[i])}, std::move(pairs[i + 1])});
   }
-  if (const std::int64_t at = deadline_of(key); at != never)
+  if (const std::int64_t at = deadline_of(key); at != never || (type && type != kind::string))
     all.push_back({.does = change::expire, .number = at});
   return all;
 }

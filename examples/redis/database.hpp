@@ -20,8 +20,7 @@ std::string lower(std::string_view text);
 /// The answer of Redis to a call.
 class reply {
  public:
-  /// Throws `std::runtime_error` if Redis has not run the command.
-  explicit reply(api::reply* owned);
+  explicit reply(api::reply* owned) : raw_(owned, api::FreeCallReply) {}
 
   api::reply* get() const { return raw_.get(); }
   bool failed() const { return api::CallReplyType(get()) == api::error_reply; }

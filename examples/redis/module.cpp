@@ -79,7 +79,7 @@ void on_event(api::context* context, api::event event, std::uint64_t step, void*
   if (event.id == api::loading.id && step == api::loading_ended) loaded->shared.reloaded();
   if (event.id == api::shutdown.id) {
     logging_errors([] { loaded->commands.save(); });
-    logging_errors([] { loaded->shared.stop(); });
+    logging_errors([&] { loaded->shared.stop((api::GetContextFlags(context) & api::in_script) != 0); });
   }
 }
 
@@ -119,12 +119,14 @@ void load(api::context* context, const std::vector<std::string>& arguments) {
   if ((api::GetContextFlags(context) & (api::is_replica | api::is_cluster)) != 0)
     throw std::runtime_error(
         "a replica or a node of Redis Cluster cannot share keys: load the module on a single primary");
+  // Commands that wait in a transaction, or that block, would pass the filter.
+  if (database(context).call("info", {"clients"}).text().find("connected_clients:0\r") == std::string::npos)
+    throw std::runtime_error("a running server cannot begin to share keys: start it with 'loadmodule'");
   settings given(arguments);
   given.node.log = [](std::string_view line) { warn(std::string(line).c_str()); };
-  api::SelectDb(context, 0);
-  bridge::check_existing(given, database(context));  // MODULE LOAD fails here, and the server goes on
   loaded = new parts(context, given);
-  api::CreateCommand(context, "hearsay.write", on_write, "write no-monitor no-slowlog", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.write", on_write, "write deny-oom no-monitor no-slowlog", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.remove", on_write, "write no-monitor no-slowlog", 0, 0, 0);
   api::CreateCommand(context, "hearsay.members", on_admin<&admin::members>, "", 0, 0, 0);
   api::CreateCommand(context, "hearsay.sync", on_admin<&admin::sync>, "", 0, 0, 0);
   api::CreateCommand(context, "hearsay.online", on_admin<&admin::online>, "admin", 0, 0, 0);

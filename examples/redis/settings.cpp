@@ -8,6 +8,8 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include <hearsay/wire.hpp>
+
 #include "../hearsay/key_folder.hpp"
 #include "numbers.hpp"
 
@@ -62,6 +64,7 @@ settings::settings(const std::vector<std::string>& words) : node{.data_dir = "he
     } else if (name == "join") {
       invitation = value;
     } else if (name == "prefix") {
+      require(!value.ends_with('*'), "the beginning of the keys, without a pattern");
       prefixes.push_back(value);
     } else if (name == "delay") {
       delay = std::chrono::milliseconds(to_integer(value).value_or(0));
@@ -76,6 +79,11 @@ settings::settings(const std::vector<std::string>& words) : node{.data_dir = "he
       existing = value == "adopt" ? adopt : discard;
     }
   }
+  if (prefixes.empty()) prefixes.emplace_back();
+  std::ranges::sort(prefixes);
+  if (node.data_dir.empty() && existing == adopt)
+    throw std::invalid_argument(
+        "'existing adopt' needs a 'data-dir', or each start would bring back deleted keys");
   if (!node.data_dir.empty()) node.data_dir = std::filesystem::absolute(node.data_dir);
   if (keys.empty() && !invitation.empty()) throw std::invalid_argument("'join' needs 'keys FOLDER', too");
   const program::key_folder folder(keys);
@@ -91,6 +99,8 @@ settings::settings(const std::vector<std::string>& words) : node{.data_dir = "he
   if (node.listen.empty())
     node.listen = keys.empty() ? "tcp://127.0.0.1:7400" : program::default_listen(node.seeds);
   set_limits(node);
+  node.gossip.members->tags["prefixes"] =
+      std::to_string(hearsay::wire::hash(hearsay::wire::encode(prefixes)));
 }
 
 }  // namespace redis

@@ -15,16 +15,17 @@ namespace redis {
 /// The limit of a shared key, member or value, in bytes.
 inline constexpr std::size_t longest_word = std::size_t{4} << 20;
 
+inline bool begins_with_any(std::string_view key, const std::vector<std::string>& prefixes) {
+  return std::ranges::any_of(prefixes, [&](const std::string& each) { return key.starts_with(each); });
+}
+
 /// The arguments of the module; see docs/redis.md.
 struct settings {
   /// Reads pairs of a name and a value, and the keys of a closed cluster, which it joins if it has to. Throws
   /// an exception that says what is wrong.
   explicit settings(const std::vector<std::string>& words);
 
-  bool shares(std::string_view key) const {
-    return prefixes.empty() ||
-           std::ranges::any_of(prefixes, [&](const auto& each) { return key.starts_with(each); });
-  }
+  bool shares(std::string_view key) const { return begins_with_any(key, prefixes); }
 
   hearsay::node_options node;
   std::string keys;  ///< the folder of the cluster's keys, or empty

@@ -15,8 +15,8 @@ bool write_command::has(std::string_view option, std::size_t from, std::size_t t
 }
 
 bool write_command::run() {
-  // Replicated, in the client's protocol, under its ACL, within maxmemory, with errors as replies.
-  result_.emplace(api::Call(context_, (*this)[0].data(), "!0CMEv", words_.data() + 1, words_.size() - 1));
+  // Replicated, in the client's protocol, under its ACL, with errors as replies.
+  result_.emplace(api::Call(context_, (*this)[0].data(), "!0CEv", words_.data() + 1, words_.size() - 1));
   api::ReplyWithCallReply(context_, result_->get());
   return !result_->failed();
 }
@@ -24,7 +24,9 @@ bool write_command::run() {
 bool write_command::run_creating(std::size_t key) {
   const bool existed = exists(key);
   if (!run()) return false;
-  if (!existed && exists(key)) tell({change::drop}, key);
+  if (existed || !exists(key)) return true;
+  tell({change::drop}, key);
+  tell({.does = change::expire, .number = never}, key);
   return true;
 }
 
@@ -34,8 +36,11 @@ void write_command::tell(change what, std::size_t key) const {
 
 writes::writes(api::context* context, bridge& to)
     : shared_(to), detached_(api::GetDetachedThreadSafeContext(context)) {
-  constexpr std::string_view own_name = "hearsay.write";
-  prefix_ = api::CreateString(nullptr, own_name.data(), own_name.size());
+  const auto word = [](std::string_view text) {
+    return api::CreateString(nullptr, text.data(), text.size());
+  };
+  write_ = word("hearsay.write");
+  remove_ = word("hearsay.remove");
   const reply all = database(context).call("command", {});
   for (std::size_t i = 0; i < api::CallReplyLength(all.get()); ++i) {
     enum : std::size_t { name_at, arity_at, flags_at, first_key_at, last_key_at };
@@ -49,12 +54,20 @@ writes::writes(api::context* context, bridge& to)
     const std::string name = lower(reply::texts(part(name_at)).at(0));
     commands_[name] = {
         .writes = flagged("write") || name == "xgroup",  // whose subcommands have the flag
+        .grows = flagged("denyoom"),
         .single_key = number(first_key_at) == 1 && number(last_key_at) == 1 && !flagged("movablekeys"),
         .arity = number(arity_at),
         .merges = rule_of(name)};
   }
-  for (const char* name : {"flushall", "flushdb", "swapdb", "replicaof", "slaveof", "failover"})
+  for (const char* name : {"flushall", "flushdb", "swapdb", "replicaof", "slaveof", "failover"}) {
+    if (!commands_.contains(name)) continue;
     commands_[name].writes = commands_[name].whole_database = true;
+    // Redis lists a renamed command under its original name. It has no keys by which the filter could know
+    // it.
+    if (database(context).call("command", {"info", name}).texts().empty())
+      throw std::runtime_error(
+          fmt::format("the module cannot guard a renamed {}: rename it to \"\", or use an ACL", name));
+  }
 }
 
 bool writes::description::fits(std::size_t words) const {
@@ -86,7 +99,7 @@ void writes::filter(api::filter* command) const {
   if (!known.fits(words.size())) return;  // Redis refuses it
   const auto is_shared = [&](std::size_t i) { return shared_.given().shares(view(words[i])); };
   if (known.whole_database || std::ranges::any_of(keys_of(known, {words.data(), words.size()}), is_shared))
-    api::CommandFilterArgInsert(command, 0, api::HoldString(nullptr, prefix_));
+    api::CommandFilterArgInsert(command, 0, api::HoldString(nullptr, known.grows ? write_ : remove_));
 }
 
 void writes::run(api::context* context, std::span<api::string*> words) const {
@@ -103,7 +116,8 @@ void writes::run(api::context* context, std::span<api::string*> words) const {
                : "cannot merge with the writes of other servers: use a key outside the module's 'prefix'");
   }
   if (api::GetSelectedDb(context) != 0) {
-    if (lower(command[0]) == "flushdb") return void(command.run());
+    if (const std::string name = lower(command[0]); name == "flushdb" || name == "del")
+      return void(command.run());
     if (!known.whole_database)
       refuse(
           "names a shared key, and those are in database 0: select it, or use a key outside the module's "

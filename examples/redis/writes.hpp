@@ -27,7 +27,8 @@ class write_command {
 
   /// Lets Redis run it, with the rights of the client, and answers the client. False after an error.
   bool run();
-  /// The same for a command that can create a key. A new key does not inherit what an expired one has left.
+  /// The same for a command that can create a key. A new key inherits neither what an expired one has left,
+  /// nor a deadline that this server has not seen.
   bool run_creating(std::size_t key = 1);
   const reply& result() const { return *result_; }
   /// Tells the other servers, unless the key is not shared.
@@ -64,6 +65,7 @@ class writes {
  private:
   struct description {
     bool writes = true;
+    bool grows = false;  // and so maxmemory refuses it
     bool whole_database = false;
     bool single_key = false;  // in word 1
     long long arity = -1;     // negative: at least so many words
@@ -78,7 +80,8 @@ class writes {
 
   bridge& shared_;
   api::context* detached_;
-  api::string* prefix_;
+  api::string* write_;
+  api::string* remove_;  // in its place for a command that does not grow
   boost::unordered_flat_map<std::string, description> commands_;
 };
 

@@ -25,7 +25,8 @@ TEST_CASE("after a partition of 60 s with writes on all sides, counts and sets a
     std::mt19937_64 random(seed);
     sim::cluster all(seed, {.latency_max = 5ms});
     gossip::options options{.seeds = {sim::cluster::name(0)}};
-    options.members = {.retry_min = 250ms, .retry_max = 250ms};  // as in the module
+    options.members.emplace().retry_min = 250ms;  // as in the module
+    options.members->retry_max = 250ms;
     for (int i = 0; i < 3; ++i) all.add(options);
     const auto write = [&](std::size_t i, const std::string& key, const change& what) {
       all[i].update(

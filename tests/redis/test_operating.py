@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: BSL-1.0
 """Restarts, files, replicas and keys."""
 import os
+import shutil
+import socket
 import subprocess
 import tempfile
 
@@ -41,8 +43,38 @@ class Operating(Case):
         a.start()
         until(b.content, before)
 
+    def test_so_do_those_of_a_new_prefix_or_a_lost_folder(self):
+        a, b = both = self.cluster(2, "prefix", "s:")
+        a("INCRBY s:n 10")
+        self.settle(both)
+        a("SET t:k precious"), a("SAVE")
+        a.kill()
+        a.arguments += ["prefix", "t:"]
+        self.assertRaisesRegex(RuntimeError, "t:k", a.start)
+        shutil.rmtree(a.folder / "hearsay")
+        a.arguments += ["existing", "adopt"]
+        a.start()
+        b("INCR s:n")
+        until(lambda: a("MGET s:n t:k"), ["11", "precious"])
+        until(lambda: "same 'prefix'" in b("INFO hearsay"))
+
+    def test_half_a_script_is_not_saved(self):
+        a = self.server(config=["--busy-reply-threshold", "10"])
+        with socket.create_connection(("127.0.0.1", a.port)) as stuck:
+            stuck.sendall(b"""EVAL "redis.call('incr', 'half') while true do end" 0\r\n""")
+            until(lambda: "BUSY" in a("PING"))
+            with socket.create_connection(("127.0.0.1", a.port)) as other:
+                other.sendall(b"SHUTDOWN NOSAVE\r\n")
+                a.process.wait()
+        self.assertIsNone(a.start()("GET half"))
+
+    def test_no_write_gets_past_the_module(self):
+        self.assertRaisesRegex(RuntimeError, "renamed flushall", self.server, config=["--rename-command", "FLUSHALL", "wipe"])
+        running = self.server(module=False, config=["--enable-module-command", "yes"])
+        self.assertIn("error", running("MODULE", "LOAD", os.environ["REDIS_MODULE"], "listen", running.endpoint))
+
     def test_wrong_arguments_are_named(self):
-        for words in (["sead", "x"], ["prefix"], ["delay", "0"], ["seed", "nowhere"], ["join", "x"], ["keys", "missing"]):
+        for words in (["sead", "x"], ["prefix"], ["prefix", "s:*"], ["delay", "0"], ["seed", "nowhere"], ["join", "x"], ["keys", "missing"]):
             self.assertRaisesRegex(RuntimeError, f"<hearsay>.*({'|'.join(words)})", self.server, *words)
 
     def test_a_replica_gets_all_writes(self):

@@ -24,6 +24,7 @@ CONFLICTS = [
     ("SET K a", f"PEXPIREAT K {LATE + 9}", f"PEXPIREAT K {LATE}", "a", LATE + 9),
     (f"SET K a PXAT {LATE + 9}", f"PEXPIREAT K {LATE}", "", "a", LATE),
     ("SET K a", "PERSIST K", "EXPIRE K 100", "a", -1),
+    ("", "SADD K a;EXPIRE K 100", "SADD K b", {"a", "b"}, -1),
     ("", "SET K a EX 100", "SET K b", "b", -1),
     ("", f"SET K 0 NX PXAT {LATE};INCR K", f"SET K 0 NX PXAT {LATE};INCR K", "2", LATE),
 ]
@@ -114,6 +115,7 @@ class Rules(Case):
         a("CONFIG SET maxmemory-policy allkeys-random maxmemory 1")
         until(lambda: a("DBSIZE"), 0)
         self.assertIn("maxmemory", a("SET other 1"))
+        self.assertEqual(a("EVAL", "redis.call('del', 'k') return redis.call('set', 'k', 1)", 0), "OK")  # no script stops halfway
         a("CONFIG SET maxmemory 0")
         self.assertEqual(a("INCR n"), 42)
         until(lambda: b("GET n"), "42")
