@@ -8,9 +8,8 @@
 // The first number is the port to listen on, the others are ports of peers. The cursors of the others are
 // highlighted. Ctrl-Z undoes your own last edit, Ctrl-Y repeats it, and Ctrl-Q quits.
 #include <fmt/format.h>
-#include <termios.h>
-#include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <exception>
 #include <mutex>
@@ -26,23 +25,39 @@
 #include <hearsay/crdt/text_history.hpp>
 #include <hearsay/node.hpp>
 
+#include "terminal.hpp"
+
 namespace {
 
-/// Passes on each key at once and does not print it, until the end of the program.
-class raw_terminal {
- public:
-  raw_terminal() {
-    tcgetattr(STDIN_FILENO, &before_);
-    termios raw = before_;
-    raw.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO | ISIG | IEXTEN);
-    raw.c_iflag &= ~static_cast<tcflag_t>(IXON);
-    tcsetattr(STDIN_FILENO, TCSANOW, &raw);
+/// The position at which each row on the screen begins, and one more behind the end.
+std::vector<std::size_t> rows_of(const hearsay::text& text) {
+  const std::size_t width = terminal_size().ws_col - 1U;
+  std::vector<std::size_t> rows{0};
+  for (std::size_t i = 1; i <= text.size(); ++i) {
+    if (text.substr(i - 1, 1) == "\n" || i - rows.back() == width) rows.push_back(i);
   }
-  ~raw_terminal() { tcsetattr(STDIN_FILENO, TCSANOW, &before_); }
+  rows.push_back(text.size() + 1);
+  return rows;
+}
 
- private:
-  termios before_{};
-};
+std::size_t row_at(const std::vector<std::size_t>& rows, std::size_t position) {
+  return static_cast<std::size_t>(std::ranges::upper_bound(rows, position) - rows.begin()) - 1;
+}
+
+/// Where a key takes the cursor.
+std::size_t moved(const hearsay::text& text, std::size_t at, const std::string& key) {
+  const auto rows = rows_of(text);
+  const std::size_t row = row_at(rows, at);
+  const auto in = [&](std::size_t other) {
+    return std::min(rows[other] + at - rows[row], rows[other + 1] - 1);
+  };
+  if (key == "\tleft" && at != 0) return at - 1;
+  if (key == "\tright" && at != text.size()) return at + 1;
+  if (key == "\tup" && row != 0) return in(row - 1);
+  if (key == "\tdown" && row + 2 != rows.size()) return in(row + 1);
+  if (key == "\thome") return rows[row];
+  return key == "\tend" ? rows[row + 1] - 1 : at;
+}
 
 class editor {
  public:
@@ -63,12 +78,8 @@ class editor {
         return;
       }
       const auto size = text.size(), at = text.position(cursor_).value_or(size);
-      auto to = at;
-      if (key == left && at != 0) {
-        --to;
-      } else if (key == right && at != size) {
-        ++to;
-      } else if (key == backspace) {
+      auto to = moved(text, at, key);
+      if (key == backspace) {
         if (at != 0) mine_.erase(text, me, at - 1, 1);
       } else if (key == remove && at != size) {
         mine_.erase(text, me, at, 1);
@@ -85,27 +96,35 @@ class editor {
   }
 
  private:
-  static constexpr std::string_view left = "\x1b[D", right = "\x1b[C", remove = "\x1b[3~", backspace = "\x7f";
+  static constexpr std::string_view remove = "\tdelete", backspace = "\x7f";
   static std::string ctrl(char letter) { return {static_cast<char>(letter & 0x1f)}; }
 
   void draw() {
     const auto others = cursors_.others();
     const std::lock_guard lock(drawing_);
+    const std::size_t height = terminal_size().ws_row - 1U;
     std::string screen = "\x1b[2J\x1b[H";  // clear it, and begin at the top
     note_.read([&](const hearsay::text& text) {
       std::set<std::size_t> highlighted;
       for (const auto& [who, cursor] : others)
         highlighted.insert(text.position(cursor).value_or(text.size()));
       const auto own = text.position(cursor_).value_or(text.size());
-      for (std::size_t i = 0; i <= text.size(); ++i) {
-        const auto character = text.substr(i, 1);
-        const bool visible = !character.empty() && character != "\n";
-        if (own == i) screen += "\x1b[s";  // the terminal remembers this place
-        if (highlighted.contains(i)) screen += "\x1b[7m" + (visible ? character : " ") + "\x1b[0m";
-        if (!visible || !highlighted.contains(i)) screen += character;
+      const auto rows = rows_of(text);
+      const std::size_t row = row_at(rows, own);
+      top_ = std::clamp(top_, row - std::min(row, height - 1), row);
+      for (std::size_t shown = top_; shown < std::min(top_ + height, rows.size() - 1); ++shown) {
+        for (std::size_t i = rows[shown]; i < rows[shown + 1]; ++i) {
+          const auto character = text.substr(i, 1);
+          const bool visible = character >= " ";
+          if (own == i) screen += "\x1b[s";  // the terminal remembers this place
+          if (highlighted.contains(i)) screen += "\x1b[7m" + (visible ? character : " ") + "\x1b[0m";
+          if (visible && !highlighted.contains(i)) screen += character;
+        }
+        screen += '\n';
       }
     });
-    fmt::print("{}\x1b[u", screen);  // back to that place
+    fmt::print("{}\x1b[{}H\x1b[2mCtrl-Q quit  Ctrl-Z undo  Ctrl-Y redo\x1b[0m\x1b[u", screen,
+               height + 1);  // and back to that place
     std::fflush(stdout);
   }
 
@@ -114,15 +133,9 @@ class editor {
   hearsay::text_history mine_;
   hearsay::text_anchor cursor_;  // changes under the lock of the text
   std::mutex drawing_;
+  std::size_t top_ = 0;  // the first row on the screen
   std::vector<hearsay::subscription> subscriptions_;
 };
-
-/// Whether these are all bytes of a key: a character in UTF-8, or a sequence such as "\x1b[3~".
-bool complete(const std::string& key) {
-  const auto first = static_cast<unsigned char>(key[0]);
-  if (first == 0x1b) return key.size() > 1 && (key[1] != '[' || (key.size() > 2 && key.back() >= '@'));
-  return key.size() == (first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4);
-}
 
 }  // namespace
 
@@ -135,10 +148,8 @@ int main(int argc, char** argv) {
     hearsay::node node({.listen = endpoints.front(), .seeds = endpoints, .log = [](std::string_view) {}});
     const raw_terminal keys;
     editor here(node);
-    std::string key;
-    for (char byte = 0; read(STDIN_FILENO, &byte, 1) == 1;) {
-      key += byte;
-      if (complete(key) && !here.press(std::exchange(key, {}))) break;
+    while (const auto key = read_key()) {
+      if (!here.press(*key)) break;
     }
     return 0;
   } catch (const std::exception& error) {

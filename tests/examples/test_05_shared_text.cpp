@@ -26,4 +26,14 @@ TEST_CASE("two editors show the same text, and each other's cursors") {
   CHECK(there.finish() == 0);
 }
 
+TEST_CASE("arrows, Home and End move the cursor, the view follows, and other keys type nothing") {
+  testing::console here({executable, std::to_string(testing::free_port())});
+  here.type("one\ntwo\x1bOP\x1b[A\x1b[H<\x1b[F\x1b>\x1b[B!");  // F1, up, Home, End, Escape, down
+  here.line_ending_with("<one>");
+  here.line_with("two!");
+  here.type(std::string(23, '\n'));
+  CHECK(here.line_ending_with("\x1b[Htwo!").find("Ctrl-Q") != std::string::npos);  // is the first row
+  CHECK(here.finish() == 0);
+}
+
 }  // namespace shared_text_test
