@@ -86,6 +86,11 @@ json backend::answer(web::page& by, const json& asked) {
   };
   const auto revert = [&](bool redo) {
     return [&, redo](const undo_step& step) -> std::optional<undo_step> {
+      // Keys in an open note change nothing out of sight.
+      const std::string within = asked.value("within", "");
+      if (!within.empty() && !step.text.ends_with(' ' + within))
+        throw refused(409,
+                      "Your next step is not in the text of this note. The arrows above the board reach it.");
       if (step.text.empty()) return act(step);
       pages_.revert(by, step.text, redo);
       return step;

@@ -15,6 +15,6 @@ endfunction()
 
 add_library(hearsay_web STATIC guard.cpp object.cpp open_text.cpp pages.cpp server.cpp)
 hearsay_program(hearsay_web)
-hearsay_page(hearsay_web hearsay_js.hpp hearsay.js text.js difference.js field.js)
+hearsay_page(hearsay_web hearsay_js.hpp hearsay.js text.js difference.js runs.js field.js)
 target_include_directories(hearsay_web PUBLIC ${PROJECT_SOURCE_DIR}/examples)
 target_link_libraries(hearsay_web PUBLIC hearsay::node nlohmann_json::nlohmann_json PkgConfig::httplib)

@@ -21,9 +21,9 @@ export function difference(before, after, start = before.length, end = after.len
 
 /**
  * Where two texts differ, word by word, as several such changes with the last one first. Words that occur once in both texts stay, and
- * so do those that occur once between two of them (patience diff). A change can be `within` a word.
+ * so do those that occur once between two of them (patience diff).
  */
-export function differences(before, after, within = true) {
+export function differences(before, after) {
   const words = (text) => text.match(/\p{Ideographic}|[\p{L}\p{N}]*[^\p{L}\p{N}]*/gu);
   const [old, now] = [words(before), words(after)];
   let length = 0;
@@ -36,7 +36,7 @@ export function differences(before, after, within = true) {
     const there = once(now, to, last);
     const kept = ascending([...once(old, from, end)].filter(([word]) => there.has(word)).map(([word, at]) => ({ at, to: there.get(word) })));
     if (kept.length === 0) {
-      const [at, removed, inserted] = within && end - from === 1 && last - to === 1 ? difference(old[from], now[to])
+      const [at, removed, inserted] = end - from === 1 && last - to === 1 ? difference(old[from], now[to])
         : [0, old.slice(from, end).join("").length, now.slice(to, last).join("")];
       steps.push([(starts[from] ?? length) + at, removed, inserted]);
       return;

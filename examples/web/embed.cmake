@@ -14,7 +14,7 @@ foreach(file IN LISTS FILES)
   if(name STREQUAL index.html)
     set(path /)
   endif()
-  string(APPEND files "    {\"${path}\", \"${type_${extension}}; charset=utf-8\", R\"page(${text})page\"},\n")
+  string(APPEND files "    {\"${path}\", \"${type_${extension}}; charset=utf-8\", R\"page(${text})page\"sv},\n")
 endforeach()
-file(WRITE ${OUTPUT} "#pragma once\n#include \"web/server.hpp\"\n\nnamespace {\n"
+file(WRITE ${OUTPUT} "#pragma once\n#include \"web/server.hpp\"\n\nnamespace {\nusing std::literals::operator\"\"sv;  // knows the length without counting\n"
   "constexpr web::file page_files[] = {\n${files}};\n}  // namespace\n")

@@ -35,6 +35,10 @@ export function edit(text, field, history = text) {
       if (field.value !== before) {
         const [at, removed, inserted] = difference(before, field.value, start, field.selectionEnd);
         text.edit(at, removed, typed(inserted));
+        if (field.value !== shown(text.value)) {  // it was refused, or had half a character
+          const [from, count, kept] = difference(field.value, shown(text.value), at);
+          field.setRangeText(kept, from, from + count, "end");
+        }
       }
       start = undefined;  // not every input is preceded by a "beforeinput"
     }
@@ -101,6 +105,7 @@ export function edit(text, field, history = text) {
 
 /** Draws cursors over a field. Each is in a transparent copy of the text. */
 class Cursors {
+  #moved = new Map();  // for each person, where the cursor is, and since when
   #copies = document.createElement("div");
   #window = document.createElement("div");
   #size = new ResizeObserver(() => this.#fit());
@@ -116,10 +121,17 @@ class Cursors {
   }
 
   draw(people, text) {
+    const before = this.#moved;
+    this.#moved = new Map();
     this.#copies.replaceChildren(...people.map(({ key, name, from, to }) => {
       const colour = colour_of(key);
       const label = make("span", { position: "absolute", left: "-2px", bottom: "100%", padding: "0 .3em", borderRadius: "3px", background: colour,
         color: "light-dark(#fff, #000)", font: "600 .7rem/1.3 system-ui, sans-serif", whiteSpace: "nowrap" }, name);
+      // The name covers the line above, so it fades once the person rests.
+      const place = text.slice(Math.max(to - 8, 0), to) + (to - from);
+      const since = before.get(key)?.place === place ? before.get(key).since : performance.now();
+      this.#moved.set(key, { place, since });
+      label.animate({ opacity: 0 }, { delay: since + 2000 - performance.now(), duration: 300, fill: "forwards" });
       const cursor = make("span", { position: "relative", borderLeft: `2px solid ${colour}`, marginRight: "-2px" }, label);
       cursor.className = "cursor";
       const selection = make("span", { background: `color-mix(in srgb, ${colour} 30%, transparent)` }, text.slice(from, to));

@@ -8,9 +8,10 @@
 //     likes.add(1);
 "use strict";
 
-import { Text } from "./text.js";
+import { Text, well_formed } from "./text.js";
 
 const storage = "hearsay ";  // keys in the session storage, which survives a reload
+const unsent = "hearsay unsent ";  // with the id of a page that was left, a key in the local storage
 
 /** A request that the node has refused, with its reason and an HTTP status. */
 export class Refused extends Error {
@@ -23,12 +24,15 @@ export class Refused extends Error {
 /**
  * A connection to the node that has served this page. Requests wait until the node answers, and each is carried out once.
  * Events: "lost" and "found" when the connection breaks and when it is there again, "refused" with a Refused as `detail`
- * when an edit of a text was refused.
+ * when an edit of a text was refused, "progress" when `saved` may have changed.
  */
 export class Node extends EventTarget {
   me = "";    // the key of this page among the people at a text
   name = "";  // of people who have not entered one
-  #page = sessionStorage[storage + "page"] ?? random();
+  #page;
+  #run;  // of the node
+  #end = new AbortController();
+  #heir;  // a connection that sends what a closed page has left
   #objects = new Map();
   #requests = [];
   #asking = false;
@@ -37,15 +41,38 @@ export class Node extends EventTarget {
   #alarm;
   #answers;     // wakes a request that waits for the node
 
-  constructor() {
+  /** Continues the page that this tab has shown last, or a page that was `closed`. */
+  constructor(closed) {
     super();
-    for (const what of JSON.parse(sessionStorage[storage + "requests"] ?? "[]")) this.#requests.push({ what });
-    for (const key of ["requests", "page"]) delete sessionStorage[storage + key];  // so that a copy of this tab gets an id of its own
-    for (const name of Text.saved()) this.text(name);
-    addEventListener("pagehide", () => this.#save());
+    this.#page = closed ?? sessionStorage[storage + "page"] ?? random();
+    delete sessionStorage[storage + "page"];  // so that a copy of this tab gets an id of its own
+    const key = unsent + this.#page;
+    const { run, requests = [], texts = {} } = JSON.parse(localStorage[key] ?? "{}");
+    delete localStorage[key];
+    this.#run = run;
+    for (const what of requests) this.#requests.push({ what });
+    for (const [name, saved] of Object.entries(texts)) this.#open(name, () => new Text(this, name, "", saved));
+    const { signal } = this.#end;
+    let kept = false;
+    addEventListener("pagehide", () => {
+      if (!closed) sessionStorage[storage + "page"] = this.#page;
+      if ((kept = !this.saved)) this.#save(key);
+      else delete localStorage[key];
+    }, { signal });
+    addEventListener("pageshow", () => {  // the browser has kept the page, and another one may have sent its changes
+      if (kept && !localStorage[key]) this.#close(), location.reload();
+      delete localStorage[key];
+    }, { signal });
+    if (!closed) this.addEventListener("found", () => this.#inherit());
     this.#connect();
     this.#work();
   }
+
+  /** Whether the node has all that was done at this page. */
+  get saved() { return this.#unanswered().length === 0 && ![...this.#objects.values()].some((each) => each.save?.()); }
+
+  /** Reports that an edit was refused. */
+  refuse(reason, status) { this.dispatchEvent(new CustomEvent("refused", { detail: new Refused(reason, status) })); }
 
   /** Opens a text. `known` is shown until it arrives. */
   text(name, known = "") { return this.#open(name, () => new Text(this, name, known)); }
@@ -57,11 +84,12 @@ export class Node extends EventTarget {
 
   /**
    * Sends a request, or what a function returns when its turn comes. Returns a promise of the answer, which can fail with Refused.
-   * Requests that are not answered when the page is reloaded are sent again, except those of functions.
+   * Requests that are not answered when the page is reloaded or closed are sent again, except those of functions.
    */
   ask(what) {
     return new Promise((done, fail) => {
       this.#requests.push({ what: typeof what === "function" ? what : { id: random(), ...what }, done, fail });
+      this.dispatchEvent(new Event("progress"));
       this.#work();
     });
   }
@@ -99,13 +127,18 @@ export class Node extends EventTarget {
     if (this.#asking) return;
     this.#asking = true;
     for (let next; (next = this.#requests[0]);) {
-      next.body ??= JSON.stringify({ page: this.#page, id: random(), ...(typeof next.what === "function" ? next.what() : next.what) });
+      next.body ??= JSON.stringify({ page: this.#page, id: random(), ...(typeof next.what === "function" ? next.what() : next.what) },
+        (_, value) => typeof value === "string" ? well_formed(value) : value);
       let response;
       let answer;
       try {
         response = await fetch("/hearsay/ask", { method: "POST", headers: { "Content-Type": "application/json" }, body: next.body });
         answer = await response.json();
         if (response.status === 408) throw new Error(answer.error);  // a part of the request was lost
+        if (response.status === 500 && JSON.parse(next.body).do === "edit") {  // a full disk, for example: the text waits here
+          this.refuse(answer.error, 500);
+          throw new Error(answer.error);
+        }
       } catch {
         await new Promise((done) => {
           this.#answers = done;
@@ -116,6 +149,7 @@ export class Node extends EventTarget {
       this.#requests.shift();
       if (response.ok) next.done?.(answer);
       else next.fail?.(new Refused(answer.error, response.status));
+      this.dispatchEvent(new Event("progress"));
     }
     this.#asking = false;
   }
@@ -136,8 +170,8 @@ export class Node extends EventTarget {
       this.me = hello.me;
       this.name = hello.name;
       this.#stream = hello.stream;
-      if (sessionStorage[storage + "run"] !== hello.run) for (const each of this.#objects.values()) each.restart?.();
-      sessionStorage[storage + "run"] = hello.run;
+      if (this.#run !== hello.run) for (const each of this.#objects.values()) each.restart?.();
+      this.#run = hello.run;
       this.#answers?.();
       this.follow();
       this.dispatchEvent(new Event("found"));
@@ -160,11 +194,30 @@ export class Node extends EventTarget {
     this.dispatchEvent(new Event("lost"));
   }
 
-  #save() {
-    for (const each of this.#objects.values()) each.save?.();
-    const unanswered = this.#requests.map((each) => each.what).filter((what) => typeof what !== "function");
-    sessionStorage[storage + "requests"] = JSON.stringify(unanswered);
-    sessionStorage[storage + "page"] = this.#page;
+  #unanswered() { return this.#requests.map((each) => each.what).filter((what) => typeof what !== "function" && what.do !== "here"); }
+
+  #save(key) {
+    const texts = Object.fromEntries([...this.#objects].map(([name, each]) => [name, each.save?.()]));
+    localStorage[key] = JSON.stringify({ run: this.#run, requests: this.#unanswered(), texts });
+  }
+
+  // Sends what closed pages have left, one after the other, since a browser opens few connections.
+  #inherit() {
+    const key = Object.keys(localStorage).find((each) => each.startsWith(unsent) && each !== unsent + this.#page);
+    if (this.#heir || !key) return;
+    const heir = this.#heir = new Node(key.slice(unsent.length));
+    heir.addEventListener("progress", () => {
+      if (!heir.saved) return;
+      heir.#close();
+      this.#heir = undefined;
+      this.#inherit();
+    }, { signal: heir.#end.signal });
+  }
+
+  #close() {
+    this.#end.abort();
+    this.#events.close();
+    clearTimeout(this.#alarm);
   }
 }
 

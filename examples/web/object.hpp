@@ -10,10 +10,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <map>
 #include <mutex>
 #include <stdexcept>
 #include <string>
+#include <type_traits>
 
 namespace web {
 
@@ -38,6 +40,21 @@ struct refused : std::runtime_error {
   refused(int code, const std::string& why) : std::runtime_error(why), status(code) {}
   int status;
 };
+
+/// Converts a value of a request. Throws `refused` for a number that an integer type would round or wrap.
+template <class T>
+T exactly(const json& given) {
+  if constexpr (std::is_integral_v<T> && !std::is_same_v<T, bool>) {
+    constexpr std::int64_t least = std::numeric_limits<T>::min();
+    constexpr std::uint64_t most = std::numeric_limits<T>::max();
+    const bool fits = given.is_number_unsigned()
+                          ? given.get<std::uint64_t>() <= most
+                          : given.is_number_integer() && given.get<std::int64_t>() >= least;
+    if (!fits)
+      throw refused(400, fmt::format("{:.40} is no whole number from {} to {}.", given.dump(), least, most));
+  }
+  return given.get<T>();
+}
 
 /// Wakes the event streams after a change.
 class bell {

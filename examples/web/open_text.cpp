@@ -7,6 +7,8 @@
 #include <iterator>
 #include <utility>
 
+#include <hearsay/wire.hpp>
+
 #include "page.hpp"
 
 namespace web {
@@ -83,11 +85,11 @@ void open_text::catch_up(const hearsay::text& live) {
 
 void open_text::add(std::string request, std::vector<text_edit> steps) {
   const auto size = [](const entry& one) {
-    std::size_t sum = 0;
+    std::size_t sum = 128 * one.runs[2].size();
     for (const auto& each : one.steps) sum += sizeof each + each.inserted.size();
     return sum;
   };
-  entries_.push_back({count(), std::move(request), std::move(steps)});
+  entries_.push_back({count(), std::move(request), std::move(steps), runs_.update(seen_)});
   bytes_ += size(entries_.back());
   for (; entries_.size() > most_entries || bytes_ > most_bytes; entries_.pop_front()) {
     bytes_ -= size(entries_.front());
@@ -129,14 +131,24 @@ json open_text::ask(page& by, const json& request) {
 json open_text::change(page& by, const json& request) {
   auto& mine = by.history_of(by.who.text);
   const auto given = read_changes(request.at("changes"));
+  // A page names its writer, and how many characters that has written. A hash keeps it from naming a node.
+  const std::string name = request.value("writer", "");
+  hearsay::replica writer(hearsay::replica_id{hearsay::wire::hash(hearsay::wire::encode(name)) | 1});
+  const auto written = request.value("written", std::uint64_t{0});
   std::uint64_t made_at = 0;
-  of_.update(by.who, [&](hearsay::text& live, hearsay::replica& me) {
+  of_.update(by.who, [&](hearsay::text& live, hearsay::replica& of_node) {
+    hearsay::replica& me = name.empty() ? of_node : writer;
     const std::lock_guard lock(mutex_);
     catch_up(live);
     const std::string id = request.at("id");
     if (const auto known = std::ranges::find(entries_, id, &entry::request); known != entries_.end()) {
       made_at = known->version;
       return;  // a page has sent it again after a reload
+    }
+    if (const std::uint64_t has = live.context().max(writer.id()); has != written) {
+      if (has < written) throw refused(409, "This node lacks earlier edits of this page.");
+      made_at = version();  // before a restart, or long ago
+      return;
     }
     const auto changes = up_to_date(given, request.at("at"));
     std::vector<std::pair<std::size_t, std::size_t>> places;  // in characters
@@ -149,7 +161,9 @@ json open_text::change(page& by, const json& request) {
       before += each.removed;
       after += length(each.inserted);
     }
-    if (size > of_.most && size > live.size())
+    // A page keeps the limit itself. What it has accepted stays, also if others have filled the text
+    // meanwhile.
+    if (size > (name.empty() ? 1 : 4) * of_.most && size > live.size())
       throw refused(413, fmt::format("The text is full. It can have {} characters.", of_.most));
     if (!changes.empty()) by.type(by.who.text);
     hearsay::text delta;
@@ -164,7 +178,7 @@ json open_text::change(page& by, const json& request) {
     by.who.from = by.who.to = seen_.anchor(in_characters(cursor));
   });
   announce();
-  return {{"seen", made_at}};
+  return {{"seen", made_at}, {"writer", fmt::format("{}", writer.id())}};
 }
 
 json open_text::revert(page& by, const json& request) {
@@ -234,15 +248,17 @@ json open_text::since(std::uint64_t& seen) {
   const std::lock_guard lock(mutex_);
   if (seen == version()) return nullptr;
   json news{{"people", cursors()},
+            {"most", of_.most},
             {"size", seen_.convert(seen_.size(), text_unit::characters, text_unit::utf16)}};
   if (!remembers(seen)) {
     news["text"] = seen_.str();
+    news["runs"] = runs_.all();
   } else {
     auto& all = news["steps"] = json::array();
     for (auto next = after(seen); next != entries_.end(); ++next) {
       auto made = json::array();
       for (const auto& each : next->steps) made.push_back({each.position, each.removed, each.inserted});
-      all.push_back({next->version, next->request, std::move(made)});
+      all.push_back({next->version, next->request, std::move(made), next->runs});
     }
   }
   seen = version();

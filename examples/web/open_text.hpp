@@ -18,6 +18,7 @@
 
 #include "object.hpp"
 #include "person.hpp"
+#include "text_runs.hpp"
 
 namespace web {
 
@@ -39,7 +40,8 @@ std::vector<hearsay::text_edit> transformed(const std::vector<hearsay::text_edit
 
 /// A text that pages have open. It numbers its versions, and keeps the steps between the last ones. A page
 /// sends its changes with the version that it has seen, and they are transformed against the steps since
-/// then.
+/// then. Each page is a writer of its own, so the text itself shows which of its edits have arrived, also
+/// after a restart.
 class open_text : public object {
  public:
   explicit open_text(text_access of);
@@ -56,6 +58,7 @@ class open_text : public object {
     std::uint64_t version = 0;  // after the steps
     std::string request;        // of the page that made the steps, or empty
     std::vector<hearsay::text_edit> steps;
+    json runs;  // how they changed the runs: [first, removed, inserted]
   };
 
   // Whether all steps since a version are in `entries_`, and the first of them.
@@ -77,6 +80,7 @@ class open_text : public object {
   const text_access of_;
   std::mutex mutex_;    // locked after the object that contains the text
   hearsay::text seen_;  // the text as the pages know it
+  text_runs runs_;      // of `seen_`
   std::deque<entry> entries_;
   std::uint64_t forgotten_ = begun();  // the steps up to this version are not in `entries_` any more
   std::size_t bytes_ = 0;              // in `entries_`

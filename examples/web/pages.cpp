@@ -44,7 +44,7 @@ class shared_counter : public values {
     show();
   }
   json ask(page&, const json& request) override {
-    const std::int64_t by = request.at("by");
+    const auto by = exactly<std::int64_t>(request.at("by"));
     of_.update([&](hearsay::pn_counter& count, hearsay::replica& me) {
       by < 0 ? count.decrement(me, 0 - static_cast<std::uint64_t>(by)) : count.increment(me, by);
     });

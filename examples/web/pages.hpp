@@ -160,7 +160,7 @@ class shared_map : public values {
     const std::string key = request.at("key");
     const json& value = request.at("value");
     std::optional<V> wanted;
-    if (!value.is_null()) wanted = value.get<V>();
+    if (!value.is_null()) wanted = exactly<V>(value);
     of_.update(
         [&](map& all, hearsay::replica& me) { wanted ? all.put(me, key, *wanted) : all.erase(me, key); });
     return json::object();

@@ -18,7 +18,7 @@ struct server_options {
   int port = 0;                        ///< 0 for any free port
   std::set<std::string> hosts{};       ///< names of the page, besides those of loopback
   std::size_t pages = 16;              ///< maximum number of open pages
-  std::size_t body_bytes = 64 * 1024;  ///< maximum size of a request
+  std::size_t body_bytes = 4 << 20;    ///< maximum size of a request
   std::chrono::seconds body_time{10};  ///< maximum time until a request has arrived
   std::size_t waiting = 64;            ///< maximum number of accepted connections that wait for a thread
   std::size_t threads = 32;            ///< in addition to one per page

@@ -3,8 +3,11 @@
 "use strict";
 
 import { differences } from "./difference.js";
+import { identities, runs_of, steps_between } from "./runs.js";
 
-const storage = "hearsay text ";  // with the name, a key in the session storage
+const characters = (text) => text.length - (text.match(/[\uDC00-\uDFFF]/g)?.length ?? 0);
+/** Replaces each half of a character by U+FFFD. */
+export const well_formed = (text) => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
 /**
  * A text that many people edit at once. Positions are those of JavaScript strings.
@@ -18,33 +21,31 @@ export class Text extends EventTarget {
   open = true;        // whether the page shows the text
   seen = 0;           // the version of the layer `node`
   people = [];        // { key, name, from, to }, with positions in the layer `node`
+  most = Infinity;    // the number of characters that the text can have
   #pieces = [];
+  #runs = null;       // the identities of the characters in the layer `node`, once it has arrived
+  #writer = null;     // { writer, written }: the name under which this page writes, and how many characters it has written
+  #identity = "";     // of that writer in runs
   #request = null;    // the changes that the node has not confirmed
   #asking = false;    // whether the node has not answered them
-  #unsure = false;    // whether the node can have them without knowing it, after a restart or a reload
-  #accepted = 0;      // the version with these changes, or 0 if the node does not say
+  #accepted = 0;      // the version with these changes, or 0 if the node lacks them
   #news = [];
   #held = false;
   #undone = null;     // the id of the last request to undo or redo
 
-  constructor(node, name, known) {
+  constructor(node, name, known, saved) {
     super();
     this.node = node;
     this.name = name;
     if (known) this.#pieces = [{ text: known, node: true, sent: true, here: true }];
-    const key = storage + name;
-    if (!sessionStorage[key]) return;
-    [this.seen, this.#request, this.#pieces] = JSON.parse(sessionStorage[key]);
-    delete sessionStorage[key];
-    this.#unsure = this.#request !== null;
+    if (!saved) return;
+    [this.seen, this.#request, this.#pieces, this.#runs] = saved;
     if (this.#request) this.#deliver();
     else this.#send();
   }
 
-  /** The names of the texts with changes that the node had not confirmed when the page was left. */
-  static saved() {
-    return Object.keys(sessionStorage).filter((key) => key.startsWith(storage)).map((key) => key.slice(storage.length));
-  }
+  /** The number of characters that still fit. */
+  get room() { return this.most - characters(this.value); }
 
   get value() { return this.#layer("here"); }
 
@@ -53,8 +54,15 @@ export class Text extends EventTarget {
     while (this.seen === 0) await new Promise((done) => this.addEventListener("change", done, { once: true }));
   }
 
-  /** Replaces a part of the text. */
+  /** Replaces a part of the text. Half a character becomes U+FFFD. An edit that does not fit is refused, and nothing else. */
   edit(at, removed, inserted) {
+    const { value } = this;
+    const inside = (place) => value.codePointAt(place - 1) > 0xffff;
+    if (inside(at + removed)) inserted += value[at + removed++];
+    if (inside(at)) [at, removed, inserted] = [at - 1, removed + 1, value[at - 1] + inserted];
+    inserted = well_formed(inserted);
+    const [more, room] = [characters(inserted) - characters(value.slice(at, at + removed)), Math.max(this.room, 0)];
+    if (more > room) return this.node.refuse(`This does not fit: the text has room for ${room} more characters, not for ${more}.`, 413);
     const from = this.#cut("here", at);
     const to = this.#cut("here", at + removed);
     for (const piece of this.#pieces.slice(from, to)) piece.here = false;
@@ -111,8 +119,8 @@ export class Text extends EventTarget {
   /** The node was restarted, and does not know what this page has seen. */
   restart() {
     this.seen = this.#accepted = 0;
-    this.#unsure = this.#request !== null;
     this.#news = [];
+    if (this.#request && !this.#asking) this.#deliver();  // its answer tells whether the changes have survived
   }
 
   receive(news) {
@@ -120,10 +128,8 @@ export class Text extends EventTarget {
     this.#read();
   }
 
-  save() {
-    if (this.#changed()) sessionStorage[storage + this.name] = JSON.stringify([this.seen, this.#request, this.#pieces]);
-    else delete sessionStorage[storage + this.name];
-  }
+  /** What a later page needs to send the changes. Undefined if the node has all of them. */
+  save() { return this.#changed() ? [this.seen, this.#request, this.#pieces, this.#runs] : undefined; }
 
   #layer(name) { return this.#pieces.filter((each) => each[name]).map((each) => each.text).join(""); }
   #changed() { return this.#request !== null || this.#pieces.some((each) => each.here !== each.node); }
@@ -187,6 +193,7 @@ export class Text extends EventTarget {
 
   // The node has the changes that were sent, or has not.
   #settle(has) {
+    if (!has) this.#writer = null;
     this.#request = null;
     for (const piece of this.#pieces) {
       if (has) piece.node = piece.sent;
@@ -196,7 +203,7 @@ export class Text extends EventTarget {
 
   #read() {
     while (this.#news.length !== 0 && !this.#held) {
-      const { seen, text, steps: entries, size, people } = this.#news[0];
+      const { seen, text, runs, steps: entries, size, most, people } = this.#news[0];
       if (text !== undefined && this.#asking) return;  // until it is known whether the node has the changes
       this.#news.shift();
       if (text === undefined ? this.seen === 0 : seen <= this.seen) continue;  // the whole text is on its way, or came twice
@@ -207,11 +214,16 @@ export class Text extends EventTarget {
           this.#again();
           continue;
         }
-        if (this.#request) this.#settle(this.#accepted !== 0 || (this.#unsure && this.#has(text)));
-        for (const step of differences(this.#layer("node"), text)) steps.push(...this.#step(step));
+        const has = this.#request !== null && this.#accepted !== 0;
+        const old = this.#runs && this.#identities(has);
+        this.#settle(has);
+        const before = this.#layer("node");  // without identities, it is what the page has shown while it waited
+        for (const step of old ? steps_between(before, old, text, identities(runs)) : differences(before, text)) steps.push(...this.#step(step));
+        [this.#runs, this.#writer] = [runs, null];  // the node may lack characters of the last writer, whose dots it must not use again
       } else {
-        for (const [version, id, made] of entries) {
+        for (const [version, id, made, [first, removed, inserted]] of entries) {
           if (version <= this.seen) continue;
+          this.#runs = this.#runs.slice(0, first).concat(inserted, this.#runs.slice(first + removed));
           if (id !== "" && id === this.#request?.id) {
             this.#settle(true);
             continue;
@@ -223,6 +235,7 @@ export class Text extends EventTarget {
       this.#tidy();
       this.seen = Math.max(seen, this.seen);
       this.people = people;
+      this.most = most;
       if (this.seen === seen && this.#layer("node").length !== size) this.#again();
       if (steps.length !== 0 || text !== undefined) this.dispatchEvent(new CustomEvent("change", { detail: { steps, cursor } }));
       this.dispatchEvent(new Event("people"));
@@ -230,11 +243,15 @@ export class Text extends EventTarget {
     }
   }
 
-  // Whether a text of the node seems to include the changes that were sent.
-  #has(text) {
-    const size = (layer) => this.#layer(layer).length;
-    const common = (layer) => differences(this.#layer(layer), text, false).reduce((sum, [, removed]) => sum - removed, size(layer));
-    return 2 * (common("sent") - common("node")) > size("sent") - size("node");  // more than half of what was inserted
+  // The identities of the characters in the layer `node`, or in `sent` if the node has the changes.
+  #identities(has) {
+    const old = identities(this.#runs);
+    if (!has) return old;
+    const own = identities(runs_of(this.#request, this.#identity));
+    return this.#pieces.flatMap(({ text, node, sent }) => {
+      const some = node || sent ? (node ? old : own).splice(0, characters(text)) : [];
+      return sent ? some : [];
+    });
   }
 
   // Asks for the whole text.
@@ -244,6 +261,7 @@ export class Text extends EventTarget {
   }
 
   #send() {
+    this.node.dispatchEvent(new Event("progress"));
     if (!this.#changed() && !this.open && this.node.forget(this)) this.node.ask({ do: "leave", object: this.name }).catch(() => {});
     if (this.#request || this.#asking || this.seen === 0 || !this.#changed()) return;
     this.#deliver();
@@ -253,7 +271,7 @@ export class Text extends EventTarget {
     this.#asking = true;
     this.#accepted = 0;
     try {
-      this.#accepted = (await this.node.ask(() => this.#request ??= this.#changes())).seen;
+      ({ seen: this.#accepted, writer: this.#identity } = await this.node.ask(() => this.#request ??= this.#changes()));
     } catch (error) {
       if (error.status === 409) {
         this.#again();
@@ -273,7 +291,6 @@ export class Text extends EventTarget {
   // The edits since the last request, in the order of the text. Positions are those of the layer `node`.
   #changes() {
     const changes = [];
-    this.#unsure = false;
     let at = 0;
     for (const piece of this.#pieces) {
       piece.sent = piece.here;
@@ -281,7 +298,9 @@ export class Text extends EventTarget {
       if (!piece.node && piece.sent) changes.push([at, 0, piece.text]);
       if (piece.node) at += piece.text.length;
     }
-    return { do: "edit", id: this.node.new_id(), object: this.name, at: this.seen, changes };
+    const { writer, written } = this.#writer ?? { writer: this.node.new_id(), written: 0 };
+    this.#writer = { writer, written: changes.reduce((sum, [, , inserted]) => sum + characters(inserted), written) };
+    return { do: "edit", id: this.node.new_id(), object: this.name, at: this.seen, changes, writer, written };
   }
 
   #revert(what) {

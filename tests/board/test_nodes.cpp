@@ -154,7 +154,7 @@ TEST_CASE("invalid and foreign requests are refused with an error, and the node 
   CHECK(status(answer) == 415);
   CHECK(why(answer) == "The request has to be application/json.");
   CHECK(status(http.Post("/hearsay/ask", "{", "application/json")) == 400);
-  CHECK(status(http.Post("/hearsay/ask", std::string(100'000, 'x'), "application/json")) == 413);
+  CHECK(status(http.Post("/hearsay/ask", std::string(5'000'000, 'x'), "application/json")) == 413);
   answer = http.Post("/hearsay/ask", {{"Origin", "http://evil.example"}}, good, "application/json");
   CHECK(status(answer) == 403);
   CHECK(why(answer) == "This request comes from another site.");

@@ -37,6 +37,7 @@ const load = (file, globals) => {
 /** A page in a browser whose network, clock and user are simulated. */
 class Page {
   storage = {};
+  local = {};
 
   constructor(node) {
     this.node = node;
@@ -51,8 +52,8 @@ class Page {
     const leave = [];
     this.hide = () => { for (const each of leave) each(); };
     this.hearsay = load("hearsay.js", {
-      crypto, sessionStorage: this.storage,
-      addEventListener: (_, call) => leave.push(call),
+      crypto: { getRandomValues: (bytes) => bytes.map(() => random(256)) }, sessionStorage: this.storage, localStorage: this.local,
+      addEventListener: (type, call) => type === "pagehide" && leave.push(call),
       setTimeout: (call, time) => (this.timers.set(call, time), call),
       clearTimeout: (call) => this.timers.delete(call),
       fetch: (_, { body }) => new Promise((done, fail) => { this.request = { body, done, fail }; }),
@@ -90,7 +91,7 @@ class Page {
     const all = [...this.shown];
     const from = random(all.length + 1);
     let to = from;
-    for (let left = random(4); left > 0 && to < all.length && (!run.restarts || run.typed.get(all[to]) === this); --left) run.deleted.add(all[to++]);
+    for (let left = random(4); left > 0 && to < all.length; --left) run.deleted.add(all[to++]);
     let inserted = "";
     for (let left = random(4); left > 0; --left) {
       const one = String.fromCodePoint((random(3) === 0 ? 0x20000 : 0x4e00) + run.typed.size);
@@ -166,8 +167,6 @@ async function run(seed) {
   state = seed;
   await ask("reset");
   const pages = [0, 1, 0].map((node) => new Page(node));
-  // A node that was restarted does not know which changes it had received. The page compares the texts, and this can fail if others have
-  // deleted most of them meanwhile. So in half of the runs nodes restart, and each page deletes only its own characters.
   const run = { typed: new Map(), deleted: new Set(), restarts: seed % 2 === 0 };
   const actions = {
     type_randomly: 30, receive: 15, answer: 12, stall: 1, lose: 3, connect: 5, next: 10, deliver: 12, cut: 2, reload: 1, leave: 1,
@@ -205,6 +204,43 @@ async function run(seed) {
 }
 
 const cases = {
+  async "two people type at one place within a phrase while a node restarts"() {
+    const [ann, bob] = [new Page(0), new Page(1)];
+    ann.type(0, "Bring bread, cheese");
+    await settle(ann);
+    await ask("merge", 1, 0);
+    await settle(bob);
+    ann.type(11, " and butter");
+    bob.type(11, " or rolls");
+    await settle(bob);
+    await ask("merge", 0, 1);
+    await ask("restart", 0);
+    ann.lose(), ann.cut();
+    await settle(ann, ann, ann);
+    return "Bring bread and butter or rolls, cheese";
+  },
+  async "somebody types the same word as a request that a restart has lost"() {
+    const [ann, bob] = [new Page(0), new Page(0)];
+    await settle(ann, bob);
+    for (const page of [ann, bob]) page.type(0, "milk ");
+    await settle(bob);
+    await ask("restart", 0);
+    ann.lose(), ann.cut();
+    await settle(ann, ann, ann);
+    return "milk milk ";
+  },
+  async "halves of characters and a paste that does not fit take nothing else with them"() {
+    const page = new Page(0);
+    await settle(page);
+    let refusals = 0;
+    page.hearsay.addEventListener("refused", () => ++refusals);
+    page.text.edit(0, 0, "a😀\ud83d");
+    page.text.edit(2, 0, "b");
+    page.text.edit(0, 0, "x".repeat(100_000));
+    await settle(page);
+    assert.equal(refusals, 1);
+    return "a\ufffdb\ufffd\ufffd";
+  },
   async "somebody types the same word while a page is away for long"() {
     const [away, other] = [new Page(0), new Page(0)];
     await settle(away, other);

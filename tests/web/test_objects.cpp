@@ -40,6 +40,13 @@ TEST_CASE("a page receives the current value of everything that changed since it
   CHECK(all.since(later) == json{{"all", true}, {"values", json::object()}});
 }
 
+TEST_CASE("a number that an integer cannot hold is refused") {
+  for (const char* const wrong : {"1e20", "0.5", "9223372036854775808", "null", "true"})
+    CHECK_THROWS_AS(web::exactly<std::int64_t>(json::parse(wrong)), web::refused);
+  CHECK_THROWS_AS(web::exactly<unsigned>(json::parse("-1")), web::refused);
+  CHECK(web::exactly<int>(json::parse("-7")) == -7);
+}
+
 TEST_CASE("a bell wakes those who wait, also if it rang before") {
   web::bell bell;
   std::uint64_t heard = 0;

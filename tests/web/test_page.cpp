@@ -170,7 +170,7 @@ TEST_CASE("text that is typed while the node is dead is there once when it is ba
   pages.wait(0, "document.getElementById('status').textContent === ''");
 }
 
-TEST_CASE("edits anywhere in a text are merged word by word after a restart of the node") {
+TEST_CASE("edits anywhere in a text keep their places after a restart of the node") {
   two_pages pages;
   pages.at(0).type("#note", "one two three four five ");
   pages.until_equal(24);
@@ -259,6 +259,25 @@ TEST_CASE("text that the node has not confirmed survives a reload") {
   page.type("#note", "two three ");
   page.reload();
   CHECK(pages.until_equal(14) == "one two three ");
+}
+
+TEST_CASE("what closed tabs have typed and pasted while their node was away is sent once by the next one") {
+  two_pages pages;
+  const auto second = pages.one.window();
+  pages.one.open(pages.addresses[0]);
+  pages.at(0).type("#note", "one ");
+  pages.until_equal(4);
+  pages.kill(0);
+  pages.at(0).run("document.execCommand('insertText', false, '漢'.repeat(23000))");
+  pages.one.open("about:blank");
+  pages.one.select_window(second);
+  pages.one.type("#note", "two ");
+  pages.one.open("about:blank");
+  pages.start(0);
+  pages.windows[0] = pages.one.window();
+  pages.one.open(pages.addresses[0]);
+  CHECK(pages.until_equal(23'008).find("two ") != std::string::npos);
+  CHECK(pages.at(0).run("return localStorage.length") == 0);
 }
 
 TEST_CASE("each person undoes their own edits, and sees the cursors of the others") {

@@ -86,6 +86,7 @@ const acts = {
   drop: (note) => act({ do: "remove", note }),
   undo: () => act({ do: "undo" }, (request) => node.revert(request)),
   redo: () => act({ do: "redo" }, (request) => node.revert(request)),
+  revert_in: (within, what) => act({ do: what, within }, (request) => node.revert(request)),
   create_column: (title) => act({ do: "create column", title }),
   rename_column: (column, title) => act({ do: "write column", column, title }),
   remove_column: (column) => act({ do: "remove column", column }),
@@ -103,12 +104,17 @@ const acts = {
 const cards = new Cards($("columns"), acts);
 const editor = new Editor(node, cards, acts);
 
-let awaited = null;  // a note that this page has created, until it arrives in an event
+let awaited = location.hash.slice(1) || null;  // a note that this page has created or that a link names, until it arrives in an event
 function open_awaited() {
   if (awaited === null || !cards.notes.has(awaited)) return;
   editor.open(awaited);
   awaited = null;
 }
+
+addEventListener("hashchange", () => {
+  awaited = location.hash.slice(1) || null;
+  open_awaited();
+});
 
 // Dragging. The others see where the note is held.
 const put_back = (card) => {
@@ -272,6 +278,7 @@ node.addEventListener("found", () => {
   acts.here();
   act({ do: "history" });  // whether this page can still undo something after a reload
 });
+node.addEventListener("progress", () => set_text($("saved"), node.saved ? "Saved" : "Saving…"));
 node.addEventListener("refused", ({ detail }) => tell(detail.message));
 
 $("name").value = localStorage.name ?? "";

@@ -24,6 +24,11 @@ export class Editor {
         onchange: () => act.write(this.id, { colour }) });
       $("colours").append(make("label", { class: "swatch", "data-colour": colour, title: colour }, radio));
     }
+    $("editor").addEventListener("input", ({ target }) => {
+      if (!target.matches("textarea") || this.id === null) return;
+      const { room, most } = node.text(`${target.id} ${this.id}`);
+      set_text($("room"), room < most / 10 ? `The ${target.id} has room for ${Math.max(room, 0)} more characters.` : "");
+    });
     $("close").onclick = () => this.close();
     $("remove").onclick = () => act.remove(this.id);
     $("vote").onclick = () => act.vote(this.id);
@@ -58,7 +63,10 @@ export class Editor {
     this.id = id;
     $("editor").hidden = false;
     const note = this.cards.notes.get(id);
-    this.#end = ["title", "text"].map((field) => edit(this.node.text(`${field} ${id}`, note?.[field]), $(field), this.act));
+    const steps = { undo: () => this.act.revert_in(id, "undo"), redo: () => this.act.revert_in(id, "redo") };
+    this.#end = ["title", "text"].map((field) => edit(this.node.text(`${field} ${id}`, note?.[field]), $(field), steps));
+    history.replaceState(null, "", "#" + id);
+    set_text($("room"), "");
     this.show();
     $(note?.title ? "text" : "title").focus();
     this.act.here();
@@ -70,6 +78,7 @@ export class Editor {
     const empty = $("title").value === "" && $("text").value === "" && $("tags").childElementCount === 0 && $("others").textContent === "";
     this.#leave();
     $("editor").hidden = true;
+    history.replaceState(null, "", location.pathname);
     this.cards.focus(id);
     this.act.here();
     if (empty && this.fresh === id) this.act.drop(id);  // the person has changed their mind
