@@ -197,7 +197,7 @@ TEST_CASE("a request without a length is limited, too") {
   const std::string wanted =
       json{{"page", "p"}, {"id", "1"}, {"do", "create"}, {"column", node.column()}, {"title", "x"}}.dump();
   for (const bool small : {false, true}) {
-    const auto padded = wanted + std::string(small ? 1'000 : 100'000, ' ');
+    const auto padded = wanted + std::string(small ? 1'000 : 4'200'000, ' ');
     send_to(
         node.port(),
         fmt::format("POST /hearsay/ask HTTP/1.1\r\nHost: 127.0.0.1:{}\r\nContent-Type: application/json\r\n"

@@ -7,7 +7,7 @@ import { make } from "./make.js";
 const box = /^(\s*)(?:[-*] )?\[([ xX])\] /;
 const inline = /\*\*(\S(?:.*?\S)?)\*\*|https?:\/\/[^\s<>"]*[^\s<>".,;:!?()'*]/g;
 
-const most_lines = 10;
+const most_lines = 14;
 const most_characters = 500;
 
 /** Returns the beginning of a text for a card. Calls check(n, on) when the user changes the n-th check box. */
