@@ -212,8 +212,8 @@ class replicated final : public object {
 
   /// Calls `change(state, me)`, which changes the state through its mutators, and joins all changes into the
   /// pending delta. `change` may return the delta, and has to if the mutators of `T` do not report their
-  /// changes (hearsay::report). Then calls `notify()` without the lock if this was the first update since the
-  /// last flush.
+  /// changes (hearsay::report). Then calls `notify()` if this was the first update since the last flush. It
+  /// still holds the lock then, so the `sync` of a later update cannot miss the object.
   ///
   /// Returns true if it is time for a flush: `most_pending` entries are pending, after as many updates. Looks
   /// at every tenth update only.
@@ -223,8 +223,7 @@ class replicated final : public object {
   template <class Change, class Notify>
   bool update(replica& me, Change&& change, Notify&& notify) {
     hearsay::detail::require_change<T, Change, replica>();
-    std::unique_lock lock(mutex_);
-    std::unique_lock writing(writing_);
+    const std::lock_guard lock(mutex_), writing(writing_);
     changed();
     const bool waiting = pending_.has_value();
     const bool local = std::ranges::any_of(listeners_, [](const auto& each) { return each.second.local; });
@@ -245,12 +244,9 @@ class replicated final : public object {
         }
       }
     }
-    const bool first = !waiting && pending_;
+    if (!waiting && pending_) notify();
     const bool many =
         ++updates_ >= most_pending && updates_ % 10 == 0 && pending_ && pending_entries() >= most_pending;
-    writing.unlock();
-    lock.unlock();
-    if (first) notify();
     if (failure) std::rethrow_exception(failure);
     return many;
   }

@@ -70,6 +70,16 @@ TEST_CASE("a program can use its node within an update", "[waiting]") {
   CHECK(there.wait_for(deadline, [&] { return same.size() == 1 && same.contains(5); }));
 }
 
+TEST_CASE("no thread can use an object before the node knows of its first update", "[waiting]") {
+  // A second writer would tell the node nothing, and its sync would confirm an update that is in no batch.
+  hearsay::gossip::replicated<numbers, hearsay::detail::object_mutex> set("set");
+  hearsay::replica me;
+  bool entered = true;
+  set.update(me, number(1),
+             [&] { std::jthread([&] { entered = set.try_read([](const numbers&) {}); }).join(); });
+  CHECK_FALSE(entered);
+}
+
 TEST_CASE("threads that write without a pause delay no other object", "[waiting]") {
   hearsay::node here(quick_options());
   hearsay::node there(quick_options({here.endpoint()}));
