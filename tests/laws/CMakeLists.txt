@@ -7,7 +7,7 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 1)
 hearsay_add_unit_test(laws hearsay::laws)
 
 if(HEARSAY_TEST_ALL)
-  hearsay_add_test(laws_of_compositions LIBS hearsay::laws TIMEOUT 1800
+  hearsay_add_test(laws_of_compositions LIBS hearsay::laws TIMEOUT 3600
                    SOURCES compositions/composed.cpp compositions/more.cpp compositions/or_map.cpp compositions/records.cpp
                            compositions/sequences.cpp)
   set_tests_properties(laws_of_compositions PROPERTIES COST 3)

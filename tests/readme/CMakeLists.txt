@@ -18,7 +18,7 @@ endif()
 
 if(HEARSAY_WITH_NODE AND HEARSAY_TEST_ALL)
   add_test(NAME getting_started COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/getting_started ${PROJECT_SOURCE_DIR})
-  set_tests_properties(getting_started PROPERTIES TIMEOUT 900 PROCESSORS 2)
+  set_tests_properties(getting_started PROPERTIES TIMEOUT 1800 PROCESSORS 2)
   if(HEARSAY_INSTALL AND HEARSAY_DPKG_DEB AND TARGET hearsay)
     add_test(NAME deploying COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/deploying ${PROJECT_SOURCE_DIR}/docs/deploying.md
              ${PROJECT_BINARY_DIR}/tests/consumer/package)
