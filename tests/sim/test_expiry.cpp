@@ -132,7 +132,7 @@ TEST_CASE("an idle cluster compares no objects for a day, while it forgets write
     return all.totals().frames_out[static_cast<std::size_t>(gossip::kind::fetch)];
   };
   const auto before = questions();
-  all.run_for(24h);
+  all.run_for(26h);  // members forget a dead one after a day
   CHECK(questions() == before);
   CHECK(all.map_of(0)->read(metrics_of<map>).dots == 0);
   CHECK(all.names_of(0)->read(metrics_of<names>).replicas == 3);
