@@ -22,10 +22,6 @@ using inside = hearsay::detail::causal_access;
 
 enum field : std::size_t { text_field, count_field, ends_field, hash_field, set_field, scores_field };
 
-entry::cells entry::*cells_of(kind type) {
-  return type == kind::hash ? &entry::hash : type == kind::set ? &entry::set : &entry::scores;
-}
-
 /// The store of a field, or null while it is empty.
 template <std::size_t Field>
 auto store_at(const auto& in) {
@@ -33,21 +29,43 @@ auto store_at(const auto& in) {
   return found ? &inside::store(*found) : nullptr;
 }
 
+auto cells_of(const record<entry>& in, kind type) {
+  return type == kind::hash  ? store_at<hash_field>(in)
+         : type == kind::set ? store_at<set_field>(in)
+                             : store_at<scores_field>(in);
+}
+
+void change_cells(record<entry>& in, replica& me, kind type, const auto& how) {
+  type == kind::hash  ? in.update<hash_field>(me, how)
+  : type == kind::set ? in.update<set_field>(me, how)
+                      : in.update<scores_field>(me, how);
+}
+
+template <std::size_t Field>
+void clear(record<entry>& in, replica& me) {
+  if (store_at<Field>(in)) in.update<Field>(me, [&](auto& content) { content.clear(me); });
+}
+
 const record<cell>* cell_at(const record<entry>& in, const slot& at) {
-  const auto* const cells = at.type == kind::hash  ? store_at<hash_field>(in)
-                            : at.type == kind::set ? store_at<set_field>(in)
-                                                   : store_at<scores_field>(in);
+  const auto* const cells = cells_of(in, at.type);
   return cells ? cells->get(at.member) : nullptr;
 }
 
 bool counts(const auto& in) { return store_at<count_field>(in) && store_at<count_field>(in)->live(); }
+
+/// The concurrent deadlines, in ascending order.
+std::vector<ending> endings_of(const record<entry>& in) {
+  const auto* const found = inside::store(in).get<ends_field>();
+  return found ? found->values() : std::vector<ending>();
+}
 
 hearsay::timestamp text_stamp(const record<entry>& in) {
   return store_at<text_field>(in) ? store_at<text_field>(in)->winner()->written : hearsay::timestamp();
 }
 
 std::optional<std::string> value_of(const auto& in, kind type) {
-  const std::string* const text = in.template get<text_field>().get();
+  const std::string* const text =
+      store_at<text_field>(in) ? &store_at<text_field>(in)->winner()->value : nullptr;
   if (!counts(in)) return text ? std::optional(*text) : std::nullopt;
   const auto sum = store_at<count_field>(in)->sum();
   if (type == kind::scores)
@@ -80,28 +98,25 @@ void write_cell(auto& in, replica& me, const change& what) {
 }
 
 void write_entry(record<entry>& in, replica& me, const change& what) {
-  const auto clear = [&](auto which) {
-    if (!in.get(which).empty()) in.update(me, which, [&](auto& content) { content.clear(me); });
-  };
   const auto end_at = [&](std::int64_t at) {
     in.update<ends_field>(me, [&](auto& ends) { ends.set(me, {at, text_stamp(in)}); });
   };
   if (what.does == change::expire) return end_at(what.number);
   if (what.at.type != kind::string) {
-    in.update(me, cells_of(what.at.type), [&](entry::cells& all) {
+    change_cells(in, me, what.at.type, [&](entry::cells& all) {
       if (what.does == change::remove) return void(all.erase(me, what.at.member));
       all.update(me, what.at.member, [&](auto& member) { write_cell(member, me, what); });
     });
     return;
   }
-  if (what.does != change::add) clear(&entry::ends);
-  if (what.replaces_key()) clear(&entry::hash), clear(&entry::set), clear(&entry::scores);
+  if (what.does != change::add) clear<ends_field>(in, me);
+  if (what.replaces_key()) clear<hash_field>(in, me), clear<set_field>(in, me), clear<scores_field>(in, me);
   if (what.does == change::remove || what.does == change::drop)
-    return clear(&entry::text), reset_count(in, me);
+    return clear<text_field>(in, me), reset_count(in, me);
   const hearsay::timestamp before = text_stamp(in);
   write_cell(in, me, what);
-  const auto& ends = in.get<ends_field>();
-  if (!ends.empty() && text_stamp(in) != before) end_at(ends.values().back().at);  // after an overflow
+  if (store_at<ends_field>(in) && text_stamp(in) != before)
+    end_at(endings_of(in).back().at);  // after an overflow
 }
 
 }  // namespace
@@ -166,15 +181,15 @@ std::optional<kind> keyspace::type_of(const std::string& key) const {
   if (found == nullptr) return std::nullopt;
   if (store_at<text_field>(*found) || counts(*found)) return kind::string;
   for (const kind type : {kind::hash, kind::set, kind::scores}) {
-    if (!found->get(cells_of(type)).empty()) return type;
+    if (const auto* const cells = cells_of(*found, type); cells && cells->live()) return type;
   }
   return std::nullopt;
 }
 
 std::int64_t keyspace::deadline_of(const std::string& key) const {
   const record<entry>* const found = store_.get(key);
-  if (found == nullptr || found->get<ends_field>().empty()) return never;
-  const std::vector<ending> all = found->get<ends_field>().values();
+  if (found == nullptr || !store_at<ends_field>(*found)) return never;
+  const std::vector<ending> all = endings_of(*found);
   const bool seen =
       !store_at<text_field>(*found) || std::ranges::count(all, text_stamp(*found), &ending::of_text) != 0;
   return seen ? all.back().at : never;
@@ -191,8 +206,8 @@ std::optional<std::string> keyspace::text_of(const std::string& key, const slot&
 std::vector<slot> keyspace::slots_of(const std::string& key, kind type) const {
   if (type == kind::string) return {slot()};
   std::vector<slot> all;
-  if (const auto* const found = get(key)) {
-    for (const auto& [member, content] : found->get(cells_of(type))) all.push_back({type, member});
+  if (const record<entry>* const found = store_.get(key); found && cells_of(*found, type)) {
+    for (const auto& [member, content] : *cells_of(*found, type)) all.push_back({type, member});
   }
   return all;
 }
