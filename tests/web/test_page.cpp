@@ -5,6 +5,7 @@
 #include <memory>
 #include <random>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "browser.hpp"
@@ -56,15 +57,21 @@ struct two_pages {
     return all;
   }
   /// Waits until a JavaScript expression is true. The value of a field is no part of the page that `until`
-  /// watches.
+  /// watches. Gives up when the text has not changed for 20 seconds.
   void wait(std::size_t i, const std::string& holds) {
+    for (std::string before = text(i); !becomes_true(i, holds);) {
+      const std::string now = text(i);
+      if (std::exchange(before, now) == now) FAIL("timed out while waiting for " << holds << "\n" << now);
+    }
+  }
+  bool becomes_true(std::size_t i, const std::string& holds) {
     const auto found = at(i).run_async(
         "const done = arguments[arguments.length - 1]; const from = performance.now();"
         "const look = () => { if (" +
         holds +
         ") done(true); else if (performance.now() - from > 20000) done(false);"
         "else setTimeout(look, 10); }; look();");
-    if (found != true) FAIL("timed out while waiting for " << holds << "\n" << text(i));
+    return found == true;
   }
 
   const std::vector<std::string> ports = [] {
