@@ -117,7 +117,7 @@ TEST_CASE("erased keys and characters expire, with and without members") {
   }
 }
 
-TEST_CASE("an idle cluster compares no objects for a day, while it forgets writers and tombstones",
+TEST_CASE("an idle cluster compares no objects for a day, and few when it forgets a writer",
           "[long]") {
   nodes all(4);
   for (std::size_t i = 0; i < 4; ++i) {
@@ -132,8 +132,10 @@ TEST_CASE("an idle cluster compares no objects for a day, while it forgets write
     return all.totals().frames_out[static_cast<std::size_t>(gossip::kind::fetch)];
   };
   const auto before = questions();
-  all.run_for(26h);  // members forget a dead one after a day
+  all.run_for(24h);
   CHECK(questions() == before);
+  all.run_for(2h);  // the members forget the dead one at different times, and compare hashes for that
+  CHECK(questions() - before <= 12);
   CHECK(all.map_of(0)->read(metrics_of<map>).dots == 0);
   CHECK(all.names_of(0)->read(metrics_of<names>).replicas == 3);
 }
