@@ -49,6 +49,19 @@ void erase(write_command& c) {
   for (std::size_t key = 1; key < c.size(); ++key) c.tell({change::drop}, key);
 }
 
+// Valkey 8.1.1 gives a module no reply to a write that returns the string of a key with another type. GET has
+// the same error.
+bool fails_to_get(write_command& c) {
+  if (c.redis.type_of(c[1]).value_or(kind::string) == kind::string) return false;
+  c.run_as("get", 1);
+  return true;
+}
+
+template <rule Write>
+void get_and(write_command& c) {
+  if (!fails_to_get(c)) Write(c);
+}
+
 void flush(write_command& c) {
   if (!c.shared.given().may_flush)
     throw std::invalid_argument(
@@ -105,6 +118,7 @@ void set_many(write_command& c) {
 
 void set(write_command& c) {
   if (c.size() == 3) return set_many(c);
+  if (c.has("get", 3, c.size()) && fails_to_get(c)) return;
   const bool declined = c.has(c.exists() ? "nx" : "xx", 3, c.size());
   if (!c.run() || declined) return;
   // Later servers have more conditions, such as IFEQ.
@@ -237,7 +251,7 @@ void pop_scores(write_command& c, const char* query) {
 const std::map<std::string_view, rule> all{
     {"del", erase},
     {"unlink", erase},
-    {"getdel", erase},
+    {"getdel", get_and<erase>},
     {"flushall", flush},
     {"flushdb", flush},
     {"expire", expire},
@@ -260,7 +274,7 @@ const std::map<std::string_view, rule> all{
     {"georadiusbymember", read_only},
     {"set", set},
     {"setnx", set_many},
-    {"getset", set_many},
+    {"getset", get_and<set_many>},
     {"mset", set_many},
     {"msetnx", set_many},
     {"setex", rewrite},

@@ -14,9 +14,9 @@ bool write_command::has(std::string_view option, std::size_t from, std::size_t t
                              [&](const api::string* word) { return lower(view(word)) == option; });
 }
 
-bool write_command::run() {
+bool write_command::run_as(const char* name, std::size_t arguments) {
   // Replicated, in the client's protocol, under its ACL, with errors as replies.
-  result_.emplace(api::Call(context_, (*this)[0].data(), "!0CEv", words_.data() + 1, words_.size() - 1));
+  result_.emplace(api::Call(context_, name, "!0CEv", words_.data() + 1, arguments));
   api::ReplyWithCallReply(context_, result_->get());
   return !result_->failed();
 }

@@ -26,7 +26,9 @@ class write_command {
   bool exists(std::size_t key = 1) const { return api::KeyExists(context_, words_[key]) != 0; }
 
   /// Lets Redis run it, with the rights of the client, and answers the client. False after an error.
-  bool run();
+  bool run() { return run_as((*this)[0].data(), size() - 1); }
+  /// The same for another command with the first arguments of this one.
+  bool run_as(const char* name, std::size_t arguments);
   /// The same for a command that can create a key. A new key inherits neither what an expired one has left,
   /// nor a deadline that this server has not seen.
   bool run_creating(std::size_t key = 1);

@@ -38,8 +38,8 @@ class Server:
         self.port, self.endpoint = free_port(), f"tcp://127.0.0.1:{free_port()}"
         self.arguments, self.config, self.module = list(arguments), list(config), module
         self.process = None
-        self.client = redis.Redis("127.0.0.1", self.port, decode_responses=True)
-        self.raw = redis.Redis("127.0.0.1", self.port, decode_responses=True)
+        self.client = redis.Redis("127.0.0.1", self.port, decode_responses=True, socket_timeout=120)
+        self.raw = redis.Redis("127.0.0.1", self.port, decode_responses=True, socket_timeout=120)
         self.raw.response_callbacks.clear()
 
     def start(self):

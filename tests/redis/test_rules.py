@@ -102,6 +102,13 @@ class Rules(Case):
         until(lambda: b("STRLEN s:large"), 4 * 2**20)
         self.assertEqual((sorted(b("KEYS *")), a("GET s:k")), (["s:k", "s:large"], "2"))
 
+    def test_getdel_of_another_type_is_answered(self):
+        a = self.server("prefix", "s:")
+        for key in ("s:k", "own"):
+            a("SADD", key, 1)
+            for line in (f"GETDEL {key}", f"GETSET {key} 1", f"SET {key} 1 GET"):
+                self.assertIn("WRONGTYPE", a(line))
+
     def test_flush_with_its_switch(self):
         a, b = both = self.cluster(2, "flush", "yes")
         a("MSET x 1 y 2")
