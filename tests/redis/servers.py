@@ -12,12 +12,18 @@ import unittest
 import redis
 
 
+RESERVED = []
+
+
 def free_port():
+    """A port that no other test draws, also while its server is down: a UDP socket reserves the number."""
     while True:
         port = random.SystemRandom().randrange(12000, 20000)
         with socket.socket() as probe:
             try:
                 probe.bind(("127.0.0.1", port))
+                RESERVED.append(socket.socket(type=socket.SOCK_DGRAM))
+                RESERVED[-1].bind(("127.0.0.1", port))
                 return port
             except OSError:
                 pass

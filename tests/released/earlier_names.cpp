@@ -61,7 +61,8 @@ int main() {
   EXPECT(self.about.name == "alpha" && self.told == self.profile_time);
   EXPECT(node.known_members().at(0).second.about == self.profile);
   EXPECT(node.behind().empty());
-  EXPECT(node.stats().log_intervals == node.stats().log_batches);
+  const auto stats = node.stats();
+  EXPECT(stats.log_intervals == stats.log_batches);
 
   std::promise<std::size_t> seen;
   auto words = node.open<hearsay::g_set<int>>("words");

@@ -17,6 +17,13 @@ const ask = async (...request) => {
   return JSON.parse((await answers.next()).value);
 };
 
+globalThis.CustomEvent ??= class extends Event {  // Node.js 18 has none
+  constructor(type, { detail }) {
+    super(type);
+    this.detail = detail;
+  }
+};
+
 let state = 0;
 const random = (below) => {  // an integer; mulberry32 by Tommy Ettinger
   let t = (state = (state + 0x6d2b79f5) | 0);
