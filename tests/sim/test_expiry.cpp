@@ -117,8 +117,7 @@ TEST_CASE("erased keys and characters expire, with and without members") {
   }
 }
 
-TEST_CASE("an idle cluster compares no objects for a day, and few when it forgets a writer",
-          "[long]") {
+TEST_CASE("an idle cluster compares no objects for a day, and few when it forgets a writer", "[long]") {
   nodes all(4);
   for (std::size_t i = 0; i < 4; ++i) {
     all.put(i, static_cast<int>(i));
