@@ -119,6 +119,15 @@ void map_differences() {
       });
 }
 
+void hash_differences() {
+  const auto add = [](std::uint64_t first) {
+    return [first](auto& all, auto& me, std::uint64_t count = million) {
+      for (std::uint64_t i = 0; i < count; ++i) all.add(me, fmt::format("{:032}", first + i));
+    };
+  };
+  differences<hearsay::g_set<std::string>>("new strings in a g_set of a million", add(0), add(million));
+}
+
 void many_objects() {
   pair nodes({.latency_min = 25ms, .latency_max = 25ms});
   for (int i = 0; i < 10'000; ++i) {
@@ -228,6 +237,39 @@ void real_new_node() {
   row("", "an update without a copy, p99", idle.end().quantile(0.99), "ms");
 }
 
+/// Both nodes walk through all entries for each question, since the order of a map is not that of its stamps.
+void real_large_map() {
+  auto options = member();
+  options.gossip.log_bytes = 20'000;
+  hearsay::node a(options);
+  auto here = a.open<prices>("map");
+  const auto put = [&](std::uint64_t first, std::uint64_t end) {
+    for (std::uint64_t i = first; i < end;) {
+      here.update([&](auto& all, auto& me) {
+        for (int n = 0; n < 1000; ++n, ++i) all.put(me, i, i);
+      });
+    }
+  };
+  put(0, 5 * million);
+  hearsay::node b(member({a.endpoint()}));
+  auto there = b.open<prices>("map");
+  auto await_comparison = [&, done = std::uint64_t{0}]() mutable {
+    while (b.stats().gossip.transfers == done || there.size() != here.size())
+      std::this_thread::sleep_for(10ms);
+    done = b.stats().gossip.transfers;
+  };
+  await_comparison();
+  b.set_online(false);
+  put(5 * million, 5 * million + 10'000);
+  std::this_thread::sleep_for(100ms);
+  const auto begin = stopwatch::now();
+  b.set_online(true);
+  bench::pulse beats(b, a);
+  await_comparison();
+  row("a node returns to 10,000 new keys in a map of 5M", "time", seconds(stopwatch::now() - begin), "s");
+  row("", "slowest update of another object", beats.end().most(), "ms");
+}
+
 void two_writers() {
   hearsay::node a(member()), b(member({a.endpoint()}));
   auto here = a.open<hearsay::or_set<std::string>>("set"),
@@ -251,8 +293,8 @@ int main(int count, char** words) {
   std::set<int> wanted;
   for (int i = 1; i < count; ++i) wanted.insert(std::atoi(words[i]));
   int number = 0;
-  for (const auto run :
-       {real_new_node, set_differences, map_differences, many_objects, copies, two_writers}) {
+  for (const auto run : {real_new_node, set_differences, map_differences, many_objects, copies, two_writers,
+                         hash_differences, real_large_map}) {
     if (++number; wanted.empty() || wanted.contains(number)) run();
   }
 }

@@ -2,133 +2,23 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
+#include <utility>
 
 #include <hearsay/gossip/answers.hpp>
 
 namespace hearsay::gossip {
 namespace {
 
-constexpr std::size_t part_bytes = 8 * 1024;   // merging one takes less than a millisecond
+constexpr std::size_t part_bytes = 8192;       // merging one takes less than a millisecond
 constexpr std::size_t small_object = 1024;     // is sent as a whole if it differs
 constexpr std::size_t most_departures = 1024;  // of an object; the peer remembers the others for longer
 constexpr std::size_t piece_overhead = 32;     // bytes of a piece without its parts
 
-class answerer {
- public:
-  answerer(const resources& shared, const fetch& body, instant now)
-      : objects_(shared.ledger.objects()),
-        expired_(shared.ledger.expired(body.time)),
-        now_(now),
-        most_difference_(shared.options.wire.frame_bytes / 4),
-        left_(std::min(shared.options.chunk_bytes, body.demand.bytes())) {}
-
-  bool full() const { return left_ == 0; }
-
-  /// What the asker lacks of an object. Nothing if there is nothing to say.
-  std::optional<piece> about(const question& asked) {
-    piece made{.object = asked.object, .lacks = objects_.missing(asked.object)};
-    const object_table::entry* const mine = objects_.find(asked.object);
-    if (!mine) return made.lacks.empty() ? std::nullopt : std::optional(std::move(made));
-    made.type_name = objects_.type_name(asked.object.type);
-    made.open = mine->state != nullptr;
-    const bool erased = asked.object.type == 0;
-    const bool says = erased || (made.open ? add_state(*mine->state, asked, made)
-                                           : add_waiting(mine->waiting.all(), asked, made));
-    if (!says && made.lacks.empty()) return std::nullopt;
-    if (made.open && !made.parts.empty() && made.next.end)
-      made.departed = mine->state->departures(most_departures, now_);
-    take(piece_overhead + asked.object.name.size() + made.type_name.size());
-    return made;
-  }
-
- private:
-  void take(std::size_t size) { left_ -= std::min(left_, size); }
-  void add(bytes part, piece& to) {
-    take(part.size());
-    to.parts.push_back(std::move(part));
-  }
-  static bool busy(piece& made) {
-    made.has = piece::extent::none;
-    return true;
-  }
-
-  // The deltas of an object that the program has not opened.
-  bool add_waiting(const std::vector<set_aside_delta>& waiting, const question& asked, piece& made) {
-    made.next = asked.open ? cursor() : asked.at;
-    while (made.next.first < waiting.size() && !full()) add(waiting[made.next.first++].body, made);
-    made.next.end = made.next.first >= waiting.size();
-    return !made.parts.empty();
-  }
-
-  bool add_state(const object& state, const question& asked, piece& made) {
-    switch (asked.tells) {
-      case question::about::sum:
-        return add_unequal(state, asked.sum, made);
-      case question::about::events:
-        return add_unseen(state, asked, made);
-      case question::about::pieces:
-        return add_difference(state, asked, made);
-    }
-    return false;
-  }
-
-  bool add_unequal(const object& state, std::uint64_t theirs, piece& made) {
-    if (theirs == object::no_content) {  // a new node, for which no sum is needed
-      if (state.empty()) return false;
-    } else {
-      const auto mine = state.sum(expired_);
-      if (!mine) return busy(made);
-      if (*mine == theirs || *mine == object::no_content) return false;
-    }
-    cursor at;
-    auto all = state.part(at, small_object);
-    if (!all) return busy(made);
-    made.has = at.end ? piece::extent::whole : piece::extent::more;
-    if (at.end) add(std::move(*all), made);
-    return true;
-  }
-
-  bool add_unseen(const object& state, const question& asked, piece& made) {
-    if (state.empty()) return false;
-    made.next = asked.open ? asked.at : cursor();
-    const bool from_start = made.next == cursor();
-    std::size_t steps = 0;
-    for (; !made.next.end && !full(); ++steps) {
-      auto part = state.part(made.next, std::min(part_bytes, left_), asked.seen);
-      if (!part && steps == 0) return busy(made);
-      if (!part) break;
-      if (!part->empty()) add(std::move(*part), made);
-    }
-    if (from_start && made.next.end && steps == 1) made.has = piece::extent::whole;
-    return !made.parts.empty() || !made.next.end;
-  }
-
-  bool add_difference(const object& state, const question& asked, piece& made) {
-    auto unequal = state.sums(asked.pieces, expired_);
-    if (!unequal) return busy(made);
-    for (std::size_t i = 0; i < unequal->size(); ++i) (*unequal)[i].sum -= asked.sums[i];
-    auto parts = state.difference(asked.pieces, *unequal, expired_);
-    if (!parts) return busy(made);
-    std::size_t size = 0;
-    for (const bytes& each : *parts) size += each.size();
-    if (size > most_difference_) {  // the asker then wants everything, which fits into several answers
-      made.has = piece::extent::more;
-      return true;
-    }
-    for (bytes& each : *parts) add(std::move(each), made);
-    for (std::size_t i = 0; i < unequal->size(); ++i) {
-      if ((*unequal)[i].open) made.unequal.push_back(static_cast<std::uint32_t>(i));
-    }
-    return !made.parts.empty() || !made.unequal.empty();
-  }
-
-  const object_table& objects_;
-  const expiry expired_;
-  const instant now_;
-  const std::size_t most_difference_;
-  std::size_t left_;  // bytes that the answer may still have
-};
+std::size_t payload(const piece& made) {
+  std::size_t size = 0;
+  for (const bytes& part : made.parts) size += part.size();
+  return size;
+}
 
 void check(const fetch& body) {
   const auto falls = [](const question& a, const question& b) { return a.object >= b.object; };
@@ -143,48 +33,216 @@ void check(const fetch& body) {
 
 }  // namespace
 
-void answer(const resources& shared, peer& from, const fetch& body, instant now) {
-  check(body);
-  if (!shared.peers.may_answer(from, now)) return;
-  ledger& mine = shared.ledger;
-  mine.flush(now);  // every update that leaves this node must be in a numbered batch
-  chunk made{.number = body.number, .answers = body.demand.time};
-  if (body.claims && !mine.pending()) made.claims = mine.claims();
+/// Finds what the asker lacks of one object. Each function that returns a bool is a step, and returns true if
+/// it was the last one.
+class answers::finding {
+ public:
+  /// The parts get `room` bytes, or `most` if they cannot be divided among several answers.
+  finding(question asked, std::size_t room, std::size_t most)
+      : asked_(std::move(asked)),
+        made_{.object = asked_.object},
+        room_(room),
+        most_(most),
+        tallies_(asked_.sums.size()) {}
 
-  // The objects in the questions, and those of which the asker does not know, in one order.
-  const auto& all = mine.objects().all();
-  auto asked = body.questions.begin();
-  auto other = body.others ? all.upper_bound(body.others->first) : all.end();
-  const auto last =
-      !body.others || body.others->second.name.empty() ? all.end() : all.upper_bound(body.others->second);
-  answerer to(shared, body, now);
-  object_key until;
-  while (asked != body.questions.end() || other != last) {
-    if (to.full()) {
-      made.until = until;
-      break;
+  const object_key& key() const { return asked_.object; }
+
+  bool step(const object_table& objects, const expiry& expired) {
+    const object_table::entry* const mine = objects.find(key());
+    if (!mine || key().type == 0) return true;
+    if (!mine->state) return add_waiting(mine->waiting.all());
+    if (asked_.tells == question::about::sum) return add_unequal(*mine->state, expired);
+    if (asked_.tells == question::about::events) return add_unseen(*mine->state);
+    return summed_.end ? add_difference(*mine->state, expired) : subtract_sums(*mine->state, expired);
+  }
+
+  /// The result of all steps. Nothing if there is nothing to say.
+  std::optional<piece> take(const object_table& objects, instant now) {
+    made_.lacks = objects.missing(key());
+    const object_table::entry* const mine = objects.find(key());
+    const bool erased = mine && key().type == 0;
+    if (!erased && made_.has == piece::extent::some && made_.next.end && made_.parts.empty() &&
+        made_.unequal.empty() && made_.lacks.empty())
+      return std::nullopt;
+    made_.type_name = objects.type_name(key().type);
+    if (mine && mine->state && !made_.parts.empty() && made_.next.end)
+      made_.departed = mine->state->departures(most_departures, now);
+    return std::move(made_);
+  }
+
+ private:
+  void add(bytes part) {
+    room_ -= std::min(room_, part.size());
+    made_.parts.push_back(std::move(part));
+  }
+  bool without_parts(piece::extent why) {
+    made_ = {.object = key(), .has = why};
+    return true;
+  }
+
+  // The deltas of an object that the program has not opened.
+  bool add_waiting(const std::vector<set_aside_delta>& waiting) {
+    made_.open = false;
+    made_.next = asked_.open ? cursor() : asked_.at;
+    while (made_.next.first < waiting.size() && room_ != 0) add(waiting[made_.next.first++].body);
+    made_.next.end = made_.next.first >= waiting.size();
+    return true;
+  }
+
+  bool add_unequal(const object& state, const expiry& expired) {
+    if (asked_.sum == object::no_content) {  // a new node, for which no hash is needed
+      if (state.empty()) return true;
+    } else {
+      if (!state.add_hash(hash_, expired)) return without_parts(piece::extent::none);
+      if (!hash_.value()) return false;
+      if (hash_.value() == asked_.sum || hash_.value() == object::no_content) return true;
     }
-    const bool listed = asked != body.questions.end() && (other == last || asked->object <= other->first);
-    until = listed ? asked->object : other->first;
-    if (other != last && other->first == until) ++other;
+    auto all = state.part(at_, small_object);
+    if (!all || !at_.end) return without_parts(all ? piece::extent::more : piece::extent::none);
+    made_.has = piece::extent::whole;
+    add(std::move(*all));
+    return true;
+  }
+
+  bool add_unseen(const object& state) {
+    const bool first = made_.next.end;
+    if (first && state.empty()) return true;
+    if (first) made_.next = asked_.open ? asked_.at : cursor();
+    const bool from_start = made_.next == cursor();
+    auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen);
+    if (!part) return !first || without_parts(piece::extent::none);
+    if (!part->empty()) {
+      if (from_start && made_.next.end) made_.has = piece::extent::whole;
+      add(std::move(*part));
+    }
+    return made_.next.end || room_ == 0;
+  }
+
+  bool subtract_sums(const object& state, const expiry& expired) {
+    if (!state.add_sums(summed_, asked_.pieces, tallies_, expired)) return without_parts(piece::extent::none);
+    if (!summed_.end) return false;
+    for (std::size_t i = 0; i < tallies_.size(); ++i) tallies_[i].sum -= asked_.sums[i];
+    return std::ranges::all_of(tallies_, [](const strips::tally& each) { return each.sum == 0; });
+  }
+
+  bool add_difference(const object& state, const expiry& expired) {
+    if (!state.add_difference(at_, asked_.pieces, tallies_, expired, made_.parts))
+      return without_parts(piece::extent::none);
+    if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less
+    for (std::size_t i = 0; at_.end && i < tallies_.size(); ++i) {
+      if (tallies_[i].open) made_.unequal.push_back(static_cast<std::uint32_t>(i));
+    }
+    return at_.end;
+  }
+
+  state_hash hash_;
+  question asked_;
+  piece made_;
+  std::size_t room_, most_;
+  std::vector<strips::tally> tallies_;
+  cursor summed_;  // how far `tallies_` are
+  cursor at_;      // how far the parts are
+};
+
+/// An answer that is not complete yet.
+class answers::draft {
+ public:
+  draft(const resources& shared, replica_id asker, fetch asked)
+      : made{.number = asked.number, .answers = asked.demand.time},
+        shared_(shared),
+        asker_(asker),
+        asked_(std::move(asked)),
+        room_(std::min(shared.options.chunk_bytes, asked_.demand.bytes())) {
+    if (asked_.claims && !shared.ledger.pending()) made.claims = shared.ledger.claims();
+  }
+
+  /// Returns true if the answer is complete.
+  bool step(instant now) {
+    if (!current_) {
+      auto next = next_question();
+      if (next && room_ == 0) made.until = done_;
+      if (!next || room_ == 0) return true;
+      current_.emplace(std::move(*next), room_, shared_.options.wire.frame_bytes / 4);
+    }
+    const object_table& objects = shared_.ledger.objects();
     try {
-      if (auto one = to.about(listed ? *asked : question{.object = until}))
-        made.pieces.push_back(std::move(*one));
+      if (!current_->step(objects, shared_.ledger.expired(asked_.time))) return false;
+      if (auto found = current_->take(objects, now)) add(std::move(*found));
     } catch (const std::exception& error) {  // from the object's type; the peer continues with the next one
-      shared.events.add(event_kind::too_large, from.id, until.name,
-                        fmt::format("the object stays on this node: {}", error.what()));
-      made.pieces.push_back({.object = until, .lacks = mine.objects().all_batches()});
+      shared_.events.add(event_kind::too_large, asker_, current_->key().name,
+                         fmt::format("the object stays on this node: {}", error.what()));
+      add({.object = current_->key(), .lacks = objects.all_batches()});
     }
-    if (listed) ++asked;
+    done_ = current_->key();
+    current_.reset();
+    return false;
   }
+
+  chunk made;
+
+ private:
+  // The objects in the questions, and those of which the asker does not know, come in one order.
+  std::optional<question> next_question() {
+    const bool listed = answered_ < asked_.questions.size();
+    if (asked_.others) {
+      const auto& [after, last] = *asked_.others;
+      const auto& all = shared_.ledger.objects().all();
+      const auto other = all.upper_bound(std::max(after, done_));
+      if (other != all.end() && (last.name.empty() || other->first <= last) &&
+          (!listed || other->first < asked_.questions[answered_].object))
+        return question{.object = other->first};
+    }
+    return listed ? std::optional(std::move(asked_.questions[answered_++])) : std::nullopt;
+  }
+
+  void add(piece found) {
+    room_ -=
+        std::min(room_, piece_overhead + found.object.name.size() + found.type_name.size() + payload(found));
+    made.pieces.push_back(std::move(found));
+  }
+
+  const resources& shared_;
+  replica_id asker_;
+  fetch asked_;
+  std::size_t room_;          // bytes that the answer may still have
+  std::size_t answered_ = 0;  // questions
+  object_key done_;           // the last object that the answer covers
+  std::optional<finding> current_;
+};
+
+answers::answers(const resources& shared) : shared_(shared) {}
+answers::~answers() = default;
+
+void answers::on_fetch(peer& from, fetch body, instant now) {
+  check(body);
+  const auto begun = drafts_.find(from.id);
+  const bool repeated = begun != drafts_.end() && begun->second->made.number == body.number;
+  if (repeated || !shared_.peers.may_answer(from, now)) return;
+  shared_.ledger.flush(now);  // every update that leaves this node must be in a numbered batch
+  drafts_[from.id] = std::make_unique<draft>(shared_, from.id, std::move(body));
+  work_for(from.id, now);
+}
+
+void answers::tick(instant now) {
+  if (drafts_.empty()) return;
+  const auto next = drafts_.upper_bound(served_);
+  served_ = (next == drafts_.end() ? drafts_.begin() : next)->first;
+  work_for(served_, now);
+}
+
+void answers::work_for(replica_id asker, instant now) {
+  for (std::size_t left = object::steps_at_once; !drafts_.at(asker)->step(now);) {
+    if (--left == 0) return;
+  }
+  chunk made = std::move(drafts_.extract(asker).mapped()->made);
+  peer* const to = shared_.peers.find(asker);
+  if (!to) return;
   std::size_t size = 0;
-  for (const piece& each : made.pieces) {
-    for (const bytes& part : each.parts) size += part.size();
-  }
-  shared.stats.payload_out += size;
-  shared.peers.count_sent(from, size, now);
+  for (const piece& each : made.pieces) size += payload(each);
+  shared_.stats.payload_out += size;
+  shared_.peers.count_sent(*to, size, now);
   made.check = checksum(made);
-  shared.out.send(from.endpoint, made);
+  shared_.out.send(to->endpoint, made);
 }
 
 }  // namespace hearsay::gossip

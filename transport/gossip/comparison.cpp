@@ -29,7 +29,7 @@ strips first_strips(const causal_context& seen) {
       std::clamp<std::uint64_t>(strips::most_pieces / std::max<std::size_t>(seen.replicas(), 1), 1, 64);
   seen.for_each_replica([&](replica_id by) {
     const interval events{seen.next_interval({by, 0})->counters.lo, seen.max(by)};
-    all.add(by, events, std::clamp<std::uint64_t>((events.hi - events.lo) >> 17, 1, most));
+    all.add(by, events, std::min(((events.hi - events.lo) >> 17) + 1, most));
   });
   return all;
 }
@@ -99,6 +99,7 @@ void comparison::proceed(instant now) {
   run& my = *run_;
   merge(now);
   if (my.waits) return;
+  if (my.next) return ask(now);
   if (my.done || !my.open.empty()) {
     if (my.parts.size() < most_parts) return ask(now);
   } else if (!my.last) {
@@ -129,22 +130,17 @@ void comparison::ask(instant now) {
   run& my = *run_;
   const peer* const to = shared_.peers.find(my.peer);
   if (!to) return stop();
-  fetch body{.claims = !my.first || (!my.done && my.open.empty()),
-             .time = shared_.ledger.self().time().wall(),
-             .demand = peer_table::demand_for(*to, now)};
-  const expiry expired = shared_.ledger.expired(body.time);
-  std::size_t room = std::min(shared_.options.chunk_bytes, body.demand.bytes());
-  for (auto each = my.open.begin(); each != my.open.end() && room > 0;) {
-    question& one = each->second;
-    const ready is = prepare(one, expired, now);
-    if (is == ready::yes) {
-      body.questions.push_back(one);
-      room -= std::min(
-          room, question_overhead + one.object.name.size() + 8 * one.sums.size() + 4 * one.seen.intervals());
-    }
-    each = is == ready::never ? my.open.erase(each) : std::next(each);
+  if (!my.next) {
+    my.next = draft{.body = {.claims = !my.first || (!my.done && my.open.empty()),
+                             .time = shared_.ledger.self().time().wall()},
+                    .room = std::min(shared_.options.chunk_bytes, peer_table::demand_for(*to, now).bytes())};
   }
-  if (my.done && room > 0) add_others(body, room, expired, now);
+  my.retry = now;
+  for (std::size_t left = object::steps_at_once; !compose(*my.next, now);) {
+    if (--left == 0) return;
+  }
+  fetch body = std::move(my.next->body);
+  my.next.reset();
   if (body.questions.empty() && !body.others && !body.claims) {
     my.retry = now + busy_pause;
     return;
@@ -166,55 +162,75 @@ void comparison::send(instant now) {
   shared_.out.send(to->endpoint, my.asked);
 }
 
-// Completes a question by what this node has now.
-comparison::ready comparison::prepare(question& one, const expiry& expired, instant now) {
-  using about = question::about;
-  const object_table::entry* const mine = shared_.ledger.objects().find(one.object);
-  if (!mine || !mine->state) return one.tells == about::events ? ready::yes : ready::never;
-  const object& state = *mine->state;
-  if (one.tells == about::sum) {
-    if (shared_.ledger.outdated(one.object, now)) {  // peers may have forgotten removals that it lacks
-      run_->held[one.object].fresh = state.blank();
-      one = {.object = one.object};
-      return ready::yes;
-    }
-    const auto sum = state.sum(expired);
-    one.sum = sum.value_or(0);
-    return sum ? ready::yes : ready::busy;
+// Makes a step for the next fetch. Returns true if it is complete.
+bool comparison::compose(draft& next, instant now) {
+  if (!next.current) {
+    auto asked = next.room == 0 ? std::nullopt : next_question(next);
+    if (!asked) return true;
+    next.last = asked->object;
+    next.current = survey{.asked = std::move(*asked)};
   }
-  if (one.tells == about::events) {
-    if (one.at != cursor() || one.open || run_->held[one.object].fresh) return ready::yes;
-    auto seen = state.events();
-    if (!seen) return ready::busy;
-    one.seen = std::move(*seen);
-    return ready::yes;
+  const ready is = prepare(*next.current, shared_.ledger.expired(next.body.time), now);
+  if (is == ready::not_yet) return false;
+  question asked = std::move(next.current->asked);
+  next.current.reset();
+  if (is == ready::never) run_->open.erase(next.last);
+  if (is == ready::busy && next.body.others) {  // without a question, the peer would send all of it
+    run_->busy.insert(next.last);
+    asked = {.object = next.last, .tells = question::about::pieces};
+  } else if (is != ready::yes) {
+    return false;
   }
-  const auto sums = state.sums(one.pieces, expired);
-  if (!sums) return ready::busy;
-  one.sums.clear();
-  for (const strips::tally& each : *sums) one.sums.push_back(each.sum);
-  return ready::yes;
+  next.room -= std::min(next.room, question_overhead + next.last.name.size() + 8 * asked.sums.size() +
+                                       4 * asked.seen.intervals());
+  next.body.questions.push_back(std::move(asked));
+  return false;
 }
 
-// Asks about the next objects. Those that this node has not opened are left out, so the peer sends them as a
-// whole.
-void comparison::add_others(fetch& body, std::size_t& room, const expiry& expired, instant now) {
-  run& my = *run_;
+// First the open questions, and then the next objects. Those that this node has not opened are left out, so
+// the peer sends them as a whole.
+std::optional<question> comparison::next_question(draft& next) {
+  const run& my = *run_;
+  if (const auto open = my.open.upper_bound(next.last); open != my.open.end()) return open->second;
+  if (!my.done) return std::nullopt;
   const auto& all = shared_.ledger.objects().all();
-  object_key last = *my.done;
-  auto each = all.upper_bound(last);
-  for (; each != all.end() && room > 0; ++each) {
-    last = each->first;
-    if (!each->second.state || each->second.state->empty()) continue;
-    question one{.object = last, .tells = question::about::sum};
-    if (prepare(one, expired, now) == ready::busy) {
-      my.busy.insert(last);
-      one = {.object = last, .tells = question::about::pieces};  // nothing is to be said of it yet
+  const auto other =
+      std::find_if(all.upper_bound(std::max(*my.done, next.last)), all.end(),
+                   [](const auto& each) { return each.second.state && !each.second.state->empty(); });
+  next.body.others = std::pair(*my.done, other == all.end() ? object_key() : other->first);
+  if (other == all.end()) return std::nullopt;
+  return question{.object = other->first, .tells = question::about::sum};
+}
+
+// Adds to a question a step of what this node has now.
+comparison::ready comparison::prepare(survey& of, const expiry& expired, instant now) {
+  using about = question::about;
+  question& asked = of.asked;
+  const object_table::entry* const mine = shared_.ledger.objects().find(asked.object);
+  if (!mine || !mine->state) return asked.tells == about::events ? ready::yes : ready::never;
+  const object& state = *mine->state;
+  if (asked.tells == about::sum) {
+    if (shared_.ledger.outdated(asked.object, now)) {  // peers may have forgotten removals that it lacks
+      run_->held[asked.object].fresh = state.blank();
+      asked = {.object = asked.object};
+      return ready::yes;
     }
-    room -= std::min(room, question_overhead + last.name.size());
-    body.questions.push_back(std::move(one));
+    if (!state.add_hash(of.hash, expired)) return ready::busy;
+    asked.sum = of.hash.value().value_or(0);
+    return of.hash.value() ? ready::yes : ready::not_yet;
   }
-  body.others = std::pair(*my.done, each == all.end() ? object_key() : last);
+  if (asked.tells == about::events) {
+    if (asked.at != cursor() || asked.open || run_->held[asked.object].fresh) return ready::yes;
+    if (of.at == cursor()) asked.seen = {};
+    if (!state.add_events(of.at, asked.seen)) return ready::busy;
+    return of.at.end ? ready::yes : ready::not_yet;
+  }
+  of.tallies.resize(asked.pieces.pieces());
+  if (!state.add_sums(of.at, asked.pieces, of.tallies, expired)) return ready::busy;
+  if (!of.at.end) return ready::not_yet;
+  asked.sums.clear();
+  for (const strips::tally& each : of.tallies) asked.sums.push_back(each.sum);
+  return ready::yes;
 }
 
 void comparison::on_chunk(peer& from, chunk body, instant now) {

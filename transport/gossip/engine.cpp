@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include <hearsay/gossip/answers.hpp>
 #include <hearsay/gossip/engine.hpp>
 
 namespace hearsay::gossip {
@@ -24,6 +23,7 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
           options_, std::move(self), [this](replica_id who) { return forgotten(who); }, stats_, events_),
       peers_(options_),
       out_(options_, ledger_.self().id(), stats_),
+      answers_({options_, random_, stats_, events_, ledger_, peers_, out_}),
       comparison_({options_, random_, stats_, events_, ledger_, peers_, out_}),
       rounds_({options_, random_, stats_, events_, ledger_, peers_, out_}, comparison_, now),
       presences_({options_, random_, stats_, events_, ledger_, peers_, out_}) {
@@ -182,7 +182,7 @@ void engine::dispatch(const wire::frame& frame, instant now) {
       return comparison_.on_offer(*from, body(offer()), now);
     case kind::fetch:
       if (group_) group_->progressed(now);
-      return answer({options_, random_, stats_, events_, ledger_, peers_, out_}, *from, body(fetch()), now);
+      return answers_.on_fetch(*from, body(fetch()), now);
     case kind::chunk:
       return comparison_.on_chunk(*from, body(chunk()), now);
     case kind::presence:
@@ -240,6 +240,7 @@ void engine::tick(instant now) {
   }
   rounds_.tick(now);
   comparison_.tick(now);
+  answers_.tick(now);
   if (group_) {
     presences_.remove([this](replica_id who) {
       const membership::member* const one = group_->known().find(who);
@@ -276,7 +277,7 @@ void engine::report_storage() {
 
 instant engine::next_tick() const {
   return std::min({rounds_.next(), peers_.next_hello(), ledger_.flush_at(), objects().next_retry(),
-                   comparison_.next(), presences_.next(), next_expiry_, ledger_.next_end(),
+                   comparison_.next(), answers_.next(), presences_.next(), next_expiry_, ledger_.next_end(),
                    group_ ? group_->next() : instant::max()});
 }
 

@@ -11,7 +11,6 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr std::size_t steps_at_once = 8;  // of some milliseconds in all, in large objects
 constexpr duration retry_failed = std::chrono::seconds(1);
 constexpr duration retry_busy = std::chrono::milliseconds(2);
 constexpr std::int64_t longest_wait_ms = 10'000;  // until a stamp is tried again: the clock may be corrected
@@ -496,11 +495,11 @@ bool object_table::can_hash() const {
 
 object::progress object_table::prepare_hash(const expiry& expired) const {
   if (!can_hash()) return object::progress::changed;
-  std::size_t steps = steps_at_once;
+  std::size_t steps = object::steps_at_once;
   for (const auto& [key, one] : objects_) {
     if (!one.state) continue;
-    auto made = one.state->prepare_sum(expired);
-    while (made == object::progress::more && --steps != 0) made = one.state->prepare_sum(expired);
+    auto made = one.state->prepare_hash(expired);
+    while (made == object::progress::more && --steps != 0) made = one.state->prepare_hash(expired);
     if (made != object::progress::done) return made;
   }
   return object::progress::done;

@@ -222,12 +222,12 @@ class causal : public detail::assignable<Self>, public Contents {
     return out;
   }
 
-  /// See hearsay::add_events. An event is a dot.
+  /// See hearsay::comparable. An event is a dot.
   void add_events(cursor& at, causal_context& to) const {
     to.merge(context_);
     at.end = true;
   }
-  /// See hearsay::add_sums. `at.first` is the next piece, and `at.second` the next dot in it, or 0.
+  /// See hearsay::comparable. `at.first` is the next piece, and `at.second` the next dot in it, or 0.
   void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, timestamp,
                 const summary_key& key) const {
     for (std::size_t leaves = leaves_at_once; at.first < to.size(); ++at.first, at.second = 0) {
@@ -240,7 +240,7 @@ class causal : public detail::assignable<Self>, public Contents {
     }
     at.end = true;
   }
-  /// See hearsay::difference. Returns the dots that are dead here, since the asker has seen all the others.
+  /// See hearsay::comparable. Returns the dots that are dead here, since the asker has seen all the others.
   /// `at.first` is the next piece.
   Self difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal, timestamp,
                   const summary_key&) const {
@@ -250,6 +250,7 @@ class causal : public detail::assignable<Self>, public Contents {
     for (std::uint64_t looked = 0; at.first < unequal.size(); ++at.first) {
       if (unequal[at.first].sum == 0) continue;
       const auto [by, within] = all.piece(at.first);
+      if (context_.max(by) == 0) continue;
       const std::uint64_t size = within.hi - within.lo;
       if (looked != 0 && looked + size >= step) return out;
       looked += detail::weakening<store> ? std::min(size, always) * always + 1 : std::min(size, step) + 1;

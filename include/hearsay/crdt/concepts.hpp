@@ -110,11 +110,11 @@ T part(const T& x, cursor& at, std::size_t max_bytes) {
   }
 }
 
-/// A type whose states two nodes can compare piece by piece. All causal types and lww_map are. `add_events`
-/// adds the events that a state has seen to a context: the other node can leave out what they wrote.
-/// `add_sums` adds what is alive in each piece of some strips, and `difference` returns what the asker lacks
-/// in those that are unequal. They look at a part of a large state in each call, and set `at.end` with the
-/// last one.
+/// A type whose states two nodes can compare piece by piece. All sets, maps and composite types are.
+/// `add_events` adds the events that a state has seen to a context: the other node can leave out what they
+/// wrote. `add_sums` adds what is alive in each piece of some strips, and `difference` returns what the asker
+/// lacks in those that are unequal. They look at a part of a large state in each call, and set `at.end` with
+/// the last one.
 template <class T>
 concept comparable = requires(const T& x, cursor& at, causal_context& seen, const strips& all,
                               std::vector<strips::tally>& tallies, const summary_key& key) {

@@ -11,9 +11,11 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/component.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/fields.hpp>
 #include <hearsay/crdt/detail/print.hpp>
@@ -152,26 +154,47 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// Returns the next part: a part of the second component with the whole first one; see hearsay::part. The
   /// cursor is that of the second component. If the first component grows during the walk, the next part is
   /// larger than the whole earlier state.
-  lexicographic part(cursor& at, std::size_t max_bytes) const {
+  lexicographic part(cursor& at, std::size_t max_bytes, const causal_context& seen = {}) const {
     lexicographic out;
     if (at.end) return out;
     detail::size_counter used;
     used(first_);
     const auto left =
         max_bytes > used.bytes() ? max_bytes - used.bytes() : std::min<std::size_t>(max_bytes, 1);
-    out.second_ = hearsay::part(second_, at, left);
+    out.second_ = seen.empty() ? hearsay::part(second_, at, left) : component().part(at, left, seen);
     out.first_ = first_;
     return out;
   }
+
+  /// See hearsay::comparable. Pairs with different first components have no event in common.
+  void add_events(cursor& at, causal_context& to) const { component().add_events(at, to); }
+  /// See hearsay::comparable.
+  void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, timestamp tombstones_from,
+                const summary_key& key) const {
+    component().add_sums(at, all, to, tombstones_from, key);
+  }
+  /// See hearsay::comparable.
+  lexicographic difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
+                           timestamp tombstones_from, const summary_key& key) const {
+    return with_first(component().difference(at, all, unequal, tombstones_from, key));
+  }
+  /// See hearsay::take_removals.
+  lexicographic take_removals() { return with_first(hearsay::take_removals(second_)); }
 
   /// See hearsay::place_fields.
   static constexpr std::uint64_t place_fields = 1 + hearsay::place_fields<B>;
   /// See hearsay::summary_of. The first component is at the first place, and the second one after it. The
   /// summary of the second one also depends on the first, because its parts include that.
   hearsay::summary summary(const range& within, const summary_key& key) const {
+    hearsay::summary sum = 0;
+    for (cursor at; !at.end;) sum += summary(at, within, key);
+    return sum;
+  }
+  /// The same in steps.
+  hearsay::summary summary(cursor& at, const range& within, const summary_key& key) const {
     const auto first = summary_of(first_, {}, key);
-    const auto second = summary_of(second_, within.within(1, place_fields - 1), key);
-    return (within.contains({}) ? first : 0) + (first << 1 | 1) * second;
+    const auto second = summary_of(second_, at, within.within(1, place_fields - 1), key);
+    return (at.end && within.contains({}) ? first : 0) + (first << 1 | 1) * second;
   }
   /// See hearsay::part. A part of the second component includes the whole first one.
   lexicographic part(const range& within, const summary_key& key) const {
@@ -203,9 +226,7 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   deadline next_deadline() const { return hearsay::next_deadline(second_); }
   /// See hearsay::expire.
   lexicographic expire(std::uint64_t now) {
-    lexicographic delta;
-    delta.second_ = hearsay::expire(second_, now);
-    if (!hearsay::is_bottom(delta.second_)) delta.first_ = first_;
+    lexicographic delta = with_first(hearsay::expire(second_, now));
     report_merge(*this, delta);
     return delta;
   }
@@ -231,6 +252,19 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   }
 
  private:
+  detail::component<B> component() const {
+    static const summary_key key({});
+    return {second_, static_cast<std::uint64_t>(summary_of(first_, {}, key))};
+  }
+
+  // A part of the second component as a part of this pair.
+  lexicographic with_first(B part) const {
+    lexicographic out;
+    out.second_ = std::move(part);
+    if (!hearsay::is_bottom(out.second_)) out.first_ = first_;
+    return out;
+  }
+
   // Merges a pair with a different first component. Returns false if this pair does not change.
   bool merge_unequal(const lexicographic& other) {
     A top = first_;

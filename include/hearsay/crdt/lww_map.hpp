@@ -245,7 +245,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
     return out;
   }
 
-  /// See hearsay::add_events. An event is the stamp of an entry. A writer's events from its first entry to
+  /// See hearsay::comparable. An event is the stamp of an entry. A writer's events from its first entry to
   /// its last one count as seen.
   void add_events(cursor& at, causal_context& to) const {
     std::map<replica_id, interval> found;
@@ -261,30 +261,22 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
       to.insert(by, all);
     }
   }
-  /// See hearsay::add_sums.
+  /// See hearsay::comparable.
   void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, timestamp tombstones_from,
                 const summary_key& key) const {
     some_entries(at, [&](const entry& e) {
       const auto piece = e.counts(tombstones_from) ? all.find(e.written.by, e.event().counter) : std::nullopt;
-      if (piece) to[*piece].sum += e.hash(key), ++to[*piece].entries;
+      if (piece) to[*piece].count(e.hash(key));
       return true;
     });
   }
-  /// See hearsay::difference. Returns all entries of a piece that has only a few, and otherwise the one that
-  /// explains the difference.
+  /// See hearsay::comparable.
   lww_map difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
                      timestamp tombstones_from, const summary_key& key) const {
-    constexpr std::uint32_t few = 8;
-    if (at == cursor()) {
-      for (strips::tally& each : unequal) each.open = each.sum != 0 && each.entries > few;
-    }
     lww_map out;
     some_entries(at, [&](const entry& e) {
       const auto piece = e.counts(tombstones_from) ? all.find(e.written.by, e.event().counter) : std::nullopt;
-      if (!piece || unequal[*piece].sum == 0) return true;
-      const bool explains = unequal[*piece].sum == e.hash(key);
-      if (explains) unequal[*piece].open = false;
-      if (explains || unequal[*piece].entries <= few)
+      if (piece && unequal[*piece].wants(e.hash(key)))
         out.set(detail::no_slot, K(e.key), std::optional<V>(e.value), e.written);
       return true;
     });

@@ -11,9 +11,11 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/component.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/fields.hpp>
 #include <hearsay/crdt/detail/print.hpp>
@@ -163,7 +165,7 @@ class product : public detail::assignable<product<Fields>> {
   /// `at.first` and `at.second` are those of the current field's own cursor. `at.field` is the `field` of
   /// that cursor, times the number of fields, plus the index of the current field. So its lowest digit is the
   /// index here, the next digit is the index in a nested product, and so on.
-  product part(cursor& at, std::size_t max_bytes) const {
+  product part(cursor& at, std::size_t max_bytes, const causal_context& seen = {}) const {
     product out;
     const auto here = static_cast<std::size_t>(at.field % fields::count);
     auto next = next_nonbottom(here);
@@ -175,7 +177,7 @@ class product : public detail::assignable<product<Fields>> {
     while (room && !end) {
       fields::at(next, [&]<std::size_t I>(index<I>) {
         auto& taken = detail::field<I>(out.fields_);
-        taken = hearsay::part(get<I>(), inner, max_bytes - std::min(max_bytes, used.bytes()));
+        taken = component<I>().part(inner, max_bytes - std::min(max_bytes, used.bytes()), seen);
         room = inner.end;
         if (!inner.end) return;
         used(taken);
@@ -189,21 +191,56 @@ class product : public detail::assignable<product<Fields>> {
     return out;
   }
 
+  /// See hearsay::comparable. The cursor is that of `part`.
+  void add_events(cursor& at, causal_context& to) const {
+    step(at, [&]<std::size_t I>(index<I>, cursor& inner) { component<I>().add_events(inner, to); });
+  }
+  /// See hearsay::comparable.
+  void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, timestamp tombstones_from,
+                const summary_key& key) const {
+    step(at, [&]<std::size_t I>(index<I>, cursor& inner) {
+      component<I>().add_sums(inner, all, to, tombstones_from, key);
+    });
+  }
+  /// See hearsay::comparable.
+  product difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
+                     timestamp tombstones_from, const summary_key& key) const {
+    product out;
+    step(at, [&]<std::size_t I>(index<I>, cursor& inner) {
+      detail::field<I>(out.fields_) = component<I>().difference(inner, all, unequal, tombstones_from, key);
+    });
+    return out;
+  }
+  /// See hearsay::take_removals.
+  product take_removals() {
+    product removals;
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      detail::field<I>(removals.fields_) = hearsay::take_removals(detail::field<I>(fields_));
+    });
+    return removals;
+  }
+
   /// See hearsay::place_fields.
   static constexpr std::uint64_t place_fields = fields::places;
   /// See hearsay::summary_of. The places of each field come after those of the field before it.
   hearsay::summary summary(const range& within, const summary_key& key) const {
     hearsay::summary sum = 0;
-    fields::for_each_place([&]<std::size_t I>(index<I>, std::uint64_t first, std::uint64_t count) {
-      sum += (key(first) | 1) * summary_of(get<I>(), within.within(first, count), key);
+    for (cursor at; !at.end;) sum += summary(at, within, key);
+    return sum;
+  }
+  /// The same in steps.
+  hearsay::summary summary(cursor& at, const range& within, const summary_key& key) const {
+    hearsay::summary sum = 0;
+    step(at, [&]<std::size_t I>(index<I>, cursor& inner) {
+      sum += (key(fields::first_place(I)) | 1) * summary_of(get<I>(), inner, in_field<I>(within), key);
     });
     return sum;
   }
   /// See hearsay::part.
   product part(const range& within, const summary_key& key) const {
     product out;
-    fields::for_each_place([&]<std::size_t I>(index<I>, std::uint64_t first, std::uint64_t count) {
-      detail::field<I>(out.fields_) = hearsay::part(get<I>(), within.within(first, count), key);
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      detail::field<I>(out.fields_) = hearsay::part(get<I>(), in_field<I>(within), key);
     });
     return out;
   }
@@ -276,6 +313,28 @@ class product : public detail::assignable<product<Fields>> {
   }
 
  private:
+  template <std::size_t I>
+  static range in_field(const range& all) {
+    return all.within(fields::first_place(I), hearsay::place_fields<field_type<I>>);
+  }
+  template <std::size_t I>
+  detail::component<field_type<I>> component() const {
+    return {get<I>(), fields::first_place(I) * 0x9e3779b97f4a7c15};
+  }
+
+  // Calls `f(index, cursor of the field)` for the fields from the cursor on, until one has more to do.
+  template <class F>
+  static void step(cursor& at, const F& f) {
+    for (auto here = static_cast<std::size_t>(at.field % fields::count); here < fields::count;
+         ++here, at = {}) {
+      cursor inner{at.first, at.second, false, at.field / fields::count};
+      fields::at(here, [&](auto which) { f(which, inner); });
+      at = {inner.first, inner.second, false, inner.field * fields::count + here};
+      if (!inner.end) return;
+    }
+    at.end = true;
+  }
+
   // The index of the first field from `from` on that is not bottom, or the number of fields.
   std::size_t next_nonbottom(std::size_t from) const {
     auto found = fields::count;

@@ -33,6 +33,19 @@ class strips {
       low = static_cast<std::uint64_t>(more);
       sum += static_cast<std::uint64_t>(more >> 64);
     }
+    /// Adds an entry with this hash.
+    void count(std::uint64_t hash) noexcept {
+      sum += hash;
+      ++entries;
+    }
+    /// Whether the asker gets an entry that was counted, if `sum` is a difference. It gets the entry that
+    /// explains the difference, and all entries of a piece with only a few. Sets `open`.
+    bool wants(std::uint64_t hash) noexcept {
+      if (sum == 0) return false;
+      if (sum == hash) sum = 0;
+      open = sum != 0 && entries > 8;
+      return !open;
+    }
   };
 
   /// Entries whose deadline is earlier are left out. Nodes remove them at different times.
@@ -63,16 +76,24 @@ class strips {
     return some;
   }
 
+  /// The same pieces for a component of a composite type, whose writers have ids that are lower by `shift`.
+  strips shifted(std::uint64_t shift) const {
+    strips all = *this;
+    all.shift_ += shift;
+    return all;
+  }
+
   /// The number of pieces.
   std::size_t pieces() const noexcept { return pieces_; }
   /// A piece: its writer, and its events.
   std::pair<replica_id, interval> piece(std::size_t index) const {
     const strip& in = *std::prev(std::ranges::upper_bound(all_, index, {}, &strip::first));
     const std::uint64_t lo = in.events.lo + (index - in.first) * in.width;
-    return {in.by, {lo, in.events.hi - lo < in.width ? in.events.hi : lo + in.width - 1}};
+    return {{in.by.value - shift_}, {lo, in.events.hi - lo < in.width ? in.events.hi : lo + in.width - 1}};
   }
   /// The piece of an event. Nothing if it is in none.
   std::optional<std::size_t> find(replica_id by, std::uint64_t event) const {
+    by.value += shift_;
     const auto next = std::ranges::upper_bound(all_, dot{by, event}, {}, [](const strip& each) {
       return dot{each.by, each.events.lo};
     });
@@ -120,6 +141,7 @@ class strips {
 
   std::vector<strip> all_;
   std::size_t pieces_ = 0;
+  std::uint64_t shift_ = 0;
 };
 
 }  // namespace hearsay

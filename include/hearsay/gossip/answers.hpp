@@ -1,13 +1,41 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <map>
+#include <memory>
+
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/resources.hpp>
 
 namespace hearsay::gossip {
 
-/// Answers the questions of a `comparison` on another node, and keeps nothing of them. Throws `decode_error`
-/// if they are malformed.
-void answer(const resources& shared, peer& from, const fetch& body, instant now);
+/// Answers the questions of a `comparison` on another node. An answer about a large object takes many steps,
+/// and the node does its other work between them. It works on one answer for each peer at most, and keeps
+/// nothing once it has sent it.
+class answers {
+ public:
+  /// Creates an object without work.
+  explicit answers(const resources& shared);
+  /// Drops unfinished answers. Their peers ask again.
+  ~answers();
+
+  /// Begins an answer, and sends it at once if it takes few steps. Throws `decode_error` if the questions are
+  /// malformed.
+  void on_fetch(peer& from, fetch body, instant now);
+  /// Continues the answer that has waited longest.
+  void tick(instant now);
+  /// When `tick` must be called next.
+  instant next() const { return drafts_.empty() ? instant::max() : instant{0}; }
+
+ private:
+  class finding;
+  class draft;
+
+  void work_for(replica_id asker, instant now);
+
+  resources shared_;
+  std::map<replica_id, std::unique_ptr<draft>> drafts_;
+  replica_id served_{};  // by the last tick
+};
 
 }  // namespace hearsay::gossip

@@ -66,6 +66,20 @@ class comparison {
     unsigned splits = 0;                // of such questions
     bool refused = false;               // a part could not be merged or kept
   };
+  // A question while this node adds what it has of the object, in steps.
+  struct survey {
+    state_hash hash{};
+    question asked{};
+    cursor at{};
+    std::vector<strips::tally> tallies{};
+  };
+  // The next fetch, while this node adds its questions.
+  struct draft {
+    std::optional<survey> current{};
+    fetch body{};
+    std::size_t room = 0;  // in bytes
+    object_key last{};     // that was considered
+  };
   struct run {
     replica_id peer;
     bool all = true;                        // false: a repair of incomplete objects, which claims nothing
@@ -73,6 +87,7 @@ class comparison {
     std::optional<object_key> done{};  // up to here, all objects were asked about; nothing: no more are left
     std::map<object_key, question> open{};  // what to ask next
     std::set<object_key> busy{};            // objects that the program was using
+    std::optional<draft> next{};
     fetch asked{};
     bool waits = false;  // for the answer
     std::deque<arrived> parts{};
@@ -93,9 +108,10 @@ class comparison {
   void proceed(instant now);
   void ask(instant now);
   void send(instant now);
-  enum class ready : std::uint8_t { yes, busy, never };
-  ready prepare(question& one, const expiry& expired, instant now);
-  void add_others(fetch& body, std::size_t& room, const expiry& expired, instant now);
+  bool compose(draft& next, instant now);
+  std::optional<question> next_question(draft& next);
+  enum class ready : std::uint8_t { yes, not_yet, busy, never };
+  ready prepare(survey& of, const expiry& expired, instant now);
   void take(piece& one, const question* asked, replica_id from, instant now);
   void advance(const question& asked, const piece* found);
   bool split(const question& asked);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <hearsay/crdt/replica.hpp>
+#include <hearsay/gossip/answers.hpp>
 #include <hearsay/gossip/comparison.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/group.hpp>
@@ -214,6 +215,7 @@ class engine {
   ledger ledger_;
   peer_table peers_;
   outbox out_;
+  answers answers_;
   comparison comparison_;
   rounds rounds_;
   presence_table presences_;

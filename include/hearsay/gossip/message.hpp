@@ -194,11 +194,11 @@ struct question {
 
   object_key object;                  ///< the object
   about tells = about::events;        ///< which of the other fields are set
-  std::uint64_t sum = 0;              ///< see `object::sum`
-  causal_context seen{};              ///< see `object::events`
+  std::uint64_t sum = 0;              ///< see `state_hash`
+  causal_context seen{};              ///< see `object::add_events`
   cursor at{};                        ///< where the last answer ended, if it was too long for a frame
   bool open = false;                  ///< copied from that answer: `at` refers to a state
-  strips pieces{};                    ///< see `object::sums`
+  strips pieces{};                    ///< see `object::add_sums`
   std::vector<std::uint64_t> sums{};  ///< of the pieces
 
   /// For cereal.

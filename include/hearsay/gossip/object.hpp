@@ -6,7 +6,6 @@
 #include <exception>
 #include <functional>
 #include <list>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -17,6 +16,7 @@
 #include <hearsay/crdt/bytes.hpp>
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/component.hpp>
 #include <hearsay/crdt/detail/erased_keys.hpp>
 #include <hearsay/crdt/detail/journal.hpp>
 #include <hearsay/crdt/errors.hpp>
@@ -25,28 +25,11 @@
 #include <hearsay/gossip/departed.hpp>
 #include <hearsay/gossip/object_key.hpp>
 #include <hearsay/gossip/options.hpp>
+#include <hearsay/gossip/state_hash.hpp>
 #include <hearsay/wire/codec.hpp>
 #include <hearsay/wire/frame.hpp>
 
 namespace hearsay::gossip {
-
-/// A predicate on writers. An empty function matches nobody.
-using writer_test = std::function<bool(replica_id)>;
-
-/// The secret of hashes that no other cluster compares.
-inline const summary_key& plain_key() {
-  static const summary_key one({});
-  return one;
-}
-
-/// What nodes remove from objects, each at its own time, so that hashes leave it out.
-struct expiry {
-  writer_test gone{};             ///< writers without live events for which this is true
-  timestamp tombstones_before{};  ///< tombstones that were written earlier
-  deadline endings_before = deadline::from_milliseconds(0);  ///< entries with an earlier deadline
-  duration collect_every{0};                                 ///< the pause between calls of hearsay::collect
-  const summary_key* key = &plain_key();                     ///< the secret of the cluster, for hashes
-};
 
 /// A replicated object, without its type. The engine uses this interface.
 ///
@@ -109,23 +92,20 @@ class object {
   /// Removes and returns the updates since the last call, in pieces of about `max_bytes`. An element that
   /// cannot be encoded within `limits` is left out and stays on this node.
   virtual pending take_pending(std::size_t max_bytes, const wire::limits& limits) = 0;
-  /// The result of `prepare_sum`.
+  /// The result of `prepare_hash`.
   enum class progress : std::uint8_t {
     more,     ///< call it again
-    done,     ///< `sum` takes a moment, until the next change
+    done,     ///< `hash` takes a moment, until the next change
     changed,  ///< the state has changed meanwhile, or the program uses the object
   };
-  /// Does a part of the work for `sum`.
-  virtual progress prepare_sum(const expiry& expired) const = 0;
-  /// A hash of the state. Equal states have equal hashes. Expired writers and tombstones do not affect it,
-  /// because nodes remove them at different times. Returns nothing while the program uses the object, or if
-  /// encoding the state throws. O(state) after a change, in steps.
-  virtual std::optional<std::uint64_t> sum(const expiry& expired) const = 0;
-  /// The same, but nothing while updates wait for a flush.
+  /// Does a step of the work for `hash`.
+  virtual progress prepare_hash(const expiry& expired) const = 0;
+  /// The `state_hash`. Nothing while the program uses the object or updates wait for a flush, or if encoding
+  /// the state throws. O(state) after a change.
   virtual std::optional<std::uint64_t> hash(const expiry& expired = {}) const = 0;
   /// The hash of an object without content. An object that is open but empty thus equals one that another
   /// node does not know.
-  static constexpr std::uint64_t no_content = 1;
+  static constexpr std::uint64_t no_content = state_hash::no_content;
   /// The next encoded part of the state without the events in `seen`; see `hearsay::part`. Empty if `seen`
   /// covers it. Nothing while the program uses the object.
   virtual std::optional<bytes> part(cursor& at, std::size_t max_bytes,
@@ -136,16 +116,22 @@ class object {
   /// Removes from a decoded delta what is stamped later than a time in milliseconds, and returns it encoded.
   virtual bytes take_later(decoded& delta, std::uint64_t than) const = 0;
 
-  /// @name Comparison with the state of a peer, if the type is `hearsay::comparable`. They return nothing
-  /// while the program uses the object.
+  /// @name Steps of a comparison with the state of a peer; see `hearsay::comparable`
+  /// Each takes less than a millisecond. It returns false, and does nothing, while the program uses the
+  /// object.
   /// @{
-  /// The events that the state has seen.
-  virtual std::optional<causal_context> events() const = 0;
-  /// The sums of the live entries in each piece.
-  virtual std::optional<std::vector<strips::tally>> sums(const strips& all, const expiry& expired) const = 0;
-  /// Encoded parts with what the asker lacks in the pieces whose sums differ.
-  virtual std::optional<std::vector<bytes>> difference(const strips& all, std::vector<strips::tally>& unequal,
-                                                       const expiry& expired) const = 0;
+  /// How many steps the engine makes before it turns to other work.
+  static constexpr std::size_t steps_at_once = 8;
+  /// Hashes the next entries. Also false if encoding them throws.
+  virtual bool add_hash(state_hash& to, const expiry& expired) const = 0;
+  /// Adds events that the state has seen.
+  virtual bool add_events(cursor& at, causal_context& to) const = 0;
+  /// Adds live entries to the sums of their pieces.
+  virtual bool add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to,
+                        const expiry& expired) const = 0;
+  /// Adds encoded parts with what the asker lacks in the pieces whose sums differ.
+  virtual bool add_difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
+                              const expiry& expired, std::vector<bytes>& to) const = 0;
   /// @}
   /// The first deadline of an entry; see `hearsay::next_deadline`. Nothing while the program uses the object.
   virtual std::optional<deadline> next_deadline() const = 0;
@@ -224,7 +210,7 @@ class replicated final : public object {
   bool update(replica& me, Change&& change, Notify&& notify) {
     hearsay::detail::require_change<T, Change, replica>();
     const std::lock_guard lock(mutex_), writing(writing_);
-    changed();
+    ++changes_;
     const bool waiting = pending_.has_value();
     const bool local = std::ranges::any_of(listeners_, [](const auto& each) { return each.second.local; });
     const auto limits = part_limits(most_);
@@ -303,7 +289,7 @@ class replicated final : public object {
     const turn mine(*this);
     result.busy = !mine;
     if (result.busy) return result;
-    changed();
+    ++changes_;
     T changes;
     try {
       with_erasures(false,
@@ -327,7 +313,7 @@ class replicated final : public object {
     if (result.busy) return result;
     T ended;
     with_erasures(false, [&] { ended = hearsay::expire(state_, wall); });
-    if (!is_bottom(ended)) changed();
+    if (!is_bottom(ended)) ++changes_;
     tell(ended, result);
     return result;
   }
@@ -349,7 +335,7 @@ class replicated final : public object {
     when_free([this, keep_pending] {
       if (!keep_pending) pending_.reset();
       state_ = pending_ ? *pending_ : T{};
-      changed();
+      ++changes_;
       departed_ = {};
     });
   }
@@ -365,7 +351,7 @@ class replicated final : public object {
         [this, fresh = static_cast<const replicated&>(with).read([](const T& x) { return x; })]() mutable {
           state_ = std::move(fresh);
           if (pending_) state_.merge(*pending_);
-          changed();
+          ++changes_;
         });
   }
 
@@ -399,109 +385,52 @@ class replicated final : public object {
   }
 
   std::optional<std::uint64_t> hash(const expiry& expired = {}) const override {
-    const auto waits = [&] {
-      const turn mine(*this);
-      return !mine || pending_;
-    };
-    if (waits()) return std::nullopt;
-    const auto found = sum(expired);
-    return waits() ? std::nullopt : found;
+    while (prepare_hash(expired) == progress::more) {
+    }
+    const turn mine(*this);
+    return mine && !pending_ && hash_.version() == changes_ ? hash_.value() : std::nullopt;
   }
-
-  progress prepare_sum(const expiry& expired) const override {
+  progress prepare_hash(const expiry& expired) const override {
     const turn mine(*this);
     if (!mine) return progress::changed;
-    known_sum made = sum_without(expired);
-    if (sum_ && sum_->alike(made)) return progress::done;
-    if constexpr (!hearsay::detail::causal_type<T>) {
-      if (!made.without.empty()) return progress::done;  // `sum` does this at once
-    }
-    if (begun_ && begun_->changes != changes_) {
-      begun_.reset();
+    if (hash_.version().value_or(changes_) != changes_ && !std::exchange(hash_, {}).value())
       return progress::changed;
-    }
-    if (!begun_ || !begun_->of.alike(made)) begun_ = {.of = std::move(made), .changes = changes_};
-    const range all{.tombstones_from = begun_->of.before, .endings_from = begun_->of.ending};
-    try {
-      begun_->total += summary_of(state_, begun_->at, all, *expired.key);
-      if (!begun_->at.end) return progress::more;
-      begun_->of.set(begun_->total - of_departed(begun_->of));
-      sum_ = std::move(begun_->of);
-    } catch (const std::exception&) {  // `sum` will return nothing
-    }
-    begun_.reset();
-    return progress::done;
+    return add_hash(hash_, expired) && !hash_.value() ? progress::more : progress::done;
   }
 
-  std::optional<std::uint64_t> sum(const expiry& expired) const override {
-    known_sum made;
-    std::uint64_t changes = 0;
-    {
-      const turn mine(*this);
-      if (!mine) return std::nullopt;
-      made = sum_without(expired);
-      if (sum_ && sum_->alike(made)) return sum_->value;
-      changes = changes_;
-    }
-    const range all{.tombstones_from = made.before, .endings_from = made.ending};
-    summary total = 0;
-    const auto add = [&](const T& state, cursor& at) { total += summary_of(state, at, all, *expired.key); };
+  bool add_hash(state_hash& to, const expiry& expired) const override {
+    const turn mine(*this);
+    if (!mine) return false;
+    if (!to.version() && hash_.version() == changes_) to = hash_;
     try {
-      if constexpr (hearsay::detail::causal_type<T>) {
-        if (!in_steps(add)) return std::nullopt;
-        const turn mine(*this);
-        if (!mine) return std::nullopt;
-        total -= of_departed(made);
-      } else if (made.without.empty()) {
-        if (!in_steps(add)) return std::nullopt;
-      } else {
-        const turn mine(*this);
-        if (!mine) return std::nullopt;
-        T copy = state_;
-        forget(copy, made.without);
-        for (cursor at; !at.end;) add(copy, at);
-      }
+      to.step(state_, changes_, expired);
     } catch (const std::exception&) {
-      return std::nullopt;
+      to = {};
+      return false;
     }
-    made.set(total);
-    const std::uint64_t found = made.value;
-    if (const turn mine(*this); mine && changes == changes_) sum_ = std::move(made);
-    return found;
+    if (to.value() && to.version() == changes_) hash_ = to;
+    return true;
   }
-
-  std::optional<causal_context> events() const override {
-    causal_context seen;
-    if constexpr (hearsay::comparable<T>) {
-      if (!in_steps([&](const T& state, cursor& at) { state.add_events(at, seen); })) return std::nullopt;
-    }
-    return seen;
+  bool add_events(cursor& at, causal_context& to) const override {
+    return try_read([&](const T& state) { compared{state, 0}.add_events(at, to); });
   }
-  std::optional<std::vector<strips::tally>> sums(const strips& all, const expiry& expired) const override {
-    std::vector<strips::tally> found(all.pieces());
-    if constexpr (hearsay::comparable<T>) {
-      strips lasting = all;
-      lasting.endings_from = expired.endings_before;
-      const auto add = [&](const T& state, cursor& at) {
-        state.add_sums(at, lasting, found, expired.tombstones_before, *expired.key);
-      };
-      if (!in_steps(add)) return std::nullopt;
-    }
-    return found;
+  bool add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to,
+                const expiry& expired) const override {
+    strips lasting = all;
+    lasting.endings_from = expired.endings_before;
+    return try_read([&](const T& state) {
+      compared{state, 0}.add_sums(at, lasting, to, expired.tombstones_before, *expired.key);
+    });
   }
-  std::optional<std::vector<bytes>> difference(const strips& all, std::vector<strips::tally>& unequal,
-                                               const expiry& expired) const override {
-    T found;
-    if constexpr (hearsay::comparable<T>) {
-      const auto add = [&](const T& state, cursor& at) {
-        found.merge(state.difference(at, all, unequal, expired.tombstones_before, *expired.key));
-      };
-      if (!in_steps(add)) return std::nullopt;
-    }
-    std::vector<bytes> parts;
-    for (cursor at{.end = is_bottom(found)}; !at.end;)
-      parts.push_back(encode_part(found, at, 32 * 1024, wire::limits::none()));
-    return parts;
+  bool add_difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
+                      const expiry& expired, std::vector<bytes>& to) const override {
+    T found;  // is encoded without the lock
+    const bool free = try_read([&](const T& state) {
+      found = compared{state, 0}.difference(at, all, unequal, expired.tombstones_before, *expired.key);
+    });
+    for (cursor next{.end = is_bottom(found)}; !next.end;)
+      to.push_back(encode_part(found, next, 32 * 1024, wire::limits::none()));
+    return free;
   }
   std::unique_ptr<decoded> take_removals(decoded& part) const override {
     auto made = std::make_unique<typed>();
@@ -525,16 +454,16 @@ class replicated final : public object {
     const turn mine(*this);
     if (!mine) return false;
     forget_tombstones(state_, expired.tombstones_before);
-    const auto due = departed_.settle(departed(expired.gone), after, now);
+    const auto due = departed_.settle(departed_from(state_, expired.gone), after, now);
     if (!due.empty()) {
-      forget(state_, due);
-      changed();
+      forget_writers(state_, [&](replica_id by) { return std::ranges::binary_search(due, by); });
+      ++changes_;
     }
     if (now < collect_at_) return false;
     collect_at_ = now + expired.collect_every;
     T removed = collect(state_);
     if (is_bottom(removed)) return false;
-    changed();
+    ++changes_;
     const bool first = !pending_;
     add_pending(removed);
     return first;
@@ -545,7 +474,9 @@ class replicated final : public object {
   }
   void learn(const std::vector<departure>& departures, instant now) override {
     if (departures.empty()) return;
-    when_free([=, this] { departed_.learn(departures, departed([](replica_id) { return true; }), now); });
+    when_free([=, this] {
+      departed_.learn(departures, departed_from(state_, [](replica_id) { return true; }), now);
+    });
   }
 
   std::optional<bytes> part(cursor& at, std::size_t max_bytes, const causal_context& seen) const override {
@@ -559,6 +490,7 @@ class replicated final : public object {
   }
 
  private:
+  using compared = hearsay::detail::component<T>;
   struct typed final : decoded {
     T value;
   };
@@ -612,12 +544,6 @@ class replicated final : public object {
     change();
   }
 
-  // Notes a change of the state.
-  void changed() {
-    ++changes_;
-    sum_.reset();
-  }
-
   // Does something at once, or when the engine uses the object next.
   void when_free(std::function<void()> work) {
     if (const turn mine(*this); mine) return work();
@@ -645,36 +571,6 @@ class replicated final : public object {
     return {most.string_bytes, most.frame_bytes / 2 - std::min<std::size_t>(most.frame_bytes / 2, 128)};
   }
 
-  // The writers without live events for which `gone` is true, in ascending order.
-  std::vector<replica_id> departed(const writer_test& gone) const {
-    if (!gone) return {};
-    std::map<replica_id, bool> writers;  // true: has live events
-    for_each_writer(state_, [&](replica_id by, bool alive) { writers[by] |= alive; });
-    std::vector<replica_id> all;
-    for (const auto& [by, alive] : writers) {
-      if (!alive && gone(by)) all.push_back(by);
-    }
-    return all;
-  }
-  static void forget(T& state, const std::vector<replica_id>& writers) {
-    forget_writers(state, [&](replica_id by) { return std::ranges::binary_search(writers, by); });
-  }
-  static range of_writer(replica_id by) {
-    return {{0, by.value, 0}, by.value + 1 == 0 ? place{1, 0, 0} : place{0, by.value + 1, 0}};
-  }
-
-  // Calls `step(state, at)` until it sets `at.end`. Others can use the object between two steps. False if the
-  // program uses the object.
-  template <class Step>
-  bool in_steps(const Step& step) const {
-    for (cursor at; !at.end;) {
-      const turn mine(*this);
-      if (!mine) return false;
-      step(std::as_const(state_), at);
-    }
-    return true;
-  }
-
   static bytes encode_part(const T& state, cursor& at, std::size_t max_bytes, const wire::limits& limits) {
     bytes made = wire::encode(hearsay::part(state, at, max_bytes), limits);
     if (made.size() > limits.frame_bytes / 2)
@@ -690,40 +586,7 @@ class replicated final : public object {
   T state_;
   std::optional<T> pending_;
   std::uint64_t changes_ = 0;  // of the state
-  struct known_sum {
-    const summary_key* key = nullptr;
-    timestamp before{};                                // older tombstones are left out
-    deadline ending = deadline::from_milliseconds(0);  // so are entries with an earlier deadline
-    std::vector<replica_id> without{};                 // these writers, too
-    std::uint64_t value = 0;
-
-    bool alike(const known_sum& other) const {
-      return key == other.key && before == other.before && ending == other.ending && without == other.without;
-    }
-    void set(summary total) { value = total == 0 ? no_content : static_cast<std::uint64_t>(total >> 64); }
-  };
-  known_sum sum_without(const expiry& expired) const {
-    return {.key = expired.key,
-            .before = keeps_tombstones<T> ? expired.tombstones_before : timestamp{},
-            .ending = hearsay::next_deadline(state_) == deadline() ? deadline::from_milliseconds(0)
-                                                                   : expired.endings_before,
-            .without = departed(expired.gone)};
-  }
-  summary of_departed(const known_sum& one) const {
-    summary total = 0;
-    if constexpr (hearsay::detail::causal_type<T>) {
-      for (const replica_id by : one.without) total += summary_of(state_, of_writer(by), *one.key);
-    }
-    return total;
-  }
-  struct begun_sum {
-    known_sum of{};
-    std::uint64_t changes = 0;
-    summary total = 0;
-    cursor at{};
-  };
-  mutable std::optional<known_sum> sum_;    // of the state as it is
-  mutable std::optional<begun_sum> begun_;  // by `prepare_sum`
+  mutable state_hash hash_;    // of the state, or of an earlier one
   departed_writers departed_;
   instant collect_at_{0};                             // when to call `collect` next
   mutable std::vector<std::function<void()>> later_;  // used by the engine only

@@ -158,7 +158,7 @@ class object_table {
   /// the states that changed since the last call).
   std::optional<std::uint64_t> hash(const expiry& expired) const;
 
-  /// Does a part of the work for `hash`, which then takes a moment. See `object::prepare_sum`.
+  /// Does a part of the work for `hash`, which then takes a moment. See `object::prepare_hash`.
   object::progress prepare_hash(const expiry& expired) const;
 
   /// Notes the name of the type with this tag.

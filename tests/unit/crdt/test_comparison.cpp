@@ -118,11 +118,59 @@ TEST_CASE("a state that asks another one for what it lacks becomes their join") 
       below(3) == 0 ? all.erase(me, position) : all.move(me, position, below(all.size()));
     });
   }
+  SECTION("sets without dots") {
+    check<g_set<std::uint64_t>>([](auto& all, auto& me, const auto& below) { all.add(me, below(2'000)); });
+    check<two_phase_set<std::uint64_t>>([](auto& all, auto& me, const auto& below) {
+      all.add(me, below(900));
+      all.remove(me, below(900));
+    });
+  }
+  SECTION("composite types, whose components use the same dots") {
+    using set = or_set<std::uint64_t>;
+    using term = lexicographic<max_register<std::uint64_t>, set>;
+    check<product<std::tuple<set, lww_map<std::uint64_t, int>, set, g_counter, term>>>(
+        [](auto& all, auto& me, const auto& below) {
+          const auto toggle = [&](set& each) {
+            below(3) == 0 ? each.remove(me, below(60)) : each.add(me, below(60));
+          };
+          switch (below(5)) {
+            case 0:
+              return all.template update<0>(toggle);
+            case 1:
+              return all.template update<1>([&](auto& map) { map.put(me, below(60), 1); });
+            case 2:
+              return all.template update<2>(toggle);
+            case 3:
+              return all.template update<3>([&](auto& count) { count.increment(me); });
+            default:
+              return all.template update<4>([&](term& pair) {
+                below(40) == 0 ? pair.advance([&](auto& number) { number.raise(me, below(9)); })
+                               : pair.update(toggle);
+              });
+          }
+        });
+  }
   SECTION("counter") {
     check<resettable_counter>([](auto& all, auto& me, const auto& below) {
       below(9) == 0 ? all.reset(me) : all.increment(me, 1 + below(99));
     });
   }
+}
+
+TEST_CASE("what is dead in a part of a composite type can wait for the end") {
+  using term = lexicographic<max_register<int>, mv_register<int>>;
+  replica me;
+  product<std::tuple<term>> here;
+  const auto write = [&](int value) {
+    here.update<0>([&](term& pair) { pair.update([&](auto& cell) { cell.set(me, value); }); });
+  };
+  write(1);
+  auto there = here;
+  write(2);
+  cursor at;
+  auto first = part(here, at, 0);  // says that 1 was replaced, but not by what
+  CHECK_FALSE(is_bottom(take_removals(first)));
+  CHECK(is_bottom(there.absorb(first)));
 }
 
 TEST_CASE("strips that are not in order, or have too many pieces, cannot be decoded") {

@@ -109,4 +109,49 @@ TEST_CASE("removals that exceed one answer are sent without the elements that st
   CHECK(net.totals().payload_out - whole < whole / 20);
 }
 
+namespace {
+
+/// What two equal nodes without a log send for a change of one of them.
+template <class T>
+struct cost_of {
+  std::uint64_t questions = 0, bytes = 0;
+
+  cost_of(const auto& fill, const auto& change) {
+    network net(6);
+    auto options = network::defaults(2);
+    options.log_bytes = 0;
+    for (int i = 0; i < 2; ++i) net.add(options).template open<T>("x");
+    const auto spread = [&](const auto& how) {
+      net[0].update(net[0].open<T>("x"), how, net.now());
+      net.run_for(1s);
+      REQUIRE(net.run_until(net.now() + 60s, [&] { return net.equal(); }));
+      constexpr auto fetch = std::size_t(gossip::kind::fetch), chunk = std::size_t(gossip::kind::chunk);
+      const auto sent = net.totals();
+      questions = sent.frames_out[fetch] - questions;
+      bytes = sent.bytes_out[fetch] + sent.bytes_out[chunk] - bytes;
+    };
+    spread(fill);
+    spread(change);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("one difference in a large object takes four questions and 2 kB") {
+  const auto fill = [](int count) {
+    return [count](auto& all, auto& me) {
+      for (int i = 0; i < count; ++i) all.add(me, i);
+    };
+  };
+  const auto check = [](const auto& cost) {
+    CHECK(cost.questions <= 4);
+    CHECK(cost.bytes <= 2'000);
+  };
+  check(cost_of<or_set<int>>(fill(140'000), [](auto& all, auto& me) { all.remove(me, 7); }));
+  check(cost_of<g_set<int>>(fill(20'000), [](auto& all, auto& me) { all.add(me, -1); }));
+  check(cost_of<product<std::pair<g_counter, or_set<int>>>>(
+      [&](auto& both, auto& me) { both.template update<1>([&](auto& all) { fill(20'000)(all, me); }); },
+      [](auto& both, auto& me) { both.template update<1>([&](auto& all) { all.remove(me, 7); }); }));
+}
+
 }  // namespace comparison_test

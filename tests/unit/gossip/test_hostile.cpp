@@ -436,6 +436,7 @@ TEST_CASE("a peer that asks for everything again and again is answered at a limi
     b.engine.receive(wire::seal(static_cast<std::uint8_t>(body.id), wire::cluster_tag("hearsay"), stranger,
                                 wire::encode(body)),
                      b.now);
+    while (b.engine.next_tick() <= b.now) b.engine.tick(b.now);  // a long answer takes several steps
     return b.engine.stats().payload_out;
   };
   const gossip::demand all{.room = 255};

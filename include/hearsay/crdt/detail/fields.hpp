@@ -76,21 +76,15 @@ struct fields<T, std::index_sequence<I...>> {
   static constexpr std::size_t stamps = (std::size_t{stamped<field_type<I, T>>} + ... + 0);
 
   static constexpr std::uint64_t places = (place_fields<field_type<I, T>> + ... + 0);
+  /// How many of these belong to the fields before one.
+  static constexpr std::uint64_t first_place(std::size_t field) {
+    return ((I < field ? place_fields<field_type<I, T>> : 0) + ... + 0);
+  }
 
   /// Calls `f(std::integral_constant<std::size_t, place>())` for each field.
   template <class F>
   static constexpr void for_each(F&& f) {
     (f(std::integral_constant<std::size_t, I>()), ...);
-  }
-
-  /// The same, with the number of the first field in the places of this type, and their count.
-  template <class F>
-  static constexpr void for_each_place(F&& f) {
-    std::uint64_t first = 0;
-    const auto next = [&](std::uint64_t count) { return std::exchange(first, first + count); };
-    (f(std::integral_constant<std::size_t, I>(), next(place_fields<field_type<I, T>>),
-       place_fields<field_type<I, T>>),
-     ...);
   }
 
   /// Calls it for the field at `place`.
