@@ -263,7 +263,12 @@ void real_large_map() {
   put(5 * million, 5 * million + 10'000);
   std::this_thread::sleep_for(100ms);
   const auto begin = stopwatch::now();
+  const auto offers = [&] {
+    return b.stats().gossip.frames_in[static_cast<std::size_t>(gossip::kind::offer)];
+  };
+  const auto before = offers();
   b.set_online(true);
+  while (offers() == before) std::this_thread::sleep_for(1ms);  // until both are connected
   bench::pulse beats(b, a);
   await_comparison();
   row("a node returns to 10,000 new keys in a map of 5M", "time", seconds(stopwatch::now() - begin), "s");
