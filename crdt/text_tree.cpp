@@ -329,6 +329,15 @@ void text_tree::erase(replica_id by, interval counters) {
   }
 }
 
+void text_tree::keep(dot which) {
+  if (goes_soon(which)) pieces_[find(which)].age = calls_to_stay - 2;
+}
+
+bool text_tree::goes_soon(dot which) const {
+  const auto x = find(which);
+  return x != no_slot && pieces_[x].age >= calls_to_stay - 1;
+}
+
 void text_tree::collect(causal_context& removed) {
   const auto can_go = [&](slot_number x) {
     const auto& piece = pieces_[x];
@@ -343,10 +352,7 @@ void text_tree::collect(causal_context& removed) {
            pieces_[there].children[0] == no_slot)
       there = by_dot_.next(there);
     if (dot{by, copy.hi} < pieces_[there].first) continue;  // all were erased, and none was restored
-    for (auto mark = copy.hi + 1; mark <= copy.hi + 3; ++mark) {
-      auto& age = pieces_[find({by, mark})].age;
-      age = std::min<std::uint8_t>(age, calls_to_stay - 2);
-    }
+    for (auto mark = copy.hi + 1; mark <= copy.hi + 3; ++mark) keep({by, mark});
   }
   std::vector<slot_number> old;
   for (auto x = by_dot_.back(); x != 0; x = by_dot_.previous(x)) {

@@ -23,6 +23,7 @@
 #include <hearsay/crdt/lww_field.hpp>
 #include <hearsay/crdt/lww_map.hpp>
 #include <hearsay/crdt/lww_register.hpp>
+#include <hearsay/crdt/marks.hpp>
 #include <hearsay/crdt/max_register.hpp>
 #include <hearsay/crdt/metrics.hpp>
 #include <hearsay/crdt/min_register.hpp>

@@ -20,6 +20,7 @@
 #include <hearsay/laws/types/lww_field.hpp>
 #include <hearsay/laws/types/lww_map.hpp>
 #include <hearsay/laws/types/lww_register.hpp>
+#include <hearsay/laws/types/marks.hpp>
 #include <hearsay/laws/types/max_register.hpp>
 #include <hearsay/laws/types/min_register.hpp>
 #include <hearsay/laws/types/mv_register.hpp>

@@ -107,6 +107,10 @@ inline constexpr std::tuple all{
       x.advance([&](auto& term) { return term.raise(a, 5); });
       x.update([&](auto& votes) { return votes.increment(b, 3); });
     }),
+    type<marks>([](auto& x, auto& a, auto& b) {
+      const text body = text().insert(a, 0, "fig");
+      x.add(a, body, {0, 3, "b", "x", true}), x.remove(b, body, 1, 1, "b");
+    }),
 };
 
 }  // namespace every_type

@@ -266,7 +266,12 @@ class product : public detail::assignable<product<Fields>> {
   product collect() {
     product delta;
     fields::for_each([&]<std::size_t I>(index<I>) {
-      detail::field<I>(delta.fields_) = hearsay::collect(detail::field<I>(fields_));
+      constexpr std::size_t J = fields::count - 1 - I;  // marks come before their text
+      if constexpr (detail::tied_field<J, Fields>) {
+        detail::field<J>(delta.fields_) = detail::field<J>(fields_).collect(detail::field<J - 1>(fields_));
+      } else {
+        detail::field<J>(delta.fields_) = hearsay::collect(detail::field<J>(fields_));
+      }
     });
     report_merge(*this, delta);
     return delta;

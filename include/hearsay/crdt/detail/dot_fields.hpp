@@ -163,9 +163,7 @@ class dot_fields<Fields, std::index_sequence<I...>> {
     });
   }
   void collect(causal_context& removed) requires((collecting<inner<I>> || ...)) {
-    for_each_field([&]<class Store>(Store& store) {
-      if constexpr (collecting<Store>) store.collect(removed);
-    });
+    (collect_field<fields::count - 1 - I>(removed), ...);  // marks come before their text
   }
 
   bool live() const noexcept requires((lasting<inner<I>> || ...)) {
@@ -283,6 +281,17 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   /// @}
 
  private:
+  template <std::size_t J>
+  void collect_field(causal_context& removed) {
+    if (!get<J>()) return;
+    if constexpr (tied_field<J, Fields>) {
+      if (auto& text = std::get<J - 1>(all_))
+        edit<J>([&](auto& field) { causal_access::store(field).collect(*text, removed); });
+    } else if constexpr (collecting<inner<J>>) {
+      edit<J>([&](auto& field) { causal_access::store(field).collect(removed); });
+    }
+  }
+
   // Removes a field if it is empty at the end.
   template <class Box>
   struct tidy {

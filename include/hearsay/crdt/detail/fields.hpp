@@ -62,6 +62,10 @@ constexpr auto& field(T& all) noexcept {
 template <std::size_t I, class T>
 using field_type = std::remove_cvref_t<decltype(field<I>(std::declval<T&>()))>;
 
+/// Whether a field belongs to the one before it, as marks do to their text.
+template <std::size_t I, class T>
+concept tied_field = (I != 0) && std::same_as<typename field_type<I, T>::tied_to, field_type<I - 1, T>>;
+
 /// Properties of the fields of `T` and of their types.
 template <class T, class Places = std::make_index_sequence<field_count<T>()>>
 struct fields;

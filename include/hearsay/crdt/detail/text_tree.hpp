@@ -138,6 +138,10 @@ class text_tree {
   /// Removes the tombstones that have no children and have survived five calls. Adds their dots to `removed`.
   /// The marks of restored characters stay as long as these (see dot_text::restore). O(n log n).
   void collect(causal_context& removed);
+  /// Lets a tombstone survive the next call of `collect`. O(log n).
+  void keep(dot which);
+  /// Whether a dot is a tombstone that the next call can remove. O(log n).
+  bool goes_soon(dot which) const;
 
   /// The place for text that replaces `replaced` characters from a position on. It is never beside an old
   /// tombstone, because another replica may have removed that one. O(log n), and O(n) beside tombstones.

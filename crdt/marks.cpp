@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <stdexcept>
+#include <string_view>
+#include <utility>
+
+#include <hearsay/crdt/marks.hpp>
+
+namespace hearsay {
+namespace {
+
+using detail::mark_write;
+
+/// A write, and the characters that it covers now.
+struct located_write {
+  dot event;
+  const mark_write* write;
+  std::size_t from, to;
+
+  bool overlaps(std::size_t first, std::size_t end) const {
+    return std::max(from, first) < std::min(to, end);
+  }
+};
+
+/// The writes of which the text knows both ends, by name.
+auto locate(const detail::dot_marks& all, const text_contents& in) {
+  std::map<std::string_view, std::vector<located_write>> found;
+  all.for_each([&](dot event, const mark_write& each) {
+    const auto from = in.position(each.from), to = each.to ? in.position(*each.to) : in.size();
+    if (from && to) found[each.name].push_back({event, &each, *from, std::max(*from, *to)});
+  });
+  return found;
+}
+
+/// Adds the spans of one name: between two ends, the highest write counts.
+void add_spans(const std::vector<located_write>& writes, std::vector<marked_span>& to) {
+  std::multimap<std::size_t, const located_write*> ends;
+  for (const located_write& each : writes) ends.insert({{each.from, &each}, {each.to, &each}});
+  std::map<std::pair<std::uint64_t, dot>, const mark_write*> open;
+  std::size_t from = 0;
+  for (const auto& [position, each] : ends) {
+    const mark_write* const top = open.empty() || position == from ? nullptr : open.rbegin()->second;
+    if (top && top->value) {
+      if (to.empty() || to.back().position + to.back().count != from || to.back().name != top->name ||
+          to.back().value != top->value)
+        to.push_back({from, 0, top->name, *top->value});
+      to.back().count += position - from;
+      to.back().grows = top->grows();
+    }
+    from = position;
+    if (const std::pair rank(each->write->rank, each->event); open.erase(rank) == 0) open[rank] = each->write;
+  }
+}
+
+}  // namespace
+
+std::vector<marked_span> marks_contents::spans(const text_contents& in) const {
+  std::vector<marked_span> all;
+  for (const auto& [name, writes] : locate(store_, in)) add_spans(writes, all);
+  std::ranges::sort(all);
+  return all;
+}
+
+fmt::appender marks_contents::print(fmt::appender out) const {
+  std::string all;
+  store_.for_each([&](dot, const mark_write& each) {
+    all += (all.empty() ? "" : ", ") + (each.value ? each.name + "=" + *each.value : "-" + each.name);
+  });
+  return fmt::format_to(out, "{{{}}}", all);
+}
+
+marks marks::write(replica& by, const text_contents& in, const marked_span& span, bool adds) {
+  const std::size_t from = span.position, to = from + span.count;
+  if (to < from || to > in.size())
+    throw std::out_of_range(
+        fmt::format("marks: {} characters from position {} on end after {}", span.count, from, in.size()));
+  marks delta;
+  if (from == to) return delta;
+  detail::journal::require_sendable(this, span.name, span.value);
+
+  // Writes that the new one covers go, and so do removals that hide nothing afterwards.
+  const std::vector<located_write> earlier = locate(store_, in)[span.name];
+  const auto covered = [&](const located_write& each) {
+    return from <= each.from && each.to <= to && each.overlaps(from, to);
+  };
+  const auto mark_within = [&](std::size_t first, std::size_t end) {
+    return std::ranges::find_if(earlier, [&](const auto& each) {
+      return each.write->value && !covered(each) && each.overlaps(first, end);
+    });
+  };
+  std::vector<dot> replaced;
+  for (const located_write& each : earlier) {
+    if (covered(each) ||
+        (!each.write->value && each.from != each.to && mark_within(each.from, each.to) == earlier.end())) {
+      replaced.push_back(each.event);
+      delta.context_.insert(each.event);
+    }
+  }
+
+  if (const auto hidden = mark_within(from, to); adds || hidden != earlier.end()) {
+    // What is left of a mark keeps its ways: a removal grows wherever the mark does not.
+    const bool grows_left = !adds && !hidden->write->grows(), grows_right = !adds || span.grows;
+    mark_write made{.name = span.name,
+                    .from = in.anchor(from, grows_left ? text_side::left : text_side::right)};
+    if (adds) made.value = span.value;
+    if (!grows_right || to != in.size())
+      made.to = in.anchor(to, grows_right ? text_side::right : text_side::left);
+    store_.for_each([&](dot, const mark_write& each) {
+      if (each.name == span.name) made.rank = std::max(made.rank, each.rank + 1);
+    });
+    marks fresh;
+    const dot event{by.id(), context_.next(by.id())};
+    fresh.context_.insert(event);
+    fresh.store_.insert(event, std::move(made));
+    delta.merge(fresh);
+    merge(fresh);
+  }
+  for (const dot event : replaced) store_.erase(event.by, {event.counter, event.counter}, nullptr);
+  return report(*this, std::move(delta));
+}
+
+void detail::dot_marks::collect(text& in, causal_context& removed) {
+  if (empty() || causal_access::store(in).empty()) return;
+  text_tree& tree = causal_access::store(in).tree();
+  std::vector<dot> over;
+  for (const auto& [name, writes] : locate(*this, in)) {
+    for (const auto& [event, write, from, to] : writes) {
+      if (from == to && tree.goes_soon(write->from.neighbour)) over.push_back(event);
+    }
+  }
+  for (const dot event : over) {
+    removed.insert(event);
+    erase(event.by, {event.counter, event.counter}, nullptr);
+  }
+  for_each([&](dot, const mark_write& each) {
+    tree.keep(each.from.neighbour);
+    if (each.to) tree.keep(each.to->neighbour);
+  });
+}
+
+}  // namespace hearsay

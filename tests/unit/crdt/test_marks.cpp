@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <random>
+#include <string>
+#include <vector>
+
+#include <hearsay/crdt.hpp>
+
+#include "tests/catch.hpp"
+
+namespace marks_test {
+
+using namespace hearsay;
+
+struct article {
+  text body;
+  hearsay::marks marks;
+};
+
+/// A writer with a copy of an article. Bold grows, and all other marks do not.
+struct writer {
+  writer(std::uint64_t id, const char* body) : me(replica_id{id}) { type(0, body); }
+  writer(std::uint64_t id, const writer& other) : me(replica_id{id}), x(other.x) {}
+
+  void type(std::size_t position, const std::string& what, std::size_t replaced = 0) {
+    x.update(&article::body, [&](text& body) { history.replace(body, me, position, replaced, what); });
+    history.end_step();
+  }
+  void mark(std::size_t position, std::size_t count, const std::string& name, const std::string& value = "") {
+    x.update(&article::marks, [&](marks& all) {
+      all.add(me, x->body, {position, count, name, value, name == "bold"});
+    });
+  }
+  void unmark(std::size_t position, std::size_t count, const std::string& name) {
+    x.update(&article::marks, [&](marks& all) { all.remove(me, x->body, position, count, name); });
+  }
+  std::string shown() const {
+    std::string all;
+    for (const auto& each : x->marks.spans(x->body))
+      all += each.name + each.value + "(" + x->body.substr(each.position, each.count) + ")";
+    return all;
+  }
+
+  replica me;
+  product<article> x;
+  text_history history;
+};
+
+TEST_CASE("marks merge as in the examples of Peritext") {
+  writer alice(1, "The fox jumped."), bob(2, alice);
+  std::string expected;
+  SECTION("text that is inserted into a span concurrently has its mark") {
+    alice.mark(0, 15, "bold"), bob.type(4, "brown ");
+    expected = "bold(The brown fox jumped.)";
+  }
+  SECTION("equal marks that overlap become one") {
+    alice.mark(0, 7, "bold"), bob.mark(4, 11, "bold");
+    expected = "bold(The fox jumped.)";
+  }
+  SECTION("marks with different names overlap") {
+    alice.mark(0, 7, "comment 1"), bob.mark(4, 11, "comment 2");
+    expected = "comment 1(The fox)comment 2(fox jumped.)";
+  }
+  SECTION("of two values, one counts where they overlap") {
+    alice.mark(0, 7, "colour", " red"), bob.mark(4, 11, "colour", " blue");
+    expected = "colour red(The )colour blue(fox jumped.)";
+  }
+  SECTION("bold grows at its end only") {
+    alice.mark(4, 10, "bold"), bob.type(14, " over"), bob.type(4, "quick ");
+    expected = "bold(fox jumped over)";
+  }
+  SECTION("a link does not grow, also where it was cut") {
+    alice.mark(0, 15, "link"), alice.unmark(3, 5, "link");
+    for (const std::size_t position : {15u, 8u, 3u, 0u}) bob.type(position, "+");
+    expected = "link(The)link(jumped.)";
+  }
+  alice.x.merge(bob.x), bob.x.merge(alice.x);
+  CHECK(alice.shown() == expected);
+  CHECK(bob.shown() == expected);
+}
+
+TEST_CASE("marks agree with a model in which each character has its own") {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    CAPTURE(seed);
+    std::mt19937_64 random(seed);
+    const auto below = [&](std::size_t n) { return static_cast<std::size_t>(random() % n); };
+    writer alice(1, "0123456789");
+    using formats = std::vector<std::map<std::string, std::string>>;
+    formats model(10);
+    for (int step = 0; step < 60 && !model.empty(); ++step) {
+      const std::size_t from = below(model.size()), count = 1 + below(model.size() - from), what = below(5);
+      const std::string name = below(2) == 0 ? "bold" : "link", value = std::to_string(below(2));
+      if (what == 0) {
+        alice.type(from, "", 1), model.erase(model.begin() + static_cast<std::ptrdiff_t>(from));
+      } else if (what == 1) {
+        alice.x.collect();
+      } else {
+        what == 2 ? alice.unmark(from, count, name) : alice.mark(from, count, name, value);
+        for (auto i = from; i < from + count; ++i)
+          what == 2 ? void(model[i].erase(name)) : void(model[i][name] = value);
+      }
+      formats found(model.size());
+      for (const auto& each : alice.x->marks.spans(alice.x->body)) {
+        for (std::size_t i = 0; i < each.count; ++i) found.at(each.position + i)[each.name] = each.value;
+      }
+      REQUIRE(found == model);
+    }
+  }
+}
+
+TEST_CASE("marks leave nothing behind") {
+  writer alice(1, "The fox jumped.");
+  alice.mark(4, 3, "bold");
+  SECTION("when they are removed") { alice.unmark(5, 1, "bold"), alice.unmark(4, 3, "bold"); }
+  SECTION("when their text was erased long ago") {
+    const text_anchor begin = alice.x->body.anchor(4, text_side::right);
+    alice.type(3, "", 12);
+    for (int i = 0; i < 8; ++i) alice.x.collect();
+    CHECK_FALSE(alice.x->body.position(begin));
+  }
+  CHECK(alice.x->marks.empty());
+}
+
+TEST_CASE("a mark returns with its text") {
+  writer alice(1, "The fox jumped.");
+  alice.mark(4, 3, "link");
+  alice.type(2, "", 8);
+  alice.x.collect();
+  CHECK(alice.shown().empty());
+  alice.x.update(&article::body, [&](text& body) { alice.history.undo(body, alice.me); });
+  for (int i = 0; i < 20; ++i) alice.x.collect();
+  CHECK(alice.shown() == "link(fox)");
+}
+
+TEST_CASE("a record in a map keeps the tombstone at which a mark ends") {
+  replica me;
+  or_map<int, record<article>> all;
+  all.update(me, 1, [&](auto& x) {
+    x.update(me, &article::body, [&](text& body) { body.insert(me, 0, "fox."); });
+    x.update(me, &article::marks, [&](marks& of) {
+      of.add(me, x.get(&article::body), {0, 3, "bold", "", true});
+    });
+    x.update(me, &article::body, [&](text& body) { body.erase(me, 3, 1); });
+  });
+  for (int i = 0; i < 20; ++i) all.collect();
+  const auto& x = *all.get(1);
+  CHECK(x.get(&article::marks).spans(x.get(&article::body)) ==
+        std::vector<marked_span>{{0, 3, "bold", "", true}});
+}
+
+TEST_CASE("a mark beyond the text is refused") {
+  writer alice(1, "fox");
+  CHECK_THROWS_AS(alice.mark(2, 2, "bold"), std::out_of_range);
+  CHECK_THROWS_AS(alice.unmark(2, std::size_t(-1), "bold"), std::out_of_range);
+  CHECK(alice.x->marks.is_bottom());
+}
+
+}  // namespace marks_test
