@@ -1,58 +1,34 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A board of notes that several people edit at once, each at their own node. docs/collaborative.md explains
-// how it works.
+// A board of notes that several people edit at once, each at their own node. README.md explains how it works.
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
-#include <signal.h>
 
 #include <chrono>
 #include <cstdio>
 #include <exception>
-#include <set>
 #include <string>
-#include <thread>
-#include <vector>
 
 #include "backend.hpp"
 #include "page_files.hpp"
-#include "web/guard.hpp"
-#include "web/server.hpp"
+#include "web/command_line.hpp"
 
 namespace {
 
 struct arguments {
   board::backend_options backend;
   web::server_options server{.address = "127.0.0.1", .port = 0};
-  std::vector<std::string> hosts;
   std::string device;
   long keep_minutes = 30 * 24 * 60;
 };
 
 void add_options(CLI::App& app, arguments& given) {
-  auto& node = given.backend.node;
-  app.add_option("--listen", node.listen, "Endpoint at which other nodes reach this one")
-      ->capture_default_str();
-  app.add_option("--seeds", node.seeds, "Endpoints of other nodes of the cluster");
-  app.add_option("--cluster", node.cluster, "Name of the cluster; each cluster has its own board")
-      ->capture_default_str();
-  app.add_option("--data-dir", node.data_dir,
-                 "Folder in which the node keeps the board; default: only in memory");
-  app.add_option("--http", given.server.port, "Port of the page; 0 for any free port")
-      ->check(CLI::Range(0, 65535))
-      ->capture_default_str();
-  app.add_option("--http-address", given.server.address,
-                 "Address of the page. Everybody who can reach it can edit the board")
-      ->capture_default_str();
-  app.add_option("--host", given.hosts, "Host name under which the page is reached, if not on loopback");
+  web::add_options(app, given.backend.node, given.server);
   app.add_option("--name", given.backend.name, "Name of people who have not entered one")
       ->capture_default_str();
   app.add_option("--device", given.device,
                  "Name of this computer, as others see it; by default \"NAME's computer\"");
   app.add_option("--columns", given.backend.columns, "Columns to create if the board has none");
-  app.add_option("--pages", given.server.pages, "Maximum number of open pages")
-      ->check(CLI::Range(1, 64))
-      ->capture_default_str();
   app.add_option("--keep-removed", given.keep_minutes, "Minutes until deleted notes and columns are purged")
       ->check(CLI::Range(1, 60 * 24 * 365))
       ->capture_default_str();
@@ -74,15 +50,8 @@ int run(arguments& given) {
   }
   given.backend.keep_removed = std::chrono::minutes(given.keep_minutes);
   given.backend.node.gossip.members = {.name = "", .tags = {{"name", given.device}}};
-  given.server.hosts.insert(given.hosts.begin(), given.hosts.end());
 
-  sigset_t ends;
-  sigemptyset(&ends);
-  sigaddset(&ends, SIGINT);
-  sigaddset(&ends, SIGTERM);
-  pthread_sigmask(SIG_BLOCK, &ends, nullptr);  // new threads inherit this
-  signal(SIGPIPE, SIG_IGN);
-
+  const web::end_signals signals;
   board::backend backend(given.backend);
   web::server server(backend.pages(), given.server);
   for (const auto& each : page_files) server.add(each);
@@ -91,11 +60,7 @@ int run(arguments& given) {
   server.add("/stats", "application/json", [&] { return backend.stats(); });
   fmt::print("{}\n{}\n", server.address(), backend.endpoint());
   std::fflush(stdout);
-  std::thread serving([&] { server.run(); });
-  int which = 0;
-  sigwait(&ends, &which);
-  server.stop();
-  serving.join();
+  signals.serve(server);
   backend.close();
   return 0;
 }

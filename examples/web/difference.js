@@ -5,6 +5,7 @@
 /**
  * The one place where two texts differ, as [position, removed, inserted]. If it is known, the change begins at `start` or before, and the new
  * text ends at `end` in `after`.
+ * @returns {[number, number, string]}
  */
 export function difference(before, after, start = before.length, end = after.length) {
   const most = Math.min(before.length, after.length);

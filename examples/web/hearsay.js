@@ -135,7 +135,7 @@ export class Node extends EventTarget {
         response = await fetch("/hearsay/ask", { method: "POST", headers: { "Content-Type": "application/json" }, body: next.body });
         answer = await response.json();
         if (response.status === 408) throw new Error(answer.error);  // a part of the request was lost
-        if (response.status === 500 && JSON.parse(next.body).do === "edit") {  // a full disk, for example: the text waits here
+        if (response.status === 500 && ["edit", "mark"].includes(JSON.parse(next.body).do)) {  // a full disk, for example: the text waits here
           this.refuse(answer.error, 500);
           throw new Error(answer.error);
         }

@@ -19,6 +19,8 @@ using hearsay::text_unit;
 
 // Limits of the steps that are kept. A page that has seen less receives the whole text.
 constexpr std::size_t most_entries = 2000, most_bytes = std::size_t{1} << 20;
+// Pages receive all marks with each change of their text.
+constexpr std::size_t most_mark_bytes = std::size_t{256} << 10;
 
 std::size_t characters(const std::string& text) {
   return static_cast<std::size_t>(std::ranges::count_if(text, [](char c) { return (c & 0xC0) != 0x80; }));
@@ -79,6 +81,11 @@ void open_text::refresh() {
 }
 
 void open_text::catch_up(const hearsay::text& live) {
+  if (of_.read_marks) {
+    of_.read_marks([&](const hearsay::marks& now) {
+      if (marks_.fingerprint() != now.fingerprint()) marks_ = now, count();
+    });
+  }
   if (seen_.fingerprint() == live.fingerprint()) return;
   if (auto steps = seen_.apply(live, text_unit::utf16); !steps.empty()) add("", std::move(steps));
 }
@@ -109,6 +116,10 @@ std::size_t open_text::in_characters(std::size_t position) const {
   return seen_.convert(position, text_unit::utf16, text_unit::characters);
 }
 
+std::size_t open_text::in_units(std::size_t position) const {
+  return seen_.convert(position, text_unit::characters, text_unit::utf16);
+}
+
 json open_text::ask(page& by, const json& request) {
   const std::string what = request.at("do"), name = request.at("object");
   if (what == "undo" || what == "redo") return revert(by, request);
@@ -118,12 +129,13 @@ json open_text::ask(page& by, const json& request) {
     by.who.text.clear();
   }
   if (what == "edit") return change(by, request);
+  if (what == "mark") return mark(by, request);
   if (what == "select") {
     select(by, request);
   } else if (what == "leave") {
     by.pause();
   } else {
-    throw refused(400, "A text knows edit, undo, redo, select and leave.");
+    throw refused(400, "A text knows edit, mark, undo, redo, select and leave.");
   }
   return json::object();
 }
@@ -181,10 +193,43 @@ json open_text::change(page& by, const json& request) {
   return {{"seen", made_at}, {"writer", fmt::format("{}", writer.id())}};
 }
 
+json open_text::mark(page& by, const json& request) {
+  if (!of_.update_marks) throw refused(400, "This text has no marks. Share it as a web::document.");
+  const auto from = exactly<std::uint32_t>(request.at("from")), to = exactly<std::uint32_t>(request.at("to"));
+  const bool adds = !request.at("value").is_null();
+  hearsay::marked_span span{
+      .name = request.at("name"), .value = adds ? request.at("value") : "", .grows = request.at("grows")};
+  by.pause();
+  of_.update_marks([&](hearsay::marks& marks, const hearsay::text& live, hearsay::replica& me) {
+    const std::lock_guard lock(mutex_);
+    catch_up(live);
+    const auto left =
+        up_to_date({{from, to - std::min(from, to), ""}}, request.at("at"));  // of its characters
+    if (left.empty()) return;
+    span.position = in_characters(left.front().position);
+    span.count = in_characters(left.back().position + left.back().removed) - span.position;
+    if (adds && spans().dump(-1, ' ', false, json::error_handler_t::replace).size() + span.name.size() +
+                        span.value.size() >
+                    most_mark_bytes)
+      throw refused(413, fmt::format("The marks of a text can have {} KiB in all. Remove some.",
+                                     most_mark_bytes >> 10));
+    by.marks_of(by.who.text).write(marks, live, me, span, adds);
+  });
+  refresh();
+  return {{"seen", version()}};
+}
+
 json open_text::revert(page& by, const json& request) {
   auto& mine = by.history_of(request.at("object"));
   by.pause();
   const bool redo = request.at("do") == "redo";
+  if (of_.update_marks) {
+    bool typed = false;
+    of_.update_marks([&](hearsay::marks& marks, const hearsay::text& live, hearsay::replica& me) {
+      typed = by.marks_of(request.at("object")).revert(marks, live, me, redo);
+    });
+    if (!typed) return refresh(), json::object();
+  }
   of_.update(by.who, [&](hearsay::text& live, hearsay::replica& me) {
     const std::lock_guard lock(mutex_);
     catch_up(live);
@@ -233,23 +278,27 @@ json open_text::cursors() {
     if (seen_.position(wanted.from) && seen_.position(wanted.to)) shown = wanted;
     const auto from = seen_.position(shown.from), to = seen_.position(shown.to);
     if (shown.key == 0 || !from || !to) continue;
-    const auto units = [&](std::size_t at) {
-      return seen_.convert(at, text_unit::characters, text_unit::utf16);
-    };
     all.push_back({{"key", fmt::format("{:x}", key)},
                    {"name", wanted.name},
-                   {"from", units(*from)},
-                   {"to", units(std::max(*from, *to))}});
+                   {"from", in_units(*from)},
+                   {"to", in_units(std::max(*from, *to))}});
   }
+  return all;
+}
+
+json open_text::spans() const {
+  auto all = json::array();
+  for (const auto& each : marks_.spans(seen_))
+    all.push_back(
+        {in_units(each.position), in_units(each.position + each.count), each.name, each.value, each.grows});
   return all;
 }
 
 json open_text::since(std::uint64_t& seen) {
   const std::lock_guard lock(mutex_);
   if (seen == version()) return nullptr;
-  json news{{"people", cursors()},
-            {"most", of_.most},
-            {"size", seen_.convert(seen_.size(), text_unit::characters, text_unit::utf16)}};
+  json news{{"people", cursors()}, {"most", of_.most}, {"size", in_units(seen_.size())}};
+  if (of_.read_marks) news["marks"] = spans();
   if (!remembers(seen)) {
     news["text"] = seen_.str();
     news["runs"] = runs_.all();

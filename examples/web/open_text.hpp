@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/crdt/marks.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/text.hpp>
 #include <hearsay/crdt/text_history.hpp>
@@ -29,6 +30,10 @@ struct text_access {
   /// Updates the text for a person by the function.
   std::function<void(const person& by, const std::function<void(hearsay::text&, hearsay::replica&)>&)> update;
   std::size_t most = 100'000;  ///< characters, for edits of pages
+  /// The same for the marks of the text, which are in the same object. Both are empty if it has none.
+  std::function<void(const std::function<void(const hearsay::marks&)>&)> read_marks{};
+  std::function<void(const std::function<void(hearsay::marks&, const hearsay::text&, hearsay::replica&)>&)>
+      update_marks{};
 };
 
 /// Transforms changes of a page against a step of somebody else, which is applied before them. All positions
@@ -70,17 +75,21 @@ class open_text : public object {
   void catch_up(const hearsay::text& live);
   void add(std::string request, std::vector<hearsay::text_edit> steps);
   json change(page& by, const json& request);
+  json mark(page& by, const json& request);
   json revert(page& by, const json& request);
   void select(page& by, const json& request);
   std::vector<hearsay::text_edit> up_to_date(std::vector<hearsay::text_edit> changes,
                                              std::uint64_t seen) const;
   std::size_t in_characters(std::size_t position) const;
+  std::size_t in_units(std::size_t position) const;
   json cursors();
+  json spans() const;
 
   const text_access of_;
-  std::mutex mutex_;    // locked after the object that contains the text
-  hearsay::text seen_;  // the text as the pages know it
-  text_runs runs_;      // of `seen_`
+  std::mutex mutex_;      // locked after the object that contains the text
+  hearsay::text seen_;    // the text as the pages know it
+  text_runs runs_;        // of `seen_`
+  hearsay::marks marks_;  // of `seen_`
   std::deque<entry> entries_;
   std::uint64_t forgotten_ = begun();  // the steps up to this version are not in `entries_` any more
   std::size_t bytes_ = 0;              // in `entries_`

@@ -12,6 +12,7 @@
 #include <hearsay/crdt/text_history.hpp>
 
 #include "object.hpp"
+#include "page_marks.hpp"
 #include "person.hpp"
 
 namespace web {
@@ -24,6 +25,8 @@ class page {
 
   /// The undo history of a text. Forgets that of another text if there are too many.
   hearsay::text_history& history_of(const std::string& text);
+  /// The same for its marks.
+  mark_history& marks_of(const std::string& text) { return history_of(text), histories_[text].marks; }
   /// Has to be called before an edit of a text. Edits without a pause between them are one step.
   void type(const std::string& text);
   /// Makes the next edit a step of its own.
@@ -36,7 +39,8 @@ class page {
   std::string last_request_;  // its id
   json last_answer_;
   struct history {
-    hearsay::text_history steps{100};
+    hearsay::text_history steps{mark_history::most_steps};
+    mark_history marks;
     std::chrono::steady_clock::time_point used{};
   };
   std::map<std::string, history> histories_;

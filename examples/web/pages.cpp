@@ -25,11 +25,32 @@ text_access access_to(hearsay::shared<hearsay::text> text, std::size_t most) {
           [text](const person&, const auto& change) mutable { text.update(change); }, most};
 }
 
+text_access access_to(hearsay::shared<document> both, std::size_t most) {
+  return {
+      .read = [both](const auto& look) { both.read([&](const document& now) { look(now->text); }); },
+      .update =
+          [both](const person&, const auto& change) mutable {
+            both.update([&](document& now, hearsay::replica& me) {
+              now.update(&document_fields::text, [&](hearsay::text& text) { change(text, me); });
+            });
+          },
+      .most = most,
+      .read_marks = [both](const auto& look) { both.read([&](const document& now) { look(now->marks); }); },
+      .update_marks =
+          [both](const auto& change) mutable {
+            both.update([&](document& now, hearsay::replica& me) {
+              now.update(&document_fields::marks,
+                         [&](hearsay::marks& marks) { change(marks, now->text, me); });
+            });
+          }};
+}
+
 /// A text that is an object of the node.
 class shared_text : public open_text {
  public:
-  shared_text(hearsay::shared<hearsay::text> text, std::size_t most) : open_text(access_to(text, most)) {
-    changes_ = text.on_change([this](const hearsay::text&) { refresh(); }, {.local = true});
+  template <class T>
+  shared_text(hearsay::shared<T> text, std::size_t most) : open_text(access_to(text, most)) {
+    changes_ = text.on_change([this](const T&) { refresh(); }, {.local = true});
   }
 
  private:
@@ -77,6 +98,7 @@ void page::type(const std::string& text) {
   if (typing_ == text && clock::now() - before < pause) return;
   typing_ = text;
   steps.end_step();
+  marks_of(text).typed();
   if (on_step_) on_step_(*this, text);
 }
 
@@ -89,6 +111,9 @@ pages::~pages() { end(); }
 
 void pages::share(const std::string& name, hearsay::shared<hearsay::text> text) {
   share(name, std::make_shared<shared_text>(std::move(text), most_.text));
+}
+void pages::share(const std::string& name, hearsay::shared<document> text_with_marks) {
+  share(name, std::make_shared<shared_text>(std::move(text_with_marks), most_.text));
 }
 void pages::share(const std::string& name, hearsay::shared<hearsay::pn_counter> counter) {
   share(name, std::make_shared<shared_counter>(std::move(counter)));

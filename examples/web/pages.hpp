@@ -57,6 +57,7 @@ class pages {
   /// @name Objects that pages open by name
   /// @{
   void share(const std::string& name, hearsay::shared<hearsay::text> text);
+  void share(const std::string& name, hearsay::shared<document> text_with_marks);
   void share(const std::string& name, hearsay::shared<hearsay::pn_counter> counter);
   /// A map whose values are converted from and to JSON.
   template <class V>

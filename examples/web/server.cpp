@@ -238,13 +238,17 @@ void server::add(const std::string& path, const std::string& type, std::function
                    });
 }
 
+void server::add_folder(const std::string& folder) {
+  if (!impl_->http_.set_mount_point("/", folder))
+    throw std::invalid_argument(fmt::format("'{}' is no folder", folder));
+  impl_->http_.set_file_extension_and_mimetype_mapping("html", "text/html; charset=utf-8");
+}
+
 int server::port() const { return impl_->port_; }
 std::string server::address() const {
   return fmt::format("http://{}:{}/", url_host(impl_->options_.address), port());
 }
-void server::run() {
-  impl_->loop_->run();
-}
+void server::run() { impl_->loop_->run(); }
 void server::stop() {
   impl_->pages_.end();  // ends the event streams
   impl_->loop_->stop();

@@ -40,6 +40,9 @@ class server {
   /// Adds a file, or a path whose content is made for each request. Before `run`.
   void add(const file& one);
   void add(const std::string& path, const std::string& type, std::function<std::string()> make);
+  /// Adds all files of a folder, with index.html at "/". Throws std::invalid_argument if there is no such
+  /// folder.
+  void add_folder(const std::string& folder);
 
   int port() const;
   /// The address of the page at "/".

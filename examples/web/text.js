@@ -3,6 +3,7 @@
 "use strict";
 
 import { differences } from "./difference.js";
+import { covered, follow } from "./marks.js";
 import { identities, runs_of, steps_between } from "./runs.js";
 
 const characters = (text) => text.length - (text.match(/[\uDC00-\uDFFF]/g)?.length ?? 0);
@@ -15,7 +16,7 @@ export const well_formed = (text) => text.replace(/\p{Surrogate}/gu, "\ufffd");
  * The text consists of pieces. Each is in one or more layers: the text of the node (`node`), the same with the changes that were
  * sent (`sent`), and the text of this page (`here`). A page sends its changes when the node has confirmed the last ones.
  *
- * Events: "change", with `detail.steps` for changes by others, and "people", when cursors have moved.
+ * Events: "change", with `detail.steps` for changes by others, "people", when cursors have moved, and "marks".
  */
 export class Text extends EventTarget {
   open = true;        // whether the page shows the text
@@ -32,6 +33,9 @@ export class Text extends EventTarget {
   #news = [];
   #held = false;
   #undone = null;     // the id of the last request to undo or redo
+  #marks = [];        // of the node: [from, to, name, value, grows], with positions in the layer `node`
+  #markings = [];     // of this page, until they are in `#marks`, with positions in the layer `here`
+  #marked = null;     // the version with the first of them, or Infinity until the node has answered; null if it was not sent
 
   constructor(node, name, known, saved) {
     super();
@@ -39,7 +43,7 @@ export class Text extends EventTarget {
     this.name = name;
     if (known) this.#pieces = [{ text: known, node: true, sent: true, here: true }];
     if (!saved) return;
-    [this.seen, this.#request, this.#pieces, this.#runs] = saved;
+    [this.seen, this.#request, this.#pieces, this.#runs, this.#markings = [], this.#marks = []] = saved;
     if (this.#request) this.#deliver();
     else this.#send();
   }
@@ -67,9 +71,26 @@ export class Text extends EventTarget {
     const to = this.#cut("here", at + removed);
     for (const piece of this.#pieces.slice(from, to)) piece.here = false;
     if (inserted) this.#pieces.splice(from, 0, { text: inserted, node: false, sent: false, here: true });
+    for (const each of this.#markings) follow(each, [at, removed, inserted]);
     this.#tidy();
     this.#send();
   }
+
+  /** The marks, by position. */
+  get marks() {
+    const known = this.#marks.map(([from, to, name, value, grows]) => ({ from: this.#to("here", from, true), to: this.#to("here", to, grows), name, value, grows }));
+    return covered(known, this.#markings);
+  }
+
+  /** Gives characters a mark. It is sent when the node has all of them. */
+  mark(from, to, name, { value = "", grows = false } = {}) {
+    if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= this.value.length))
+      throw new RangeError(`A mark from ${from} to ${to} is not within the text, which has a length of ${this.value.length}.`);
+    this.#markings.push({ from, to, name, value, grows });
+    this.#send();
+    this.dispatchEvent(new Event("marks"));
+  }
+  unmark(from, to, name) { this.mark(from, to, name, { value: null, grows: true }); }
 
   /** Whether there are changes that were not sent yet, and whether others are on their way. */
   get unsent() { return this.#pieces.some((each) => each.here !== each.sent); }
@@ -85,7 +106,7 @@ export class Text extends EventTarget {
       piece.here = piece.sent;
     }
     this.#tidy();
-    this.dispatchEvent(new CustomEvent("change", { detail: { steps } }));
+    this.#tell(steps);
   }
 
   /** Undoes or repeats the last edit of this page. */
@@ -120,6 +141,7 @@ export class Text extends EventTarget {
   restart() {
     this.seen = this.#accepted = 0;
     this.#news = [];
+    if (this.#marked !== Infinity) this.#marked = null;
     if (this.#request && !this.#asking) this.#deliver();  // its answer tells whether the changes have survived
   }
 
@@ -129,19 +151,26 @@ export class Text extends EventTarget {
   }
 
   /** What a later page needs to send the changes. Undefined if the node has all of them. */
-  save() { return this.#changed() ? [this.seen, this.#request, this.#pieces, this.#runs] : undefined; }
+  save() { return this.#changed() || this.#markings.length !== 0 ? [this.seen, this.#request, this.#pieces, this.#runs, this.#markings, this.#marks] : undefined; }
 
   #layer(name) { return this.#pieces.filter((each) => each[name]).map((each) => each.text).join(""); }
   #changed() { return this.#request !== null || this.#pieces.some((each) => each.here !== each.node); }
 
-  // The position in one of the layers `node` and `here` that corresponds to a position in the other one.
-  #to(layer, at) {
+  #tell(steps, cursor) {
+    for (const step of steps) for (const each of this.#markings) follow(each, step);
+    this.dispatchEvent(new CustomEvent("change", { detail: { steps, cursor } }));
+  }
+
+  // The position in one of the layers `node` and `here` that corresponds to a position in the other one: before what only that layer
+  // has at this place, or `after` it.
+  #to(layer, at, after = false) {
     const from = layer === "here" ? "node" : "here";
     let found = 0;
     for (const piece of this.#pieces) {
-      if (at === 0) break;
+      if (at === 0 && (!after || piece[from])) break;
       const size = piece[from] ? Math.min(at, piece.text.length) : 0;
       if (piece[layer]) found += piece[from] ? size : piece.text.length;
+      if (piece[from] && size < piece.text.length) break;
       at -= size;
     }
     return found;
@@ -203,7 +232,7 @@ export class Text extends EventTarget {
 
   #read() {
     while (this.#news.length !== 0 && !this.#held) {
-      const { seen, text, runs, steps: entries, size, most, people } = this.#news[0];
+      const { seen, text, runs, steps: entries, size, most, people, marks = [] } = this.#news[0];
       if (text !== undefined && this.#asking) return;  // until it is known whether the node has the changes
       this.#news.shift();
       if (text === undefined ? this.seen === 0 : seen <= this.seen) continue;  // the whole text is on its way, or came twice
@@ -234,11 +263,13 @@ export class Text extends EventTarget {
       }
       this.#tidy();
       this.seen = Math.max(seen, this.seen);
+      if (this.seen === seen) this.#marks = marks;
       this.people = people;
       this.most = most;
       if (this.seen === seen && this.#layer("node").length !== size) this.#again();
-      if (steps.length !== 0 || text !== undefined) this.dispatchEvent(new CustomEvent("change", { detail: { steps, cursor } }));
+      if (steps.length !== 0 || text !== undefined) this.#tell(steps, cursor);
       this.dispatchEvent(new Event("people"));
+      this.dispatchEvent(new Event("marks"));
       this.#send();
     }
   }
@@ -261,10 +292,30 @@ export class Text extends EventTarget {
   }
 
   #send() {
+    if (this.#marked !== null && this.#marked <= this.seen) {
+      this.#marked = null;
+      this.#markings.shift();
+      this.dispatchEvent(new Event("marks"));
+    }
     this.node.dispatchEvent(new Event("progress"));
-    if (!this.#changed() && !this.open && this.node.forget(this)) this.node.ask({ do: "leave", object: this.name }).catch(() => {});
-    if (this.#request || this.#asking || this.seen === 0 || !this.#changed()) return;
-    this.#deliver();
+    if (!this.save() && !this.open && this.node.forget(this)) this.node.ask({ do: "leave", object: this.name }).catch(() => {});
+    if (this.#request || this.#asking || this.seen === 0) return;
+    if (this.#changed()) this.#deliver();
+    else if (this.#markings.length !== 0 && this.#marked === null) this.#deliver_mark();
+  }
+
+  // A mark that arrives twice changes nothing.
+  async #deliver_mark() {
+    const request = { do: "mark", object: this.name, at: this.seen, ...this.#markings[0] };
+    this.#marked = Infinity;
+    try {
+      this.#marked = (await this.node.ask(() => request)).seen;
+    } catch (error) {
+      this.#marked = error.status === 409 ? null : 0;
+      if (error.status === 409) this.#again();
+      else this.node.dispatchEvent(new CustomEvent("refused", { detail: error }));
+    }
+    this.#send();
   }
 
   async #deliver() {
@@ -276,10 +327,11 @@ export class Text extends EventTarget {
       if (error.status === 409) {
         this.#again();
       } else {  // take back what the node does not want
+        const before = this.value;
         for (const piece of this.#pieces) if (piece.node !== piece.sent) piece.here = piece.node;
         this.#settle(false);
         this.#tidy();
-        this.dispatchEvent(new CustomEvent("change", { detail: { steps: [] } }));
+        this.#tell(differences(before, this.value));
         this.node.dispatchEvent(new CustomEvent("refused", { detail: error }));
       }
     }

@@ -4,6 +4,7 @@
 
 import { edit } from "/field.js";
 import { make, set_text } from "./make.js";
+import { box_at, has_markup, render } from "./markup.js";
 
 const colours = ["yellow", "orange", "red", "purple", "blue", "green", "grey"];
 
@@ -29,6 +30,14 @@ export class Editor {
       const { room, most } = node.text(`${target.id} ${this.id}`);
       set_text($("room"), room < most / 10 ? `The ${target.id} has room for ${Math.max(room, 0)} more characters.` : "");
     });
+    $("text").addEventListener("blur", () => this.#show_reading());
+    $("text").addEventListener("focus", () => this.#show_reading());
+    $("reading").onclick = (event) => this.#write_at(event);
+    $("reading").onkeydown = (event) => {
+      if (event.key !== "Enter" || event.target !== $("reading")) return;
+      event.preventDefault();
+      $("text").focus();
+    };
     $("close").onclick = () => this.close();
     $("remove").onclick = () => act.remove(this.id);
     $("vote").onclick = () => act.vote(this.id);
@@ -65,10 +74,15 @@ export class Editor {
     const note = this.cards.notes.get(id);
     const steps = { undo: () => this.act.revert_in(id, "undo"), redo: () => this.act.revert_in(id, "redo") };
     this.#end = ["title", "text"].map((field) => edit(this.node.text(`${field} ${id}`, note?.[field]), $(field), steps));
+    const text = this.node.text("text " + id);
+    const changed = () => this.#show_reading();
+    text.addEventListener("change", changed);
+    this.#end.push(() => text.removeEventListener("change", changed));
+    changed();
     history.replaceState(null, "", "#" + id);
     set_text($("room"), "");
     this.show();
-    $(note?.title ? "text" : "title").focus();
+    $(!note?.title ? "title" : $("reading").hidden ? "text" : "reading").focus();
     this.act.here();
   }
 
@@ -106,6 +120,28 @@ export class Editor {
   /** Shows who else has this note open. */
   show_others(names) {
     set_text($("others"), names.length === 0 ? "" : `${names.join(", ")} ${names.length === 1 ? "is" : "are"} here, too.`);
+  }
+
+  // The text shows its markup only while the person writes in it.
+  #show_reading() {
+    const field = $("text");
+    $("reading").hidden = document.activeElement === field || !has_markup(field.value);
+    const check = (n, on) => {
+      const at = box_at(field.value, n);
+      field.setRangeText(on ? "x" : " ", at, at + 1, "end");
+      field.dispatchEvent(new Event("input"));
+    };
+    $("reading").replaceChildren($("reading").hidden ? "" : render(field.value, check, true));
+  }
+
+  // A click beside a check box or a link puts the cursor at the end of its line.
+  #write_at(event) {
+    if (event.target.closest("input, a")) return;
+    event.preventDefault();
+    const above = [...$("reading").children].filter((line) => line.getBoundingClientRect().top <= event.clientY);
+    const end = $("text").value.split("\n", Math.max(above.length, 1)).join("\n").length;
+    $("text").setSelectionRange(end, end);
+    $("text").focus();
   }
 
   #leave() {

@@ -7,25 +7,27 @@ import { make } from "./make.js";
 const box = /^(\s*)(?:[-*] )?\[([ xX])\] /;
 const inline = /\*\*(\S(?:.*?\S)?)\*\*|https?:\/\/[^\s<>"]*[^\s<>".,;:!?()'*]/g;
 
-const most_lines = 14;
-const most_characters = 500;
+/** Whether a text looks different from how it is typed. */
+export const has_markup = (text) => text.split("\n").some((line) => box.test(line) || line.search(inline) >= 0);
 
-/** Returns the beginning of a text for a card. Calls check(n, on) when the user changes the n-th check box. */
-export function render(text, check) {
+/** Returns a text, or its beginning for a card. Calls check(n, on) when the user changes the n-th check box. */
+export function render(text, check, whole = false) {
+  const [most_lines, most_characters] = whole ? [Infinity, Infinity] : [14, 500];
   const all = document.createDocumentFragment();
   const lines = text.slice(0, most_characters).split("\n");
   let count = 0;
   for (const [i, line] of lines.slice(0, most_lines).entries()) {
     if (i > 0) all.append("\n");
+    const shown = whole ? all.appendChild(make("span")) : all;
     const [mark, indent, state] = line.match(box) ?? ["", ""];
     if (!mark) {
-      all.append(...words(line));
+      shown.append(...words(line));
       continue;
     }
     const n = count++;
     const input = make("input", { type: "checkbox", tabindex: -1, onchange: () => check(n, input.checked) });
     input.checked = state !== " ";
-    all.append(indent, make("label", { class: "box" }, input, make("span", {}, ...words(line.slice(mark.length)))));
+    shown.append(indent, make("label", { class: "box" }, input, make("span", {}, ...words(line.slice(mark.length)))));
   }
   const left = text.split("\n").length - most_lines;
   if (left > 0) all.append(make("span", { class: "more" }, left === 1 ? "\n… 1 more line" : `\n… ${left} more lines`));

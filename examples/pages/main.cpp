@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// hearsay-pages: a node that serves a folder, and shares texts, counters and maps with its pages. See
+// web/README.md.
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include <chrono>
+#include <cstdio>
+#include <exception>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include <hearsay/version.hpp>
+
+#include "web/command_line.hpp"
+
+namespace {
+
+struct arguments {
+  std::string folder;
+  std::vector<std::string> texts, counters, maps;
+  hearsay::node_options node;
+  web::pages_options pages;
+  web::server_options server;
+};
+
+void run(arguments& given) {
+  if (!std::filesystem::exists(given.folder + "/index.html"))
+    throw std::invalid_argument(
+        fmt::format("'{}' has no index.html: name the folder of your page", given.folder));
+  const web::end_signals signals;
+  given.node.gossip.members.emplace();
+  given.pages.save = !given.node.data_dir.empty();
+  hearsay::node node(given.node);
+  web::pages pages(node, given.pages);
+  for (const auto& name : given.texts) pages.share(name, node.open<web::document>(name));
+  for (const auto& name : given.counters) pages.share(name, node.open<hearsay::pn_counter>(name));
+  for (const auto& name : given.maps)
+    pages.share(name, node.open<hearsay::lww_map<std::string, std::string>>(name));
+  if (!given.pages.save && !given.node.seeds.empty()) node.catch_up(std::chrono::seconds(3));
+
+  web::server server(pages, given.server);
+  server.add_folder(given.folder);
+  fmt::print("{}\n{}\n", server.address(), node.endpoint());
+  std::fflush(stdout);
+  signals.serve(server);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) try {
+  CLI::App app("Serves a folder, and lets its pages edit what this node shares with others", "hearsay-pages");
+  app.set_version_flag("--version", fmt::format("hearsay-pages {}.{}.{}", HEARSAY_VERSION_MAJOR,
+                                                HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH));
+  arguments given;
+  app.add_option("folder", given.folder, "Folder with index.html. Pages can read all its files")->required();
+  app.add_option("--text", given.texts, "Names of texts to share, with their marks");
+  app.add_option("--counter", given.counters, "Names of counters to share");
+  app.add_option("--map", given.maps, "Names of maps to share, whose values are strings");
+  app.add_option("--name", given.pages.name, "Name of people who have not entered one")
+      ->capture_default_str();
+  web::add_options(app, given.node, given.server);
+  CLI11_PARSE(app, argc, argv);
+  run(given);
+  return 0;
+} catch (const std::exception& error) {
+  std::fprintf(stderr, "hearsay-pages: %s\n", error.what());
+  return 1;
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: BSL-1.0
+// The marks of a text in a page: how they follow edits, and cover each other.
+
+/** @typedef {import("./text.js").Mark} Mark */
+/** @typedef {Omit<Mark, "value"> & { value: string | null }} Marking a mark, or its removal */
+
+/**
+ * Moves a mark with its characters.
+ * @param {Marking} mark
+ * @param {import("./text.js").Step} step
+ */
+export function follow(mark, [at, removed, inserted]) {
+  const moved = (/** @type {number} */ place) => Math.max(place - removed, at) + inserted.length;
+  if (mark.from >= at) mark.from = moved(mark.from);
+  if (mark.to > at || (mark.to === at && mark.grows)) mark.to = moved(mark.to);
+}
+
+/**
+ * The marks after some markings, by position.
+ * @param {Mark[]} marks
+ * @param {Marking[]} markings
+ */
+export function covered(marks, markings) {
+  const shown = (/** @type {Mark} */ each) => each.from < each.to;
+  for (const { from, to, name, value, grows } of markings) {
+    marks = marks.flatMap((each) => each.name !== name || from >= to ? each
+      : [{ ...each, to: Math.min(each.to, from) }, { ...each, from: Math.max(each.from, to) }].filter(shown));
+    if (value !== null) marks.push({ from, to, name, value, grows });
+  }
+  return marks.filter(shown).sort((a, b) => a.from - b.from);
+}

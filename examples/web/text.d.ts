@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSL-1.0
+
+/** One change of a text. All positions are those of JavaScript strings. */
+export type Step = [at: number, removed: number, inserted: string];
+/** Characters with a mark. Marks with one name do not overlap. Text that is typed at the end of one that `grows` gets it, too. */
+export interface Mark { from: number; to: number; name: string; value: string; grows: boolean }
+/** A person at another page, and their selection. */
+export interface Person { key: string; name: string; from: number; to: number }
+
+/** An EventTarget with these events. */
+export interface Emits<Events> extends EventTarget {
+  addEventListener<Type extends keyof Events>(type: Type, listener: (event: Events[Type]) => void, options?: AddEventListenerOptions): void;
+  addEventListener(type: string, listener: EventListenerOrEventListenerObject | null, options?: AddEventListenerOptions | boolean): void;
+}
+
+/** A text that many people edit at once. The page keeps each edit and mark until the node has it. */
+export interface Text extends Emits<{
+  /** Something other than `edit` has changed the text. `cursor` is the place of an undo. */
+  change: CustomEvent<{ steps: Step[]; cursor?: number }>;
+  /** `others` may have changed. */
+  people: Event;
+  /** `marks` may have changed. */
+  marks: Event;
+}> {
+  readonly value: string;
+  /** How many characters the text can have, and how many still fit. */
+  readonly most: number;
+  readonly room: number;
+  /** By position. */
+  readonly marks: Mark[];
+  readonly others: Person[];
+  /** Whether edits are on their way to the node. */
+  readonly sending: boolean;
+
+  /** Waits until the text has arrived. */
+  ready(): Promise<void>;
+  /** Replaces a part of the text. An edit that does not fit causes the node's event "refused". */
+  edit(at: number, removed: number, inserted: string): void;
+  /** Gives characters a mark. The program has to share the text as a `web::document`. */
+  mark(from: number, to: number, name: string, options?: { value?: string; grows?: boolean }): void;
+  unmark(from: number, to: number, name: string): void;
+  /** Undoes or repeats the last step of this page. */
+  undo(): void;
+  redo(): void;
+  /** Shows others the selection at this page. */
+  select(from: number, to: number): Promise<void>;
+  /** Keeps back the changes of others, for example during a composition. */
+  hold(held: boolean): void;
+  /** Says that this page has stopped showing the text. Its changes are still sent. */
+  leave(): void;
+}

@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: BSL-1.0
+if(NOT TARGET hearsay-pages)
+  return()
+endif()
+
+foreach(part IN ITEMS editor access package typing)
+  add_test(NAME pages.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR} ${part}.mjs)
+  set_tests_properties(pages.${part} PROPERTIES SKIP_RETURN_CODE 77 PROCESSORS 2 RESOURCE_LOCK npm TIMEOUT 1800)
+endforeach()

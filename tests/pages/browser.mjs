@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+/* global document */
+// Real nodes on loopback, and pages in Chromium. See run.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import puppeteer from "puppeteer-core";
+
+export const { BUILD, TMPDIR } = process.env;
+export const desktop = { width: 1200, height: 760 };
+export const phone = { width: 390, height: 800 };
+export const browser = await puppeteer.launch({ executablePath: process.env.CHROMIUM, pipe: true, timeout: 0,
+  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"] });
+
+const programs = [];
+process.on("exit", () => programs.forEach((each) => each.process.kill("SIGKILL")));
+export const end = () => browser.close().then(() => process.exit());
+
+let port = 10_000 + randomInt(1900);  // no other test draws these
+export async function free_port() {
+  const probe = createServer().listen(++port, "127.0.0.1");
+  return once(probe, "listening").then(() => once(probe.close(), "close").then(() => port), free_port);
+}
+
+/** Starts a program that prints the address of its page. */
+export async function serve(path, ...words) {
+  const program = {
+    async start() {
+      this.process = spawn(path, words, { stdio: ["ignore", "pipe", "ignore"] });
+      this.address = (await createInterface(this.process.stdout)[Symbol.asyncIterator]().next()).value;
+      assert.match(this.address, /^http/);
+      return this;
+    },
+    async kill() {
+      assert(this.process.kill("SIGKILL"), "the program has ended by itself");
+      await once(this.process, "exit");
+    },
+  };
+  programs.push(program);
+  return program.start();
+}
+
+/** One node of the editor for each name. */
+export async function editors(...names) {
+  const [all, seeds] = [[], []];
+  for (const name of names) {
+    seeds.push(`tcp://127.0.0.1:${await free_port()}`);
+    all.push(await serve(`${BUILD}/examples/pages/hearsay-pages`, `${TMPDIR}/editor`, "--text", "document", "--name", name,
+      "--http", await free_port(), "--data-dir", `${TMPDIR}/${port}`, "--listen", seeds.at(-1), "--seeds", ...seeds));
+  }
+  return all;
+}
+
+/** Opens a page. An error in its scripts fails the test. */
+export async function open({ address }, context) {
+  const page = await (context ?? await browser.createBrowserContext()).newPage();
+  page.setDefaultTimeout(120_000);
+  const fail = (error) => (console.error(error), process.exitCode = 1);
+  page.on("pageerror", fail).on("console", (line) => /CodeMirror|update listener/.test(line.text()) && fail(line.text()));
+  await page.evaluateOnNewDocument(() => globalThis.view = () => document.querySelector(".cm-content").cmTile.view);
+  await page.setViewport(desktop);
+  await page.goto(address);
+  return Object.assign(page, {
+    text: () => page.evaluate("view().state.doc.toString()"),
+    all: (selector) => page.$$eval(selector, (all) => all.map((each) => each.textContent).join("|")),
+    saved: () => until(() => page.all("#saved"), "Saved"),
+    async choose(words) {
+      const anchor = (await page.text()).indexOf(words);
+      await page.evaluate(`view().focus(), view().dispatch({ selection: { anchor: ${anchor}, head: ${anchor + words.length} } })`);
+    },
+    async control(key) {
+      await page.keyboard.down("Control");
+      await page.keyboard.press(key);
+      await page.keyboard.up("Control");
+    },
+    async write(words, tool, typed) {
+      await page.choose(words);
+      await page.click(tool);
+      if (typed) await page.keyboard.type(typed + "\n");
+    },
+  });
+}
+
+/** Waits until look() returns what is wanted. Gives up when its result has not changed for a minute. */
+export async function until(look, wanted = true) {
+  for (let found, last, since = Date.now(); !isDeepStrictEqual(found = await look(), wanted); last = found, await pause(20)) {
+    if (!isDeepStrictEqual(found, last)) since = Date.now();
+    if (Date.now() > since + 60_000) assert.deepEqual(found, wanted);
+  }
+}
