@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: BSL-1.0
 
-# hearsay_program(<target>): the options of tests and examples. In the configuration Debug only the libraries are optimized,
-# since the programs take longer to compile than to run.
+# hearsay_program(<target> [OPTIMIZED]): the options of tests and examples. The configuration Debug does not optimize most programs,
+# since they take longer to compile than to run.
 function(hearsay_program target)
   hearsay_warnings(${target})
+  if(OPTIMIZED IN_LIST ARGN)
+    return()
+  endif()
   target_compile_options(${target} PRIVATE $<$<CONFIG:Debug>:-O0>)
   if(TARGET hearsay_precompiled AND NOT target STREQUAL hearsay_precompiled)
     target_precompile_headers(${target} REUSE_FROM hearsay_precompiled)

@@ -34,8 +34,8 @@ bounded_counter bounded_counter::increment(replica& by, detail::amount amount) {
   const auto more = amount.value;
   bounded_counter delta;
   if (more == 0) return delta;
-  if (up_.total() + more > detail::max_sum) throw std::overflow_error(overflow_message);
-  delta.up_.append(by.id(), up_.add(by.id(), more));
+  if (sums_.up.total() + more > detail::max_sum) throw std::overflow_error(overflow_message);
+  delta.sums_.up.append(by.id(), sums_.up.add(by.id(), more));
   return report(*this, std::move(delta));
 }
 
@@ -43,8 +43,8 @@ bounded_counter bounded_counter::decrement(replica& by, detail::amount amount) {
   const auto less = amount.value;
   if (less == 0) return {};
   auto delta = required_increments(by.id(), less);
-  delta.down_.append(by.id(), checked_add(down_[by.id()], less));
-  down_.add(by.id(), less);
+  delta.sums_.down.append(by.id(), checked_add(sums_.down[by.id()], less));
+  sums_.down.add(by.id(), less);
   return report(*this, std::move(delta));
 }
 
@@ -69,12 +69,10 @@ std::uint64_t bounded_counter::value() const {
 
 hearsay::metrics bounded_counter::metrics() const {
   std::set<replica_id> writers;
-  for (const auto* sums : {&up_, &down_}) {
-    for (const auto& each : *sums) writers.insert(each.key);
-  }
   for (const auto& each : transfers_) writers.insert(each.key.from);
-  return {1, up_.size() + down_.size() + transfers_.size(), writers.size(), 0,
-          sizeof *this + up_.heap() + down_.heap() + transfers_.heap()};
+  auto size = sums_.metrics(std::move(writers), sizeof *this + transfers_.heap());
+  size.dots += transfers_.size();
+  return size;
 }
 
 void bounded_counter::merge(const bounded_counter& other) {
@@ -94,20 +92,18 @@ bounded_counter bounded_counter::part(cursor& at, std::size_t max_bytes) const {
   bounded_counter out;
   if (at.end) return out;
   auto room = std::max<std::size_t>(1, max_bytes / entry_bytes);
-  if (at.field == 0 && up_.part(at, room, out.up_)) at.field = 1;
-  if (at.field == 1 && down_.part(at, room, out.down_)) at.field = 2;
+  if (at.field < 2 && sums_.part(at, room, out.sums_)) at.field = 2;
   at.end = at.field > 1 && transfers_.part(at, room, out.transfers_);
   return out;
 }
 
 summary bounded_counter::summary(const range& within, const summary_key& key) const {
-  return up_.summary(within, key) + 3 * down_.summary(within, key) + transfers_.summary(within, key);
+  return sums_.summary(within, key) + transfers_.summary(within, key);
 }
 
 bounded_counter bounded_counter::part(const range& within, const summary_key&) const {
   bounded_counter out;
-  out.up_ = up_.part(within);
-  out.down_ = down_.part(within);
+  out.sums_ = sums_.part(within);
   out.transfers_ = transfers_.part(within);
   return out;
 }
@@ -118,7 +114,7 @@ fmt::appender bounded_counter::print(fmt::appender out) const {
 }
 
 bounded_counter::balance bounded_counter::balance_of(replica_id of) const noexcept {
-  balance result{up_[of], down_[of]};
+  balance result{sums_.up[of], sums_.down[of]};
   for (const auto& t : transfers_) {
     if (t.key.to == of) result.gained += t.number;
     if (t.key.from == of) result.spent += t.number;
@@ -127,7 +123,7 @@ bounded_counter::balance bounded_counter::balance_of(replica_id of) const noexce
 }
 
 detail::wide_sum bounded_counter::total() const noexcept {
-  return balance{up_.total(), down_.total()}.left();
+  return balance{sums_.up.total(), sums_.down.total()}.left();
 }
 
 bounded_counter bounded_counter::required_increments(replica_id by, std::uint64_t amount) const {
@@ -139,17 +135,16 @@ bounded_counter bounded_counter::required_increments(replica_id by, std::uint64_
   }
   before.spent += amount;
   bounded_counter out;
-  if (before.spent <= up_[by]) {
-    out.up_.append(by, up_[by]);
+  if (before.spent <= sums_.up[by]) {
+    out.sums_.up.append(by, sums_.up[by]);
   } else {
-    out.up_ = up_;
+    out.sums_.up = sums_.up;
   }
   return out;
 }
 
 void bounded_counter::join(const bounded_counter& other, bounded_counter* changes) {
-  up_.join(other.up_, changes != nullptr ? &changes->up_ : nullptr);
-  down_.join(other.down_, changes != nullptr ? &changes->down_ : nullptr);
+  sums_.join(other.sums_, changes != nullptr ? &changes->sums_ : nullptr);
   transfers_.join(other.transfers_, changes != nullptr ? &changes->transfers_ : nullptr);
 }
 

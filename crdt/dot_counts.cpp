@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <hearsay/crdt/detail/dot_counts.hpp>
+#include <hearsay/crdt/detail/stores/dot_counts.hpp>
 
 namespace hearsay::detail {
 namespace {

@@ -3,7 +3,7 @@
 #include <bit>
 #include <iterator>
 
-#include <hearsay/crdt/detail/dot_index.hpp>
+#include <hearsay/crdt/detail/stores/dot_index.hpp>
 
 namespace hearsay::detail {
 

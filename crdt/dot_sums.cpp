@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include <hearsay/crdt/detail/dot_sums.hpp>
+#include <hearsay/crdt/detail/stores/dot_sums.hpp>
 
 namespace hearsay::detail {
 namespace {

@@ -6,7 +6,7 @@
 #include <array>
 #include <stdexcept>
 
-#include <hearsay/crdt/detail/dot_text.hpp>
+#include <hearsay/crdt/detail/stores/dot_text.hpp>
 
 namespace hearsay::detail {
 

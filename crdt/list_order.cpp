@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <limits>
 
-#include <hearsay/crdt/detail/list_order.hpp>
+#include <hearsay/crdt/detail/stores/list_order.hpp>
 
 namespace hearsay::detail {
 namespace {

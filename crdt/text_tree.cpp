@@ -8,7 +8,7 @@
 #include <utility>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/text_tree.hpp>
+#include <hearsay/crdt/detail/stores/text_tree.hpp>
 
 namespace hearsay::detail {
 namespace {
@@ -324,8 +324,8 @@ void text_tree::erase(replica_id by, interval counters) {
   if (!cyclic_ || !std::exchange(detached_, false)) return;
   cyclic_ = false;  // unless it is found again
   for (auto marker = orphans_.next(no_slot); marker != no_slot;) {
-    const auto one = std::exchange(marker, orphans_.next(marker));
-    if (find(pieces_[one].parent) != no_slot) adopt(one);
+    const auto orphan = std::exchange(marker, orphans_.next(marker));
+    if (find(pieces_[orphan].parent) != no_slot) adopt(orphan);
   }
 }
 
@@ -577,6 +577,7 @@ void text_tree::adopt(slot_number marker) {
   }
   // The links form a cycle. No correct program writes one. So that the text is the same everywhere, the
   // character with the smallest dot in the cycle is the orphan.
+  // Decoding cannot refuse cycles, because two valid states can form one when they merge.
   order_.paste(marker, part);
   if (record_ != nullptr) note(first, last, true);
   cyclic_ = true;

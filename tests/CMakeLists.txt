@@ -5,7 +5,7 @@ if(TARGET hearsay_web)
 endif()
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 8)
 
-# hearsay_add_test(<name> [BY_SOURCE] SOURCES <file>... LIBS <target>... [TIMEOUT <seconds>])
+# hearsay_add_test(<name> [BY_SOURCE] [OPTIMIZED] SOURCES <file>... LIBS <target>... [TIMEOUT <seconds>])
 # Adds an executable of Catch2 test cases as one CTest test. With BY_SOURCE, each test_<x>.cpp is a CTest test of its
 # own, named <name>.<x>. Test cases run in random order, and a failure prints the seed. Several sources are compiled as
 # one, so each needs its own namespace. Test cases with the tag [long] run only if HEARSAY_TEST_ALL is on.
@@ -21,7 +21,7 @@ function(hearsay_add_test name)
     set(arg_TIMEOUT 36000)
   endif()
   add_executable(${name} ${arg_SOURCES})
-  hearsay_program(${name})
+  hearsay_program(${name} ${arg_UNPARSED_ARGUMENTS})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_compile_definitions(${name} PRIVATE EXAMPLES="${PROJECT_BINARY_DIR}/examples")
   target_link_libraries(${name} PRIVATE ${arg_LIBS} Catch2::Catch2WithMain)

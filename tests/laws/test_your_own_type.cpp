@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// docs/laws.md quotes the text between the lines "// [" and "// ]". The test at the end compares the two.
+// docs/testing-types.md quotes the text between the lines "// [" and "// ]". The test at the end compares the
+// two.
 #include <algorithm>
 #include <cstdint>
 #include <filesystem>
@@ -68,7 +69,7 @@ HEARSAY_CHECK_LAWS(my::shopping_cart);
 
 namespace {
 
-/// The cart with the deliberate mistake of docs/laws.md.
+/// The cart with the deliberate mistake of docs/testing-types.md.
 struct wrong_cart : my::shopping_cart {
   wrong_cart() = default;
   explicit wrong_cart(shopping_cart cart) : shopping_cart(std::move(cart)) {}
@@ -104,9 +105,9 @@ struct hearsay::laws::mutate<wrong_cart> {
   }
 };
 
-TEST_CASE("docs/laws.md quotes code that compiles and the report that is printed") {
+TEST_CASE("docs/testing-types.md quotes code that compiles and the report that is printed") {
   const auto here = std::filesystem::path(__FILE__).parent_path();
-  const auto page = contents(here / "../../docs/laws.md");
+  const auto page = contents(here / "../../docs/testing-types.md");
   std::size_t compared = 0;
   for (const auto* file : {"shopping_cart.hpp", "test_your_own_type.cpp"}) {
     for (const auto& code : quoted(contents(here / file))) {

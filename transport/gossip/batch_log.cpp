@@ -35,9 +35,9 @@ std::uint64_t batch_log::floor(replica_id origin) const {
 }
 
 void batch_log::skip_to(replica_id origin, std::uint64_t sequence) {
-  lane& one = lanes_[origin];
-  while (!one.batches.empty()) drop_oldest(one);
-  one.floor = sequence;
+  lane& of_origin = lanes_[origin];
+  while (!of_origin.batches.empty()) drop_oldest(of_origin);
+  of_origin.floor = sequence;
 }
 
 void batch_log::drop(replica_id origin) {

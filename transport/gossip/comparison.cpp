@@ -298,16 +298,16 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
 }
 
 // Takes what the peer says of an object. `asked` is null if this node did not know the object.
-void comparison::take(piece& one, const question* asked, replica_id from, instant now) {
-  const bool exists = shared_.ledger.enter_era(one.object, from, now) && one.object.type != 0;
-  if (!exists) return void(run_->open.erase(one.object));
-  shared_.ledger.name_type(one.object.type, one.type_name);
-  withheld& waits = run_->held[one.object];
-  waits.lacks.merge(one.lacks);
-  if (!one.departed.empty()) waits.departed = std::move(one.departed);
-  for (bytes& part : one.parts)
-    run_->parts.push_back({one.object, std::move(part), one.has == piece::extent::whole});
-  advance(asked ? *asked : question{.object = one.object}, &one);
+void comparison::take(piece& found, const question* asked, replica_id from, instant now) {
+  const bool exists = shared_.ledger.enter_era(found.object, from, now) && found.object.type != 0;
+  if (!exists) return void(run_->open.erase(found.object));
+  shared_.ledger.name_type(found.object.type, found.type_name);
+  withheld& waits = run_->held[found.object];
+  waits.lacks.merge(found.lacks);
+  if (!found.departed.empty()) waits.departed = std::move(found.departed);
+  for (bytes& part : found.parts)
+    run_->parts.push_back({found.object, std::move(part), found.has == piece::extent::whole});
+  advance(asked ? *asked : question{.object = found.object}, &found);
 }
 
 // Decides what to ask next about an object: first for what is new, and then for what one side has lost or
@@ -361,31 +361,31 @@ void comparison::merge(instant now) {
   run& my = *run_;
   std::size_t merged = 0;
   for (std::size_t left = my.parts.size(); left > 0 && merged < parts_at_once; --left) {
-    arrived one = std::move(my.parts.front());
+    arrived next = std::move(my.parts.front());
     my.parts.pop_front();
-    withheld& waits = my.held[one.object];
+    withheld& waits = my.held[next.object];
     ++merged;
     if (waits.fresh) {
       try {
-        waits.fresh->merge(*waits.fresh->decode(one.part, shared_.options.wire));
+        waits.fresh->merge(*waits.fresh->decode(next.part, shared_.options.wire));
       } catch (const decode_error&) {
         waits.refused = true;
       }
       continue;
     }
     std::unique_ptr<object::decoded> removals;
-    switch (shared_.ledger.take_part(one.object, one.part, one.whole ? nullptr : &removals, now)) {
+    switch (shared_.ledger.take_part(next.object, next.part, next.whole ? nullptr : &removals, now)) {
       case object_table::taken::merged:
         if (removals) waits.removals.push_back(std::move(removals));
         break;
       case object_table::taken::unopened:
-        my.held_bytes += one.part.size();
+        my.held_bytes += next.part.size();
         if (my.held_bytes > shared_.options.set_aside_bytes) waits.refused = true;
-        if (waits.refused) my.held_bytes -= one.part.size();
-        if (!waits.refused) waits.parts.push_back(std::move(one.part));
+        if (waits.refused) my.held_bytes -= next.part.size();
+        if (!waits.refused) waits.parts.push_back(std::move(next.part));
         break;
       case object_table::taken::busy:
-        my.parts.push_back(std::move(one));
+        my.parts.push_back(std::move(next));
         --merged;
         break;
       case object_table::taken::refused:
@@ -424,20 +424,20 @@ void comparison::finish(instant now) {
   const causal_context told = version_vector::batches(done.first->vector);
   const causal_context fresh = done.all ? told.minus(mine.objects().all_batches()) : causal_context();
   mine.join(now);
-  for (const auto& [key, one] : mine.objects().all()) {
-    if (done.all && !one.complete()) done.held[key];
+  for (const auto& [key, entry] : mine.objects().all()) {
+    if (done.all && !entry.complete()) done.held[key];
   }
   for (auto& [key, waits] : done.held) {
     causal_context theirs = std::move(waits.lacks);
     if (waits.fresh && !waits.refused && mine.replace(key, *waits.fresh, told.minus(theirs), now)) continue;
-    const object_table::entry* const one = mine.objects().find(key);
-    if (one && one->lacks_all) continue;
-    const causal_context before = one ? one->lacks : causal_context();
+    const object_table::entry* const entry = mine.objects().find(key);
+    if (entry && entry->lacks_all) continue;
+    const causal_context before = entry ? entry->lacks : causal_context();
     // A later batch that the object lacks may have replaced something that this node was still to read.
     if (waits.refused || waits.fresh || !before.minus(told).empty()) theirs = told;
     causal_context lacks = before.minus(told.minus(theirs));
     lacks.merge(theirs.intersection(fresh));
-    if (one && one->state) one->state->learn(waits.departed, now);
+    if (entry && entry->state) entry->state->learn(waits.departed, now);
     if (lacks != before) mine.set_lacks(key, std::move(lacks), now);
   }
   if (done.all) ++shared_.stats.transfers;

@@ -230,21 +230,21 @@ void engine::tick(instant now) {
   ledger_.retry(now);
   if (ledger_.flush_at() <= now) ledger_.flush(now);
   stored(now);
-  for (peer* one : peers_.due_for_hello(random_, now)) {
-    out_.send(one->endpoint, hello{options_.endpoint, false});
-    if (one->seed && one->unanswered == silent_seed)
+  for (peer* remote : peers_.due_for_hello(random_, now)) {
+    out_.send(remote->endpoint, hello{options_.endpoint, false});
+    if (remote->seed && remote->unanswered == silent_seed)
       events_.add(
-          event_kind::seed_silent, one->id, {},
+          event_kind::seed_silent, remote->id, {},
           fmt::format("the seed {} does not answer: it is down, cannot be reached, or is in another cluster",
-                      one->endpoint));
+                      remote->endpoint));
   }
   rounds_.tick(now);
   comparison_.tick(now);
   answers_.tick(now);
   if (group_) {
     presences_.remove([this](replica_id who) {
-      const membership::member* const one = group_->known().find(who);
-      return one && !one->here();
+      const membership::member* const member = group_->known().find(who);
+      return member && !member->here();
     });
   }
   if (presences_.next() <= now) presences_.tick(now);
@@ -297,10 +297,11 @@ std::vector<problem> engine::health(instant now) const {
   const auto tell = [&](subject about, std::string name, std::string text) {
     all.push_back({about, std::move(name), std::move(text)});
   };
-  for (const auto& [key, one] : objects().all()) {
-    if (!one.state) continue;  // the program does not use it
-    if (!one.complete()) tell(subject::object, key.name, "updates are missing, and peers are asked for them");
-    if (const auto& waiting = one.waiting.all(); !waiting.empty()) {
+  for (const auto& [key, entry] : objects().all()) {
+    if (!entry.state) continue;  // the program does not use it
+    if (!entry.complete())
+      tell(subject::object, key.name, "updates are missing, and peers are asked for them");
+    if (const auto& waiting = entry.waiting.all(); !waiting.empty()) {
       tell(subject::object, key.name,
            fmt::format("{} updates are set aside, the first one because {}", waiting.size(),
                        to_string(waiting.front().reason)));
@@ -311,16 +312,17 @@ std::vector<problem> engine::health(instant now) const {
          fmt::format("there are more objects than the {} that the option max_objects allows",
                      options_.max_objects));
   }
-  for (const auto& [endpoint, one] : peers_.all()) {
-    if (one.demoted_until > now) tell(subject::peer, endpoint, "it has sent a frame that cannot be read");
-    if (one.seed && one.unanswered >= silent_seed) tell(subject::peer, endpoint, "this seed does not answer");
+  for (const auto& [endpoint, remote] : peers_.all()) {
+    if (remote.demoted_until > now) tell(subject::peer, endpoint, "it has sent a frame that cannot be read");
+    if (remote.seed && remote.unanswered >= silent_seed)
+      tell(subject::peer, endpoint, "this seed does not answer");
   }
-  for (const auto& [who, one] : known_members().all()) {
-    if (!one.here()) continue;
-    if (one.status == membership::status::suspect)
-      tell(subject::member, one.profile.name, "it does not answer");
+  for (const auto& [who, member] : known_members().all()) {
+    if (!member.here()) continue;
+    if (member.status == membership::status::suspect)
+      tell(subject::member, member.profile.name, "it does not answer");
     if (group_->detector().refused(known_members(), who))
-      tell(subject::member, one.profile.name, "its name or address belongs to an older member");
+      tell(subject::member, member.profile.name, "its name or address belongs to an older member");
   }
   for (const auto& [key, reason] : ledger_.unsent())
     tell(subject::object, key.name, "an update can be neither saved nor sent: " + reason);

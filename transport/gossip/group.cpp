@@ -83,11 +83,11 @@ const membership::members& group::known() const {
 
 std::vector<std::pair<replica_id, membership::member>> group::members() const {
   std::vector<std::pair<replica_id, membership::member>> here;
-  for (const auto& [who, one] : known().all()) {
+  for (const auto& [who, member] : known().all()) {
     if (detector_.may_refute(who)) {
-      here.emplace_back(who, one).second.status = membership::status::suspect;
-    } else if (one.here() && !detector_.refused(known(), who)) {
-      here.emplace_back(who, one);
+      here.emplace_back(who, member).second.status = membership::status::suspect;
+    } else if (member.here() && !detector_.refused(known(), who)) {
+      here.emplace_back(who, member);
     }
   }
   return here;
@@ -154,10 +154,11 @@ void group::lost(const std::string& endpoint, instant now) { detector_.lost(know
 void group::reconnect() { detector_.reconnect(known()); }
 
 peer* group::restore_peer(replica_id sender, instant now) {
-  const membership::member* const one = known().find(sender);
-  if (!one || one->profile_time.value == 0 || one->status == membership::status::left) return nullptr;
+  const membership::member* const member = known().find(sender);
+  if (!member || member->profile_time.value == 0 || member->status == membership::status::left)
+    return nullptr;
   bool fresh = false;
-  peer* const back = shared_.peers.on_hello(sender, one->profile.endpoint, now, fresh);
+  peer* const back = shared_.peers.on_hello(sender, member->profile.endpoint, now, fresh);
   if (fresh) rounds_.wake(now);
   return back;
 }
@@ -185,8 +186,8 @@ void group::run_intents(instant now) {
     changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
     // Live members come first. A restarted process then explains the death of the one before it.
     const auto is_here = [this](replica_id who) {
-      const membership::member* const one = known().find(who);
-      return one && one->here();
+      const membership::member* const member = known().find(who);
+      return member && member->here();
     };
     std::stable_partition(changed.begin(), changed.end(), is_here);
     for (const replica_id who : changed) detector_.observe(known(), who, now);
@@ -239,8 +240,8 @@ void group::carry_out(const membership::intent& wanted, instant now) {
       break;
     case action::report:
       if (wanted.change == membership::change::refused) {
-        const membership::member* const one = known().find(who);
-        shared_.events.add(event_kind::member_refused, who, one ? one->profile.name : std::string(),
+        const membership::member* const member = known().find(who);
+        shared_.events.add(event_kind::member_refused, who, member ? member->profile.name : std::string(),
                            wanted.text);
       } else {
         const bool died = wanted.change == membership::change::died;

@@ -50,11 +50,11 @@ void ledger::load(instant now) {
   if (!self().time().is_future(found.last)) self().time().witness(found.last);
   objects_.keep_all(true);
   for (auto& [object, parts] : found.objects) {
-    object_table::entry one{.lacks = std::move(object.lacks),
-                            .lacks_all = object.lacks_all,
-                            .departed = std::move(object.departed)};
-    for (recorder::saved_part& each : parts) one.waiting.add({std::move(each.body), each.batch});
-    objects_.restore(object.key, std::move(one), object.type_name, now);
+    object_table::entry entry{.lacks = std::move(object.lacks),
+                              .lacks_all = object.lacks_all,
+                              .departed = std::move(object.departed)};
+    for (recorder::saved_part& each : parts) entry.waiting.add({std::move(each.body), each.batch});
+    objects_.restore(object.key, std::move(entry), object.type_name, now);
   }
   for (const auto& [origin, sequence, folded_until] : found.vector) {
     if (folded_until != 0) {
@@ -116,7 +116,7 @@ void ledger::save_again() {
   events_.add(event_kind::storage_damaged, {}, {},
               "the data in this node's storage were removed or damaged. The node saves everything again");
   recorder_.emplace(options_, *options_.storage, objects_, recorder_->writes());
-  for (const auto& [key, one] : objects_.all()) objects_.changed(key);
+  for (const auto& [key, entry] : objects_.all()) objects_.changed(key);
   for (const auto& [origin, sequence] : versions_.entries()) recorder_->skipped(origin, 0);
   recorder_->copied();
   for (unconfirmed_batch& each : unconfirmed_)
@@ -190,10 +190,10 @@ void ledger::tell_correction(timestamp last) {
 
 void ledger::renew(replica_id id, instant now) {
   become(replica(id, self().time().successor()), now);
-  for (const auto& [key, one] : objects_.all()) {
-    if (!one.state) continue;
-    one.state->resend();
-    touched(one.state, now);
+  for (const auto& [key, entry] : objects_.all()) {
+    if (!entry.state) continue;
+    entry.state->resend();
+    touched(entry.state, now);
   }
 }
 
@@ -217,13 +217,13 @@ bool ledger::enter_era(const object_key& key, replica_id by, instant now) {
 // learned of the erasure only after the updates. Those that are still in the log are kept.
 void ledger::restore_own(instant now) {
   for (auto& each : objects_.take_outlived()) {
-    object& one = *each.second;
+    object& state = *each.second;
     causal_context own;
     if (sealed_ != 0) own.insert(self().id(), {1, sealed_});
     recall(each.first, own, [&](const bytes& delta) {
-      return one.merge(*one.decode(delta, options_.wire)).collision.empty();
+      return state.merge(*state.decode(delta, options_.wire)).collision.empty();
     });
-    one.resend();
+    state.resend();
     touched(std::move(each.second), now);
   }
 }
@@ -398,8 +398,8 @@ void ledger::set_lacks(const object_key& key, causal_context lacks, instant now)
 }
 
 bool ledger::outdated(const object_key& key, instant now) const {
-  const object_table::entry* const one = objects_.find(key);
-  return one && one->state && !one->complete() && now - one->since >= keep_removals();
+  const object_table::entry* const entry = objects_.find(key);
+  return entry && entry->state && !entry->complete() && now - entry->since >= keep_removals();
 }
 
 bool ledger::replace(const object_key& key, object& fresh, const causal_context& held, instant now) {

@@ -57,7 +57,8 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
   if (at == objects_.end()) {
     // An object that the program opens may replace an unopened one.
     if (!make_room()) {
-      const auto unopened = std::ranges::find_if(objects_, [](const auto& one) { return !one.second.state; });
+      const auto unopened =
+          std::ranges::find_if(objects_, [](const auto& each) { return !each.second.state; });
       if (unopened == objects_.end()) {
         throw std::length_error(
             fmt::format("cannot open object '{}': {} objects are open already (option max_objects)", key.name,
@@ -69,38 +70,38 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
     }
     at = make(key);
   }
-  entry& one = at->second;
-  if (one.state) {
-    const object &here = *one.state, &wanted = *fresh;
+  entry& slot = at->second;
+  if (slot.state) {
+    const object &here = *slot.state, &wanted = *fresh;
     if (typeid(here) != typeid(wanted))
       throw std::invalid_argument("'" + key.name + "' is open already, with another kind of mutex");
-    return one.state;
+    return slot.state;
   }
-  one.state = std::move(fresh);
-  one.opened = time.wall();
-  types_.try_emplace(key.type, one.state->type_name());
-  if (std::exchange(one.lacks_all, false)) one.lacks = all_batches();
+  slot.state = std::move(fresh);
+  slot.opened = time.wall();
+  types_.try_emplace(key.type, slot.state->type_name());
+  if (std::exchange(slot.lacks_all, false)) slot.lacks = all_batches();
   const set_aside_deltas waiting = take_waiting(at);
   for (const set_aside_delta& each : waiting.all()) {
-    if (const auto refused = merge(*at, each.body, time, now, {.kept = each.kept}))
+    if (const auto refused = merge_or_refuse(*at, each.body, time, now, {.kept = each.kept}))
       postpone(at, each, *refused, now);
   }
-  one.state->learn(std::exchange(one.departed, {}), now);
-  if (!one.lacks.empty()) {
-    one.since = now;
+  slot.state->learn(std::exchange(slot.departed, {}), now);
+  if (!slot.lacks.empty()) {
+    slot.since = now;
     incomplete_.insert(key);
   }
   report_conflict(key.name);
-  return one.state;
+  return slot.state;
 }
 
 std::string object_table::announce(const object_key& key) {
-  entry& one = objects_.at(key);
-  return std::exchange(one.announced, true) ? std::string() : one.state->type_name();
+  entry& slot = objects_.at(key);
+  return std::exchange(slot.announced, true) ? std::string() : slot.state->type_name();
 }
 
 void object_table::announce_again() {
-  for (auto& [key, one] : objects_) one.announced = false;
+  for (auto& [key, slot] : objects_) slot.announced = false;
 }
 
 bool object_table::make_room() {
@@ -144,12 +145,12 @@ void object_table::begin_era(const object_key& key, instant now) {
     }
     at = remove(at);
   }
-  for (entry& one : held) {
-    const bool outlives = one.opened > era_start(key.era);
-    if (outlives) outlived_.emplace_back(one.state->key(), one.state);
-    one.state->erase(key.era, outlives);
-    held_.push_back(one.state->key());
-    objects_.emplace(one.state->key(), std::move(one));
+  for (entry& slot : held) {
+    const bool outlives = slot.opened > era_start(key.era);
+    if (outlives) outlived_.emplace_back(slot.state->key(), slot.state);
+    slot.state->erase(key.era, outlives);
+    held_.push_back(slot.state->key());
+    objects_.emplace(slot.state->key(), std::move(slot));
   }
   if (make_room()) {
     objects_.emplace(key, entry{.since = now});
@@ -215,22 +216,23 @@ bool object_table::apply(object_delta delta, dot batch, clock& time, instant now
   }
   changed(key);
   news_ = false;
-  if (const auto refused = merge(*at, delta.delta, time, now, {})) {
+  if (const auto refused = merge_or_refuse(*at, delta.delta, time, now, {})) {
     if (refused->early_ms != 0) clock_leads_[batch.by] = refused->early_ms;
     postpone(at, {std::move(delta.delta), batch}, *refused, now);
   }
   return news_;
 }
 
-std::optional<object_table::refusal> object_table::merge(const map::value_type& to,
-                                                         std::span<const std::byte> delta, clock& time,
-                                                         instant now, const circumstances& how) {
-  const auto& [key, one] = to;
-  if (!one.state) return refusal{obstacle::unopened};
+std::optional<object_table::refusal> object_table::merge_or_refuse(const map::value_type& to,
+                                                                   std::span<const std::byte> delta,
+                                                                   clock& time, instant now,
+                                                                   const circumstances& how) {
+  const auto& [key, slot] = to;
+  if (!slot.state) return refusal{obstacle::unopened};
   const auto tell = [&, &name = key.name](event_kind kind, std::string text) {
     if (!text.empty()) events_.add(kind, {}, name, std::move(text));
   };
-  const std::shared_ptr<object> state = one.state;  // a listener may change the table
+  const std::shared_ptr<object> state = slot.state;  // a listener may change the table
   try {
     const auto decoded = state->decode(delta, limits_.wire);
     std::optional<refusal> waits;
@@ -272,13 +274,13 @@ void object_table::postpone(map::iterator to, const set_aside_delta& delta, cons
 }
 
 void object_table::set_aside(map::iterator to, set_aside_delta delta, const std::string& text, instant now) {
-  entry& one = to->second;
+  entry& slot = to->second;
   delta.kept |= keep_all_;
-  if (one.lacks_all && !delta.kept) return dropped(delta.batch);
+  if (slot.lacks_all && !delta.kept) return dropped(delta.batch);
   const obstacle reason = delta.reason;
   const auto alike = [reason](const set_aside_delta& each) { return each.reason == reason; };
   if (reason != obstacle::unopened && reason != obstacle::busy &&
-      std::ranges::none_of(one.waiting.all(), alike)) {
+      std::ranges::none_of(slot.waiting.all(), alike)) {
     events_.add(reason == obstacle::future ? event_kind::future_stamp : event_kind::unreadable,
                 delta.batch.by, to->first.name, text);
   }
@@ -287,13 +289,13 @@ void object_table::set_aside(map::iterator to, set_aside_delta delta, const std:
     next = std::min(next, delta.retry);
     retry_at_ = std::min(retry_at_, next);
   }
-  const std::size_t before = one.waiting.size_bytes();
-  if (!one.waiting.add(std::move(delta))) return;
+  const std::size_t before = slot.waiting.size_bytes();
+  if (!slot.waiting.add(std::move(delta))) return;
   news_ = true;
   ++stats_.set_aside;
   by_size_.erase({before, to->first});
-  by_size_.emplace(one.waiting.size_bytes(), to->first);
-  set_aside_bytes_ += one.waiting.size_bytes() - before;
+  by_size_.emplace(slot.waiting.size_bytes(), to->first);
+  set_aside_bytes_ += slot.waiting.size_bytes() - before;
   while (set_aside_bytes_ > limits_.set_aside_bytes)
     drop_waiting(objects_.find(std::prev(by_size_.end())->second), now);
 }
@@ -305,16 +307,16 @@ set_aside_deltas object_table::take_waiting(map::iterator of) {
 }
 
 void object_table::drop_waiting(map::iterator of, instant now) {
-  entry& one = of->second;
+  entry& slot = of->second;
   const set_aside_deltas waiting = take_waiting(of);
-  causal_context lacks = one.lacks;
+  causal_context lacks = slot.lacks;
   for (const set_aside_delta& each : waiting.all()) {
     if (each.kept) {
-      one.waiting.add(each);
+      slot.waiting.add(each);
       continue;
     }
     dropped(each.batch);
-    if (!one.state) continue;
+    if (!slot.state) continue;
     if (each.batch.counter == 0) {
       lacks = all_batches();
     } else {
@@ -322,11 +324,11 @@ void object_table::drop_waiting(map::iterator of, instant now) {
     }
   }
   changed(of->first);
-  if (one.state) {
+  if (slot.state) {
     set_lacks(of->first, std::move(lacks), now);
   } else {
-    one.lacks_all = true;
-    one.lacks = {};
+    slot.lacks_all = true;
+    slot.lacks = {};
   }
 }
 
@@ -355,9 +357,9 @@ void object_table::retry(clock& time, instant now) {
     const set_aside_deltas waiting = take_waiting(at);
     for (const set_aside_delta& each : waiting.all()) {
       const bool stray = each.reason != obstacle::busy || each.batch.counter == 0;
-      const auto refused = each.retry <= now
-                               ? merge(*at, each.body, time, now, {.stray = stray, .kept = each.kept})
-                               : refusal{each.reason, {}, each.retry};
+      const auto refused =
+          each.retry <= now ? merge_or_refuse(*at, each.body, time, now, {.stray = stray, .kept = each.kept})
+                            : refusal{each.reason, {}, each.retry};
       if (refused) postpone(at, each, *refused, now);
     }
   }
@@ -370,7 +372,7 @@ object_table::taken object_table::take_part(const object_key& key, std::span<con
   const auto at = objects_.find(key);
   if (at == objects_.end() || !at->second.state) return taken::unopened;
   changed(key);
-  const auto refused = merge(*at, part, time, now, {.stray = true, .removals = removals});
+  const auto refused = merge_or_refuse(*at, part, time, now, {.stray = true, .removals = removals});
   if (!refused) return taken::merged;
   return refused->reason == obstacle::busy ? taken::busy : taken::refused;
 }
@@ -412,12 +414,12 @@ std::map<replica_id, std::uint64_t> object_table::waiting_for_program() const {
 }
 
 causal_context object_table::missing(const object_key& key) const {
-  const entry* const one = find(key);
-  if (!one) return overflowed_ ? all_batches() : causal_context();
-  if (one->lacks_all) return all_batches();
-  causal_context all = one->lacks;
-  if (one->state) {
-    for (const set_aside_delta& each : one->waiting.all()) {
+  const entry* const slot = find(key);
+  if (!slot) return overflowed_ ? all_batches() : causal_context();
+  if (slot->lacks_all) return all_batches();
+  causal_context all = slot->lacks;
+  if (slot->state) {
+    for (const set_aside_delta& each : slot->waiting.all()) {
       if (each.batch.counter == 0) return all_batches();
       all.insert(each.batch);
     }
@@ -433,16 +435,16 @@ void object_table::set_lacks(const object_key& key, causal_context lacks, instan
     if (overflowed_) return;
     at = make(key);
   }
-  entry& one = at->second;
-  const bool was = one.lacks.empty();
-  if (one.lacks != lacks) changed(key);
-  one.lacks = std::move(lacks);
-  one.lacks.for_each_interval([this](replica_id origin, interval batches) {
+  entry& slot = at->second;
+  const bool was = slot.lacks.empty();
+  if (slot.lacks != lacks) changed(key);
+  slot.lacks = std::move(lacks);
+  slot.lacks.for_each_interval([this](replica_id origin, interval batches) {
     note_missing({origin, batches.lo});
   });
-  if (one.lacks.empty() == was) return;
-  one.since = now;
-  if (!one.state) return;
+  if (slot.lacks.empty() == was) return;
+  slot.since = now;
+  if (!slot.state) return;
   if (was) {
     incomplete_.insert(key);
     events_.add(event_kind::incomplete, {}, key.name,
@@ -496,10 +498,10 @@ bool object_table::can_hash() const {
 object::progress object_table::prepare_hash(const expiry& expired) const {
   if (!can_hash()) return object::progress::changed;
   std::size_t steps = object::steps_at_once;
-  for (const auto& [key, one] : objects_) {
-    if (!one.state) continue;
-    auto made = one.state->prepare_hash(expired);
-    while (made == object::progress::more && --steps != 0) made = one.state->prepare_hash(expired);
+  for (const auto& [key, slot] : objects_) {
+    if (!slot.state) continue;
+    auto made = slot.state->prepare_hash(expired);
+    while (made == object::progress::more && --steps != 0) made = slot.state->prepare_hash(expired);
     if (made != object::progress::done) return made;
   }
   return object::progress::done;
@@ -508,9 +510,9 @@ object::progress object_table::prepare_hash(const expiry& expired) const {
 std::optional<std::uint64_t> object_table::hash(const expiry& expired) const {
   if (!can_hash()) return std::nullopt;
   std::vector<std::pair<object_key, std::uint64_t>> states;
-  for (const auto& [key, one] : objects_) {
+  for (const auto& [key, slot] : objects_) {
     if (key.type == 0) continue;
-    const auto state = one.state ? one.state->hash(expired) : std::nullopt;
+    const auto state = slot.state ? slot.state->hash(expired) : std::nullopt;
     if (!state) return std::nullopt;
     if (*state != object::no_content) states.emplace_back(key, *state);
   }
@@ -519,8 +521,8 @@ std::optional<std::uint64_t> object_table::hash(const expiry& expired) const {
 
 std::vector<object_info> object_table::list() const {
   std::vector<object_info> all;
-  for (const auto& [key, one] : objects_) {
-    if (key.type != 0 && !(one.state && one.state->empty())) all.push_back({key.name, type_name(key.type)});
+  for (const auto& [key, slot] : objects_) {
+    if (key.type != 0 && !(slot.state && slot.state->empty())) all.push_back({key.name, type_name(key.type)});
   }
   return all;
 }

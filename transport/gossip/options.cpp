@@ -3,6 +3,28 @@
 
 namespace hearsay::gossip {
 
+options options::lan() {
+  options all;
+  all.members.emplace();
+  return all;
+}
+
+options options::wan() {
+  using namespace std::chrono_literals;
+  options all = lan();
+  all.round_min = 50ms;
+  all.first_rtt = 300ms;
+  all.max_wait = 2s;
+  all.hello_min = 500ms;
+  all.members->probe_interval = 3s;
+  all.members->direct_timeout = 1s;
+  all.members->probe_timeout = 3s;
+  all.members->suspicion_min = 3s;
+  all.members->report_after = 15s;
+  all.members->leave_timeout = 15s;
+  return all;
+}
+
 options with_current_names(options all) {
   all.silence.move_to(all.hello_after);
   all.demotion.move_to(all.demotion_time);

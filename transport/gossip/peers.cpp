@@ -21,11 +21,11 @@ constexpr std::uint32_t ticks(instant now) { return static_cast<std::uint32_t>(n
 }  // namespace
 
 void peer_table::add_seed(const std::string& endpoint, instant now) {
-  peer& one = by_endpoint_[endpoint];
-  if (one.endpoint.empty())
-    one = {.endpoint = endpoint, .id = {}, .next_hello = now, .hello_pause = options_.hello_min};
-  one.seed = true;
-  hello_at_ = std::min(hello_at_, one.next_hello);
+  peer& remote = by_endpoint_[endpoint];
+  if (remote.endpoint.empty())
+    remote = {.endpoint = endpoint, .id = {}, .next_hello = now, .hello_pause = options_.hello_min};
+  remote.seed = true;
+  hello_at_ = std::min(hello_at_, remote.next_hello);
 }
 
 peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant now, bool& fresh) {
@@ -45,34 +45,34 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     }
     at = by_endpoint_.emplace(endpoint, peer{.endpoint = endpoint, .id = {}}).first;
   }
-  peer& one = at->second;
-  if (one.id != id) {
+  peer& remote = at->second;
+  if (remote.id != id) {
     fresh = true;
-    if (one.id != replica_id{}) by_id_.erase(one.id);
+    if (remote.id != replica_id{}) by_id_.erase(remote.id);
     // A process that has moved to another endpoint keeps only the new one.
     if (peer* const before = find(id)) detach(*before, now);
-    one.id = id;
-    if (std::exchange(one.member, false)) --members_;
-    one.rtt = {};
-    one.shortest_trip = duration::max();
-    one.sent = {};
-    one.agreed = 0;
-    one.demoted_until = {};
-    by_id_[id] = &one;
+    remote.id = id;
+    if (std::exchange(remote.member, false)) --members_;
+    remote.rtt = {};
+    remote.shortest_trip = duration::max();
+    remote.sent = {};
+    remote.agreed = 0;
+    remote.demoted_until = {};
+    by_id_[id] = &remote;
     deck_.clear();
   }
   return on_frame(id, now);
 }
 
 peer* peer_table::on_frame(replica_id id, instant now) {
-  peer* one = find(id);
-  if (!one) return nullptr;
-  one->last_heard = now;
-  one->hello_pause = options_.hello_min;
-  one->unanswered = 0;
-  one->next_hello = one->member ? instant::max() : now + max_silence();
-  hello_at_ = std::min(hello_at_, one->next_hello);
-  return one;
+  peer* remote = find(id);
+  if (!remote) return nullptr;
+  remote->last_heard = now;
+  remote->hello_pause = options_.hello_min;
+  remote->unanswered = 0;
+  remote->next_hello = remote->member ? instant::max() : now + max_silence();
+  hello_at_ = std::min(hello_at_, remote->next_hello);
+  return remote;
 }
 
 peer* peer_table::find(replica_id id) {
@@ -89,51 +89,51 @@ void peer_table::drop(const std::string& endpoint) {
 }
 
 void peer_table::link(replica_id id, const std::string& endpoint, std::size_t most, instant now) {
-  peer* one = find(id);
-  if (!one || one->endpoint != endpoint) {
+  peer* remote = find(id);
+  if (!remote || remote->endpoint != endpoint) {
     if (members_ >= most) return;
     by_endpoint_.try_emplace(endpoint,
                              peer{.endpoint = endpoint, .id = {}, .hello_pause = options_.hello_min});
     bool fresh = false;
-    one = on_hello(id, endpoint, now, fresh);
+    remote = on_hello(id, endpoint, now, fresh);
   }
-  if (!std::exchange(one->member, true)) ++members_;
-  one->next_hello = instant::max();
+  if (!std::exchange(remote->member, true)) ++members_;
+  remote->next_hello = instant::max();
 }
 
 void peer_table::unlink(replica_id id, instant now) {
-  peer* one = find(id);
-  if (one && one->member) detach(*one, now);
+  peer* remote = find(id);
+  if (remote && remote->member) detach(*remote, now);
 }
 
-void peer_table::detach(peer& one, instant now) {
-  by_id_.erase(one.id);
-  one.id = {};
-  if (std::exchange(one.member, false)) {
+void peer_table::detach(peer& remote, instant now) {
+  by_id_.erase(remote.id);
+  remote.id = {};
+  if (std::exchange(remote.member, false)) {
     --members_;
-    one.next_hello = now + one.hello_pause;  // a member has none
-    hello_at_ = std::min(hello_at_, one.next_hello);
+    remote.next_hello = now + remote.hello_pause;  // a member has none
+    hello_at_ = std::min(hello_at_, remote.next_hello);
   }
-  if (!one.seed) by_endpoint_.erase(std::string(one.endpoint));
+  if (!remote.seed) by_endpoint_.erase(std::string(remote.endpoint));
 }
 
 peer* peer_table::draw(generator& random, std::uint64_t hash, instant now) {
   bool must_answer = true;
-  const auto fit = [&](const peer* one) {
-    return one && one->demoted_until <= now && !(must_answer && one->unanswered != 0);
+  const auto fit = [&](const peer* remote) {
+    return remote && remote->demoted_until <= now && !(must_answer && remote->unanswered != 0);
   };
   must_answer = std::ranges::any_of(by_id_, [&](const auto& each) { return fit(each.second); });
   const auto differs = [&](replica_id id) {
-    const peer* one = find(id);
-    return fit(one) && one->agreed != hash;
+    const peer* remote = find(id);
+    return fit(remote) && remote->agreed != hash;
   };
   for (int pass = 0; pass < 2; ++pass) {
     if (const auto found = std::find_if(deck_.rbegin(), deck_.rend(), differs); found != deck_.rend())
       std::iter_swap(found, deck_.rbegin());
     while (!deck_.empty()) {
-      peer* one = find(deck_.back());
+      peer* remote = find(deck_.back());
       deck_.pop_back();
-      if (fit(one)) return one;
+      if (fit(remote)) return remote;
     }
     shuffle(random, fit);
   }
@@ -145,8 +145,8 @@ void peer_table::shuffle(generator& random, const std::function<bool(const peer*
   std::vector<replica_id> others;
   std::erase_if(neighbours_, leaves);
   std::ranges::sort(neighbours_);
-  for (const auto& [id, one] : by_id_) {
-    if (fit(one) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
+  for (const auto& [id, remote] : by_id_) {
+    if (fit(remote) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
   }
   while (neighbours_.size() < most_neighbours && !others.empty()) {
     std::swap(others[random() % others.size()], others.back());
@@ -159,81 +159,83 @@ void peer_table::shuffle(generator& random, const std::function<bool(const peer*
 
 const peer* peer_table::random_peer(generator& random, instant now) const {
   std::vector<const peer*> fit;
-  for (const auto& [id, one] : by_id_) {
-    if (one->unanswered == 0 && one->demoted_until <= now) fit.push_back(one);
+  for (const auto& [id, remote] : by_id_) {
+    if (remote->unanswered == 0 && remote->demoted_until <= now) fit.push_back(remote);
   }
   return fit.empty() ? nullptr : fit[random() % fit.size()];
 }
 
-demand peer_table::demand_for(const peer& one, instant now) { return {one.room, ticks(now)}; }
+demand peer_table::demand_for(const peer& remote, instant now) { return {remote.room, ticks(now)}; }
 
-void peer_table::on_answer(peer& one, std::uint32_t time, std::size_t size, instant now) {
+void peer_table::on_answer(peer& remote, std::uint32_t time, std::size_t size, instant now) {
   if (time == 0) return;  // a request for more, which answers no demand
   const duration trip = tick * (1 + (ticks(now) - time) % tick_range);
   const auto smooth = [trip](duration before) {
     return before > duration{0} ? (7 * before + trip) / 8 : trip;
   };
-  one.shortest_trip = std::min(one.shortest_trip, trip);
-  one.rtt = smooth(one.rtt);
+  remote.shortest_trip = std::min(remote.shortest_trip, trip);
+  remote.rtt = smooth(remote.rtt);
   usual_trip_ = smooth(usual_trip_);
-  if (size < demand{one.room}.bytes() / 2) return;  // says little about the link
-  const duration delay = trip - one.shortest_trip;
+  if (size < demand{remote.room}.bytes() / 2) return;  // says little about the link
+  const duration delay = trip - remote.shortest_trip;
   // On a short way, small answers lose no time, and other frames come in between: 32 KiB for each
   // millisecond.
-  const auto way = static_cast<std::uint64_t>(one.shortest_trip / std::chrono::milliseconds(1));
+  const auto way = static_cast<std::uint64_t>(remote.shortest_trip / std::chrono::milliseconds(1));
   const auto most = static_cast<std::uint8_t>(std::min(15 + static_cast<int>(std::bit_width(way)), 30));
-  if (delay <= max_delay / 2) one.room = std::min<std::uint8_t>(one.room + 1, most);
-  if (delay > max_delay) one.room = std::max<std::uint8_t>(one.room - 1, 13);
+  if (delay <= max_delay / 2) remote.room = std::min<std::uint8_t>(remote.room + 1, most);
+  if (delay > max_delay) remote.room = std::max<std::uint8_t>(remote.room - 1, 13);
 }
 
-duration peer_table::wait_for(const peer& one) const {
+duration peer_table::wait_for(const peer& remote) const {
   const duration usual = usual_trip_ > duration{0} ? usual_trip_ : options_.first_rtt;
-  return std::min(options_.max_wait, 2 * (one.rtt > duration{0} ? one.rtt : usual));
+  return std::min(options_.max_wait, 2 * (remote.rtt > duration{0} ? remote.rtt : usual));
 }
 
-bool peer_table::may_answer(const peer& one, instant now) const { return one.busy_until <= now + burst; }
+bool peer_table::may_answer(const peer& remote, instant now) const {
+  return remote.busy_until <= now + burst;
+}
 
-void peer_table::count_sent(peer& one, std::size_t size, instant now) const {
+void peer_table::count_sent(peer& remote, std::size_t size, instant now) const {
   const auto takes = static_cast<std::int64_t>(size * 1'000'000'000 / options_.answer_rate);
-  one.busy_until = std::max(one.busy_until, now) + duration(takes);
+  remote.busy_until = std::max(remote.busy_until, now) + duration(takes);
 }
 
 std::vector<peer*> peer_table::due_for_hello(generator& random, instant now) {
   if (hello_at_ > now) return {};
   std::erase_if(by_endpoint_, [&](const auto& each) {
-    const peer& one = each.second;
-    const bool gone = !one.seed && !one.member && one.last_heard + options_.forget_peer <= now;
-    if (gone) by_id_.erase(one.id);
+    const peer& remote = each.second;
+    const bool gone = !remote.seed && !remote.member && remote.last_heard + options_.forget_peer <= now;
+    if (gone) by_id_.erase(remote.id);
     return gone;
   });
   std::vector<peer*> due;
   hello_at_ = instant::max();
-  for (auto& [endpoint, one] : by_endpoint_) {
-    if (one.next_hello > now) {
-      hello_at_ = std::min(hello_at_, one.next_hello);
+  for (auto& [endpoint, remote] : by_endpoint_) {
+    if (remote.next_hello > now) {
+      hello_at_ = std::min(hello_at_, remote.next_hello);
       continue;
     }
-    due.push_back(&one);
-    hello_sent(one, random, now);
+    due.push_back(&remote);
+    hello_sent(remote, random, now);
   }
   return due;
 }
 
-void peer_table::hello_sent(peer& one, generator& random, instant now) {
-  ++one.unanswered;
+void peer_table::hello_sent(peer& remote, generator& random, instant now) {
+  ++remote.unanswered;
   // Up to a quarter of jitter, so that peers that lost each other at the same time do not all say hello at
   // the same time.
   const auto jitter = static_cast<std::int64_t>(random() % 1024);
-  one.next_hello = now + one.hello_pause + one.hello_pause * jitter / 4096;
-  one.hello_pause = std::min(one.hello_pause * 2, options_.hello_max);
-  hello_at_ = std::min(hello_at_, one.next_hello);
+  remote.next_hello = now + remote.hello_pause + remote.hello_pause * jitter / 4096;
+  remote.hello_pause = std::min(remote.hello_pause * 2, options_.hello_max);
+  hello_at_ = std::min(hello_at_, remote.next_hello);
 }
 
 void peer_table::schedule_hellos(instant now) {
-  for (auto& [endpoint, one] : by_endpoint_) {
-    if (one.member) continue;
-    one.next_hello = now;
-    one.hello_pause = options_.hello_min;
+  for (auto& [endpoint, remote] : by_endpoint_) {
+    if (remote.member) continue;
+    remote.next_hello = now;
+    remote.hello_pause = options_.hello_min;
     hello_at_ = now;
   }
 }

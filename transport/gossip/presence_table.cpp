@@ -16,7 +16,7 @@ constexpr duration send_pause = std::chrono::milliseconds(15);  // between messa
 constexpr std::size_t most_values = 16'384;
 constexpr std::size_t most_sent = 32 * 1024;  // bytes in one message, about
 
-std::size_t size_of(const presence::entry& one) { return 32 + (one.value ? one.value->size() : 0); }
+std::size_t size_of(const presence::entry& entry) { return 32 + (entry.value ? entry.value->size() : 0); }
 
 }  // namespace
 
@@ -61,10 +61,10 @@ void presence_table::receive(replica_id from, const presence& body, instant now)
     const auto known = others_.find(name);
     if (known == others_.end() ? others_.size() >= most_values : each.version <= known->second.version)
       continue;
-    value& one = others_[name];
-    if (one.content != each.value) news.insert(each.about);
-    one = {each.version, each.value, now + shared_.options.presence_ttl};
-    expire_at_ = std::min(expire_at_, one.until);
+    value& stored = others_[name];
+    if (stored.content != each.value) news.insert(each.about);
+    stored = {each.version, each.value, now + shared_.options.presence_ttl};
+    expire_at_ = std::min(expire_at_, stored.until);
     unsent_[name] = from;
     schedule(now);
   }
@@ -75,20 +75,20 @@ void presence_table::receive(replica_id from, const presence& body, instant now)
 void presence_table::greet(const std::string& endpoint) {
   presence body;
   std::size_t size = 0;
-  const auto add = [&](topic about, replica_id who, const value& one) {
-    if (!one.content || size > most_sent) return;  // the rest is repeated soon
-    body.entries.push_back({about, who, one.version, one.content});
+  const auto add = [&](topic about, replica_id who, const value& stored) {
+    if (!stored.content || size > most_sent) return;  // the rest is repeated soon
+    body.entries.push_back({about, who, stored.version, stored.content});
     size += size_of(body.entries.back());
   };
   for (const auto& [about, mine] : own_) add(about, shared_.ledger.self().id(), mine);
-  for (const auto& [name, one] : others_) add(name.first, name.second, one);
+  for (const auto& [name, stored] : others_) add(name.first, name.second, stored);
   if (!body.entries.empty()) shared_.out.send(endpoint, body);
 }
 
 void presence_table::remove(const std::function<bool(replica_id)>& gone) {
-  for (auto& [name, one] : others_) {
-    if (!one.content || !gone(name.second)) continue;
-    one.content.reset();  // the version remains, because late messages can still name it
+  for (auto& [name, stored] : others_) {
+    if (!stored.content || !gone(name.second)) continue;
+    stored.content.reset();  // the version remains, because late messages can still name it
     changed(name.first);
   }
 }
@@ -111,17 +111,17 @@ void presence_table::tick(instant now) {
 void presence_table::expire(instant now) {
   expire_at_ = instant::max();
   for (auto at = others_.begin(); at != others_.end();) {
-    auto& [name, one] = *at;
-    if (one.until <= now && !one.content) {
+    auto& [name, stored] = *at;
+    if (stored.until <= now && !stored.content) {
       at = others_.erase(at);
       continue;
     }
-    if (one.until <= now) {
-      one.content.reset();
-      one.until = now + shared_.options.presence_ttl;
+    if (stored.until <= now) {
+      stored.content.reset();
+      stored.until = now + shared_.options.presence_ttl;
       changed(name.first);
     }
-    expire_at_ = std::min(expire_at_, one.until);
+    expire_at_ = std::min(expire_at_, stored.until);
     ++at;
   }
 }
@@ -135,11 +135,11 @@ void presence_table::send(instant now) {
     last_sent_ = at->first;
     const auto& [about, who] = last_sent_;
     const auto known = others_.find(last_sent_);
-    const value* const one = who == shared_.ledger.self().id() ? &own_.at(about)
-                             : known == others_.end()          ? nullptr
-                                                               : &known->second;
-    if (one != nullptr) {
-      values.push_back({{about, who, one->version, one->content}, at->second});
+    const value* const stored = who == shared_.ledger.self().id() ? &own_.at(about)
+                                : known == others_.end()          ? nullptr
+                                                                  : &known->second;
+    if (stored != nullptr) {
+      values.push_back({{about, who, stored->version, stored->content}, at->second});
       size += size_of(values.back().first);
     }
     at = unsent_.erase(at);
@@ -148,14 +148,14 @@ void presence_table::send(instant now) {
   send_at_ = unsent_.empty() ? instant::max() : earliest_;
 
   std::vector<const peer*> peers, chosen;
-  for (const auto& [endpoint, one] : shared_.peers.all()) {
-    if (one.id != replica_id{} && one.unanswered == 0) peers.push_back(&one);
+  for (const auto& [endpoint, remote] : shared_.peers.all()) {
+    if (remote.id != replica_id{} && remote.unanswered == 0) peers.push_back(&remote);
   }
   std::ranges::sample(peers, std::back_inserter(chosen), fanout, shared_.random);
   for (const peer* to : chosen) {
     presence body;
-    for (const auto& [one, from] : values) {
-      if (to->id != from && to->id != one.who) body.entries.push_back(one);
+    for (const auto& [entry, from] : values) {
+      if (to->id != from && to->id != entry.who) body.entries.push_back(entry);
     }
     if (!body.entries.empty()) shared_.out.send(to->endpoint, body);
   }

@@ -189,18 +189,18 @@ void recorder::write_parts(instant now) {
   std::size_t size = 0;
   while (!run.left.empty() && size < limits_.chunk_bytes) {
     const object_key& which = *run.left.begin();
-    const object_table::entry* const one = objects_.find(which);
+    const object_table::entry* const entry = objects_.find(which);
     const auto save = [&](bytes body, dot batch) {
       changes.records.push_back({key(record_kind::part, run.current.number, run.parts++),
                                  wire::encode(saved_part{std::move(body), batch})});
       size += changes.records.back().value.size();
       run.current.bytes += changes.records.back().value.size();
     };
-    if (one) {
+    if (entry) {
       if (run.current.number == 0) run.current.number = next_number_++;
-      if (one->state && !run.at.end) {
+      if (entry->state && !run.at.end) {
         const cursor before = run.at;
-        if (auto body = next_part(*one->state, run.at, limits_.chunk_bytes)) {
+        if (auto body = next_part(*entry->state, run.at, limits_.chunk_bytes)) {
           save(std::move(*body), {});
         } else if (run.at == before) {  // the program uses it; go on with the others
           if (before != cursor()) break;
@@ -211,13 +211,13 @@ void recorder::write_parts(instant now) {
           break;
         }
       }
-      if (one->state && !run.at.end) continue;
-      for (const set_aside_delta& each : one->waiting.all()) save(each.body, each.batch);
+      if (entry->state && !run.at.end) continue;
+      for (const set_aside_delta& each : entry->waiting.all()) save(each.body, each.batch);
       run.headers.push_back(
           {key(record_kind::object, run.current.number),
            wire::encode(saved_object{
-               which, objects_.type_name(which.type), one->lacks, one->lacks_all,
-               one->state ? one->state->departures(saved_departures, now) : std::vector<departure>(),
+               which, objects_.type_name(which.type), entry->lacks, entry->lacks_all,
+               entry->state ? entry->state->departures(saved_departures, now) : std::vector<departure>(),
                run.parts})});
     }
     run.written.emplace(which, run.current);

@@ -144,6 +144,7 @@ void rounds::begin_contact(instant now) {
 
 // Ends a contact without an answer. The digest or its answer was lost, or the version vectors are equal.
 void rounds::end_contact() {
+  // A peer that has had changes meanwhile comes next. Updates spread faster, for a few repeated batches.
   if (peer* const other = shared_.peers.find(contact_->next_peer)) {
     other->agreed = 0;
     shared_.peers.prefer(other->id);
@@ -173,13 +174,13 @@ void rounds::try_another() {
 void rounds::search(instant now) {
   if (silent_contacts_ < search_after) return;
   for (unsigned left = 1u << 2 * std::min(silent_contacts_++ - search_after, 3u); left > 0; --left) {
-    peer* const one = shared_.peers.draw(shared_.random, shared_.ledger.versions().hash(), now);
-    if (!one || one->unanswered != 0) {
+    peer* const remote = shared_.peers.draw(shared_.random, shared_.ledger.versions().hash(), now);
+    if (!remote || remote->unanswered != 0) {
       silent_contacts_ = 0;
       return;
     }
-    shared_.peers.hello_sent(*one, shared_.random, now);
-    shared_.out.send(one->endpoint, hello{shared_.options.endpoint, false});
+    shared_.peers.hello_sent(*remote, shared_.random, now);
+    shared_.out.send(remote->endpoint, hello{shared_.options.endpoint, false});
   }
 }
 
@@ -191,13 +192,13 @@ bool rounds::compared(instant now) const {
 }
 
 void rounds::compare(replica_id with, std::uint32_t hash, instant now) {
-  peer* const one = shared_.peers.find(with);
-  if (!one || interval_ < shared_.options.round_max) return;  // the next round is soon anyway
+  peer* const remote = shared_.peers.find(with);
+  if (!remote || interval_ < shared_.options.round_max) return;  // the next round is soon anyway
   if (hash == short_hash()) {
-    one->agreed = acked_hash_ = shared_.ledger.versions().hash();
+    remote->agreed = acked_hash_ = shared_.ledger.versions().hash();
     acked_at_ = now;
   } else {
-    one->agreed = 0;
+    remote->agreed = 0;
     shared_.peers.prefer(with);
     next_round_ = std::min(next_round_, std::max(now, soonest_round_));
   }
@@ -271,6 +272,8 @@ std::optional<std::vector<version_vector::entry>> rounds::understand(const diges
 void rounds::on_vector(peer& from, full_vector body, instant now) {
   version_vector::check(body.entries);
   answered_by(from);
+  const bool same =
+      std::ranges::equal(body.entries, shared_.ledger.versions().entries());  // since the digest
   // The peer's vector has no entries for origins of which it has nothing. Add them.
   std::vector<version_vector::entry> theirs = std::move(body.entries);
   const std::size_t told = theirs.size();
@@ -280,7 +283,7 @@ void rounds::on_vector(peer& from, full_vector body, instant now) {
         std::ranges::lower_bound(theirs.begin(), end, origin, {}, &version_vector::entry::origin);
     if (found == end || found->origin != origin) theirs.push_back({origin, 0});
   }
-  if (respond(from, theirs, body.wishes, body.demand, false, now)) audit_.compare(from, now);
+  if (respond(from, theirs, body.wishes, body.demand, false, now) && !same) audit_.compare(from, now);
 }
 
 // Sends what the peer lacks, and requests what this node lacks. Returns true if there is neither: the vectors

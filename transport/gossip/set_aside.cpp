@@ -13,12 +13,12 @@ std::string_view to_string(obstacle reason) noexcept {
   return texts[static_cast<std::size_t>(reason)];
 }
 
-bool set_aside_deltas::add(set_aside_delta one) {
+bool set_aside_deltas::add(set_aside_delta delta) {
   const auto [known, fresh] =
-      places_.try_emplace(detail::hash_of_bytes(one.body.data(), one.body.size()), deltas_.size());
-  if (!fresh && deltas_[known->second].body == one.body) return false;
-  if (!one.kept) bytes_ += one.body.size();
-  deltas_.push_back(std::move(one));
+      places_.try_emplace(detail::hash_of_bytes(delta.body.data(), delta.body.size()), deltas_.size());
+  if (!fresh && deltas_[known->second].body == delta.body) return false;
+  if (!delta.kept) bytes_ += delta.body.size();
+  deltas_.push_back(std::move(delta));
   return true;
 }
 

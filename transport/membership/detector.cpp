@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <iterator>
@@ -35,33 +33,33 @@ detector::detector(const membership::options& options, replica_id self, std::str
 }
 
 void detector::observe(const members& all, replica_id who, instant now) {
-  const member* one = all.find(who);
+  const member* entry = all.find(who);
   if (who == self_) {
-    observe_self(all, one, now);
+    observe_self(all, entry, now);
     return;
   }
   last_report& seen = seen_[who];
-  const bool here = one && one->here();
-  if (here && refute_until_.erase(who) != 0) report(change::cleared, who, one->profile.name);
-  if (here && !seen.here) enter(all, who, *one, now);
-  if (!here && seen.here && !await_refutation(all, who, one, now)) on_gone(who, one, now);
-  if (here && seen.profile_time != one->profile_time) {
-    const bool changed = seen.tags != one->profile.tags;
-    if (seen.name != one->profile.name || seen.endpoint != one->profile.endpoint) {
-      exit(who, seen, one);
-      enter(all, who, *one, now);
+  const bool here = entry && entry->here();
+  if (here && refute_until_.erase(who) != 0) report(change::cleared, who, entry->profile.name);
+  if (here && !seen.here) enter(all, who, *entry, now);
+  if (!here && seen.here && !await_refutation(all, who, entry, now)) on_gone(who, entry, now);
+  if (here && seen.profile_time != entry->profile_time) {
+    const bool changed = seen.tags != entry->profile.tags;
+    if (seen.name != entry->profile.name || seen.endpoint != entry->profile.endpoint) {
+      exit(who, seen, entry);
+      enter(all, who, *entry, now);
     } else if (changed) {
-      report(change::retagged, who, one->profile.name);
+      report(change::retagged, who, entry->profile.name);
     }
-    seen.profile_time = one->profile_time;
-    seen.tags = one->profile.tags;
+    seen.profile_time = entry->profile_time;
+    seen.tags = entry->profile.tags;
   }
-  if (here && one->status == status::suspect) {
-    suspect(all, who, *one, now);
+  if (here && entry->status == status::suspect) {
+    suspect(all, who, *entry, now);
   } else if (here && suspicions_.erase(who) != 0) {
-    report(change::cleared, who, one->profile.name);
+    report(change::cleared, who, entry->profile.name);
   }
-  if (!one) seen_.erase(who);
+  if (!entry) seen_.erase(who);
 }
 
 void detector::sweep(const members& all, instant now) {
@@ -73,31 +71,27 @@ void detector::sweep(const members& all, instant now) {
   observe(all, self_, now);
 }
 
-void detector::observe_self(const members& all, const member* one, instant now) {
-  if (leaving_ && one && one->status == status::left) return;
-  if (!one || one->incarnation.value == 0 || one->profile_time.value == 0 ||
-      one->profile.endpoint != endpoint_ || one->profile.name != options_.name) {
+void detector::observe_self(const members& all, const member* entry, instant now) {
+  if (leaving() && entry && entry->status == status::left) return;
+  if (!entry || entry->incarnation.value == 0 || entry->profile_time.value == 0 ||
+      entry->profile.endpoint != endpoint_ || entry->profile.name != options_.name) {
     want(action::announce, self_);
-  } else if (one->status != status::alive) {
+  } else if (entry->status != status::alive) {
     worsen_health();
     want(action::refute, self_);
   } else {
-    names_[one->profile.name].insert(self_);
-    endpoints_[one->profile.endpoint].insert(self_);
     claim(all, self_, now);
   }
 }
 
-void detector::enter(const members& all, replica_id who, const member& one, instant now) {
+void detector::enter(const members& all, replica_id who, const member& entry, instant now) {
   last_report& seen = seen_[who];
-  seen = {true, one.profile_time, one.profile.name, one.profile.endpoint, one.profile.tags};
+  seen = {true, entry.profile_time, entry.profile.name, entry.profile.endpoint, entry.profile.tags};
   ring_.insert(std::ranges::upper_bound(ring_, who), who);
   deck_.insert(deck_.begin() + static_cast<std::ptrdiff_t>(random_() % (deck_.size() + 1)), who);
-  names_[seen.name].insert(who);
-  endpoints_[seen.endpoint].insert(who);
   // When many members join at the same time, all of them are slow. A new node also learns of older members.
   const member* const self = all.find(self_);
-  const bool joins = self && self->profile.since < one.profile.since;
+  const bool joins = self && self->profile.since < entry.profile.since;
   if (joins && now - std::exchange(entered_, now) < join_burst) worsen_health();
   want(action::link, who, seen.endpoint);
   report(change::joined, who, seen.name);
@@ -105,40 +99,30 @@ void detector::enter(const members& all, replica_id who, const member& one, inst
   if (ring_.size() <= first_pings && reached_ == replica_id{}) begin(all, who, false, now);
 }
 
-void detector::exit(replica_id who, last_report& seen, const member* one) {
-  const auto drop = [who](auto& claims, const std::string& key) {
-    const auto found = claims.find(key);
-    if (found != claims.end() && found->second.erase(who) != 0 && found->second.empty()) claims.erase(found);
-  };
+void detector::exit(replica_id who, last_report& seen, const member* entry) {
   seen.here = false;
   ring_.erase(std::ranges::lower_bound(ring_, who));
   std::erase(deck_, who);
-  drop(names_, seen.name);
-  drop(endpoints_, seen.endpoint);
+  disputes_.release(who, seen.name, seen.endpoint);
   suspicions_.erase(who);
   refute_until_.erase(who);
-  disputes_.erase(who);
   helped_.erase(who);
-  known_by_.erase(who);
-  silent_.erase(who);
+  handover_.forget(who);
   std::erase_if(probes_, [who](const probe& each) { return each.who == who; });
   want(action::unlink, who);
   // After a restart, the new process may be at the endpoint already.
-  if (const auto found = endpoints_.find(seen.endpoint);
-      found != endpoints_.end() && *found->second.begin() != self_)
-    want(action::link, *found->second.begin(), seen.endpoint);
-  report(one && one->status == status::left ? change::left : change::died, who, seen.name);
+  if (const auto& there = disputes_.at(seen.endpoint); !there.empty() && *there.begin() != self_)
+    want(action::link, *there.begin(), seen.endpoint);
+  report(entry && entry->status == status::left ? change::left : change::died, who, seen.name);
 }
 
 // Nodes that are cut off believe that all others are dead, and say so when they are back. A death without a
 // suspicion before it comes from such nodes. The member is then pinged, and has time to refute.
-bool detector::await_refutation(const members& all, replica_id who, const member* one, instant now) {
-  if (!one || one->status != status::dead || suspicions_.contains(who) || leaving_) return false;
-  const auto replaced = [&](const auto& claims, const std::string& key) {
-    return std::ranges::any_of(claims.at(key), [&](replica_id other) { return other != who; });
-  };
+bool detector::await_refutation(const members& all, replica_id who, const member* entry, instant now) {
+  if (!entry || entry->status != status::dead || suspicions_.contains(who) || leaving()) return false;
   const last_report& seen = seen_[who];
-  if (replaced(names_, seen.name) || replaced(endpoints_, seen.endpoint)) return false;  // after a restart
+  if (disputes_.named(seen.name).size() > 1 || disputes_.at(seen.endpoint).size() > 1)
+    return false;  // after a restart
   if (!refute_until_.try_emplace(who, now + slowed(refutation_timeouts * options_.probe_timeout)).second)
     return true;
   report(change::suspected, who, seen.name);
@@ -146,27 +130,26 @@ bool detector::await_refutation(const members& all, replica_id who, const member
   return true;
 }
 
-void detector::on_gone(replica_id who, const member* one, instant now) {
-  exit(who, seen_[who], one);
-  if (one && one->status == status::left) stay_ = now + options_.probe_timeout;
-  if (!one || one->status != status::dead) return;
+void detector::on_gone(replica_id who, const member* entry, instant now) {
+  exit(who, seen_[who], entry);
+  if (entry) handover_.on_gone(entry->status, now);
+  if (!entry || entry->status != status::dead) return;
   died_ = now;
-  if (leaving_) leaving_->deaths = true;
   next_retry_ = std::min(next_retry_, now + random_up_to(retry_pause(now)));
 }
 
-void detector::suspect(const members& all, replica_id who, const member& one, instant now) {
+void detector::suspect(const members& all, replica_id who, const member& entry, instant now) {
   auto [found, fresh] = suspicions_.try_emplace(who);
   suspicion& held = found->second;
-  if (fresh || held.incarnation != one.incarnation) {
+  if (fresh || held.incarnation != entry.incarnation) {
     // A node that is no accuser itself leaves the decision to the accusers. It waits longer, in case they are
     // gone.
     const auto jitter = static_cast<std::int64_t>(random_() % 1024);
-    held = {one.incarnation, now, 0, false, options_.probe_timeout + options_.probe_timeout * jitter / 512};
-    report(change::suspected, who, one.profile.name);
+    held = {entry.incarnation, now, 0, false, options_.probe_timeout + options_.probe_timeout * jitter / 512};
+    report(change::suspected, who, entry.profile.name);
   }
-  held.accusers = one.accusers.size();
-  held.own = std::ranges::binary_search(one.accusers, self_);
+  held.accusers = entry.accusers.size();
+  held.own = std::ranges::binary_search(entry.accusers, self_);
   if (fresh && !held.own && options_.lifeguard && is_confirmer(who)) begin(all, who, false, now);
 }
 
@@ -180,84 +163,23 @@ bool detector::is_confirmer(replica_id who) const {
   return between < options_.confirmers;
 }
 
-bool detector::older(const members& all, replica_id a, replica_id b) const {
-  const auto age = [&](replica_id id) { return std::pair(all.find(id)->profile.since, id); };
-  return age(a) < age(b);
-}
-
-bool detector::refused(const members& all, replica_id who) const {
-  const member* one = all.find(who);
-  if (!one || !one->here()) return false;
-  const auto taken = [&](const auto& claims, const std::string& key) {
-    const auto found = claims.find(key);
-    return found != claims.end() && std::ranges::any_of(found->second, [&](replica_id other) {
-             return other != who && all.find(other) && older(all, other, who);
-           });
-  };
-  return taken(names_, one->profile.name) || taken(endpoints_, one->profile.endpoint);
-}
-
+// If this process was restarted, its rival is gone. With the same endpoint that is certain, so the rival is
+// declared dead and must refute. With the same name, it is pinged once.
 void detector::claim(const members& all, replica_id who, instant now) {
-  const member& one = *all.find(who);
-  const auto look = [&](const auto& claims, const std::string& key, bool endpoint) {
-    const auto found = claims.find(key);
-    if (found == claims.end()) return;
-    for (const replica_id other : found->second) {
-      if (other != who && all.find(other)) dispute(all, who, other, endpoint, now);
-    }
-  };
-  look(endpoints_, one.profile.endpoint, true);
-  look(names_, one.profile.name, false);
-}
-
-void detector::greeted(replica_id who, const std::string& endpoint, instant now) {
-  const auto found = endpoints_.find(endpoint);
-  if (found != endpoints_.end() && !found->second.contains(who) && disputes_.size() < options_.max_probes)
-    disputes_.try_emplace(who, dispute_of{endpoint, now + options_.report_after});
+  for (const auto& [rival, same_endpoint] : disputes_.claim(all, who, now)) {
+    if (leaving()) return;
+    same_endpoint ? want(action::declare_dead, rival) : begin(all, rival, true, now);
+  }
 }
 
 void detector::lost(const members& all, const std::string& endpoint, instant now) {
-  const auto found = endpoints_.find(endpoint);
-  if (found == endpoints_.end() || leaving_) return;
-  for (const replica_id who : found->second) {
+  if (leaving()) return;
+  for (const replica_id who : disputes_.at(endpoint)) {
     if (who != self_ && is_confirmer(who)) begin(all, who, false, now);
   }
 }
 
-void detector::dispute(const members& all, replica_id who, replica_id other, bool same_endpoint,
-                       instant now) {
-  const auto [first, second] = older(all, who, other) ? std::pair(who, other) : std::pair(other, who);
-  disputes_.try_emplace(second, dispute_of{all.find(second)->profile.endpoint, now + options_.report_after});
-  if (second != self_ || leaving_) return;
-  // This process is the younger one. If it was restarted, the other one is gone. With the same address, that
-  // is certain, so the other one is declared dead and must refute. With the same name, it is pinged once.
-  if (same_endpoint) {
-    if (challenged_.insert(first).second) want(action::declare_dead, first);
-  } else if (challenged_.insert(first).second) {
-    begin(all, first, true, now);
-  }
-}
-
-void detector::report_disputes(const members& all, instant now) {
-  for (auto each = disputes_.begin(); each != disputes_.end();) {
-    if (each->second.due > now) {
-      ++each;
-      continue;
-    }
-    const auto [who, over] = *each;
-    each = disputes_.erase(each);
-    const member* one = all.find(who);
-    const auto at_endpoint = endpoints_.find(over.endpoint);
-    if (one ? !refused(all, who) : at_endpoint == endpoints_.end()) continue;
-    report(change::refused, who,
-           fmt::format("the name '{}' or the address {} of {} belongs to another live member: give each node "
-                       "its own",
-                       one ? one->profile.name : std::string(), over.endpoint,
-                       who == self_ ? "this node" : "a node"));
-  }
-}
-
-duration detector::timeout(const suspicion& one) const {
+duration detector::timeout(const suspicion& doubt) const {
   const std::size_t n = ring_.size() + 1;
   const double growth = std::max(1.0, std::log10(static_cast<double>(n)));
   const double shortest = growth * static_cast<double>(options_.suspicion_min.count());
@@ -265,11 +187,11 @@ duration detector::timeout(const suspicion& one) const {
   const auto most = std::min<std::size_t>(options_.confirmations, n > 2 ? n - 2 : 0);
   if (options_.lifeguard && most > 0) {
     const double longest = shortest * options_.suspicion_spread;
-    const auto confirmed = static_cast<double>(std::min(most, one.accusers > 0 ? one.accusers - 1 : 0));
+    const auto confirmed = static_cast<double>(std::min(most, doubt.accusers > 0 ? doubt.accusers - 1 : 0));
     span = longest - (longest - shortest) * std::log(confirmed + 1) / std::log(static_cast<double>(most) + 1);
   }
   const auto rounded = duration(static_cast<std::int64_t>(span));
-  return one.own ? slowed(rounded) : 2 * slowed(rounded) + one.extra_wait;
+  return doubt.own ? slowed(rounded) : 2 * slowed(rounded) + doubt.extra_wait;
 }
 
 // The earliest deadline of a probe, a suspicion or the like.
@@ -300,9 +222,7 @@ void detector::extend_timers(instant now) {
 }
 
 instant detector::next() const {
-  instant first = std::min({next_judgement(), next_retry_, next_renewal_, next_forget_});
-  for (const auto& [who, over] : disputes_) first = std::min(first, over.due);
-  return first;
+  return std::min({next_judgement(), next_retry_, next_renewal_, next_forget_, disputes_.next()});
 }
 
 void detector::tick(const members& all, instant now) {
@@ -341,13 +261,13 @@ void detector::tick(const members& all, instant now) {
   }
   if (next_renewal_ <= now) {
     next_renewal_ = now + options_.forget_after / 4;
-    if (!leaving_) want(action::announce, self_);
+    if (!leaving()) want(action::announce, self_);
   }
   if (next_forget_ <= now) {
     next_forget_ = now + options_.forget_after / 16;
     if (ring_.empty() || self_ < ring_.front()) want(action::forget, self_);
   }
-  report_disputes(all, now);
+  for (auto& [who, why] : disputes_.take_due(all, now)) report(change::refused, who, std::move(why));
 }
 
 // A new partition is more likely to end soon than an old one. One contact is enough to reconnect both sides,
@@ -359,13 +279,13 @@ duration detector::retry_pause(instant now) const {
 }
 
 void detector::greet_dead(const members& all, std::size_t most) {
-  if (leaving_) return;
+  if (leaving()) return;
   std::vector<std::string> dead;
   for (const auto& [who, seen] : seen_) {
-    const member* one = all.find(who);
-    if (one && one->status == status::dead && one->profile_time.value != 0 &&
-        !endpoints_.contains(one->profile.endpoint))
-      dead.push_back(one->profile.endpoint);
+    const member* entry = all.find(who);
+    if (entry && entry->status == status::dead && entry->profile_time.value != 0 &&
+        disputes_.at(entry->profile.endpoint).empty())
+      dead.push_back(entry->profile.endpoint);
   }
   for (; most > 0 && !dead.empty(); --most) {
     std::swap(dead[random_() % dead.size()], dead.back());
@@ -382,32 +302,12 @@ void detector::hurry(instant until, instant now) {
 }
 
 void detector::leave(std::uint64_t sequence, instant now) {
-  if (!leaving_) {
-    const bool deaths = died_ + options_.retry_max > now;
-    leaving_ = departure{.until = {}, .limit = now + options_.leave_limit, .stay = {}, .deaths = deaths};
-  }
-  leaving_->stay = now + 2 * options_.probe_timeout;
-  progressed(now);
-  last_sequence_ = sequence;
+  handover_.leave(sequence, died_ + options_.retry_max > now, now);
   next_probe_ = now + handover_pause;
 }
 
-void detector::progressed(instant now) {
-  if (leaving_) leaving_->until = std::min(now + options_.leave_timeout, leaving_->limit);
-}
-
-bool detector::handed_over() const {
-  if (!leaving_) return false;
-  if (ring_.empty()) return !leaving_->deaths;
-  const auto has_all = [this](const auto& each) { return each.second >= last_sequence_; };
-  const auto informed = static_cast<std::size_t>(std::ranges::count_if(known_by_, has_all));
-  // Members that do not answer are not waited for, as long as one member has all batches.
-  const std::size_t wanted = std::min(options_.handover_members, ring_.size() - silent_.size());
-  return informed >= std::max<std::size_t>(wanted, 1);
-}
-
 void detector::probe_next(const members& all, instant now) {
-  const bool hurried = leaving_ || hurry_until_ > now;
+  const bool hurried = leaving() || hurry_until_ > now;
   next_probe_ = now + (hurried ? handover_pause : slowed(options_.probe_interval));
   if (ring_.empty()) return;
   if (!hurried) {
@@ -425,9 +325,8 @@ void detector::probe_next(const members& all, instant now) {
 
 // Probes of the same few members need no new connections, however many others there are.
 void detector::shuffle() {
-  std::ranges::copy_if(ring_, std::back_inserter(deck_), [this](replica_id who) {
-    return is_confirmer(who) || known_by(who) < last_sequence_;
-  });
+  std::ranges::copy_if(ring_, std::back_inserter(deck_),
+                       [this](replica_id who) { return is_confirmer(who) || handover_.lacks(who); });
   for (std::size_t left = deck_.size(); left > 1; --left) std::swap(deck_[left - 1], deck_[random_() % left]);
 }
 

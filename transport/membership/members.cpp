@@ -20,23 +20,23 @@ std::size_t size_of(const tag_map& tags) {
 
 // Removes from a member what the horizon has forgotten. Returns false if nothing is left. The status and the
 // profile have separate stamps, so it does not matter which of them arrived first.
-bool remember(member& one, timestamp horizon) {
-  if (one.incarnation <= horizon) {
-    one.incarnation = {};
-    one.status = status::alive;
-    one.accusers.clear();
+bool remember(member& entry, timestamp horizon) {
+  if (entry.incarnation <= horizon) {
+    entry.incarnation = {};
+    entry.status = status::alive;
+    entry.accusers.clear();
   }
-  if (one.profile_time <= horizon) {
-    one.profile_time = {};
-    one.profile = {};
+  if (entry.profile_time <= horizon) {
+    entry.profile_time = {};
+    entry.profile = {};
   }
-  return one.incarnation.value != 0 || one.profile_time.value != 0;
+  return entry.incarnation.value != 0 || entry.profile_time.value != 0;
 }
 
 // Joins the status of `theirs` into `mine`. Returns what was new, with incarnation 0 if nothing was.
 member join_status(member& mine, const member& theirs) {
   member changes;
-  const auto rank = [](const member& one) { return std::pair(one.incarnation, one.status); };
+  const auto rank = [](const member& entry) { return std::pair(entry.incarnation, entry.status); };
   if (rank(mine) < rank(theirs)) {
     mine.incarnation = theirs.incarnation;
     mine.status = theirs.status;
@@ -57,20 +57,21 @@ member join_status(member& mine, const member& theirs) {
 }
 
 // Splits a member into its profile and its status. A suspicion is split into one part for each accuser.
-std::vector<member> smallest_parts(const member& one) {
+std::vector<member> smallest_parts(const member& entry) {
   std::vector<member> all;
-  if (one.profile_time.value != 0) all.push_back({{}, status::alive, {}, one.profile_time, one.profile});
-  for (const replica_id by : one.accusers) all.push_back({one.incarnation, one.status, {by}, {}, {}});
-  if (one.incarnation.value != 0 && one.accusers.empty())
-    all.push_back({one.incarnation, one.status, {}, {}, {}});
+  if (entry.profile_time.value != 0)
+    all.push_back({{}, status::alive, {}, entry.profile_time, entry.profile});
+  for (const replica_id by : entry.accusers) all.push_back({entry.incarnation, entry.status, {by}, {}, {}});
+  if (entry.incarnation.value != 0 && entry.accusers.empty())
+    all.push_back({entry.incarnation, entry.status, {}, {}, {}});
   return all;
 }
 
 }  // namespace
 
-std::string_view to_string(status one) noexcept {
+std::string_view to_string(status which) noexcept {
   constexpr std::string_view names[] = {"alive", "suspect", "dead", "left"};
-  return names[static_cast<std::size_t>(one)];
+  return names[static_cast<std::size_t>(which)];
 }
 
 std::string profile::fault() const {
@@ -168,9 +169,9 @@ members members::declare_dead(replica&, replica_id who) {
 
 members members::forget(replica&, timestamp before) {
   members delta;
-  for (const auto& [id, one] : members_) {
-    if (!one.here()) continue;
-    before = std::min(before, timestamp{std::min(one.incarnation, one.profile_time).value - 1});
+  for (const auto& [id, entry] : members_) {
+    if (!entry.here()) continue;
+    before = std::min(before, timestamp{std::min(entry.incarnation, entry.profile_time).value - 1});
   }
   const bool some = std::ranges::any_of(members_, [&](const auto& each) {
     return each.second.incarnation <= before && each.second.profile_time <= before;
@@ -188,14 +189,14 @@ const member* members::find(replica_id who) const {
 
 hearsay::metrics members::metrics() const {
   std::size_t bytes = sizeof *this;
-  for (const auto& [id, one] : members_)
-    bytes += sizeof(map::value_type) + 4 * sizeof(void*) + one.accusers.capacity() * sizeof(replica_id);
+  for (const auto& [id, entry] : members_)
+    bytes += sizeof(map::value_type) + 4 * sizeof(void*) + entry.accusers.capacity() * sizeof(replica_id);
   return {members_.size(), members_.size(), members_.size(), 0, bytes};
 }
 
 timestamp members::newest() const {
   timestamp latest = horizon_;
-  for (const auto& [id, one] : members_) latest = std::max({latest, one.incarnation, one.profile_time});
+  for (const auto& [id, entry] : members_) latest = std::max({latest, entry.incarnation, entry.profile_time});
   return latest;
 }
 
@@ -224,8 +225,8 @@ void members::raise_horizon(timestamp to) {
     each = remember(each->second, to) ? std::next(each) : members_.erase(each);
 }
 
-timestamp members::floor_of(const member& one) const {
-  return std::max({one.incarnation, one.profile_time, horizon_});
+timestamp members::floor_of(const member& entry) const {
+  return std::max({entry.incarnation, entry.profile_time, horizon_});
 }
 
 members members::part(cursor& at, std::size_t max_bytes) const {
@@ -265,19 +266,19 @@ members members::part(cursor& at, std::size_t max_bytes) const {
 fmt::appender members::print(fmt::appender out) const {
   out = fmt::format_to(out, "{{");
   const char* comma = "";
-  for (const auto& [id, one] : members_)
-    out = fmt::format_to(out, "{}{}: {}", std::exchange(comma, ", "), id, one);
+  for (const auto& [id, entry] : members_)
+    out = fmt::format_to(out, "{}{}: {}", std::exchange(comma, ", "), id, entry);
   if (horizon_.value != 0) out = fmt::format_to(out, "{}above {}", comma, horizon_);
   return fmt::format_to(out, "}}");
 }
 
-void members::append(replica_id id, member one) {
+void members::append(replica_id id, member entry) {
   if (id == replica_id{}) throw decode_error("a member has id 0, which no replica has");
   const bool ascends = members_.empty() || members_.rbegin()->first < id;
   const auto below = [&](timestamp stamp) { return stamp.value != 0 && stamp <= horizon_; };
-  if (!ascends || below(one.incarnation) || below(one.profile_time))
+  if (!ascends || below(entry.incarnation) || below(entry.profile_time))
     throw decode_error("the members of a cluster are not in order, or not above their horizon");
-  members_.emplace_hint(members_.end(), id, std::move(one));
+  members_.emplace_hint(members_.end(), id, std::move(entry));
 }
 
 }  // namespace hearsay::membership

@@ -9,9 +9,9 @@ namespace hearsay::membership {
 // The incarnation in which `who` is believed suspect or dead, else 0. A suspect that receives it refutes at
 // once.
 timestamp detector::doubted_incarnation(const members& all, replica_id who) const {
-  const member* one = all.find(who);
-  const bool doubted = options_.lifeguard && one && one->status != status::alive;
-  return doubted && one->status != status::left ? one->incarnation : timestamp{};
+  const member* entry = all.find(who);
+  const bool doubted = options_.lifeguard && entry && entry->status != status::alive;
+  return doubted && entry->status != status::left ? entry->incarnation : timestamp{};
 }
 
 void detector::send_ping(const members& all, replica_id who, std::uint32_t number, bool tell_endpoint) {
@@ -36,37 +36,35 @@ void detector::begin(const members& all, replica_id who, bool challenge, instant
   send_ping(all, who, number, reached_ == replica_id{});  // a new node's address may be unknown
 }
 
-void detector::ask_others(const members& all, probe& one) {
-  one.indirect = true;
-  one.due = one.end;
-  send_ping(all, one.who, one.number, true);
+void detector::ask_others(const members& all, probe& running) {
+  running.indirect = true;
+  running.due = running.end;
+  send_ping(all, running.who, running.number, true);
   const auto ask = [&](replica_id helper) {
-    if (helper != one.who && std::ranges::binary_search(ring_, helper) &&
-        std::ranges::find(one.helpers, helper) == one.helpers.end())
-      one.helpers.push_back(helper);
+    if (helper != running.who && std::ranges::binary_search(ring_, helper) &&
+        std::ranges::find(running.helpers, helper) == running.helpers.end())
+      running.helpers.push_back(helper);
   };
-  if (const auto found = helped_.find(one.who); found != helped_.end()) ask(found->second);
+  if (const auto found = helped_.find(running.who); found != helped_.end()) ask(found->second);
   ask(reached_);  // if this node reaches only few members, it should ask at least one of them
-  const std::size_t most = one.helpers.size() + options_.indirect;
-  for (unsigned tries = 0; tries < 4 * most && one.helpers.size() < most; ++tries) {
+  const std::size_t most = running.helpers.size() + options_.indirect;
+  for (unsigned tries = 0; tries < 4 * most && running.helpers.size() < most; ++tries) {
     const replica_id helper = ring_[random_() % ring_.size()];
     if (!suspicions_.contains(helper)) ask(helper);
   }
-  for (const replica_id helper : one.helpers) {
+  for (const replica_id helper : running.helpers) {
     send(all.find(helper)->profile.endpoint, kind::relay,
-         relay{one.number, one.who, all.find(one.who)->profile.endpoint, doubted_incarnation(all, one.who)});
+         relay{running.number, running.who, all.find(running.who)->profile.endpoint,
+               doubted_incarnation(all, running.who)});
   }
 }
 
-void detector::fail(const probe& one) {
-  if (leaving_) {
-    silent_.insert(one.who);
-    return;
-  }
+void detector::fail(const probe& running) {
+  if (leaving()) return handover_.unanswered(running.who);
   // If all helpers have sent a nack, this node receives frames, so the failure is not its own.
-  if (one.nacks < one.helpers.size() || one.helpers.empty()) worsen_health();
-  helped_.erase(one.who);
-  want(one.challenge ? action::declare_dead : action::accuse, one.who);
+  if (running.nacks < running.helpers.size() || running.helpers.empty()) worsen_health();
+  helped_.erase(running.who);
+  want(running.challenge ? action::declare_dead : action::accuse, running.who);
 }
 
 void detector::answered(replica_id sender, std::uint32_t number, instant now) {
@@ -121,13 +119,10 @@ void detector::receive(const members& all, kind kind, replica_id sender, std::sp
       const auto answer = read.operator()<ack>();
       check(answer.doubted);
       if (std::ranges::binary_search(ring_, sender)) {
-        silent_.erase(sender);
         // The suspect is alive. Its refutation may take long over a slow link.
         if (const auto found = suspicions_.find(sender); found != suspicions_.end())
           found->second.since = now;
-        std::uint64_t& before = known_by_[sender];
-        if (before < std::min(answer.known, last_sequence_)) progressed(now);
-        before = std::max(before, answer.known);
+        handover_.acknowledged(sender, answer.known, now);
         if (answer.vector_hash != 0)  // it is 0 in an answer to a relay
           intents_.push_back({.action = action::compare, .who = sender, .vector_hash = answer.vector_hash});
       }

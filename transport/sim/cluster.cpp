@@ -87,15 +87,15 @@ gossip::engine& cluster::restart_with_data(std::size_t i, gossip::options option
 
 gossip::engine& cluster::start(std::size_t i, gossip::options options) {
   crash(i);
-  node& one = nodes_[i];
+  node& process = nodes_[i];
   options.endpoint = name(i);
-  options.storage = one.data;
+  options.storage = process.data;
   replica self(replica_id{random_() | 1}, new_clock(i));
-  one.engine = std::make_unique<gossip::engine>(std::move(options), std::move(self), random_(), now_);
-  one.paused = false;
-  one.waiting.clear();
+  process.engine = std::make_unique<gossip::engine>(std::move(options), std::move(self), random_(), now_);
+  process.paused = false;
+  process.waiting.clear();
   drain(i);
-  return *one.engine;
+  return *process.engine;
 }
 
 void cluster::resume(std::size_t i) {
@@ -236,21 +236,21 @@ void cluster::send(std::size_t from, std::size_t to, bytes frame) {
 
 // Sends the frames of node i's engine and schedules its next tick.
 void cluster::drain(std::size_t i) {
-  node& one = nodes_[i];
-  if (!one.engine || one.paused) return;
-  while (auto out = one.engine->poll()) {
-    if (chance(one.nonsense)) {
+  node& process = nodes_[i];
+  if (!process.engine || process.paused) return;
+  while (auto out = process.engine->poll()) {
+    if (chance(process.nonsense)) {
       std::vector<replica_id> ids;
       for (const node& each : nodes_) {
         if (each.engine) ids.push_back(each.engine->self().id());
       }
-      out->frame = nonsense(out->frame, wire::cluster_tag(one.engine->options().cluster), ids, random_);
+      out->frame = nonsense(out->frame, wire::cluster_tag(process.engine->options().cluster), ids, random_);
     }
     const auto to = number_of(out->endpoint);
     if (to && *to < size()) send(i, *to, std::move(out->frame));
   }
-  if (const instant next = std::max(one.engine->next_tick(), now_); next != one.tick) {
-    one.tick = next;
+  if (const instant next = std::max(process.engine->next_tick(), now_); next != process.tick) {
+    process.tick = next;
     push(next, what::tick, i, i);
   }
   if (after_step) after_step(i);
@@ -260,9 +260,9 @@ bool cluster::quiet(const std::set<std::size_t>* group) const {
   const gossip::engine* first = nullptr;
   for (std::size_t i = 0; i < size(); ++i) {
     if (!alive(i) || (group != nullptr && !group->contains(i))) continue;
-    const gossip::engine& one = *nodes_[i].engine;
-    if (first == nullptr) first = &one;
-    if (!(one.versions() == first->versions()) || one.transferring() || one.pending()) return false;
+    const gossip::engine& engine = *nodes_[i].engine;
+    if (first == nullptr) first = &engine;
+    if (!(engine.versions() == first->versions()) || engine.transferring() || engine.pending()) return false;
   }
   return true;
 }

@@ -12,7 +12,7 @@
 #include <system_error>
 #include <utility>
 
-#include "transport/zmq/system.hpp"
+#include "transport/system.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -24,9 +24,9 @@ constexpr auto retry_pause = std::chrono::milliseconds(200);
 constexpr auto look_pause = std::chrono::milliseconds(500);  // between two looks at the place of the file
 constexpr auto patience = std::chrono::seconds(1);           // with a write, until it is reported
 
-std::size_t size_of(const gossip::storage_write& one) {
-  std::size_t size = 64 * (one.erased.size() + 1);
-  for (const auto& [key, value] : one.records) size += key.size() + value.size() + 64;
+std::size_t size_of(const gossip::storage_write& write) {
+  std::size_t size = 64 * (write.erased.size() + 1);
+  for (const auto& [key, value] : write.records) size += key.size() + value.size() + 64;
   return size;
 }
 

@@ -85,8 +85,8 @@ inline void execute(sqlite3* db, const std::string& text) {
 
 /// The number that a statement returns, or 0.
 inline int number(sqlite3* db, std::string_view text) {
-  sql_statement one(db, text);
-  return one.next() ? one.number() : 0;
+  sql_statement statement(db, text);
+  return statement.next() ? statement.number() : 0;
 }
 
 }  // namespace hearsay::transport

@@ -64,9 +64,9 @@ std::size_t connection_guard::check(instant now) {
   const cost_function bytes = [](const connection& each) { return each.bytes - each.before; };
   if (const auto [owner, sum] = worst(bytes); sum > most_bytes_)
     close_oldest(owner, bytes, sum - most_bytes_);
-  const cost_function one = [](const connection&) { return 1; };
+  const cost_function each_counts = [](const connection&) { return 1; };
   if (connections_.size() > most_connections_)
-    close_oldest(worst(one).first, one, connections_.size() - most_connections_);
+    close_oldest(worst(each_counts).first, each_counts, connections_.size() - most_connections_);
   return before - connections_.size();
 }
 

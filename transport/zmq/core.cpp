@@ -3,8 +3,8 @@
 
 #include <hearsay/node/detail/core.hpp>
 
+#include "transport/system.hpp"
 #include "transport/zmq/runner.hpp"
-#include "transport/zmq/system.hpp"
 
 namespace hearsay::detail {
 

@@ -5,7 +5,7 @@
 #include <exception>
 #include <utility>
 
-#include "transport/zmq/system.hpp"
+#include "transport/system.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -50,11 +50,11 @@ std::shared_ptr<detail::callback> executor::add(std::function<void()> call) {
   return made;
 }
 
-bool executor::post(task& one) noexcept {
+bool executor::post(task& job) noexcept {
   const std::lock_guard held(mutex_);
-  if (one.ended_ || closed_) return false;
-  if (one.due_++ == 0 && !one.in_use()) {
-    due_.splice(due_.end(), others_, one.position_);
+  if (job.ended_ || closed_) return false;
+  if (job.due_++ == 0 && !job.in_use()) {
+    due_.splice(due_.end(), others_, job.position_);
     provide_thread();
   }
   return true;
@@ -82,24 +82,24 @@ void executor::serve(std::list<std::thread>::iterator own) noexcept {
     const bool found = work_.wait_for(held, idle_time, [&] { return closed_ || !due_.empty(); });
     --idle_;
     if (!found || closed_) break;
-    const std::shared_ptr<task> one = due_.front();
-    others_.splice(others_.end(), due_, one->position_);
+    const std::shared_ptr<task> job = due_.front();
+    others_.splice(others_.end(), due_, job->position_);
     if (!due_.empty()) provide_thread();
-    --one->due_;
-    one->running_on_ = std::this_thread::get_id();
+    --job->due_;
+    job->running_on_ = std::this_thread::get_id();
     ++running_;
     held.unlock();
     try {
-      one->call_();
+      job->call_();
     } catch (...) {
     }
     held.lock();
     --running_;
-    if (one->ended_) {
-      destroy_call(held, *one);
+    if (job->ended_) {
+      destroy_call(held, *job);
     } else {
-      one->running_on_ = {};
-      if (one->due_ > 0) due_.splice(due_.end(), others_, one->position_);
+      job->running_on_ = {};
+      if (job->due_ > 0) due_.splice(due_.end(), others_, job->position_);
     }
     progress_.notify_all();
   }
@@ -111,26 +111,26 @@ void executor::serve(std::list<std::thread>::iterator own) noexcept {
   for (std::thread& each : before) each.join();
 }
 
-void executor::end(task& one) noexcept {
+void executor::end(task& job) noexcept {
   lock held(mutex_);
-  if (!one.ended_) drop(held, one);
-  progress_.wait(held, [&] { return !one.in_use() || one.running_on_ == std::this_thread::get_id(); });
+  if (!job.ended_) drop(held, job);
+  progress_.wait(held, [&] { return !job.in_use() || job.running_on_ == std::this_thread::get_id(); });
 }
 
-void executor::drop(lock& held, task& one) noexcept {
-  one.ended_ = true;
-  const bool waits = one.due_ > 0 && !one.in_use();
-  const std::shared_ptr<task> kept = std::move(*one.position_);
-  (waits ? due_ : others_).erase(one.position_);
-  if (!one.in_use()) destroy_call(held, one);  // otherwise the thread that runs the call destroys it
+void executor::drop(lock& held, task& job) noexcept {
+  job.ended_ = true;
+  const bool waits = job.due_ > 0 && !job.in_use();
+  const std::shared_ptr<task> kept = std::move(*job.position_);
+  (waits ? due_ : others_).erase(job.position_);
+  if (!job.in_use()) destroy_call(held, job);  // otherwise the thread that runs the call destroys it
 }
 
-void executor::destroy_call(lock& held, task& one) noexcept {
-  one.running_on_ = std::this_thread::get_id();
+void executor::destroy_call(lock& held, task& job) noexcept {
+  job.running_on_ = std::this_thread::get_id();
   held.unlock();  // the destructor of the function may call this executor
-  one.call_ = nullptr;
+  job.call_ = nullptr;
   held.lock();
-  one.running_on_ = {};
+  job.running_on_ = {};
   progress_.notify_all();
 }
 

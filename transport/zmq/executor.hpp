@@ -38,10 +38,10 @@ class executor : public std::enable_shared_from_this<executor> {
   class task;
   using lock = std::unique_lock<std::mutex>;
 
-  bool post(task& one) noexcept;
-  void end(task& one) noexcept;
-  void drop(lock& held, task& one) noexcept;
-  void destroy_call(lock& held, task& one) noexcept;
+  bool post(task& job) noexcept;
+  void end(task& job) noexcept;
+  void drop(lock& held, task& job) noexcept;
+  void destroy_call(lock& held, task& job) noexcept;
   void provide_thread() noexcept;
   void serve(std::list<std::thread>::iterator own) noexcept;
   std::size_t own_threads() const;  // 1 if called on a thread of this executor, otherwise 0

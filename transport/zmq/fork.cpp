@@ -114,10 +114,10 @@ class fork_handlers {
     }
   }
 
-  bool is_known(const node_socket& one) const {
-    const std::string here = one.here.text();
+  bool is_known(const node_socket& socket) const {
+    const std::string here = socket.here.text();
     const std::string port = here.substr(std::min(here.rfind(':'), here.size()));
-    return endpoints.contains(here) || endpoints.contains(one.there.text()) ||
+    return endpoints.contains(here) || endpoints.contains(socket.there.text()) ||
            (here.starts_with("tcp:") &&
             (endpoints.contains("tcp://0.0.0.0" + port) || endpoints.contains("tcp://[::]" + port)));
   }
@@ -184,10 +184,10 @@ void object_mutex::refuse() {
 }
 
 template <class Collection, class Value>
-std::shared_ptr<void> add_for_children(Collection& to, Value one) {
+std::shared_ptr<void> add_for_children(Collection& to, Value value) {
   fork_handlers& all = fork_handlers::get();
   const std::lock_guard lock(all.mutex);
-  const auto place = to.insert(to.end(), std::move(one));
+  const auto place = to.insert(to.end(), std::move(value));
   return {nullptr, [&all, &to, place](void*) {
             const std::lock_guard held(all.mutex);
             to.erase(place);

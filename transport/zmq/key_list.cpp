@@ -46,17 +46,17 @@ void check(const std::string& key) {
   }
 }
 
-bool is_known(const key_statement& one) { return one.what <= kind::revoke; }
+bool is_known(const key_statement& statement) { return statement.what <= kind::revoke; }
 
 const unsigned char* unsigned_data(const auto& text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
 // The bytes that are signed. They begin with a text of their own, since the key may sign other things, too.
-bytes content(key_statement one) {
-  one.signature = "hearsay key list";
-  one.countersign.clear();
-  return wire::encode(one);
+bytes content(key_statement statement) {
+  statement.signature = "hearsay key list";
+  statement.countersign.clear();
+  return wire::encode(statement);
 }
 
 std::string signature(const key_pair& signer, const bytes& of) {
@@ -84,20 +84,20 @@ class verified_statements {
  public:
   using hash = std::array<unsigned char, crypto_generichash_BYTES_MIN>;
 
-  static hash hash_of(const key_statement& one) {
-    const bytes all = wire::encode(one);
+  static hash hash_of(const key_statement& statement) {
+    const bytes all = wire::encode(statement);
     hash made{};
     crypto_generichash(made.data(), made.size(), unsigned_data(all), all.size(), nullptr, 0);
     return made;
   }
-  bool contain(const hash& one) const {
+  bool contain(const hash& digest) const {
     const std::lock_guard lock(mutex_);
-    return hashes_.contains(one);
+    return hashes_.contains(digest);
   }
-  void add(const hash& one) {
+  void add(const hash& digest) {
     const std::lock_guard lock(mutex_);
     if (hashes_.size() >= most) hashes_.clear();
-    hashes_.insert(one);
+    hashes_.insert(digest);
   }
 
  private:
@@ -107,19 +107,19 @@ class verified_statements {
   std::set<hash> hashes_;
 };
 
-void verify(const key_statement& one) {
+void verify(const key_statement& statement) {
   static verified_statements known;
-  if (one.name.size() > longest_name) throw decode_error("a name in the list of keys is too long");
+  if (statement.name.size() > longest_name) throw decode_error("a name in the list of keys is too long");
   transport::init_sodium();
-  const auto hash = verified_statements::hash_of(one);
+  const auto hash = verified_statements::hash_of(statement);
   if (known.contain(hash)) return;
-  const bytes signed_part = content(one);
-  check(one.signature, one.by, signed_part);
-  if (one.what == kind::replace) {
-    check(one.countersign, one.key, signed_part);
-  } else if (is_known(one)) {
-    check(one.key);
-    if (!one.countersign.empty())
+  const bytes signed_part = content(statement);
+  check(statement.signature, statement.by, signed_part);
+  if (statement.what == kind::replace) {
+    check(statement.countersign, statement.key, signed_part);
+  } else if (is_known(statement)) {
+    check(statement.key);
+    if (!statement.countersign.empty())
       throw decode_error("a statement in the list of keys has a signature too many");
   }
   known.add(hash);
@@ -160,15 +160,15 @@ void key_list::verify() const {
 
 public_key key_list::key_of(const std::string& raw) { return {bytes_of(raw), public_key::checked{}}; }
 
-key_list key_list::add(replica& by, key_statement one, const key_pair& signer, const key_pair* other) {
-  if (one.name.size() > longest_name)
+key_list key_list::add(replica& by, key_statement statement, const key_pair& signer, const key_pair* other) {
+  if (statement.name.size() > longest_name)
     throw std::invalid_argument(fmt::format("the name of a key has {} bytes, and can have at most {}",
-                                            one.name.size(), longest_name));
-  one.by = raw(signer.id());
-  const bytes signed_part = content(one);
-  one.signature = signature(signer, signed_part);
-  if (other) one.countersign = signature(*other, signed_part);
-  return report(*this, key_list(statements_.add(by, std::move(one))));
+                                            statement.name.size(), longest_name));
+  statement.by = raw(signer.id());
+  const bytes signed_part = content(statement);
+  statement.signature = signature(signer, signed_part);
+  if (other) statement.countersign = signature(*other, signed_part);
+  return report(*this, key_list(statements_.add(by, std::move(statement))));
 }
 
 key_list key_list::trust(replica& by, const key_pair& cluster, const public_key& key,
@@ -199,11 +199,11 @@ std::vector<listed_key> key_list::keys(const public_key& cluster, std::uint64_t 
   std::multimap<std::string, std::string> replaced;         // by the new key; every replacement counts
   std::set<std::string> revoked;
   std::set<std::pair<std::string, std::string>> ended;  // a key, and the signer who ended it
-  const auto keep = [](auto& map, const std::string& key, const key_statement& one, bool latest) {
-    const auto [at, added] = map.emplace(key, &one);
+  const auto keep = [](auto& map, const std::string& key, const key_statement& statement, bool latest) {
+    const auto [at, added] = map.emplace(key, &statement);
     if (added) return;
-    const bool later = std::tie(one.time, one) > std::tie(at->second->time, *at->second);
-    if (later == latest) at->second = &one;
+    const bool later = std::tie(statement.time, statement) > std::tie(at->second->time, *at->second);
+    if (later == latest) at->second = &statement;
   };
   for (const key_statement& each : statements_) {
     if (!is_known(each)) continue;

@@ -14,11 +14,11 @@
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/node/stats.hpp>
 
+#include "transport/system.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/reporter.hpp"
 #include "transport/zmq/security.hpp"
 #include "transport/zmq/sockets.hpp"
-#include "transport/zmq/system.hpp"
 
 namespace hearsay::transport {
 

@@ -6,8 +6,8 @@
 
 #include <hearsay/gossip/engine.hpp>
 
+#include "transport/system.hpp"
 #include "transport/zmq/sockets.hpp"
-#include "transport/zmq/system.hpp"
 
 namespace hearsay::transport {
 
@@ -24,11 +24,11 @@ mailbox::mailbox(const node_options& options)
 bool mailbox::run(const work& what) {
   std::unique_lock lock(mutex_);
   if (closed_) return false;
-  call one{&what};
-  calls_.push_back(&one);
+  call request{&what};
+  calls_.push_back(&request);
   signal();
-  changed_.wait(lock, [&] { return one.done; });
-  if (one.error) std::rethrow_exception(one.error);
+  changed_.wait(lock, [&] { return request.done; });
+  if (request.error) std::rethrow_exception(request.error);
   return true;
 }
 

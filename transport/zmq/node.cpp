@@ -4,8 +4,8 @@
 
 #include <hearsay/node/node.hpp>
 
+#include "transport/system.hpp"
 #include "transport/zmq/runner.hpp"
-#include "transport/zmq/system.hpp"
 
 namespace hearsay {
 

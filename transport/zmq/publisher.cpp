@@ -8,7 +8,7 @@
 
 #include <hearsay/node/detail/fork.hpp>
 
-#include "transport/zmq/system.hpp"
+#include "transport/system.hpp"
 
 namespace hearsay::transport {
 namespace {

@@ -37,13 +37,14 @@ void reporter::write(const std::string& about, std::string_view line, gossip::in
     pass(line);
     return;
   }
-  silence& one = known->second;
-  if (one.until > now) {
-    ++one.left_out;
+  silence& quiet = known->second;
+  if (quiet.until > now) {
+    ++quiet.left_out;
     return;
   }
-  pass(one.left_out == 0 ? std::string(line) : fmt::format("{} (and {} more like this)", line, one.left_out));
-  one = {now + quiet_time};
+  pass(quiet.left_out == 0 ? std::string(line)
+                           : fmt::format("{} (and {} more like this)", line, quiet.left_out));
+  quiet = {now + quiet_time};
 }
 
 }  // namespace hearsay::transport

@@ -8,9 +8,9 @@
 #include <stdexcept>
 #include <utility>
 
+#include "transport/system.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/exports.hpp"
-#include "transport/zmq/system.hpp"
 
 namespace hearsay::transport {
 namespace {

@@ -15,9 +15,9 @@
 
 #include <hearsay/node/node.hpp>
 
+#include "transport/system.hpp"
 #include "transport/zmq/exports.hpp"
 #include "transport/zmq/runner.hpp"
-#include "transport/zmq/system.hpp"
 
 namespace hearsay {
 
@@ -57,8 +57,8 @@ saved_copies node::sync(std::size_t copies, std::chrono::nanoseconds timeout) co
       engine.seek_copies(end, now);
     }
     std::set<std::string> stayed;  // by name, since a member that was restarted has several ids
-    for (const auto& [who, one] : engine.known_members().all()) {
-      if (one.status != membership::status::left) stayed.insert(one.profile.name);
+    for (const auto& [who, member] : engine.known_members().all()) {
+      if (member.status != membership::status::left) stayed.insert(member.profile.name);
     }
     const std::size_t wanted = copies == node::majority ? 1 + stayed.size() / 2 : copies;
     found.members = 1 + engine.copies(last);

@@ -99,8 +99,7 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
   s.set(conflate, 0);                 // would keep only the last message
   s.set(curve_server, 0);             // no encryption, so endpoints are local unless the user allows others
   s.set(plain_server, 0);             // a password in plain text protects nothing
-  // No routing id is ever set, so none can be taken over. ZAP domain, SOCKS proxy and device are empty by
-  // default, and libzmq has no call that sets them to empty again.
+  // ZAP domain, SOCKS proxy and device are empty by default, and libzmq has no call that empties them again.
 
   if (role == role::inbox) {
     s.set(router_handover, 0);   // a peer cannot take over a connection by using its routing id

@@ -76,9 +76,10 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
     options.gossip.members->name = options.name;
   }
   // A child process has no threads that could be stopped, and must not touch the parent's sockets and disk.
-  const std::shared_ptr<runner> started(new runner(std::move(options)), [here = process_mark()](runner* one) {
-    if (!here.inherited()) delete one;
-  });
+  const std::shared_ptr<runner> started(new runner(std::move(options)),
+                                        [here = process_mark()](runner* ended) {
+                                          if (!here.inherited()) delete ended;
+                                        });
   started->start();
   return started;
 }

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include <hearsay/crdt/detail/amount.hpp>
-#include <hearsay/crdt/detail/maxima.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/two_way_sums.hpp>
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/crdt/metrics.hpp>
 #include <hearsay/crdt/replica.hpp>
@@ -82,9 +82,11 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   std::uint64_t value() const;
 
   /// Whether the counter has never been changed. O(1).
-  bool is_bottom() const noexcept { return up_.empty() && down_.empty() && transfers_.empty(); }
+  bool is_bottom() const noexcept { return sums_.empty() && transfers_.empty(); }
   /// Changes whenever the state changes; see fingerprint_of. O(1).
-  auto fingerprint() const noexcept { return std::tuple(up_.total(), down_.total(), transfers_.total()); }
+  auto fingerprint() const noexcept {
+    return std::tuple(sums_.up.total(), sums_.down.total(), transfers_.total());
+  }
 
   /// The size of the state. Each sum counts as one dot. O(n log n + t log t).
   hearsay::metrics metrics() const;
@@ -116,7 +118,7 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   /// Encodes the state with cereal.
   template <class Archive>
   void save(Archive& archive) const {
-    archive(cereal::make_nvp("up", up_), cereal::make_nvp("down", down_),
+    archive(cereal::make_nvp("up", sums_.up), cereal::make_nvp("down", sums_.down),
             cereal::make_nvp("transfers", transfers_));
   }
 
@@ -124,7 +126,7 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   template <class Archive>
   void load(Archive& archive) {
     bounded_counter fresh;
-    archive(cereal::make_nvp("up", fresh.up_), cereal::make_nvp("down", fresh.down_),
+    archive(cereal::make_nvp("up", fresh.sums_.up), cereal::make_nvp("down", fresh.sums_.down),
             cereal::make_nvp("transfers", fresh.transfers_));
     *this = std::move(fresh);
   }
@@ -152,7 +154,7 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   bounded_counter required_increments(replica_id by, std::uint64_t amount) const;
   void join(const bounded_counter& other, bounded_counter* changes);
 
-  detail::maxima<replica_id> up_, down_;
+  detail::two_way_sums sums_;
   detail::maxima<route> transfers_;
 };
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_values.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
 #include <hearsay/crdt/type_name.hpp>

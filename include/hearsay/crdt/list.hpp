@@ -21,11 +21,11 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_map.hpp>
-#include <hearsay/crdt/detail/dot_pair.hpp>
-#include <hearsay/crdt/detail/dot_values.hpp>
-#include <hearsay/crdt/detail/list_order.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_map.hpp>
+#include <hearsay/crdt/detail/stores/dot_pair.hpp>
+#include <hearsay/crdt/detail/stores/dot_values.hpp>
+#include <hearsay/crdt/detail/stores/list_order.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/crdt/optional_copy.hpp>

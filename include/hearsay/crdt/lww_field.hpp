@@ -12,8 +12,8 @@
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/deadline.hpp>
-#include <hearsay/crdt/detail/dot_values.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/optional_copy.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_values.hpp>
+#include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/text.hpp>
 #include <hearsay/crdt/type_name.hpp>

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_values.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
 #include <hearsay/crdt/total_order.hpp>

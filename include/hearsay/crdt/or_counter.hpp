@@ -9,8 +9,8 @@
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/amount.hpp>
-#include <hearsay/crdt/detail/dot_sums.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_sums.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
 #include <hearsay/crdt/type_name.hpp>

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_map.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_map.hpp>
 #include <hearsay/crdt/optional_copy.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
@@ -125,6 +125,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// `f` must not use the map. Exceptions of `f` are passed on, and what it has changed before stays.
   /// Mutators of hearsay change nothing if they throw. (`f` may also return the delta of the value. It has to
   /// if `V` is a type of your own that does not report its changes; see hearsay::report.)
+  /// The value is built in its final place, in the map and in the delta, which halves the time.
   template <class F>
   or_map update(replica&, K key, F&& f) {
     return edit(std::move(key), [&](V& value, V& news) {

@@ -8,8 +8,8 @@
 #include <string>
 
 #include <hearsay/crdt/detail/amount.hpp>
-#include <hearsay/crdt/detail/maxima.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/two_way_sums.hpp>
 #include <hearsay/crdt/metrics.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
@@ -48,9 +48,9 @@ class pn_counter : public detail::assignable<pn_counter> {
   std::int64_t value() const;
 
   /// Whether the counter has never been changed. O(1).
-  bool is_bottom() const noexcept { return up_.empty() && down_.empty(); }
+  bool is_bottom() const noexcept { return sums_.empty(); }
   /// Changes whenever the state changes; see fingerprint_of. O(1).
-  auto fingerprint() const noexcept { return std::pair(up_.total(), down_.total()); }
+  auto fingerprint() const noexcept { return std::pair(sums_.up.total(), sums_.down.total()); }
 
   /// The size of the state. Each sum counts as one dot. O(n log n).
   hearsay::metrics metrics() const;
@@ -82,20 +82,20 @@ class pn_counter : public detail::assignable<pn_counter> {
   /// Encodes the state with cereal.
   template <class Archive>
   void save(Archive& archive) const {
-    archive(cereal::make_nvp("up", up_), cereal::make_nvp("down", down_));
+    archive(cereal::make_nvp("up", sums_.up), cereal::make_nvp("down", sums_.down));
   }
   /// Decodes a state with cereal. If that throws, this counter is unchanged.
   template <class Archive>
   void load(Archive& archive) {
     pn_counter fresh;
-    archive(cereal::make_nvp("up", fresh.up_), cereal::make_nvp("down", fresh.down_));
+    archive(cereal::make_nvp("up", fresh.sums_.up), cereal::make_nvp("down", fresh.sums_.down));
     *this = std::move(fresh);
   }
 
  private:
   pn_counter add(replica& by, bool down, std::uint64_t amount);
 
-  detail::maxima<replica_id> up_, down_;
+  detail::two_way_sums sums_;
 };
 
 template <>

@@ -10,9 +10,9 @@
 #include <utility>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_fields.hpp>
 #include <hearsay/crdt/detail/fields.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_fields.hpp>
 #include <hearsay/crdt/optional_copy.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>

@@ -8,8 +8,8 @@
 
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/detail/amount.hpp>
-#include <hearsay/crdt/detail/dot_counts.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_counts.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
 #include <hearsay/crdt/type_name.hpp>

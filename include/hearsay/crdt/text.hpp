@@ -12,8 +12,8 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_text.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/stores/dot_text.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include <hearsay/crdt/detail/run_table.hpp>
-#include <hearsay/crdt/detail/text_tree.hpp>
+#include <hearsay/crdt/detail/stores/run_table.hpp>
+#include <hearsay/crdt/detail/stores/text_tree.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/text.hpp>
 
@@ -60,6 +60,7 @@ class text_history {
   text redo(text& x, replica& by) { return revert(x, by, undone_, done_); }
 
  private:
+  // A step has dots, because positions change when others type.
   struct step {
     detail::run_table<bool> inserted{};        // the values have no meaning
     std::vector<detail::text_piece> erased{};  // with their text

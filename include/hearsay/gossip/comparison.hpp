@@ -112,7 +112,7 @@ class comparison {
   std::optional<question> next_question(draft& next);
   enum class ready : std::uint8_t { yes, not_yet, busy, never };
   ready prepare(survey& of, const expiry& expired, instant now);
-  void take(piece& one, const question* asked, replica_id from, instant now);
+  void take(piece& found, const question* asked, replica_id from, instant now);
   void advance(const question& asked, const piece* found);
   bool split(const question& asked);
   void merge(instant now);

@@ -24,14 +24,14 @@ class endings {
 
   /// Notes the first deadline in an object. Call it when the object has changed. O(log n) for n objects with
   /// deadlines.
-  void note(const std::shared_ptr<object>& one);
+  void note(const std::shared_ptr<object>& state);
   /// Removes what has ended at `wall`, in milliseconds since the Unix epoch.
   void expire(std::uint64_t wall, instant now);
   /// When `expire` must be called next. `instant::max()` if nothing has a deadline.
   instant next() const { return next_; }
 
  private:
-  void set(const object_key& key, deadline first, const std::shared_ptr<object>& one);
+  void set(const object_key& key, deadline first, const std::shared_ptr<object>& state);
 
   event_list& events_;
   std::map<object_key, std::pair<deadline, std::weak_ptr<object>>> objects_;

@@ -86,8 +86,10 @@ enum class wish : std::uint8_t {
   batches = 1,  ///< send the batches that the sender lacks
   request = 2,  ///< request the batches that the reader lacks
 };
-/// True if `wishes` contains `one`.
-constexpr bool has(std::uint8_t wishes, wish one) { return (wishes & static_cast<std::uint8_t>(one)) != 0; }
+/// True if `wishes` contains `wanted`.
+constexpr bool has(std::uint8_t wishes, wish wanted) {
+  return (wishes & static_cast<std::uint8_t>(wanted)) != 0;
+}
 
 /// Accompanies each request for data. It keeps answers small enough to arrive soon, also over a slow link.
 struct demand {

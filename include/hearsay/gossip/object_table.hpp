@@ -32,8 +32,9 @@ class object_table {
   struct entry {
     std::shared_ptr<object> state{};  ///< the object, null until the program opens it
     set_aside_deltas waiting{};       ///< the deltas that are set aside
-    causal_context lacks{};           ///< the missing batches, as (origin, sequence)
-    instant since{0};                 ///< when the object became incomplete or was erased
+    // An exact set lets two incomplete nodes find the batches that neither has.
+    causal_context lacks{};  ///< the missing batches, as (origin, sequence)
+    instant since{0};        ///< when the object became incomplete or was erased
     /// True if the deltas of this unopened object found no room. Nothing of it is kept, so it lacks all
     /// batches.
     bool lacks_all = false;
@@ -197,8 +198,10 @@ class object_table {
   void release_erased();
   map::iterator make(const object_key& key);
   map::iterator remove(map::iterator which);
-  std::optional<refusal> merge(const map::value_type& to, std::span<const std::byte> delta, clock& time,
-                               instant now, const circumstances& how);
+  /// Merges a delta, or returns why it has to wait.
+  [[nodiscard]] std::optional<refusal> merge_or_refuse(const map::value_type& to,
+                                                       std::span<const std::byte> delta, clock& time,
+                                                       instant now, const circumstances& how);
   void postpone(map::iterator to, const set_aside_delta& delta, const refusal& why, instant now);
   void set_aside(map::iterator to, set_aside_delta delta, const std::string& text, instant now);
   set_aside_deltas take_waiting(map::iterator of);

@@ -31,8 +31,15 @@ enum class mode : std::uint8_t {
   push_pull,  ///< both
 };
 
-/// The settings of an engine: its limits and times.
+/// The settings of an engine: its limits and times. Most programs take `lan()` or `wan()` as it is; see
+/// docs/options.md.
 struct options {
+  /// For members at one site: the default times, and `members`.
+  static options lan();
+  /// For members at several sites, or behind mobile links. They wait longer for answers, so they take an
+  /// outage of some seconds for no death.
+  static options wan();
+
   /// The name of the cluster. Frames from other clusters are refused.
   std::string cluster = "hearsay";
   /// The address at which peers reach this node. The engine passes it on as it is.
@@ -40,11 +47,15 @@ struct options {
   /// Endpoints of the first peers to contact. This node's own endpoint may be among them.
   std::vector<std::string> seeds{};
 
+  /// @name Tuning, which the presets cover
+  /// @{
+
   /// The direction of the rounds that this node starts.
   gossip::mode mode = gossip::mode::push_pull;
   /// The number of peers contacted in a round, one after the other. Sensible values are 1 to 3.
   unsigned fanout = 1;
   /// The number of further peers that a round contacts if there are changes to spread and no peer answers.
+  /// Under heavy loss, one retry halves the time of the slowest updates. More gain less, and cost digests.
   unsigned retries = 1;
 
   /// The shortest pause between rounds, even if there are changes to spread.
@@ -73,11 +84,15 @@ struct options {
   HEARSAY_RENAMED(duration, audit_interval, std::chrono::seconds(10), audit);
   /// An update is set aside if its stamp is further ahead of this node's clock.
   duration max_clock_lead = std::chrono::seconds(60);
+  /// @}
 
   /// How long objects remember erased keys and characters, on a node without `members`. The others have
   /// `members->keep_removals`. A node that was away for longer can bring back erased keys; see
   /// docs/gossip.md. Set the same time on all nodes. `duration::max()` means for ever.
   duration keep_removals = std::chrono::hours(6);
+
+  /// @name Limits; see docs/limits.md
+  /// @{
 
   /// A value that a node publishes with `node::presence` disappears if the node is silent for this time.
   duration presence_ttl = std::chrono::seconds(10);
@@ -107,6 +122,7 @@ struct options {
   std::size_t max_origins = 65'536;
   /// The most peers that are not members. Seeds are always accepted.
   std::size_t max_peers = 256;
+  /// @}
 
   /// Where the node keeps its state. Empty: only in memory.
   std::shared_ptr<gossip::storage> storage{};

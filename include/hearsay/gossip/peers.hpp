@@ -85,23 +85,23 @@ class peer_table {
   const peer* random_peer(generator& random, instant now) const;
 
   /// What a request for data from this peer demands.
-  static demand demand_for(const peer& one, instant now);
+  static demand demand_for(const peer& remote, instant now);
   /// Notes that a peer has answered a demand with `size` bytes of data. Next time it is asked for more if
   /// they came soon, and for less if they took long.
-  void on_answer(peer& one, std::uint32_t time, std::size_t size, instant now);
+  void on_answer(peer& remote, std::uint32_t time, std::size_t size, instant now);
   /// How long to wait for an answer from this peer.
-  duration wait_for(const peer& one) const;
+  duration wait_for(const peer& remote) const;
 
   /// True if updates or objects may be sent to this peer now. A peer that requests too much has to wait.
-  bool may_answer(const peer& one, instant now) const;
+  bool may_answer(const peer& remote, instant now) const;
   /// Notes that `size` bytes of updates or objects were sent to a peer.
-  void count_sent(peer& one, std::size_t size, instant now) const;
+  void count_sent(peer& remote, std::size_t size, instant now) const;
 
   /// Returns the peers to which a hello must be sent now, and schedules their next hellos. The pause doubles
   /// while a peer does not answer. Forgets peers that have been silent for `options::forget_peer`.
   std::vector<peer*> due_for_hello(generator& random, instant now);
   /// Notes that a hello is sent to this peer now, and schedules the next one.
-  void hello_sent(peer& one, generator& random, instant now);
+  void hello_sent(peer& remote, generator& random, instant now);
   /// Makes a hello due now to every peer that is not a member.
   void schedule_hellos(instant now);
   /// When the next hello is due. `instant::max()` if none is.
@@ -114,7 +114,7 @@ class peer_table {
 
  private:
   // Separates a peer from its process, which is at another endpoint now, or gone. Keeps only seeds.
-  void detach(peer& one, instant now);
+  void detach(peer& remote, instant now);
 
   // Chooses the neighbours among the `fit` peers, and fills the deck.
   void shuffle(generator& random, const std::function<bool(const peer*)>& fit);

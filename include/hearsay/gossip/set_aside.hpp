@@ -38,7 +38,7 @@ struct set_aside_delta {
 class set_aside_deltas {
  public:
   /// Adds a delta. Returns false if the same bytes are here already. O(1).
-  bool add(set_aside_delta one);
+  bool add(set_aside_delta delta);
 
   /// All deltas in the order in which they were added.
   const std::vector<set_aside_delta>& all() const { return deltas_; }

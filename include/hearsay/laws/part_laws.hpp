@@ -34,7 +34,7 @@ bool walk(const T& x, std::size_t max_bytes, F&& f) {
 template <class T>
 std::vector<T> parts_of(const T& x, std::size_t max_bytes) {
   std::vector<T> all;
-  if (!is_bottom(x)) walk(x, max_bytes, [&](T one) { all.push_back(std::move(one)); });
+  if (!is_bottom(x)) walk(x, max_bytes, [&](T piece) { all.push_back(std::move(piece)); });
   return all;
 }
 
@@ -59,10 +59,10 @@ void minimal_changes(trial<T>& t) {
   T y = x;
   const T changes = y.absorb(d);
   if (!t.same("absorbing d again = ⊥", y.absorb(d), T{})) return;
-  for (const T& one : parts_of(changes, 1)) {
-    if (joined(x, one) != x) continue;
+  for (const T& piece : parts_of(changes, 1)) {
+    if (joined(x, piece) != x) continue;
     t.explain("x.absorb(d) = {}", print(changes));
-    t.fail("x did not contain any part of x.absorb(d)", "contained part " + print(one), print(x));
+    t.fail("x did not contain any part of x.absorb(d)", "contained part " + print(piece), print(x));
     return;
   }
 }
@@ -77,7 +77,7 @@ void parts(trial<T>& t) {
   t.explain("parts of about {} bytes; the second walk merges d into x after part {}", max_bytes,
             merge_after + 1);
   T whole;
-  const bool ends = walk(x, max_bytes, [&](const T& one) { whole.merge(one); });
+  const bool ends = walk(x, max_bytes, [&](const T& piece) { whole.merge(piece); });
   if (!ends && max_bytes == 0) return;
   if (!ends) return void(t.fail("the walk over the parts of x ends", "it does not", print(x)));
   if (!t.same("⊔ parts of x = x", whole, x)) return;
@@ -85,8 +85,8 @@ void parts(trial<T>& t) {
   T changing = x;
   T walked;
   std::size_t count = 0;
-  const bool still_ends = walk(changing, max_bytes, [&](const T& one) {
-    walked.merge(one);
+  const bool still_ends = walk(changing, max_bytes, [&](const T& piece) {
+    walked.merge(piece);
     if (count++ == merge_after) changing.merge(d);
   });
   if (!still_ends && max_bytes == 0) return;
@@ -124,8 +124,8 @@ void irreducible(trial<T>& t) {
   const T& whole = all[picked];
   T smaller;
   for (const auto number : t.past.sendable()) {
-    for (const T& one : parts_of(t.past.operations()[number].delta, 0)) {
-      if (one != whole && joined(whole, one) == whole) smaller.merge(one);
+    for (const T& piece : parts_of(t.past.operations()[number].delta, 0)) {
+      if (piece != whole && joined(whole, piece) == whole) smaller.merge(piece);
     }
   }
   if (smaller != whole) return;
@@ -136,8 +136,8 @@ void irreducible(trial<T>& t) {
 
 /// The key of all summaries in the checks.
 inline const summary_key& key() {
-  static const summary_key one({});
-  return one;
+  static const summary_key secret({});
+  return secret;
 }
 
 /// Picks a place: the first one, or one that is likely to cut `x`, which is between the first dots of a

@@ -125,6 +125,7 @@ class source {
 
   /// Describes the current step for the report, as in `note("add({})", item)`. Does nothing unless the source
   /// is verbose.
+  /// Takes a format string, so that only a report pays for the text.
   template <class... Args>
   void note(fmt::format_string<Args...> text, Args&&... args) {
     if (verbose_) fmt::format_to(std::back_inserter(notes_), text, std::forward<Args>(args)...);

@@ -4,15 +4,15 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <random>
-#include <set>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
+#include <hearsay/membership/disputes.hpp>
+#include <hearsay/membership/handover.hpp>
 #include <hearsay/membership/members.hpp>
 #include <hearsay/membership/message.hpp>
 #include <hearsay/membership/options.hpp>
@@ -73,6 +73,8 @@ struct known_batches {
 /// size. Now and then it also probes a member from a shuffled deck, so that no single link decides. The deck
 /// has the members just before this node on the ring, and those that lack batches of this node. When a member
 /// is suspected, its neighbours on the ring probe it at once.
+///
+/// Its part `disputes` decides who has a name or an endpoint, and `handover` when this node may leave.
 class detector {
  public:
   /// Creates a detector for the node `self` at `endpoint`. All randomness comes from `seed`.
@@ -83,7 +85,9 @@ class detector {
   void observe(const members& all, replica_id who, instant now);
   /// Processes a hello of `who` from `endpoint`. If another member is at this endpoint and stays there, the
   /// conflict is reported.
-  void greeted(replica_id who, const std::string& endpoint, instant now);
+  void greeted(replica_id who, const std::string& endpoint, instant now) {
+    disputes_.greeted(who, endpoint, now);
+  }
   /// Processes the loss of a connection to `endpoint`. If a member there is a neighbour on the ring, this
   /// node probes it at once.
   void lost(const members& all, const std::string& endpoint, instant now);
@@ -95,9 +99,7 @@ class detector {
                const known_batches& known, const wire::limits& limits, instant now);
   /// Notes the number of this node's last batch. The detector also probes the members that have not
   /// acknowledged it.
-  void sealed(std::uint64_t sequence) {
-    if (!leaving_) last_sequence_ = sequence;
-  }
+  void sealed(std::uint64_t sequence) { handover_.sealed(sequence); }
   /// Does the work that is due.
   void tick(const members& all, instant now);
   /// When `tick` must be called next. O(probes and suspicions).
@@ -117,16 +119,14 @@ class detector {
   /// it left, it refutes nothing.
   void leave(std::uint64_t sequence, instant now);
   /// Notes that a member has received more of this node's data. Restarts `options::leave_timeout`.
-  void progressed(instant now);
+  void progressed(instant now) { handover_.progressed(now); }
   /// True if this node is leaving and enough members have all its batches.
-  bool handed_over() const;
+  bool handed_over() const { return handover_.complete(ring_.size()); }
   /// True if `handed_over()` is and no member needs this node to leave itself, or if the time to leave is
   /// over.
-  bool left(instant now) const {
-    return (handed_over() && std::min(stay_, leaving_->stay) <= now) || (leaving_ && leaving_->until <= now);
-  }
+  bool left(instant now) const { return handover_.over(ring_.size(), now); }
   /// True after `leave`.
-  bool leaving() const { return leaving_.has_value(); }
+  bool leaving() const { return handover_.leaving(); }
 
   /// True if other nodes declared `who` dead without a suspicion before. It then has some time to refute
   /// that.
@@ -134,12 +134,9 @@ class detector {
   /// The other members that are alive or suspected, in ascending order.
   std::span<const replica_id> others() const { return ring_; }
   /// The number of this node's batches that `who` has acknowledged.
-  std::uint64_t known_by(replica_id who) const {
-    const auto found = known_by_.find(who);
-    return found == known_by_.end() ? 0 : found->second;
-  }
+  std::uint64_t known_by(replica_id who) const { return handover_.known_by(who); }
   /// True if an older member that is alive or suspected has the same name or address. O(log n).
-  bool refused(const members& all, replica_id who) const;
+  bool refused(const members& all, replica_id who) const { return disputes_.refused(all, who); }
   /// The local health, from 0 (good) to `options::max_health`.
   unsigned health() const { return health_; }
 
@@ -163,22 +160,12 @@ class detector {
     bool nacked = false;
     instant due;
   };
-  struct dispute_of {  // a conflict of names or addresses
-    std::string endpoint;
-    instant due;  // when it is reported
-  };
   struct suspicion {
     timestamp incarnation;
     instant since;
     std::size_t accusers = 0;
     bool own = false;
     duration extra_wait;  // extra time that a node waits if it is not an accuser
-  };
-  struct departure {
-    instant until;  // deadline, extended when a member receives more
-    instant limit;  // latest deadline
-    instant stay;   // latest time until which it waits for others that leave
-    bool deaths;    // members died shortly before or since, but may only be slow
   };
   struct last_report {  // another member, as last reported
     bool here = false;
@@ -188,23 +175,21 @@ class detector {
   };
 
   void extend_timers(instant now);  // if this process was suspended
-  void enter(const members& all, replica_id who, const member& one, instant now);
-  bool await_refutation(const members& all, replica_id who, const member* one, instant now);
-  void exit(replica_id who, last_report& seen, const member* one);
+  void enter(const members& all, replica_id who, const member& entry, instant now);
+  bool await_refutation(const members& all, replica_id who, const member* entry, instant now);
+  void exit(replica_id who, last_report& seen, const member* entry);
   // Processes the death or departure of a member.
-  void on_gone(replica_id who, const member* one, instant now);
-  void observe_self(const members& all, const member* one, instant now);
-  void suspect(const members& all, replica_id who, const member& one, instant now);
+  void on_gone(replica_id who, const member* entry, instant now);
+  void observe_self(const members& all, const member* entry, instant now);
+  void suspect(const members& all, replica_id who, const member& entry, instant now);
   void claim(const members& all, replica_id who, instant now);
-  void dispute(const members& all, replica_id who, replica_id other, bool same_endpoint, instant now);
-  bool older(const members& all, replica_id a, replica_id b) const;
   bool is_confirmer(replica_id who) const;
 
   void probe_next(const members& all, instant now);
   void shuffle();  // refills the deck
   void begin(const members& all, replica_id who, bool challenge, instant now);
-  void ask_others(const members& all, probe& one);
-  void fail(const probe& one);
+  void ask_others(const members& all, probe& running);
+  void fail(const probe& running);
   void answered(replica_id sender, std::uint32_t number, instant now);
   void send_ping(const members& all, replica_id who, std::uint32_t number, bool tell_endpoint);
   void send(const std::string& endpoint, kind kind, const auto& body) {
@@ -223,24 +208,22 @@ class detector {
   }
   duration retry_pause(instant now) const;
   duration slowed(duration span) const { return span * static_cast<std::int64_t>(health_ + 1); }
-  duration timeout(const suspicion& one) const;
-  instant due(const suspicion& one) const { return one.since + timeout(one); }
+  duration timeout(const suspicion& doubt) const;
+  instant due(const suspicion& doubt) const { return doubt.since + timeout(doubt); }
   instant next_judgement() const;
   void greet_dead(const members& all, std::size_t most);
-  void report_disputes(const members& all, instant now);
 
   const membership::options& options_;
   replica_id self_;
   std::string endpoint_;
   std::mt19937_64 random_;
+  disputes disputes_{options_, self_};
+  handover handover_{options_};
 
   std::vector<replica_id> ring_;  // members that are alive or suspected, ascending
   std::vector<replica_id> deck_;
   unsigned turn_;  // probes on the ring until the next one from the deck
   std::map<replica_id, last_report> seen_;
-  std::map<std::string, std::set<replica_id>> names_, endpoints_;  // of `ring_` and this node
-  std::map<replica_id, dispute_of> disputes_;                      // members whose name or address is taken
-  std::set<replica_id> challenged_;
   std::map<replica_id, replica_id> helped_;  // which helper reached a member when this node did not
   replica_id reached_{};                     // the last member that answered
 
@@ -255,11 +238,6 @@ class detector {
   instant next_probe_, next_retry_, next_renewal_, next_forget_;
   instant died_;        // when a member last died
   instant entered_{0};  // when a member last joined
-  std::optional<departure> leaving_;
-  instant stay_{0};  // until then, members that have just left may still need an answer
-  std::uint64_t last_sequence_ = 0;
-  std::map<replica_id, std::uint64_t> known_by_;  // how many of this node's batches each member has
-  std::set<replica_id> silent_;  // members that have not answered since this node began to leave
 
   std::vector<intent> intents_;
 };

@@ -62,8 +62,8 @@ class members {
   members accuse(replica& by, replica_id who);
   /// Declares `who` dead in its current incarnation. O(log n).
   members declare_dead(replica& by, replica_id who);
-  /// Raises the horizon to `before`, but not to a stamp of a member that is `here()`. This forgets the members
-  /// without a later stamp. Bottom if there are none. O(n).
+  /// Raises the horizon to `before`, but not to a stamp of a member that is `here()`. This forgets the
+  /// members without a later stamp. Bottom if there are none. O(n).
   members forget(replica& by, timestamp before);
   /// @}
 
@@ -109,7 +109,7 @@ class members {
   void save(Archive& archive) const {
     archive(cereal::make_nvp("horizon", horizon_));
     const auto save_members = [&](auto& out) {
-      for (const auto& [id, one] : members_) out(row{id, one});
+      for (const auto& [id, entry] : members_) out(row{id, entry});
     };
     archive(cereal::make_nvp("members", detail::saved_sequence{members_.size(), save_members}));
   }
@@ -132,10 +132,10 @@ class members {
  private:
   using row = std::pair<replica_id, member>;
 
-  void append(replica_id id, member one);  // throws decode_error
+  void append(replica_id id, member entry);  // throws decode_error
   void join(const members& other, members* changes);
   void raise_horizon(timestamp to);
-  timestamp floor_of(const member& one) const;
+  timestamp floor_of(const member& entry) const;
 
   timestamp horizon_;
   map members_;

@@ -15,13 +15,16 @@ using instant = std::chrono::nanoseconds;
 /// A span of time.
 using duration = std::chrono::nanoseconds;
 
-/// The settings of a member: its description, and how it monitors the others. The default times suit a local
-/// network. `docs/membership.md` explains them.
+/// The settings of a member. Programs set `name`, `tags` and perhaps `keep_removals`. The presets
+/// `gossip::options::lan()` and `wan()` cover the rest.
 struct options {
   /// The name of this node, which stays the same after a restart. If it is empty, the endpoint is used.
   std::string name;
   /// Metadata that the other members can read, up to `max_tags_bytes`. No name begins with `hearsay.`.
   tag_map tags{};
+
+  /// @name Tuning of the failure detector
+  /// @{
 
   /// The pause between probes of the next member on the ring.
   duration probe_interval = std::chrono::milliseconds(1200);
@@ -63,9 +66,15 @@ struct options {
   /// The pause between searches for traces of forgotten members. After at most twice this time, only the data
   /// of a forgotten member is left.
   HEARSAY_RENAMED(duration, fold_interval, std::chrono::minutes(1), fold);
+  /// @}
+
   /// How long an object remembers removals: the tombstones of an lww_map, and a forgotten member whose last
   /// element was removed. A node that was offline for longer can bring back removed elements.
   duration keep_removals = std::chrono::hours(6);
+
+  /// @name Limits
+  /// @{
+
   /// When two members have had the same name or address for this time, it is reported.
   duration report_after = std::chrono::seconds(2);
 
@@ -82,6 +91,7 @@ struct options {
   duration leave_timeout = std::chrono::seconds(5);
   /// A leaving node gives up after this time in any case.
   duration leave_limit = std::chrono::minutes(10);
+  /// @}
 };
 
 }  // namespace hearsay::membership

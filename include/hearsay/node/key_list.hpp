@@ -158,7 +158,8 @@ class key_list {
 
   void verify() const;
   static public_key key_of(const std::string& raw);
-  key_list add(replica& by, detail::key_statement one, const key_pair& signer, const key_pair* other = {});
+  key_list add(replica& by, detail::key_statement statement, const key_pair& signer,
+               const key_pair* other = {});
 
   g_set<detail::key_statement> statements_;
 };

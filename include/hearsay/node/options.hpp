@@ -20,7 +20,7 @@
 namespace hearsay {
 
 /// The options of a node. All of them have defaults: `hearsay::node node;` creates a node on a free port that
-/// contacts nobody.
+/// contacts nobody. docs/options.md has the presets, and the few fields that most programs set.
 ///
 /// Endpoints have the form of ZeroMQ: `tcp://127.0.0.1:7400`, `tcp://[::1]:7400`, `ipc:///run/app.sock`,
 /// `inproc://name`. Without a `key`, frames are not encrypted, and a node only accepts endpoints that other
@@ -75,6 +75,9 @@ struct node_options {
   /// `gossip.flush_bytes` and twice `gossip.chunk_bytes`.
   hearsay::gossip::options gossip{};
 
+  /// @name Tuning of connections
+  /// @{
+
   /// The maximum number of connections for sending. When it is reached, a new connection replaces the least
   /// recently used one.
   HEARSAY_RENAMED(std::size_t, max_connections, 64, pool);
@@ -110,6 +113,7 @@ struct node_options {
   /// The time limit for `stop` to hand the last updates to another node. The same limit then applies to the
   /// listeners and callbacks that process what is left for them.
   HEARSAY_RENAMED(duration, stop_timeout, std::chrono::milliseconds(200), farewell);
+  /// @}
 
   /// Receives each line of the log, without a line break. If it is empty, the log goes to standard error.
   /// Exceptions are ignored.

@@ -211,7 +211,7 @@ class shared {
   template <class Use>
   auto with_lock(const Use& use) const {
     const auto counted = [&] {
-      const detail::lock_count one;
+      const detail::lock_count held;
       return use();
     };
     try {

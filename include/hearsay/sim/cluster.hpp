@@ -87,7 +87,7 @@ class cluster {
   /// Sets all links that are not set individually.
   void set(const link& links) { links_ = links; }
   /// Sets the link from one node to another, in this direction only.
-  void set(std::size_t from, std::size_t to, const link& one) { own_links_[{from, to}] = one; }
+  void set(std::size_t from, std::size_t to, const link& between) { own_links_[{from, to}] = between; }
   /// Loses all frames between the group and the other nodes until `heal`. A second group replaces the first.
   void cut(std::set<std::size_t> group) { group_ = std::move(group); }
   /// Loses all frames in this direction until `release` or `heal`.

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <cstring>
 
+// In plain LEB128, a random 64-bit number has nine or ten bytes, which processors cannot predict.
 namespace hearsay::wire {
 
 /// The length of the longest varint: eight groups of 7 bits, then 8 bits.

@@ -120,6 +120,7 @@ class writer : public cereal::OutputArchive<writer> {
     } else if constexpr (detail::is_a<T, hearsay::detail::with_fields>) {
       value.fields(*this);
     } else if constexpr (detail::member_saved<T, writer>) {
+      // Calls the member directly. cereal would look up the archive through a pointer each time.
       cereal::access::member_save(*this, value);
     } else if constexpr (detail::member_saved_minimal<T, writer>) {
       put(cereal::access::member_save_minimal(*this, value));

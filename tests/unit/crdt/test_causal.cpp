@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include <hearsay/crdt/causal.hpp>
-#include <hearsay/crdt/detail/dot_map.hpp>
+#include <hearsay/crdt/detail/stores/dot_map.hpp>
 
 #include "tests/unit/crdt/crdt_test.hpp"
 

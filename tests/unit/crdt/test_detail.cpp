@@ -8,11 +8,11 @@
 #include <vector>
 
 #include <hearsay/crdt/detail/boxed.hpp>
-#include <hearsay/crdt/detail/dot_index.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/hash.hpp>
 #include <hearsay/crdt/detail/key_index.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
+#include <hearsay/crdt/detail/stores/dot_index.hpp>
 
 #include "tests/unit/crdt/crdt_test.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "tests/catch.hpp"
 #include "tests/unit/node/stranger.hpp"
+#include "transport/system.hpp"
 #include "transport/zmq/link_pool.hpp"
-#include "transport/zmq/system.hpp"
 
 namespace link_pool_test {
 

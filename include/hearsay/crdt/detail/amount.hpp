@@ -9,6 +9,7 @@
 namespace hearsay::detail {
 
 /// The amount of an increment or decrement: a value of any integer type that is not negative.
+/// Template mutators would hide the compiler's plain message about a missing replica.
 struct amount {
   std::uint64_t value;
 

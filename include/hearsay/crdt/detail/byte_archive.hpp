@@ -106,7 +106,7 @@ template <class Self, class T>
 void CEREAL_SAVE_FUNCTION_NAME(byte_archive<Self>& to, const cereal::BinaryData<T>& data) {
   using number = std::remove_cv_t<std::remove_pointer_t<std::remove_reference_t<T>>>;
   auto& self = static_cast<Self&>(to);
-  if constexpr (requires(number one) { self.take_number(one); }) {
+  if constexpr (requires(number any) { self.take_number(any); }) {
     const auto* const all = static_cast<const number*>(data.data);
     for (std::size_t i = 0; i < data.size / sizeof(number); ++i) self.take_number(all[i]);
   } else {

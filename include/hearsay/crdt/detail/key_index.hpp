@@ -83,10 +83,10 @@ class key_index {
   struct hash {
     using is_avalanching = void;
     using is_transparent = void;
-    std::size_t operator()(const ref& one) const { return static_cast<std::size_t>(keyed_hash(one.code())); }
+    std::size_t operator()(const ref& key) const { return static_cast<std::size_t>(keyed_hash(key.code())); }
     template <class Key>
-    std::size_t operator()(const wanted<Key>& one) const {
-      return static_cast<std::size_t>(one.hashed);
+    std::size_t operator()(const wanted<Key>& key) const {
+      return static_cast<std::size_t>(key.hashed);
     }
   };
   struct equal {

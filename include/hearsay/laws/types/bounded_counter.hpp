@@ -37,7 +37,9 @@ struct model<bounded_counter> {
 
   using all_issued = std::span<const issued<op>>;
 
-  static std::int64_t amount(const issued<op>& one) { return static_cast<std::int64_t>(one.what.amount); }
+  static std::int64_t amount(const issued<op>& operation) {
+    return static_cast<std::int64_t>(operation.what.amount);
+  }
 
   static std::int64_t rights(all_issued all, const operation_set& known, std::size_t of) {
     std::int64_t sum = 0;

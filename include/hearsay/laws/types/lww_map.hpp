@@ -57,10 +57,10 @@ struct model<lww_map<K, V>> {
       times[i] = time;
     }
     std::map<K, V> entries;
-    for (const auto& one : all) {
-      const auto winner = latest(seen, one.what.key);
+    for (const auto& operation : all) {
+      const auto winner = latest(seen, operation.what.key);
       if (winner != all.size() && !all[winner].what.erases)
-        entries.emplace(one.what.key, all[winner].what.value);
+        entries.emplace(operation.what.key, all[winner].what.value);
     }
     return entries;
   }

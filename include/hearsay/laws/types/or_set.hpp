@@ -65,9 +65,9 @@ struct model<or_set<Element>> {
 
   static std::set<Element> expected(std::span<const issued<op>> all, const operation_set& seen) {
     std::set<Element> candidates;
-    for (const auto& one : all) {
-      if (one.what.what == add) candidates.insert(one.what.element);
-      if (one.what.how == many) candidates.insert(many_elements().begin(), many_elements().end());
+    for (const auto& operation : all) {
+      if (operation.what.what == add) candidates.insert(operation.what.element);
+      if (operation.what.how == many) candidates.insert(many_elements().begin(), many_elements().end());
     }
     std::erase_if(candidates, [&](const Element& element) {
       const auto there = surviving(all, seen, [&](const op& later, const op& earlier) {

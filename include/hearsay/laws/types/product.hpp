@@ -72,7 +72,7 @@ struct mutate<product<Fields>> {
     hearsay::detail::fields<Fields>::at(at, [&](auto index) {
       using field = hearsay::detail::field_type<decltype(index)::value, Fields>;
       delta = x.template update<decltype(index)::value>(
-          [&](field& one) { return mutate<field>::apply(one, me, c); });
+          [&](field& content) { return mutate<field>::apply(content, me, c); });
     });
     return delta;
   }

@@ -117,18 +117,18 @@ struct model<text> {
   static std::string expected(std::span<const issued<op>> all, const operation_set& seen) {
     history past;
     std::map<std::size_t, std::size_t> numbers;
-    for (const auto& one : all) {
-      auto order = past.order(one.saw);
-      const auto gone = past.gone(one.saw);
+    for (const auto& operation : all) {
+      auto order = past.order(operation.saw);
+      const auto gone = past.gone(operation.saw);
       std::vector<std::size_t> visible;  // indices into `order`
       for (std::size_t i = 0; i < order.size(); ++i) {
         if (!gone.contains(order[i])) visible.push_back(i);
       }
-      const auto position = one.what.position(visible.size());
+      const auto position = operation.what.position(visible.size());
       auto& inserted = past.inserted.emplace_back();
       auto& erased = past.erased.emplace_back();
-      if (one.what.erases) {
-        for (std::size_t i = 0; i < one.what.count(visible.size()); ++i)
+      if (operation.what.erases) {
+        for (std::size_t i = 0; i < operation.what.count(visible.size()); ++i)
           erased.push_back(order[visible[position + i]]);
         continue;
       }
@@ -140,8 +140,8 @@ struct model<text> {
       });
       auto parent = has_right ? order[next] : before;
       auto right = !has_right;
-      for (const auto& text : one.what.characters()) {
-        const id fresh{one.replica + 1, ++numbers[one.replica]};
+      for (const auto& text : operation.what.characters()) {
+        const id fresh{operation.replica + 1, ++numbers[operation.replica]};
         past.all.emplace(fresh, character{parent, right, text});
         inserted.push_back(fresh);
         parent = fresh;

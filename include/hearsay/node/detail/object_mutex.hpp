@@ -15,6 +15,7 @@ namespace hearsay::detail {
 ///
 /// A child process can lock it, too, because a fork waits until other threads have unlocked it. If one of
 /// them takes longer than 100 ms, `lock` throws `std::logic_error` in the child.
+/// It is recursive, so that an update can read its own object through another function.
 class object_mutex {
  public:
   object_mutex();

@@ -9,9 +9,9 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
-#include <hearsay/crdt/detail/run_table.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
+#include <hearsay/crdt/detail/stores/run_table.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 

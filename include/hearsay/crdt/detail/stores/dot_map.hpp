@@ -16,12 +16,12 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/boxed.hpp>
 #include <hearsay/crdt/detail/deadlines.hpp>
-#include <hearsay/crdt/detail/dot_values.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/erased_keys.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
+#include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 

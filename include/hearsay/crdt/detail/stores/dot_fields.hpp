@@ -17,12 +17,12 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/boxed.hpp>
-#include <hearsay/crdt/detail/dot_index.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/fields.hpp>
-#include <hearsay/crdt/detail/run_table.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
+#include <hearsay/crdt/detail/stores/dot_index.hpp>
+#include <hearsay/crdt/detail/stores/run_table.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/crdt/range.hpp>
@@ -38,6 +38,7 @@ inline constexpr bool causal_fields<Fields, std::index_sequence<I...>> =
 
 /// The stores of the fields of a record, as one store. All fields share a context. A field takes memory only
 /// while it is not empty.
+/// A map from field numbers to a variant would take more memory and a second index.
 template <class Fields, class Places = std::make_index_sequence<field_count<Fields>()>>
 class dot_fields;
 

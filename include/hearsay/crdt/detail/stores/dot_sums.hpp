@@ -10,7 +10,7 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/amount.hpp>
-#include <hearsay/crdt/detail/dot_values.hpp>
+#include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/crdt/range.hpp>

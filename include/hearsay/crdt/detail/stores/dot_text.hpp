@@ -19,9 +19,9 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/boxed.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
-#include <hearsay/crdt/detail/run_table.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
-#include <hearsay/crdt/detail/text_tree.hpp>
+#include <hearsay/crdt/detail/stores/run_table.hpp>
+#include <hearsay/crdt/detail/stores/text_tree.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/crdt/range.hpp>

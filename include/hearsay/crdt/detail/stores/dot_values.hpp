@@ -14,8 +14,8 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/boxed.hpp>
-#include <hearsay/crdt/detail/dot_index.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
+#include <hearsay/crdt/detail/stores/dot_index.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 
@@ -208,6 +208,7 @@ class dot_values {
   }
 
  private:
+  // With a sorted array, overwriting a key that many replicas have written takes quadratic time.
   using values = std::map<dot, Payload>;
   struct value {
     dot which;

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-/// The functions of the operating system that the transport uses besides ZeroMQ. They need POSIX.
+/// The functions of the operating system that the sockets and the database of a node use. They need POSIX.
 namespace hearsay::transport {
 
 /// Whether a TCP socket is connected to itself. This can happen to a node that keeps dialling a port on which

@@ -18,6 +18,8 @@ namespace hearsay::detail {
 /// Finds slots by dot. A chunk covers 64 counters of a replica. It has a bit for each counter that is in the
 /// index, and the slots of these. A block is a sorted array of at most 256 chunks. Where most counters are in
 /// the index, this takes about 5 bytes per dot.
+/// A hash table would lose the order. A tree of single chunks removes more slowly, and one array for each
+/// replica makes merges into gaps quadratic.
 class dot_index {
  public:
   /// Adds dots that are not in the index. O(log n) for each.

@@ -24,6 +24,7 @@ struct weightless {
 ///
 /// This is a treap (Seidel and Aragon, 1996), so a part of any length can be cut out and pasted elsewhere.
 /// Only `reserve` allocates memory.
+/// Texts and lists use this tree for all their orders. A std::map would take more memory.
 template <class Weight>
 class order_tree {
  public:

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <hearsay/membership/members.hpp>
+#include <hearsay/membership/options.hpp>
+
+namespace hearsay::membership {
+
+/// Which live members claim a name or an endpoint. If two do, the older one keeps it. A part of the
+/// `detector`.
+class disputes {
+ public:
+  /// An older member with the name or the endpoint of this node.
+  struct rival {
+    replica_id who;      ///< the member
+    bool same_endpoint;  ///< false if only the name is the same
+  };
+
+  /// Creates the record of the node `self`, without claims.
+  disputes(const membership::options& options, replica_id self) : options_(options), self_(self) {}
+
+  /// Notes the claims of a member of `all`. Returns the new rivals of this node.
+  std::vector<rival> claim(const members& all, replica_id who, instant now);
+  /// Ends the claims of a member.
+  void release(replica_id who, const std::string& name, const std::string& endpoint);
+  /// Notes a hello of `who`. It begins a dispute if another member is at this endpoint.
+  void greeted(replica_id who, const std::string& endpoint, instant now);
+
+  /// The members with a name.
+  const std::set<replica_id>& named(const std::string& name) const { return claimants(names_, name); }
+  /// The members at an endpoint.
+  const std::set<replica_id>& at(const std::string& endpoint) const {
+    return claimants(endpoints_, endpoint);
+  }
+  /// True if an older member has the same name or endpoint. O(log n).
+  bool refused(const members& all, replica_id who) const;
+
+  /// Removes the disputes that have lasted for `options::report_after`. Returns a message for each refused
+  /// node.
+  std::vector<std::pair<replica_id, std::string>> take_due(const members& all, instant now);
+  /// When that must be called next.
+  instant next() const;
+
+ private:
+  using claims = std::map<std::string, std::set<replica_id>>;
+  struct dispute {
+    std::string endpoint;
+    instant due;
+  };
+
+  static const std::set<replica_id>& claimants(const claims& all, const std::string& key);
+
+  const membership::options& options_;
+  replica_id self_;
+  claims names_, endpoints_;
+  std::map<replica_id, dispute> open_;  // by the younger member
+  std::set<replica_id> rivals_;
+};
+
+}  // namespace hearsay::membership
