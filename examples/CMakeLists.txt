@@ -48,6 +48,7 @@ hearsay_example_folder(simulate cli11)
 if(HEARSAY_WITH_NODE)
   hearsay_example(02_shared_counter hearsay::node)
   hearsay_example(05_shared_text hearsay::node)
+  hearsay_example(08_own_transport hearsay::gossip)  # needs POSIX, as a node does
   hearsay_example(word_count hearsay::node)
   hearsay_example(cassandra_ring hearsay::node)
   hearsay_example(redis_slots hearsay::node)

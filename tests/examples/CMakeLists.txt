@@ -7,7 +7,7 @@ endif()
 set(examples 01_two_replicas 03_your_own_type 04_simulated_cluster)
 set(sources "")
 if(HEARSAY_WITH_NODE)
-  list(APPEND examples 02_shared_counter 05_shared_text word_count cassandra_ring redis_slots
+  list(APPEND examples 02_shared_counter 05_shared_text 08_own_transport word_count cassandra_ring redis_slots
        rate_limiter)
   set(sources test_words.cpp ${PROJECT_SOURCE_DIR}/examples/word_count/words.cpp)
 endif()
