@@ -14,6 +14,9 @@ export class Comments {
     this.view = view;
     this.text = text;
     this.author = author;
+    addEventListener("beforeunload", (event) => {  // the browser asks before it drops an unfinished comment
+      if ([...this.#threads.values()].some(({ card }) => card.words.value)) event.preventDefault();
+    });
   }
 
   /** Lets the person write the first comment on some words. @param {string} id @param {{ from: number, to: number }} words */
@@ -21,6 +24,14 @@ export class Comments {
     const thread = Object.assign(this.#thread(id), { from, to });
     this.#show(id);
     thread.card.words.focus();
+  }
+
+  /** Returns a comment that the node has refused to its author. @param {Mark} mark */
+  take_back({ from, to, name, value }) {
+    const [kind, id] = name.split(" ");
+    if (kind !== "comment" || !value) return;
+    const { words } = Object.assign(this.#thread(id), { from, to }).card;
+    words.value = `${words.value}\n${value}`.trim();
   }
 
   /** @param {import("@codemirror/view").ViewUpdate} update */
@@ -32,7 +43,11 @@ export class Comments {
     }
     for (const mark of this.text.marks) {
       const [kind, id] = mark.name.split(" ");
-      if (kind === "comment") Object.assign(this.#thread(id), { from: mark.from, to: mark.to }).marks.push(mark);
+      if (kind !== "comment") continue;
+      const thread = this.#thread(id);
+      if (thread.marks.length === 0) [thread.from, thread.to] = [mark.from, mark.to];
+      thread.to = Math.max(thread.to, mark.to);
+      if (!thread.marks.some((each) => each.name === mark.name)) thread.marks.push(mark);  // an edit can split it for a moment
     }
     this.#show();
   }
@@ -57,7 +72,7 @@ export class Comments {
       this.view.focus();
     };
     card.end.onclick = () => {
-      for (const { from, to, name } of thread.marks) this.text.unmark(from, to, name);
+      thread.marks.forEach(({ name }, i) => this.text.unmark(thread.from, thread.to, name, { joins: i !== 0 }));
       card.reset();
       this.view.focus();
     };

@@ -13,7 +13,6 @@ import { lines, toggle_heading } from "./lines.js";
 const node = connect();
 const text = node.text("document");
 const name = /** @type {HTMLInputElement} */ ($("name"));
-let connected = false;
 
 const tools = {
   undo: () => text.undo(),
@@ -61,7 +60,7 @@ function with_words(use) {
 
 function show_size() {
   document.title = $("title").textContent = view.state.doc.line(1).text.slice(0, 100).trim() || "Untitled";
-  const words = text.value.match(/\S*[\p{L}\p{N}]\S*/gu)?.length ?? 0;
+  const words = text.value.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
   $("size").textContent = `${words.toLocaleString()} ${words === 1 ? "word" : "words"}`;
   if (text.room < text.most / 10) $("size").append(` · room for ${Math.max(text.room, 0).toLocaleString()} more characters`);
 }
@@ -71,19 +70,21 @@ let alarm = 0;
 function tell(message = "") {
   clearTimeout(alarm);
   if (message) alarm = window.setTimeout(() => tell(), 8000);
-  const shown = message || (connected ? "" : "Your node does not answer. Go on writing: this browser sends it later.");
+  const shown = message || (node.connected ? "" : "Your node does not answer. Go on writing: this browser sends it later.");
   if ($("notice").textContent !== shown) $("notice").textContent = shown;
   show_saved();
 }
-const show_saved = () => $("saved").textContent = node.saved ? "Saved" : connected ? "Saving…" : "Kept in this browser";
+const show_saved = () => $("saved").textContent = node.saved ? "Saved" : node.connected ? "Saving…" : "Kept in this browser";
 
 name.value = localStorage.name ?? "";
 name.onchange = () => node.here(localStorage.name = name.value.trim());
 node.addEventListener("progress", show_saved);
-node.addEventListener("refused", ({ detail }) => tell(detail.message));
-node.addEventListener("lost", () => (connected = false, tell()));
+node.addEventListener("refused", ({ detail }) => {
+  tell(detail.message);
+  if (detail.mark) comments.take_back(detail.mark);
+});
+node.addEventListener("lost", () => tell());
 node.addEventListener("found", () => {
-  connected = true;
   tell();
   name.placeholder = node.name;
   node.here(name.value);

@@ -53,15 +53,15 @@ export class Formats {
   /** @param {import("@codemirror/view").ViewUpdate} update */
   update(update) {
     if (update.transactions.some((each) => each.isUserEvent("input")))
-      update.changes.iterChangedRanges((_, __, from, to) => this.#next.forEach((on, name) => this.#set(from, to, name, on)));
+      update.changes.iterChangedRanges((_, __, from, to) => this.#next.forEach((on, name) => this.#set(from, to, name, on, true)));
     if (update.selectionSet) this.#next.clear();
     this.#show();
   }
 
   /** @param {number} from @param {number} to @param {string} name @param {boolean} on */
-  #set(from, to, name, on) {
-    if (on) this.text.mark(from, to, name, { grows: true });
-    else this.text.unmark(from, to, name);
+  #set(from, to, name, on, joins = false) {
+    if (on) this.text.mark(from, to, name, { grows: true, joins });
+    else this.text.unmark(from, to, name, { joins });
   }
 
   /** Whether all of the selection has a mark, or the next text will. @param {string} name */

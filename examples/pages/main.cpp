@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <exception>
 #include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,10 +27,26 @@ struct arguments {
   web::server_options server;
 };
 
-void run(arguments& given) {
+void check(const arguments& given) {
   if (!std::filesystem::exists(given.folder + "/index.html"))
     throw std::invalid_argument(
         fmt::format("'{}' has no index.html: name the folder of your page", given.folder));
+  const std::string& data = given.node.data_dir;
+  if (!data.empty() &&
+      *std::filesystem::relative(std::filesystem::absolute(data), given.folder).begin() != "..")
+    throw std::invalid_argument(
+        fmt::format("pages could read '{}': choose a --data-dir outside of '{}'", data, given.folder));
+  std::set<std::string> names;
+  for (const auto& some : {given.texts, given.counters, given.maps}) {
+    for (const std::string& name : some) {
+      if (!names.insert(name).second)
+        throw std::invalid_argument(fmt::format("'{}' is shared twice: give each object its own name", name));
+    }
+  }
+}
+
+void run(arguments& given) {
+  check(given);
   const web::end_signals signals;
   given.node.gossip.members.emplace();
   given.pages.save = !given.node.data_dir.empty();
@@ -56,9 +73,10 @@ int main(int argc, char** argv) try {
                                                 HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH));
   arguments given;
   app.add_option("folder", given.folder, "Folder with index.html. Pages can read all its files")->required();
-  app.add_option("--text", given.texts, "Names of texts to share, with their marks");
-  app.add_option("--counter", given.counters, "Names of counters to share");
-  app.add_option("--map", given.maps, "Names of maps to share, whose values are strings");
+  app.add_option("--text", given.texts, "Shares a text with its marks; may be repeated")
+      ->allow_extra_args(false);
+  app.add_option("--counter", given.counters, "The same for a counter")->allow_extra_args(false);
+  app.add_option("--map", given.maps, "The same for a map of strings")->allow_extra_args(false);
   app.add_option("--name", given.pages.name, "Name of people who have not entered one")
       ->capture_default_str();
   web::add_options(app, given.node, given.server);

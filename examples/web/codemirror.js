@@ -49,6 +49,10 @@ class Binding {
     const { signal } = this.#end;
     text.addEventListener("change", ({ detail }) => this.#receive(detail.steps, detail.cursor), { signal });
     text.addEventListener("marks", () => this.#show_soon(), { signal });  // also when people have moved
+    // A change beside an unfinished composition would double it. CodeMirror reads its result a moment after its end.
+    const release = () => window.setTimeout(() => view.compositionStarted && view.hasFocus || text.hold(false), pause);
+    view.contentDOM.addEventListener("compositionstart", () => text.hold(true), { signal });
+    for (const type of ["compositionend", "blur"]) view.contentDOM.addEventListener(type, release, { signal });
     this.#show_soon();
   }
 
@@ -70,6 +74,7 @@ class Binding {
   destroy() {
     this.#end.abort();
     clearTimeout(this.#alarm);
+    this.text.hold(false);
   }
 
   /** @param {Step[]} steps @param {number} [cursor] */

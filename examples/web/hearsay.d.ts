@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: BSL-1.0
-import type { Emits, Text } from "./text.js";
+import type { Emits, Mark, Text } from "./text.js";
 export type { Mark, Person, Step, Text } from "./text.js";
 
 /** Connects to the node that has served this page. */
 export function connect(): Node;
 
 /** A request that the node has refused, with its reason and an HTTP status. */
-export class Refused extends Error { status: number }
+export class Refused extends Error {
+  status: number;
+  /** The mark that was refused, if it was one. */
+  mark?: Mark;
+}
 
 /** A connection to a node. Requests wait until the node answers, and each is carried out once. */
 export interface Node extends Emits<{
   /** The connection has broken, or is there again. */
   lost: Event;
   found: Event;
-  /** An edit or a mark was refused. */
+  /** An edit or a mark was refused, or the node has no object with a name. */
   refused: CustomEvent<Refused>;
   /** `saved` may have changed. */
   progress: Event;
@@ -22,6 +26,8 @@ export interface Node extends Emits<{
   readonly me: string;
   /** The name of people who have not entered one. */
   readonly name: string;
+  /** Whether the node answers. */
+  readonly connected: boolean;
   /** Whether the node has all that was done at this page. */
   readonly saved: boolean;
 

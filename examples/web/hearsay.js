@@ -71,6 +71,9 @@ export class Node extends EventTarget {
   /** Whether the node has all that was done at this page. */
   get saved() { return this.#unanswered().length === 0 && ![...this.#objects.values()].some((each) => each.save?.()); }
 
+  /** Whether the node answers. */
+  get connected() { return this.#stream !== 0; }
+
   /** Reports that an edit was refused. */
   refuse(reason, status) { this.dispatchEvent(new CustomEvent("refused", { detail: new Refused(reason, status) })); }
 
@@ -106,7 +109,8 @@ export class Node extends EventTarget {
   /** Asks for the news of all open objects. */
   follow() {
     const wanted = () => Object.fromEntries([...this.#objects].map(([name, each]) => [name, each.seen]));
-    return this.ask(() => ({ do: "follow", stream: this.#stream, objects: wanted() })).catch(() => {});
+    return this.ask(() => ({ do: "follow", stream: this.#stream, objects: wanted() }))
+      .then(({ unknown }) => unknown && this.refuse(unknown, 404), () => {});
   }
   /** Follows an object no longer. Returns false if it was opened anew since. */
   forget(object) { return this.#objects.get(object.name) === object && this.#objects.delete(object.name); }

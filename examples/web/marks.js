@@ -2,7 +2,7 @@
 // The marks of a text in a page: how they follow edits, and cover each other.
 
 /** @typedef {import("./text.js").Mark} Mark */
-/** @typedef {Omit<Mark, "value"> & { value: string | null }} Marking a mark, or its removal */
+/** @typedef {Omit<Mark, "value"> & { value: string | null, joins?: boolean }} Marking a mark, or its removal */
 
 /**
  * Moves a mark with its characters.
@@ -13,6 +13,23 @@ export function follow(mark, [at, removed, inserted]) {
   const moved = (/** @type {number} */ place) => Math.max(place - removed, at) + inserted.length;
   if (mark.from >= at) mark.from = moved(mark.from);
   if (mark.to > at || (mark.to === at && mark.grows)) mark.to = moved(mark.to);
+}
+
+/**
+ * The markings that new text needs at the ends of marks, where erased characters would decide otherwise. It keeps the marks of what it
+ * replaces, and gets none that ends before it and does not grow.
+ * @param {Mark[]} marks before the step
+ * @param {import("./text.js").Step} step
+ * @returns {Marking[]}
+ */
+export function at_ends(marks, [at, removed, inserted]) {
+  const made = { from: at, to: at + inserted.length, joins: true };
+  const replaced = (/** @type {Mark} */ { from, to, grows }) =>
+    removed !== 0 && from <= at && at + (grows ? 1 : removed) <= to && (from === at || to <= at + removed);
+  return inserted === "" ? [] : [
+    ...marks.filter((each) => each.to === at && !each.grows).map(({ name }) => ({ ...made, name, value: null, grows: true })),
+    ...marks.filter(replaced).map((each) => ({ ...each, ...made })),
+  ];
 }
 
 /**

@@ -199,13 +199,17 @@ json open_text::mark(page& by, const json& request) {
   const bool adds = !request.at("value").is_null();
   hearsay::marked_span span{
       .name = request.at("name"), .value = adds ? request.at("value") : "", .grows = request.at("grows")};
-  by.pause();
+  const bool joins = request.value("joins", false);
+  if (!joins) by.pause();
   of_.update_marks([&](hearsay::marks& marks, const hearsay::text& live, hearsay::replica& me) {
     const std::lock_guard lock(mutex_);
     catch_up(live);
     const auto left =
         up_to_date({{from, to - std::min(from, to), ""}}, request.at("at"));  // of its characters
-    if (left.empty()) return;
+    if (left.empty() || from >= to) {
+      if (joins || span.value.empty()) return;
+      throw refused(410, "The marked words were deleted meanwhile. Select others.");
+    }
     span.position = in_characters(left.front().position);
     span.count = in_characters(left.back().position + left.back().removed) - span.position;
     if (adds && spans().dump(-1, ' ', false, json::error_handler_t::replace).size() + span.name.size() +
@@ -213,7 +217,7 @@ json open_text::mark(page& by, const json& request) {
                     most_mark_bytes)
       throw refused(413, fmt::format("The marks of a text can have {} KiB in all. Remove some.",
                                      most_mark_bytes >> 10));
-    by.marks_of(by.who.text).write(marks, live, me, span, adds);
+    by.marks_of(by.who.text).write(marks, live, me, span, adds, joins);
   });
   refresh();
   return {{"seen", version()}};

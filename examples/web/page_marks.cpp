@@ -37,10 +37,12 @@ void mark_history::add(step made) {
 }
 
 void mark_history::write(hearsay::marks& to, const hearsay::text& in, hearsay::replica& me,
-                         const hearsay::marked_span& span, bool adds) {
+                         const hearsay::marked_span& span, bool adds, bool joins) {
   snapshot before(to, in, span);
   const auto delta = adds ? to.add(me, in, span) : to.remove(me, in, span.position, span.count, span.name);
-  if (!delta.is_bottom()) add(std::move(before));
+  if (delta.is_bottom()) return;
+  if (!joins || done_.empty() || done_.back().size() == most_steps) return add({std::move(before)});
+  if (!done_.back().empty()) done_.back().push_back(std::move(before));
 }
 
 bool mark_history::revert(hearsay::marks& to, const hearsay::text& in, hearsay::replica& me, bool redo) {
@@ -49,12 +51,13 @@ bool mark_history::revert(hearsay::marks& to, const hearsay::text& in, hearsay::
   const step old = std::move(from.back());
   from.pop_back();
   step& inverse = (redo ? done_ : undone_).emplace_back();
-  if (!old) return true;
-  const hearsay::marked_span within = old->characters.now(in);
-  inverse.emplace(to, in, within);
-  to.remove(me, in, within.position, within.count, within.name);
-  for (const anchored& each : old->marks) to.add(me, in, each.now(in));
-  return false;
+  for (auto last = old.rbegin(); last != old.rend(); ++last) {
+    const hearsay::marked_span within = last->characters.now(in);
+    inverse.emplace_back(to, in, within);
+    to.remove(me, in, within.position, within.count, within.name);
+    for (const anchored& each : last->marks) to.add(me, in, each.now(in));
+  }
+  return old.empty();
 }
 
 }  // namespace web

@@ -27,9 +27,10 @@ class mark_history {
 
   /// Notes a new step in the history of the text.
   void typed() { add({}); }
-  /// Adds a mark, or takes the marks with its name from its characters.
+  /// Adds a mark, or takes the marks with its name from its characters. One that `joins` is a part of the
+  /// last step.
   void write(hearsay::marks& to, const hearsay::text& in, hearsay::replica& me,
-             const hearsay::marked_span& span, bool adds);
+             const hearsay::marked_span& span, bool adds, bool joins);
   /// Undoes or repeats the next step. Returns true if that is left to the history of the text.
   bool revert(hearsay::marks& to, const hearsay::text& in, hearsay::replica& me, bool redo);
 
@@ -50,7 +51,7 @@ class mark_history {
     anchored characters;
     std::vector<anchored> marks;
   };
-  using step = std::optional<snapshot>;  // nothing: typing
+  using step = std::vector<snapshot>;  // empty: typing, whose marks go and return with their characters
 
   void add(step made);
 

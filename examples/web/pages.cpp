@@ -231,9 +231,8 @@ json pages::ask(std::string_view body) {
 
 json pages::answer(page& by, const json& request) {
   const std::string what = request.at("do");
-  if (what == "follow") {
-    follow(request);
-  } else if (what == "here") {
+  if (what == "follow") return follow(request);
+  if (what == "here") {
     const std::string name = request.at("name"), place = request.value("place", "");
     if (name.size() > most_.name_bytes || place.size() > most_.name_bytes)
       throw refused(413, fmt::format("A name can have {} bytes.", most_.name_bytes));
@@ -249,25 +248,26 @@ json pages::answer(page& by, const json& request) {
   return json::object();
 }
 
-void pages::follow(const json& request) {
+json pages::follow(const json& request) {
   const std::uint64_t number = request.at("stream");
   const auto& wanted = request.at("objects");
   if (wanted.size() > most_.objects)
     throw refused(413, fmt::format("A page can follow {} objects.", most_.objects));
   std::map<std::string, followed> objects;
+  auto said = json::object();
   for (const auto& [name, seen] : wanted.items()) {
     try {
       objects[name] = {find(name), seen};
       objects[name].what->refresh();  // the node may not have reported its last changes yet
-    } catch (const refused&) {
-      // unknown names are left out, so that the others are followed
+    } catch (const refused& error) {  // the others are followed. An object on demand may just be gone
+      if (!make_) said["unknown"] = error.what();
     }
   }
   {
     const std::lock_guard lock(mutex_);
     const auto found = streams_.find(number);
     // The page has a new stream by now. After a restart, another page can have this number.
-    if (found == streams_.end() || found->second.page != request.at("page").get<std::string>()) return;
+    if (found == streams_.end() || found->second.page != request.at("page").get<std::string>()) return said;
     for (auto& [name, each] : objects) {  // the stream may have sent more than the page had received
       const auto old = found->second.objects.find(name);
       if (old != found->second.objects.end() && old->second.what == each.what && each.seen != 0)
@@ -277,6 +277,7 @@ void pages::follow(const json& request) {
   }
   publish_people();
   bell_.ring();
+  return said;
 }
 
 std::map<hearsay::replica_id, std::vector<person>> pages::people() const {

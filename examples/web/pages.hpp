@@ -120,7 +120,7 @@ class pages {
   std::shared_ptr<object> find(const std::string& name);
   void make_room();  // in `made_`
   json answer(page& by, const json& request);
-  void follow(const json& request);
+  json follow(const json& request);
   void publish_people();
 
   hearsay::node& node_;

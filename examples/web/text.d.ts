@@ -11,6 +11,8 @@ export interface Person { key: string; name: string; from: number; to: number }
 export interface Emits<Events> extends EventTarget {
   addEventListener<Type extends keyof Events>(type: Type, listener: (event: Events[Type]) => void, options?: AddEventListenerOptions): void;
   addEventListener(type: string, listener: EventListenerOrEventListenerObject | null, options?: AddEventListenerOptions | boolean): void;
+  removeEventListener<Type extends keyof Events>(type: Type, listener: (event: Events[Type]) => void): void;
+  removeEventListener(type: string, listener: EventListenerOrEventListenerObject | null, options?: EventListenerOptions | boolean): void;
 }
 
 /** A text that many people edit at once. The page keeps each edit and mark until the node has it. */
@@ -36,9 +38,9 @@ export interface Text extends Emits<{
   ready(): Promise<void>;
   /** Replaces a part of the text. An edit that does not fit causes the node's event "refused". */
   edit(at: number, removed: number, inserted: string): void;
-  /** Gives characters a mark. The program has to share the text as a `web::document`. */
-  mark(from: number, to: number, name: string, options?: { value?: string; grows?: boolean }): void;
-  unmark(from: number, to: number, name: string): void;
+  /** Gives characters a mark. The program has to share the text as a `web::document`. One that `joins` the last step is undone with it. */
+  mark(from: number, to: number, name: string, options?: { value?: string; grows?: boolean; joins?: boolean }): void;
+  unmark(from: number, to: number, name: string, options?: { joins?: boolean }): void;
   /** Undoes or repeats the last step of this page. */
   undo(): void;
   redo(): void;

@@ -3,7 +3,7 @@
 "use strict";
 
 import { differences } from "./difference.js";
-import { covered, follow } from "./marks.js";
+import { at_ends, covered, follow } from "./marks.js";
 import { identities, runs_of, steps_between } from "./runs.js";
 
 const characters = (text) => text.length - (text.match(/[\uDC00-\uDFFF]/g)?.length ?? 0);
@@ -33,6 +33,7 @@ export class Text extends EventTarget {
   #news = [];
   #held = false;
   #undone = null;     // the id of the last request to undo or redo
+  #reverts = [];      // such requests wait until the node has everything. A new edit drops them, since they would hit it
   #marks = [];        // of the node: [from, to, name, value, grows], with positions in the layer `node`
   #markings = [];     // of this page, until they are in `#marks`, with positions in the layer `here`
   #marked = null;     // the version with the first of them, or Infinity until the node has answered; null if it was not sent
@@ -67,11 +68,14 @@ export class Text extends EventTarget {
     inserted = well_formed(inserted);
     const [more, room] = [characters(inserted) - characters(value.slice(at, at + removed)), Math.max(this.room, 0)];
     if (more > room) return this.node.refuse(`This does not fit: the text has room for ${room} more characters, not for ${more}.`, 413);
+    const markings = at_ends(this.marks, [at, removed, inserted]);
     const from = this.#cut("here", at);
     const to = this.#cut("here", at + removed);
     for (const piece of this.#pieces.slice(from, to)) piece.here = false;
     if (inserted) this.#pieces.splice(from, 0, { text: inserted, node: false, sent: false, here: true });
     for (const each of this.#markings) follow(each, [at, removed, inserted]);
+    this.#markings.push(...markings);
+    this.#reverts = [];
     this.#tidy();
     this.#send();
   }
@@ -83,14 +87,15 @@ export class Text extends EventTarget {
   }
 
   /** Gives characters a mark. It is sent when the node has all of them. */
-  mark(from, to, name, { value = "", grows = false } = {}) {
+  mark(from, to, name, { value = "", grows = false, joins = false } = {}) {
     if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= this.value.length))
       throw new RangeError(`A mark from ${from} to ${to} is not within the text, which has a length of ${this.value.length}.`);
-    this.#markings.push({ from, to, name, value, grows });
+    this.#markings.push({ from, to, name, value, grows, joins });
+    this.#reverts = [];
     this.#send();
     this.dispatchEvent(new Event("marks"));
   }
-  unmark(from, to, name) { this.mark(from, to, name, { value: null, grows: true }); }
+  unmark(from, to, name, options) { this.mark(from, to, name, { ...options, value: null, grows: true }); }
 
   /** Whether there are changes that were not sent yet, and whether others are on their way. */
   get unsent() { return this.#pieces.some((each) => each.here !== each.sent); }
@@ -302,6 +307,7 @@ export class Text extends EventTarget {
     if (this.#request || this.#asking || this.seen === 0) return;
     if (this.#changed()) this.#deliver();
     else if (this.#markings.length !== 0 && this.#marked === null) this.#deliver_mark();
+    else for (const what of this.#reverts.splice(0)) this.#revert(what);
   }
 
   // A mark that arrives twice changes nothing.
@@ -313,7 +319,7 @@ export class Text extends EventTarget {
     } catch (error) {
       this.#marked = error.status === 409 ? null : 0;
       if (error.status === 409) this.#again();
-      else this.node.dispatchEvent(new CustomEvent("refused", { detail: error }));
+      else this.node.dispatchEvent(new CustomEvent("refused", { detail: Object.assign(error, { mark: this.#markings[0] }) }));
     }
     this.#send();
   }
@@ -356,6 +362,7 @@ export class Text extends EventTarget {
   }
 
   #revert(what) {
+    if (this.save() && this.node.connected) return this.#reverts.push(what);
     const id = this.#undone = this.node.new_id();
     this.node.revert({ do: what, id, object: this.name }).catch((detail) => this.node.dispatchEvent(new CustomEvent("refused", { detail })));
   }

@@ -81,6 +81,47 @@ const steps = {
     await ann.keyboard.type("?");
     await until(bob.text, "😀 The red foxes jumped up. Very high indeed!?");
   },
+  async "a composition is not doubled by what another person types"() {
+    await type_after(ann, "red", "");
+    const keys = await ann.createCDPSession();
+    const compose = (text) => keys.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length });
+    await compose("にほ");
+    await type_after(bob, "up", "wards");
+    await bob.saved();
+    await compose("にほん");
+    await keys.send("Input.insertText", { text: "日本" });
+    for (const page of [ann, bob]) await until(page.text, "😀 The red日本 foxes jumped upwards. Very high indeed!?");
+  },
+  async "words keep the marks of those that they replace"() {
+    await ann.choose("foxes");
+    await ann.keyboard.type("dogs");
+    await both("strong", "dogs");
+  },
+  async "undo waits for the steps before it"() {
+    nodes[0].process.kill("SIGSTOP");
+    await ann.write("high", "#italic");
+    await ann.write("The", "#bold");
+    await ann.control("z");
+    nodes[0].process.kill("SIGCONT");
+    await both("em", "Veryhigh");
+    await both("strong", "dogs");
+  },
+  async "one undo brings back a whole thread"() {
+    await ann.type(".thread textarea", "Reply\n");
+    await both(".thread li p", "OfflineReply");
+    await ann.click(".thread [name=end]");
+    await both(".thread", "");
+    await ann.control("z");
+    await both(".thread li p", "OfflineReply");
+  },
+  async "a comment whose words are gone before it arrives returns to its author"() {
+    await nodes[0].kill();
+    await ann.write("jumped", "#comment", "Late");
+    await ann.choose("jumped");
+    await ann.keyboard.press("Backspace");
+    await nodes[0].start();
+    await until(() => ann.$eval(".thread textarea", (field) => field.value), "Late");
+  },
 };
 for (const [name, run] of Object.entries(steps)) console.log(name), await run();
 await end();

@@ -34,9 +34,11 @@ export class Editor {
     $("text").addEventListener("focus", () => this.#show_reading());
     $("reading").onclick = (event) => this.#write_at(event);
     $("reading").onkeydown = (event) => {
-      if (event.key !== "Enter" || event.target !== $("reading")) return;
-      event.preventDefault();
-      $("text").focus();
+      const { key, target, ctrlKey, metaKey } = event;
+      if (ctrlKey || metaKey || (key.length > 1 && key !== "Enter") || target.matches(key === " " ? "input" : "a")) return;
+      if (key === "Enter") event.preventDefault();
+      event.stopPropagation();
+      $("text").focus();  // a letter is typed there
     };
     $("close").onclick = () => this.close();
     $("remove").onclick = () => act.remove(this.id);
@@ -131,13 +133,24 @@ export class Editor {
       field.setRangeText(on ? "x" : " ", at, at + 1, "end");
       field.dispatchEvent(new Event("input"));
     };
-    $("reading").replaceChildren($("reading").hidden ? "" : render(field.value, check, true));
+    if ($("reading").hidden) return;
+    // Lines that stay keep a click that has begun, and the focus.
+    const [old, now] = [[...$("reading").childNodes], [...render(field.value, check, true).childNodes]];
+    const focused = $("reading").contains(document.activeElement);
+    now.forEach((line, i) => {
+      if (!line.isEqualNode(old[i])) return old[i] ? old[i].replaceWith(line) : $("reading").append(line);
+      const box = line.querySelector?.("input");
+      if (box) old[i].querySelector("input").checked = box.checked;
+    });
+    for (const line of old.slice(now.length)) line.remove();
+    if (focused && document.activeElement === document.body) $("reading").focus();
   }
 
   // A click beside a check box or a link puts the cursor at the end of its line.
   #write_at(event) {
     if (event.target.closest("input, a")) return;
     event.preventDefault();
+    if (String(getSelection()) !== "") return;
     const above = [...$("reading").children].filter((line) => line.getBoundingClientRect().top <= event.clientY);
     const end = $("text").value.split("\n", Math.max(above.length, 1)).join("\n").length;
     $("text").setSelectionRange(end, end);

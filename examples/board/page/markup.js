@@ -25,10 +25,11 @@ export function render(text, check, whole = false) {
       continue;
     }
     const n = count++;
-    const input = make("input", { type: "checkbox", tabindex: -1, onchange: () => check(n, input.checked) });
+    const input = make("input", { type: "checkbox", value: n, tabindex: -1, onchange: () => check(n, input.checked) });
     input.checked = state !== " ";
     shown.append(indent, make("label", { class: "box" }, input, make("span", {}, ...words(line.slice(mark.length)))));
   }
+  if (whole) for (const each of all.querySelectorAll("[tabindex]")) each.tabIndex = 0;
   const left = text.split("\n").length - most_lines;
   if (left > 0) all.append(make("span", { class: "more" }, left === 1 ? "\n… 1 more line" : `\n… ${left} more lines`));
   else if (text.length > most_characters) all.append(make("span", { class: "more" }, "…"));
