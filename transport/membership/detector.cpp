@@ -194,12 +194,19 @@ duration detector::timeout(const suspicion& doubt) const {
   return doubt.own ? slowed(rounded) : 2 * slowed(rounded) + doubt.extra_wait;
 }
 
+// In a slow network, a refutation can take longer than a suspicion. So a slow accuser pings the suspect up to
+// four times within the shortest timeout. An answer restarts the suspicion.
+instant detector::next_check(const suspicion& doubt) const {
+  if (!doubt.own || health_ == 0 || doubt.checks == 4) return due(doubt);
+  return doubt.since + slowed(options_.suspicion_min) * (doubt.checks + 1) / 5;
+}
+
 // The earliest deadline of a probe, a suspicion or the like.
 instant detector::next_judgement() const {
   instant first = next_probe_;
   for (const probe& each : probes_) first = std::min(first, each.due);
   for (const relayed& each : relayed_) first = std::min(first, each.due);
-  for (const auto& [who, each] : suspicions_) first = std::min(first, due(each));
+  for (const auto& [who, each] : suspicions_) first = std::min(first, next_check(each));
   for (const auto& [who, until] : refute_until_) first = std::min(first, until);
   return first;
 }
@@ -246,6 +253,8 @@ void detector::tick(const members& all, instant now) {
     return false;
   });
   for (auto& [who, each] : suspicions_) {
+    for (; due(each) > now && next_check(each) <= now; ++each.checks)
+      send_ping(all, who, static_cast<std::uint32_t>(random_()), true);
     if (due(each) > now) continue;
     want(action::declare_dead, who);
     each.since = now;  // the suspicion ends when the member is dead

@@ -165,7 +165,8 @@ class detector {
     instant since;
     std::size_t accusers = 0;
     bool own = false;
-    duration extra_wait;  // extra time that a node waits if it is not an accuser
+    duration extra_wait;      // extra time that a node waits if it is not an accuser
+    std::int64_t checks = 0;  // pings since `since`; see `next_check`
   };
   struct last_report {  // another member, as last reported
     bool here = false;
@@ -210,6 +211,7 @@ class detector {
   duration slowed(duration span) const { return span * static_cast<std::int64_t>(health_ + 1); }
   duration timeout(const suspicion& doubt) const;
   instant due(const suspicion& doubt) const { return doubt.since + timeout(doubt); }
+  instant next_check(const suspicion& doubt) const;
   instant next_judgement() const;
   void greet_dead(const members& all, std::size_t most);
 
