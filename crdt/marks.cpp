@@ -81,28 +81,22 @@ marks marks::write(replica& by, const text_contents& in, const marked_span& span
   if (from == to) return delta;
   detail::journal::require_sendable(this, span.name, span.value);
 
-  // Writes that the new one covers go, and so do removals that hide nothing afterwards.
-  const std::vector<located_write> earlier = locate(store_, in)[span.name];
-  const auto covered = [&](const located_write& each) {
-    return from <= each.from && each.to <= to && each.overlaps(from, to);
-  };
-  const auto mark_within = [&](std::size_t first, std::size_t end) {
-    return std::ranges::find_if(earlier, [&](const auto& each) {
-      return each.write->value && !covered(each) && each.overlaps(first, end);
-    });
-  };
-  std::vector<dot> replaced;
-  for (const located_write& each : earlier) {
-    if (covered(each) ||
-        (!each.write->value && each.from != each.to && mark_within(each.from, each.to) == earlier.end())) {
+  std::vector<dot> replaced;           // the writes that the new one covers
+  const mark_write* hidden = nullptr;  // a mark that it covers in part
+  auto earlier = locate(store_, in);
+  for (const located_write& each : earlier[span.name]) {
+    if (!each.overlaps(from, to)) continue;
+    if (from <= each.from && each.to <= to) {
       replaced.push_back(each.event);
       delta.context_.insert(each.event);
+    } else if (each.write->value) {
+      hidden = each.write;
     }
   }
 
-  if (const auto hidden = mark_within(from, to); adds || hidden != earlier.end()) {
+  if (adds || hidden) {
     // What is left of a mark keeps its ways: a removal grows wherever the mark does not.
-    const bool grows_left = !adds && !hidden->write->grows(), grows_right = !adds || span.grows;
+    const bool grows_left = !adds && !hidden->grows(), grows_right = !adds || span.grows;
     mark_write made{.name = span.name,
                     .from = in.anchor(from, grows_left ? text_side::left : text_side::right)};
     if (adds) made.value = span.value;
@@ -127,8 +121,16 @@ void detail::dot_marks::collect(text& in, causal_context& removed) {
   text_tree& tree = causal_access::store(in).tree();
   std::vector<dot> over;
   for (const auto& [name, writes] : locate(*this, in)) {
-    for (const auto& [event, write, from, to] : writes) {
-      if (from == to && tree.goes_soon(write->from.neighbour)) over.push_back(event);
+    for (const located_write& each : writes) {
+      // For a while, an undo can bring back its characters, and the mark that it hides can be on its way.
+      const auto marks_there = [&](const auto& other) {
+        return other.write->value && other.overlaps(each.from, each.to);
+      };
+      if (marks_there(each) || std::ranges::any_of(writes, marks_there)) {
+        each.write->idle = 0;
+      } else if (++each.write->idle >= calls_to_stay) {
+        over.push_back(each.event);
+      }
     }
   }
   for (const dot event : over) {

@@ -330,12 +330,8 @@ void text_tree::erase(replica_id by, interval counters) {
 }
 
 void text_tree::keep(dot which) {
-  if (goes_soon(which)) pieces_[find(which)].age = calls_to_stay - 2;
-}
-
-bool text_tree::goes_soon(dot which) const {
-  const auto x = find(which);
-  return x != no_slot && pieces_[x].age >= calls_to_stay - 1;
+  if (const auto x = find(which); x != no_slot)
+    pieces_[x].age = std::min<std::uint8_t>(pieces_[x].age, calls_to_stay - 2);
 }
 
 void text_tree::collect(causal_context& removed) {

@@ -47,7 +47,11 @@ class answers::finding {
 
   const object_key& key() const { return asked_.object; }
 
+  /// Whether the program has interrupted the last step.
+  bool pauses() const { return pauses_ != 0; }
+
   bool step(const object_table& objects, const expiry& expired) {
+    earlier_pauses_ = std::exchange(pauses_, 0);
     const object_table::entry* const mine = objects.find(key());
     if (!mine || key().type == 0) return true;
     if (!mine->state) return add_waiting(mine->waiting.all());
@@ -80,6 +84,12 @@ class answers::finding {
     return true;
   }
 
+  bool interrupted() {
+    const bool begun = hash_.version() || summed_ != cursor();
+    pauses_ = earlier_pauses_ + 1;
+    return (!begun || pauses_ > object::most_pauses) && without_parts(piece::extent::none);
+  }
+
   // The deltas of an object that the program has not opened.
   bool add_waiting(const std::vector<set_aside_delta>& waiting) {
     made_.open = false;
@@ -93,7 +103,7 @@ class answers::finding {
     if (asked_.sum == object::no_content) {  // a new node, for which no hash is needed
       if (state.empty()) return true;
     } else {
-      if (!state.add_hash(hash_, expired)) return without_parts(piece::extent::none);
+      if (!state.add_hash(hash_, expired)) return interrupted();
       if (!hash_.value()) return false;
       if (hash_.value() == asked_.sum || hash_.value() == object::no_content) return true;
     }
@@ -119,15 +129,14 @@ class answers::finding {
   }
 
   bool subtract_sums(const object& state, const expiry& expired) {
-    if (!state.add_sums(summed_, asked_.pieces, tallies_, expired)) return without_parts(piece::extent::none);
+    if (!state.add_sums(summed_, asked_.pieces, tallies_, expired)) return interrupted();
     if (!summed_.end) return false;
     for (std::size_t i = 0; i < tallies_.size(); ++i) tallies_[i].sum -= asked_.sums[i];
     return std::ranges::all_of(tallies_, [](const strips::tally& each) { return each.sum == 0; });
   }
 
   bool add_difference(const object& state, const expiry& expired) {
-    if (!state.add_difference(at_, asked_.pieces, tallies_, expired, made_.parts))
-      return without_parts(piece::extent::none);
+    if (!state.add_difference(at_, asked_.pieces, tallies_, expired, made_.parts)) return interrupted();
     if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less
     for (std::size_t i = 0; at_.end && i < tallies_.size(); ++i) {
       if (tallies_[i].open) made_.unequal.push_back(static_cast<std::uint32_t>(i));
@@ -140,8 +149,9 @@ class answers::finding {
   piece made_;
   std::size_t room_, most_;
   std::vector<strips::tally> tallies_;
-  cursor summed_;  // how far `tallies_` are
-  cursor at_;      // how far the parts are
+  cursor summed_;                             // how far `tallies_` are
+  cursor at_;                                 // how far the parts are
+  unsigned pauses_ = 0, earlier_pauses_ = 0;  // in a row, with and before the last step
 };
 
 /// An answer that is not complete yet.
@@ -166,7 +176,10 @@ class answers::draft {
     }
     const object_table& objects = shared_.ledger.objects();
     try {
-      if (!current_->step(objects, shared_.ledger.expired(asked_.time))) return false;
+      if (!current_->step(objects, shared_.ledger.expired(asked_.time))) {
+        if (current_->pauses()) due = now + object::step_pause;
+        return false;
+      }
       if (auto found = current_->take(objects, now)) add(std::move(*found));
     } catch (const std::exception& error) {  // from the object's type; the peer continues with the next one
       shared_.events.add(event_kind::too_large, asker_, current_->key().name,
@@ -178,7 +191,10 @@ class answers::draft {
     return false;
   }
 
+  replica_id asker() const { return asker_; }
+
   chunk made;
+  instant due{0};  ///< when the next step is
 
  private:
   // The objects in the questions, and those of which the asker does not know, come in one order.
@@ -215,27 +231,32 @@ answers::~answers() = default;
 
 void answers::on_fetch(peer& from, fetch body, instant now) {
   check(body);
-  const auto begun = drafts_.find(from.id);
-  const bool repeated = begun != drafts_.end() && begun->second->made.number == body.number;
-  if (repeated || !shared_.peers.may_answer(from, now)) return;
+  const auto begun = std::ranges::find(drafts_, from.id, &draft::asker);
+  if (begun != drafts_.end()) {
+    if (begun->made.number == body.number) return;
+    drafts_.erase(begun);
+  }
+  if (!shared_.peers.may_answer(from, now)) return;
   shared_.ledger.flush(now);  // every update that leaves this node must be in a numbered batch
-  drafts_[from.id] = std::make_unique<draft>(shared_, from.id, std::move(body));
-  work_for(from.id, now);
+  work_on(drafts_.emplace(drafts_.end(), shared_, from.id, std::move(body)), now);
 }
 
 void answers::tick(instant now) {
-  if (drafts_.empty()) return;
-  const auto next = drafts_.upper_bound(served_);
-  served_ = (next == drafts_.end() ? drafts_.begin() : next)->first;
-  work_for(served_, now);
+  const auto oldest = std::ranges::find_if(drafts_, [now](const draft& each) { return each.due <= now; });
+  if (oldest != drafts_.end()) work_on(oldest, now);
 }
 
-void answers::work_for(replica_id asker, instant now) {
-  for (std::size_t left = object::steps_at_once; !drafts_.at(asker)->step(now);) {
-    if (--left == 0) return;
+instant answers::next() const {
+  return drafts_.empty() ? instant::max() : std::ranges::min_element(drafts_, {}, &draft::due)->due;
+}
+
+void answers::work_on(std::list<draft>::iterator answer, instant now) {
+  for (std::size_t left = object::steps_at_once; !answer->step(now);) {
+    if (--left == 0 || answer->due > now) return;
   }
-  chunk made = std::move(drafts_.extract(asker).mapped()->made);
-  peer* const to = shared_.peers.find(asker);
+  chunk made = std::move(answer->made);
+  peer* const to = shared_.peers.find(answer->asker());
+  drafts_.erase(answer);
   if (!to) return;
   std::size_t size = 0;
   for (const piece& each : made.pieces) size += payload(each);

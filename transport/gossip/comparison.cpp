@@ -137,7 +137,7 @@ void comparison::ask(instant now) {
   }
   my.retry = now;
   for (std::size_t left = object::steps_at_once; !compose(*my.next, now);) {
-    if (--left == 0) return;
+    if (--left == 0 || my.retry > now) return;
   }
   fetch body = std::move(my.next->body);
   my.next.reset();
@@ -170,7 +170,14 @@ bool comparison::compose(draft& next, instant now) {
     next.last = asked->object;
     next.current = survey{.asked = std::move(*asked)};
   }
-  const ready is = prepare(*next.current, shared_.ledger.expired(next.body.time), now);
+  survey& work = *next.current;
+  const ready is = prepare(work, shared_.ledger.expired(next.body.time), now);
+  if (is == ready::busy && (work.hash.version() || work.at != cursor()) &&
+      work.pauses++ < object::most_pauses) {
+    run_->retry = now + object::step_pause;
+    return false;
+  }
+  work.pauses = 0;
   if (is == ready::not_yet) return false;
   question asked = std::move(next.current->asked);
   next.current.reset();

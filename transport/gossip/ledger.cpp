@@ -417,7 +417,7 @@ bool ledger::replace(const object_key& key, object& fresh, const causal_context&
   });
   if (!recalled.covers(others)) return false;
   mine->state->replace(fresh);
-  objects_.changed(key);
+  objects_.replaced(key);
   if (recorder_) recorder_->copied();
   objects_.set_lacks(key, {}, now);
   return true;

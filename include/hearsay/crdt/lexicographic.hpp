@@ -254,7 +254,9 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
  private:
   detail::component<B> component() const {
     static const summary_key key({});
-    return {second_, static_cast<std::uint64_t>(summary_of(first_, {}, key))};
+    // The shifts of nested pairs add up, so each depth hashes in its own way.
+    const auto first = static_cast<std::uint64_t>(summary_of(first_, {}, key));
+    return {second_, static_cast<std::uint64_t>(key(place_fields, first))};
   }
 
   // A part of the second component as a part of this pair.

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <type_traits>
 #include <vector>
 
@@ -43,10 +44,13 @@ struct mark_write {
   text_anchor from{};
   std::optional<text_anchor> to{};  // nothing: the end of the text
   std::uint64_t rank = 0;           // higher than that of all writes to the name that its writer saw
+  mutable std::uint8_t idle = 0;    // for how many calls of `collect` on this replica it has had no effect
 
   bool grows() const noexcept { return !to || !to->after; }
 
-  friend bool operator==(const mark_write&, const mark_write&) = default;
+  friend bool operator==(const mark_write& a, const mark_write& b) {
+    return std::tie(a.name, a.value, a.from, a.to, a.rank) == std::tie(b.name, b.value, b.from, b.to, b.rank);
+  }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(CEREAL_NVP(name), CEREAL_NVP(value), CEREAL_NVP(from), CEREAL_NVP(to), CEREAL_NVP(rank));
@@ -55,7 +59,7 @@ struct mark_write {
 
 /// The store of marks.
 struct dot_marks : dot_values<mark_write> {
-  /// Keeps the tombstones at which marks begin or end, and removes the marks whose text was erased long ago.
+  /// Keeps the tombstones at which marks begin or end, and removes the writes that have long had no effect.
   void collect(text& in, causal_context& removed);
   /// A text that does not know of its marks would forget where they are.
   template <class Never = void>

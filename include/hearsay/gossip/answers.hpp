@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <map>
-#include <memory>
+#include <list>
 
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/resources.hpp>
@@ -22,20 +21,19 @@ class answers {
   /// Begins an answer, and sends it at once if it takes few steps. Throws `decode_error` if the questions are
   /// malformed.
   void on_fetch(peer& from, fetch body, instant now);
-  /// Continues the answer that has waited longest.
+  /// Continues the oldest answer. If all took turns, all their peers could lose patience.
   void tick(instant now);
   /// When `tick` must be called next.
-  instant next() const { return drafts_.empty() ? instant::max() : instant{0}; }
+  instant next() const;
 
  private:
   class finding;
   class draft;
 
-  void work_for(replica_id asker, instant now);
+  void work_on(std::list<draft>::iterator answer, instant now);
 
   resources shared_;
-  std::map<replica_id, std::unique_ptr<draft>> drafts_;
-  replica_id served_{};  // by the last tick
+  std::list<draft> drafts_;
 };
 
 }  // namespace hearsay::gossip

@@ -72,6 +72,7 @@ class comparison {
     question asked{};
     cursor at{};
     std::vector<strips::tally> tallies{};
+    unsigned pauses = 0;  // in a row, while the program uses the object
   };
   // The next fetch, while this node adds its questions.
   struct draft {

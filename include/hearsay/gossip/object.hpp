@@ -122,6 +122,10 @@ class object {
   /// @{
   /// How many steps the engine makes before it turns to other work.
   static constexpr std::size_t steps_at_once = 8;
+  /// If the program interrupts the steps, the engine tries again after this pause.
+  static constexpr duration step_pause = std::chrono::milliseconds(5);
+  /// After this many pauses in a row, it drops the steps so far, and turns to other objects.
+  static constexpr unsigned most_pauses = 40;
   /// Hashes the next entries. Also false if encoding them throws.
   virtual bool add_hash(state_hash& to, const expiry& expired) const = 0;
   /// Adds events that the state has seen.

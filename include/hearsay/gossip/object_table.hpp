@@ -172,6 +172,11 @@ class object_table {
   void changed(const object_key& key) {
     if (limits_.storage) changed_.insert(key);
   }
+  /// The same for an object with a new state. A peer that is reading it has to begin again; see `strays`.
+  void replaced(const object_key& key) {
+    changed(key);
+    ++strays_;
+  }
   /// The objects that have changed since the last call, and those that are gone. Empty without a storage.
   std::set<object_key> take_changed() { return std::exchange(changed_, {}); }
   /// The size of all deltas that are set aside.

@@ -157,6 +157,20 @@ TEST_CASE("a state that asks another one for what it lacks becomes their join") 
   }
 }
 
+TEST_CASE("nested pairs with swapped first components have no event in common") {
+  const auto make = [](int outer, int inner) {
+    replica me(replica_id{1});
+    lexicographic<max_register<int>, lexicographic<max_register<int>, or_set<int>>> x;
+    x.advance([&](auto& term) { term.raise(me, outer); });
+    x.update([&](auto& pair) {
+      pair.advance([&](auto& term) { term.raise(me, inner); });
+      pair.update([&](auto& set) { set.add(me, outer); });
+    });
+    return x;
+  };
+  CHECK(after_asking(make(1, 2), make(2, 1), 2, 100) == make(2, 1));
+}
+
 TEST_CASE("what is dead in a part of a composite type can wait for the end") {
   using term = lexicographic<max_register<int>, mv_register<int>>;
   replica me;

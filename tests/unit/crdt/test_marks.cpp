@@ -50,35 +50,36 @@ struct writer {
 
 TEST_CASE("marks merge as in the examples of Peritext") {
   writer alice(1, "The fox jumped."), bob(2, alice);
-  std::string expected;
+  const auto merge_to = [&](const std::string& expected) {
+    alice.x.merge(bob.x), bob.x.merge(alice.x);
+    CHECK(alice.shown() == expected);
+    CHECK(bob.shown() == expected);
+  };
   SECTION("text that is inserted into a span concurrently has its mark") {
     alice.mark(0, 15, "bold"), bob.type(4, "brown ");
-    expected = "bold(The brown fox jumped.)";
+    merge_to("bold(The brown fox jumped.)");
   }
   SECTION("equal marks that overlap become one") {
     alice.mark(0, 7, "bold"), bob.mark(4, 11, "bold");
-    expected = "bold(The fox jumped.)";
+    merge_to("bold(The fox jumped.)");
   }
   SECTION("marks with different names overlap") {
     alice.mark(0, 7, "comment 1"), bob.mark(4, 11, "comment 2");
-    expected = "comment 1(The fox)comment 2(fox jumped.)";
+    merge_to("comment 1(The fox)comment 2(fox jumped.)");
   }
   SECTION("of two values, one counts where they overlap") {
     alice.mark(0, 7, "colour", " red"), bob.mark(4, 11, "colour", " blue");
-    expected = "colour red(The )colour blue(fox jumped.)";
+    merge_to("colour red(The )colour blue(fox jumped.)");
   }
   SECTION("bold grows at its end only") {
     alice.mark(4, 10, "bold"), bob.type(14, " over"), bob.type(4, "quick ");
-    expected = "bold(fox jumped over)";
+    merge_to("bold(fox jumped over)");
   }
   SECTION("a link does not grow, also where it was cut") {
     alice.mark(0, 15, "link"), alice.unmark(3, 5, "link");
     for (const std::size_t position : {15u, 8u, 3u, 0u}) bob.type(position, "+");
-    expected = "link(The)link(jumped.)";
+    merge_to("link(The)link(jumped.)");
   }
-  alice.x.merge(bob.x), bob.x.merge(alice.x);
-  CHECK(alice.shown() == expected);
-  CHECK(bob.shown() == expected);
 }
 
 TEST_CASE("marks agree with a model in which each character has its own") {
@@ -113,19 +114,40 @@ TEST_CASE("marks agree with a model in which each character has its own") {
 TEST_CASE("marks leave nothing behind") {
   writer alice(1, "The fox jumped.");
   alice.mark(4, 3, "bold");
-  SECTION("when they are removed") { alice.unmark(5, 1, "bold"), alice.unmark(4, 3, "bold"); }
+  SECTION("when they are removed") {
+    alice.unmark(5, 1, "bold"), alice.unmark(4, 3, "bold");
+    CHECK(alice.x->marks.empty());
+  }
+  SECTION("when a removal has lost its characters") {
+    alice.mark(0, 15, "link"), alice.unmark(4, 3, "link"), alice.type(4, "", 3), alice.unmark(0, 12, "link");
+    for (int i = 0; i < 6; ++i) alice.x.collect();
+    CHECK(alice.x->marks.empty());
+  }
   SECTION("when their text was erased long ago") {
     const text_anchor begin = alice.x->body.anchor(4, text_side::right);
     alice.type(3, "", 12);
     for (int i = 0; i < 8; ++i) alice.x.collect();
     CHECK_FALSE(alice.x->body.position(begin));
+    CHECK(alice.x->marks.empty());
   }
-  CHECK(alice.x->marks.empty());
+}
+
+TEST_CASE("a removal that arrives before its mark stays") {
+  writer alice(1, "The fox jumped."), bob(2, alice);
+  alice.mark(0, 7, "bold");
+  bob.x.merge(alice.x.update(&article::marks,
+                             [&](marks& all) { all.remove(alice.me, alice.x->body, 3, 1, "bold"); }));
+  bob.mark(14, 1, "bold");
+  bob.x.collect();
+  alice.x.merge(bob.x);
+  CHECK(alice.shown() == "bold(The)bold(fox)bold(.)");
 }
 
 TEST_CASE("a mark returns with its text") {
   writer alice(1, "The fox jumped.");
-  alice.mark(4, 3, "link");
+  alice.mark(3, 4, "link");
+  alice.type(3, "", 1);
+  for (int i = 0; i < 20; ++i) alice.x.collect();  // it begins at an old tombstone
   alice.type(2, "", 8);
   alice.x.collect();
   CHECK(alice.shown().empty());

@@ -154,4 +154,28 @@ TEST_CASE("one difference in a large object takes four questions and 2 kB") {
       [](auto& both, auto& me) { both.template update<1>([&](auto& all) { all.remove(me, 7); }); }));
 }
 
+/// The mutex of an object that the program uses at every fifth attempt of the engine.
+struct often_taken : gossip::no_mutex {
+  bool try_lock() { return ++attempts % 5 != 0; }
+  unsigned attempts = 0;
+};
+
+TEST_CASE("a comparison ends although the program interrupts its steps again and again") {
+  network net(7);
+  auto options = network::defaults(2);
+  options.log_bytes = 0;
+  options.audit_interval = 0s;
+  for (int i = 0; i < 2; ++i) net.add(options);
+  const auto here = net[0].open<g_set<int>, often_taken>("x"),
+             there = net[1].open<g_set<int>, often_taken>("x");
+  for (const int count : {30'000, 30'001}) {  // eight steps
+    const auto fill = [&](auto& all, auto& me) {
+      for (int i = 0; i < count; ++i) all.add(me, i);
+    };
+    net[0].update(here, fill, net.now());
+    net.run_for(3s);
+    CHECK(there->read([](const auto& all) { return std::ssize(all); }) == count);
+  }
+}
+
 }  // namespace comparison_test

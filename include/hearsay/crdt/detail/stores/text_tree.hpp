@@ -140,8 +140,6 @@ class text_tree {
   void collect(causal_context& removed);
   /// Lets a tombstone survive the next call of `collect`. O(log n).
   void keep(dot which);
-  /// Whether a dot is a tombstone that the next call can remove. O(log n).
-  bool goes_soon(dot which) const;
 
   /// The place for text that replaces `replaced` characters from a position on. It is never beside an old
   /// tombstone, because another replica may have removed that one. O(log n), and O(n) beside tombstones.
