@@ -33,7 +33,7 @@ export class Text extends EventTarget {
   #news = [];
   #held = false;
   #undone = null;     // the id of the last request to undo or redo
-  #reverts = [];      // such requests wait until the node has everything. A new edit drops them, since they would hit it
+  #reverts = [];      // such requests wait until the node has the marks before them. A new edit drops them, since they would hit it
   #marks = [];        // of the node: [from, to, name, value, grows], with positions in the layer `node`
   #markings = [];     // of this page, until they are in `#marks`, with positions in the layer `here`
   #marked = null;     // the version with the first of them, or Infinity until the node has answered; null if it was not sent
@@ -362,7 +362,7 @@ export class Text extends EventTarget {
   }
 
   #revert(what) {
-    if (this.save() && this.node.connected) return this.#reverts.push(what);
+    if (this.node.connected && this.#markings.some((each) => !each.joins)) return this.#reverts.push(what);
     const id = this.#undone = this.node.new_id();
     this.node.revert({ do: what, id, object: this.name }).catch((detail) => this.node.dispatchEvent(new CustomEvent("refused", { detail })));
   }
