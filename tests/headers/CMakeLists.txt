@@ -7,6 +7,9 @@ list(FILTER headers EXCLUDE REGEX "/detail/|/laws/types/")  # the latter are par
 if(NOT HEARSAY_WITH_NODE)
   list(FILTER headers EXCLUDE REGEX "^hearsay/node")
 endif()
+if(HEARSAY_TEST_CI)
+  list(FILTER headers EXCLUDE REGEX "/.*/")  # leaves the header of each module
+endif()
 set(sources "")
 foreach(header IN LISTS headers)
   string(REGEX REPLACE "hpp$" "cpp" source ${CMAKE_CURRENT_BINARY_DIR}/${header})

@@ -7,8 +7,9 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 1)
 hearsay_add_unit_test(laws hearsay::laws)
 
 if(HEARSAY_TEST_ALL)
-  hearsay_add_test(laws_of_compositions LIBS hearsay::laws TIMEOUT 3600
-                   SOURCES compositions/composed.cpp compositions/more.cpp compositions/or_map.cpp compositions/records.cpp
-                           compositions/sequences.cpp)
+  hearsay_add_test(laws_of_compositions LIBS hearsay::laws TIMEOUT 3600 SOURCES compositions/more.cpp compositions/or_map.cpp)
+  if(NOT HEARSAY_TEST_CI)
+    target_sources(laws_of_compositions PRIVATE compositions/composed.cpp compositions/records.cpp compositions/sequences.cpp)
+  endif()
   set_tests_properties(laws_of_compositions PROPERTIES COST 3)
 endif()
