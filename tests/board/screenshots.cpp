@@ -142,7 +142,7 @@ int main(int argc, char** argv) {
   one.until("document.querySelectorAll('.note').length === 5");
   name("Bob");
   edit("Paint the fence");
-  one.type("#text", "\n- [ ] Look for the ladder");
+  one.type("#text", "\nLook for the ladder");
   one.window(1280, 760);
   light(true);
   one.open(ann.address());
