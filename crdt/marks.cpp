@@ -95,7 +95,7 @@ marks marks::write(replica& by, const text_contents& in, const marked_span& span
   }
 
   if (adds || hidden) {
-    // What is left of a mark keeps its ways: a removal grows wherever the mark does not.
+    // The removal covers new text at its ends, except directly after a mark that grows.
     const bool grows_left = !adds && !hidden->grows(), grows_right = !adds || span.grows;
     mark_write made{.name = span.name,
                     .from = in.anchor(from, grows_left ? text_side::left : text_side::right)};

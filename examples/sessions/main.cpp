@@ -53,6 +53,8 @@ class session_store {
     auto found = sessions_.read([&](const sessions& all) -> std::optional<std::string> {
       const auto* const one = all.get(id);
       if (one == nullptr || one->get() == nullptr) return std::nullopt;
+      if (one->until().passed(hearsay::system_milliseconds()))
+        return std::nullopt;  // the node removes it soon
       late = one->until().passed(hearsay::system_milliseconds() +
                                  static_cast<std::uint64_t>(idle_.count()) * 9 / 10);
       return *one->get();

@@ -13,7 +13,7 @@ function(hearsay_page target header)
   target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endfunction()
 
-add_library(hearsay_web STATIC guard.cpp object.cpp open_text.cpp page_marks.cpp pages.cpp server.cpp)
+add_library(hearsay_web STATIC guard.cpp object.cpp open_text.cpp mark_history.cpp pages.cpp server.cpp)
 hearsay_program(hearsay_web)
 hearsay_page(hearsay_web hearsay_js.hpp hearsay.js text.js difference.js marks.js runs.js field.js)
 target_include_directories(hearsay_web PUBLIC ${PROJECT_SOURCE_DIR}/examples)

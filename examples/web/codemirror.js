@@ -39,13 +39,14 @@ class Binding {
   decorations = Decoration.none;
   #end = new AbortController();
   #alarm = 0;
-  #equal = false;  // whether the view shows the text
+  #equal;  // whether the view shows the text
 
   /** @param {EditorView} view @param {Text} text @param {Style} style */
   constructor(view, text, style) {
     this.view = view;
     this.text = text;
     this.style = style;
+    this.#equal = view.state.doc.toString() === text.value;
     const { signal } = this.#end;
     text.addEventListener("change", ({ detail }) => this.#receive(detail.steps, detail.cursor), { signal });
     text.addEventListener("marks", () => this.#show_soon(), { signal });  // also when people have moved
@@ -97,8 +98,7 @@ class Binding {
     clearTimeout(this.#alarm);
     this.#alarm = window.setTimeout(() => {
       const { from, to } = this.view.state.selection.main;
-      if (this.text.sending) this.#select_soon();
-      else this.text.select(from, to);
+      this.text.select(from, to);
     }, pause);
   }
 

@@ -99,7 +99,7 @@ export class Node extends EventTarget {
 
   /** Sends a request to undo or repeat something. Takes back here what was typed a moment ago, and is not on its way yet. */
   async revert(request) {
-    if (this.#stream === 0) throw new Refused("This is possible again when the node answers.", 503);
+    if (!this.connected) throw new Refused("This is possible again when the node answers.", 503);
     const typed = [...this.#objects.values()].filter((each) => each.unsent);
     if (typed.length !== 0 && request.do === "redo") return {};
     for (const each of typed) each.retract();
@@ -121,7 +121,7 @@ export class Node extends EventTarget {
   #open(name, make) {
     if (!this.#objects.has(name)) {
       this.#objects.set(name, make());
-      if (this.#stream !== 0) this.follow();
+      if (this.connected) this.follow();
     }
     this.#objects.get(name).open = true;
     return this.#objects.get(name);

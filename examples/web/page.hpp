@@ -11,8 +11,8 @@
 
 #include <hearsay/crdt/text_history.hpp>
 
+#include "mark_history.hpp"
 #include "object.hpp"
-#include "page_marks.hpp"
 #include "person.hpp"
 
 namespace web {

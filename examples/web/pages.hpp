@@ -17,6 +17,7 @@
 
 #include <hearsay/crdt/lww_map.hpp>
 #include <hearsay/crdt/pn_counter.hpp>
+#include <hearsay/crdt/product.hpp>
 #include <hearsay/crdt/text.hpp>
 #include <hearsay/node.hpp>
 
@@ -26,6 +27,13 @@
 #include "person.hpp"
 
 namespace web {
+
+struct document_fields {
+  hearsay::text text;
+  hearsay::marks marks;
+};
+/// A text that pages can mark.
+using document = hearsay::product<document_fields>;
 
 struct pages_options {
   std::string name = "somebody";  ///< the name of people who have not entered one

@@ -34,6 +34,7 @@ export class Text extends EventTarget {
   #held = false;
   #undone = null;     // the id of the last request to undo or redo
   #reverts = [];      // such requests wait until the node has the marks before them. A new edit drops them, since they would hit it
+  #selection = null;  // waits until the node has the edits before it
   #marks = [];        // of the node: [from, to, name, value, grows], with positions in the layer `node`
   #markings = [];     // of this page, until they are in `#marks`, with positions in the layer `here`
   #marked = null;     // the version with the first of them, or Infinity until the node has answered; null if it was not sent
@@ -75,6 +76,7 @@ export class Text extends EventTarget {
     if (inserted) this.#pieces.splice(from, 0, { text: inserted, node: false, sent: false, here: true });
     for (const each of this.#markings) follow(each, [at, removed, inserted]);
     this.#markings.push(...markings);
+    this.#selection = null;  // the node puts the cursor behind each change
     this.#reverts = [];
     this.#tidy();
     this.#send();
@@ -120,7 +122,8 @@ export class Text extends EventTarget {
 
   /** Shows others the selection at this page. */
   async select(from, to) {
-    if (this.#changed() || this.seen === 0) return;  // the node puts the cursor behind each change
+    this.#selection = this.#changed() ? { from, to, grows: from === to } : null;
+    if (this.#selection || this.seen === 0) return;
     await this.node.ask(() => ({ do: "select", object: this.name, at: this.seen, from: this.#to("node", from), to: this.#to("node", to) })).catch(() => {});
   }
 
@@ -162,7 +165,7 @@ export class Text extends EventTarget {
   #changed() { return this.#request !== null || this.#pieces.some((each) => each.here !== each.node); }
 
   #tell(steps, cursor) {
-    for (const step of steps) for (const each of this.#markings) follow(each, step);
+    for (const step of steps) for (const each of this.#markings.concat(this.#selection ?? [])) follow(each, step);
     this.dispatchEvent(new CustomEvent("change", { detail: { steps, cursor } }));
   }
 
@@ -305,12 +308,13 @@ export class Text extends EventTarget {
     this.node.dispatchEvent(new Event("progress"));
     if (!this.save() && !this.open && this.node.forget(this)) this.node.ask({ do: "leave", object: this.name }).catch(() => {});
     if (this.#request || this.#asking || this.seen === 0) return;
+    if (this.#selection && this.open && !this.#changed()) this.select(this.#selection.from, this.#selection.to);
     if (this.#changed()) this.#deliver();
     else if (this.#markings.length !== 0 && this.#marked === null) this.#deliver_mark();
     else for (const what of this.#reverts.splice(0)) this.#revert(what);
   }
 
-  // A mark that arrives twice changes nothing.
+  // The page may send a mark twice. The second one replaces the first.
   async #deliver_mark() {
     const request = { do: "mark", object: this.name, at: this.seen, ...this.#markings[0] };
     this.#marked = Infinity;

@@ -2,10 +2,11 @@
 #include <httplib.h>
 
 #include <chrono>
-#include <functional>
 #include <string>
-#include <thread>
 #include <vector>
+
+#include <hearsay/crdt.hpp>
+#include <hearsay/node.hpp>
 
 #include "example.hpp"
 #include "program.hpp"
@@ -17,24 +18,22 @@ namespace sessions_test {
 using namespace std::chrono_literals;
 const std::string executable = testing::example("sessions");
 
-namespace {
-
-bool in_time(const std::function<bool()>& done) {
-  for (const auto end = std::chrono::steady_clock::now() + 60s; std::chrono::steady_clock::now() < end;) {
-    if (done()) return true;
-    std::this_thread::sleep_for(10ms);
-  }
-  return false;
-}
-
-}  // namespace
-
 TEST_CASE("web servers share the sessions of their users") {
   std::vector<std::string> ports;
   for (int i = 0; i < 4; ++i) ports.push_back(std::to_string(testing::free_port()));
   const testing::program first({executable, ports[0], ports[2], ports[3], "--idle", "3"});
   const testing::program second({executable, ports[1], ports[3], ports[2], "--idle", "3"});
   httplib::Client one("127.0.0.1", std::stoi(ports[0])), two("127.0.0.1", std::stoi(ports[1]));
+  // A request would extend a session, so a third node watches it end.
+  hearsay::node watcher({.seeds = {"tcp://127.0.0.1:" + ports[2], "tcp://127.0.0.1:" + ports[3]}});
+  const auto sessions =
+      watcher.open<hearsay::or_map<std::string, hearsay::lww_field<std::string>>>("sessions");
+  const auto in_time = [](const auto& done) {  // each request waits for its answer
+    for (const auto end = std::chrono::steady_clock::now() + 60s; std::chrono::steady_clock::now() < end;) {
+      if (done()) return true;
+    }
+    return false;
+  };
   REQUIRE(in_time([&] { return one.Get("/") && two.Get("/"); }));
   CHECK(two.Get("/")->status == 401);
 
@@ -56,12 +55,15 @@ TEST_CASE("web servers share the sessions of their users") {
 
   const auto forgotten = sign_in();
   CHECK(in_time([&] { return here(two, forgotten); }));
-  const auto used = std::chrono::steady_clock::now();
-  while (std::chrono::steady_clock::now() < used + 4s) {  // each request extends it
-    REQUIRE(here(two, forgotten));
-    std::this_thread::sleep_for(100ms);
-  }
-  std::this_thread::sleep_for(3s + 500ms);
+  const std::string id = forgotten.begin()->second.substr(std::string("session=").size());
+  const auto ends = [&] {
+    return sessions.read([&](const auto& all) {
+      return all.contains(id) ? all.get(id)->until() : hearsay::deadline::from_milliseconds(0);
+    });
+  };
+  REQUIRE(watcher.wait_for(60s, [&] { return sessions.contains(id); }));
+  CHECK(in_time([&, before = ends()] { return here(two, forgotten) && ends() > before; }));
+  REQUIRE(watcher.wait_for(60s, [&] { return !sessions.contains(id); }));
   CHECK(!here(one, forgotten));
 }
 

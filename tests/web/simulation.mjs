@@ -211,6 +211,15 @@ async function run(seed) {
 }
 
 const cases = {
+  async "others see a selection that a person makes while an edit is on its way"() {
+    const [ann, bob] = [new Page(0), new Page(0)];
+    await settle(ann, bob);
+    ann.type(0, "one two");
+    ann.text.select(0, 3);
+    await settle(ann, bob);
+    assert.deepEqual(bob.text.others.map(({ from, to }) => [from, to]), [[0, 3]]);
+    return "one two";
+  },
   async "two people type at one place within a phrase while a node restarts"() {
     const [ann, bob] = [new Page(0), new Page(1)];
     ann.type(0, "Bring bread, cheese");

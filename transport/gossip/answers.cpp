@@ -108,7 +108,8 @@ class answers::finding {
       if (hash_.value() == asked_.sum || hash_.value() == object::no_content) return true;
     }
     auto all = state.part(at_, small_object);
-    if (!all || !at_.end) return without_parts(all ? piece::extent::more : piece::extent::none);
+    if (!all) return interrupted();
+    if (!at_.end) return without_parts(piece::extent::more);
     made_.has = piece::extent::whole;
     add(std::move(*all));
     return true;

@@ -12,7 +12,6 @@ constexpr unsigned most_tries = 3;   // of a question
 constexpr unsigned most_passes = 5;  // while the peer itself copies objects
 constexpr unsigned most_splits = 8;  // of the questions about an object, until a copy is cheaper
 constexpr duration retry_min = std::chrono::milliseconds(250);
-constexpr duration busy_pause = std::chrono::milliseconds(5);     // while the program uses an object
 constexpr duration pull_pause = std::chrono::milliseconds(100);   // between requests for the last batches
 constexpr duration last_wait = std::chrono::seconds(10);          // for these
 constexpr duration offer_pause = std::chrono::milliseconds(500);  // between two offers to a peer
@@ -107,7 +106,7 @@ void comparison::proceed(instant now) {
   } else if (my.last->strays != my.first->strays) {
     if (my.again == instant::max()) {
       if (++my.passes == most_passes) return stop();
-      my.again = now + busy_pause * (1 << my.passes);
+      my.again = now + object::step_pause * (1 << my.passes);
     }
     if (my.again <= now) return pass(now);
     my.retry = my.again;
@@ -123,7 +122,7 @@ void comparison::proceed(instant now) {
     if (my.give_up == instant::max()) my.pull = now;
     my.give_up = std::min(my.give_up, now + last_wait);
   }
-  my.retry = now + busy_pause;
+  my.retry = now + object::step_pause;
 }
 
 void comparison::ask(instant now) {
@@ -142,7 +141,7 @@ void comparison::ask(instant now) {
   fetch body = std::move(my.next->body);
   my.next.reset();
   if (body.questions.empty() && !body.others && !body.claims) {
-    my.retry = now + busy_pause;
+    my.retry = now + object::step_pause;
     return;
   }
   body.number = ++number_;
@@ -265,7 +264,7 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
   const fetch asked = std::move(my.asked);
   if (asked.claims) {
     if (!body.claims) {  // the peer has updates that are in no batch yet
-      my.retry = now + busy_pause;
+      my.retry = now + object::step_pause;
       return;
     }
     if (my.first) {
@@ -300,7 +299,7 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
     }
   }
   const auto busy = [](const piece& each) { return each.has == piece::extent::none; };
-  my.retry = now + busy_pause;
+  my.retry = now + object::step_pause;
   if (body.pieces.empty() || !std::ranges::all_of(body.pieces, busy)) proceed(now);
 }
 
@@ -399,7 +398,7 @@ void comparison::merge(instant now) {
         waits.refused = true;
     }
   }
-  my.merge = my.parts.empty() ? instant::max() : merged == parts_at_once ? now : now + busy_pause;
+  my.merge = my.parts.empty() ? instant::max() : merged == parts_at_once ? now : now + object::step_pause;
 }
 
 // Merges what has waited: all that is alive, and then what is dead. Returns false while the program uses an

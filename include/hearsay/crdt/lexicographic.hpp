@@ -186,9 +186,7 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// See hearsay::summary_of. The first component is at the first place, and the second one after it. The
   /// summary of the second one also depends on the first, because its parts include that.
   hearsay::summary summary(const range& within, const summary_key& key) const {
-    hearsay::summary sum = 0;
-    for (cursor at; !at.end;) sum += summary(at, within, key);
-    return sum;
+    return detail::summary_of_all_steps(*this, within, key);
   }
   /// The same in steps.
   hearsay::summary summary(cursor& at, const range& within, const summary_key& key) const {
@@ -220,6 +218,13 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   void forget_tombstones(timestamp before) requires(keeps_tombstones<A> || keeps_tombstones<B>) {
     hearsay::forget_tombstones(first_, before);
     hearsay::forget_tombstones(second_, before);
+  }
+
+  /// See hearsay::collect.
+  lexicographic collect() {
+    lexicographic delta = with_first(hearsay::collect(second_));
+    report_merge(*this, delta);
+    return delta;
   }
 
   /// See hearsay::next_deadline. Only entries of the second component end.

@@ -285,9 +285,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
 
   /// See hearsay::summary_of. The place of an entry is its stamp. O(n).
   hearsay::summary summary(const range& within, const summary_key& key) const {
-    hearsay::summary sum = 0;
-    for (cursor at; !at.end;) sum += summary(at, within, key);
-    return sum;
+    return detail::summary_of_all_steps(*this, within, key);
   }
   /// The share of the next entries.
   hearsay::summary summary(cursor& at, const range& within, const summary_key& key) const {

@@ -224,9 +224,7 @@ class product : public detail::assignable<product<Fields>> {
   static constexpr std::uint64_t place_fields = fields::places;
   /// See hearsay::summary_of. The places of each field come after those of the field before it.
   hearsay::summary summary(const range& within, const summary_key& key) const {
-    hearsay::summary sum = 0;
-    for (cursor at; !at.end;) sum += summary(at, within, key);
-    return sum;
+    return detail::summary_of_all_steps(*this, within, key);
   }
   /// The same in steps.
   hearsay::summary summary(cursor& at, const range& within, const summary_key& key) const {

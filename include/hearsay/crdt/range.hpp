@@ -12,6 +12,7 @@
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/byte_archive.hpp>
+#include <hearsay/crdt/metrics.hpp>
 
 namespace hearsay {
 
@@ -95,5 +96,14 @@ class summary_key {
 
   std::array<std::uint64_t, 24> secret_;
 };
+
+namespace detail {
+/// The whole summary of a type that computes it in steps.
+summary summary_of_all_steps(const auto& state, const range& within, const summary_key& key) {
+  summary sum = 0;
+  for (cursor at; !at.end;) sum += state.summary(at, within, key);
+  return sum;
+}
+}  // namespace detail
 
 }  // namespace hearsay

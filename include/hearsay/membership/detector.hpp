@@ -74,7 +74,8 @@ struct known_batches {
 /// has the members just before this node on the ring, and those that lack batches of this node. When a member
 /// is suspected, its neighbours on the ring probe it at once.
 ///
-/// Its part `disputes` decides who has a name or an endpoint, and `handover` when this node may leave.
+/// The class `disputes` decides which member keeps a name or an endpoint. The class `handover` decides when
+/// this node may leave.
 class detector {
  public:
   /// Creates a detector for the node `self` at `endpoint`. All randomness comes from `seed`.

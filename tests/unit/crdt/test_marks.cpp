@@ -172,6 +172,17 @@ TEST_CASE("a record in a map keeps the tombstone at which a mark ends") {
         std::vector<marked_span>{{0, 3, "bold", "", true}});
 }
 
+TEST_CASE("a lexicographic pair removes old tombstones and marks, too") {
+  writer alice(1, "fox");
+  alice.mark(0, 3, "link");
+  alice.type(0, "", 3);
+  lexicographic<max_register<int>, product<article>> here, there;
+  here.advance([&](auto& edition) { edition.raise(alice.me, 2); });
+  there.merge(here.update([&](auto& x) { x.merge(alice.x); }));
+  for (int i = 0; i < 8; ++i) there.merge(collect(here));
+  CHECK(metrics_of(there.second()).dots == 0);
+}
+
 TEST_CASE("a mark beyond the text is refused") {
   writer alice(1, "fox");
   CHECK_THROWS_AS(alice.mark(2, 2, "bold"), std::out_of_range);

@@ -167,9 +167,7 @@ class growing_set : public assignable<Self> {
 
   /// See hearsay::summary_of. The place of an element is its hash. O(n).
   hearsay::summary summary(const range& within, const summary_key& key) const {
-    hearsay::summary sum = 0;
-    for (cursor at; !at.end;) sum += summary(at, within, key);
-    return sum;
+    return detail::summary_of_all_steps(*this, within, key);
   }
   /// The share of the next elements.
   hearsay::summary summary(cursor& at, const range& within, const summary_key& key) const {

@@ -8,16 +8,8 @@
 #include <vector>
 
 #include <hearsay/crdt/marks.hpp>
-#include <hearsay/crdt/product.hpp>
 
 namespace web {
-
-struct document_fields {
-  hearsay::text text;
-  hearsay::marks marks;
-};
-/// A text that pages can mark.
-using document = hearsay::product<document_fields>;
 
 /// Undo and redo of the marks that one page has changed in a text, in one order with the steps of its typing.
 class mark_history {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "page_marks.hpp"
+#include "mark_history.hpp"
 
 #include <algorithm>
 #include <utility>
