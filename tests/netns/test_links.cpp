@@ -147,6 +147,7 @@ class network {
   std::string text() const {
     std::string all;
     for (const auto& [from, at, what, whom, alive] : events) {
+      if (what == "holds") continue;  // thousands of them would hide the rest
       all += fmt::format("{} ms: node {} reports {} {}, and sees {} alive\n",
                          (at - events.front().at).count(), from, whom, what, alive);
     }

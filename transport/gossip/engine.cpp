@@ -164,6 +164,7 @@ void engine::dispatch(const wire::frame& frame, instant now) {
   if (!from && group_) from = group_->restore_peer(frame.sender, now);
   const auto kind = static_cast<gossip::kind>(frame.kind);
   if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, options_.wire), now);
+  if (group_) group_->heard(frame.sender, now);
   if (kind >= kind::ping && group_) return group_->receive(frame, now);
   if (kind >= kind::ping || !from) {
     ++stats_.unknown_sender;  // the sender will say hello

@@ -92,8 +92,10 @@ void peer_table::link(replica_id id, const std::string& endpoint, std::size_t mo
   peer* remote = find(id);
   if (!remote || remote->endpoint != endpoint) {
     if (members_ >= most) return;
-    by_endpoint_.try_emplace(endpoint,
-                             peer{.endpoint = endpoint, .id = {}, .hello_pause = options_.hello_min});
+    const peer unknown{.endpoint = endpoint, .id = {}, .hello_pause = options_.hello_min};
+    const peer& there = by_endpoint_.try_emplace(endpoint, unknown).first->second;
+    // A seed tells a new node of earlier processes at its own endpoint. They must not replace it.
+    if (there.id != replica_id{} && !there.member && there.last_heard == now) return;
     bool fresh = false;
     remote = on_hello(id, endpoint, now, fresh);
   }
@@ -177,6 +179,7 @@ void peer_table::on_answer(peer& remote, std::uint32_t time, std::size_t size, i
   remote.rtt = smooth(remote.rtt);
   usual_trip_ = smooth(usual_trip_);
   if (size < demand{remote.room}.bytes() / 2) return;  // says little about the link
+  remote.rtt = std::max(remote.rtt, trip);             // the next answer will take as long
   const duration delay = trip - remote.shortest_trip;
   // On a short way, small answers lose no time, and other frames come in between: 32 KiB for each
   // millisecond.

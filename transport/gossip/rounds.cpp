@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <limits>
 
 #include <hearsay/gossip/rounds.hpp>
 
@@ -13,6 +14,9 @@ constexpr unsigned search_after = 4;  // contacts without any frame until hellos
 constexpr unsigned alone_after = 7;   // contacts without any frame until most peers are assumed to be gone
 constexpr duration time_per_byte = std::chrono::microseconds(16);  // on a slow link
 constexpr int growth = 4;  // factor by which the pause between rounds grows when there are no changes
+
+// The sequence in a claim whose peer has more batches than an answer holds.
+constexpr std::uint64_t backlog = std::numeric_limits<std::uint64_t>::max();
 
 // The most bytes that an exchange adds to each run and to each batch.
 constexpr std::size_t run_overhead = 24;
@@ -115,6 +119,24 @@ instant rounds::next() const {
   return next;
 }
 
+digest rounds::digest_for(const peer& to, std::uint8_t wishes, instant now) {
+  const version_vector& versions = shared_.ledger.versions();
+  digest body{.hash = versions.hash(), .wishes = wishes, .demand = peer_table::demand_for(to, now)};
+  body.hot.origins_tag = versions.origins_tag();
+  for (const auto& [origin, past] : shared_.ledger.recent(now).hot()) {
+    const std::uint64_t sequence = versions.at(origin);
+    body.hot.add(*versions.rank(origin), sequence, sequence - past.settled);
+  }
+  return body;
+}
+
+// A node begins no contact while it receives a backlog. So it offers its own updates to the sender.
+void rounds::offer_own(const peer& to, instant now) {
+  const std::uint64_t own = shared_.ledger.versions().at(shared_.ledger.self().id());
+  if (std::exchange(offered_, own) != own && shared_.options.mode != mode::pull)
+    shared_.out.send(to.endpoint, digest_for(to, wishes_of(mode::push), now));
+}
+
 void rounds::begin_contact(instant now) {
   if (quick_contacts_ > 0) --quick_contacts_;
   const version_vector& versions = shared_.ledger.versions();
@@ -126,15 +148,7 @@ void rounds::begin_contact(instant now) {
   }
   search(now);
   --contacts_left_;
-  digest body;
-  body.hash = versions.hash();
-  body.wishes = wishes_of(shared_.options.mode);
-  body.demand = peer_table::demand_for(*to, now);
-  body.hot.origins_tag = versions.origins_tag();
-  for (const auto& [origin, past] : shared_.ledger.recent(now).hot()) {
-    const std::uint64_t sequence = versions.at(origin);
-    body.hot.add(*versions.rank(origin), sequence, sequence - past.settled);
-  }
+  digest body = digest_for(*to, wishes_of(shared_.options.mode), now);
   body.states = audit_.take(now);
   contact_ = contact{to->id, body.demand.time, now + shared_.peers.wait_for(*to), body.hash};
   ++shared_.stats.rounds;
@@ -328,6 +342,15 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
   return equal;
 }
 
+// True if these batches are on their way. Only a much faster peer takes over a backlog.
+bool rounds::requested(replica_id origin, std::uint64_t sequence, const peer& from, instant now) const {
+  const auto found = claims_.find(origin);
+  if (found == claims_.end()) return false;
+  const auto& asked = found->second;
+  const bool faster = asked.sequence == backlog && now + 8 * from.rtt < asked.until;
+  return asked.until > now && asked.sequence >= sequence && !faster;
+}
+
 void rounds::request(exchange& body, std::vector<version_vector::entry>& lacking, bool ranked,
                      const peer& from, instant now) {
   const version_vector& versions = shared_.ledger.versions();
@@ -336,9 +359,7 @@ void rounds::request(exchange& body, std::vector<version_vector::entry>& lacking
   body.demand = peer_table::demand_for(from, now);
   for (const auto& [origin, theirs] : lacking) {
     const std::uint64_t own = versions.at(origin), merged = shared_.ledger.merged(origin);
-    const auto claimed = claims_.find(origin);
-    if (claimed != claims_.end() && claimed->second.until > now && claimed->second.sequence >= theirs)
-      continue;
+    if (requested(origin, theirs, from, now)) continue;
     if (own == 0 && versions.entries().size() >= shared_.options.max_origins) continue;
     if (ranked && own > 0 && own == merged) {
       body.request.add(*versions.rank(origin), own, theirs - own);
@@ -390,7 +411,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     }
     const std::uint64_t merged = mine.merged(run.origin);
     const bool more = full && outcome == ledger::outcome::added;
-    if (more) lacking.push_back({run.origin, merged + 1});
+    if (more) lacking.push_back({run.origin, backlog});
     const auto claimed = claims_.find(run.origin);
     if (claimed != claims_.end() && (more || merged >= claimed->second.sequence)) claims_.erase(claimed);
   }
@@ -404,9 +425,15 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   from.agreed = mine.versions().hash();  // most likely, once the peer has the answer
   exchange answer;
   answer.answers = body.demand.time;
-  if (!lacking.empty()) request(answer, lacking, false, from, now);
+  if (!lacking.empty()) {
+    offer_own(from, now);
+    request(answer, lacking, false, from, now);
+  }
   std::size_t left = room_for(body.demand);
   std::vector<version_vector::entry> wanted = std::move(body.missing);
+  // Origins take turns, so that none waits for the backlog of another.
+  const auto turn = std::ranges::upper_bound(wanted, from.sent.origin, {}, &version_vector::entry::origin);
+  std::rotate(wanted.begin(), turn, wanted.end());
   if (body.request.origins_tag == mine.versions().origins_tag()) {
     for (const vector_sketch::entry& told : body.request.entries) {
       if (told.rank >= mine.versions().entries().size()) break;

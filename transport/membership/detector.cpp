@@ -10,6 +10,7 @@ namespace hearsay::membership {
 namespace {
 
 constexpr std::size_t first_pings = 3;  // the first answer sets the health of a new node
+constexpr std::int64_t last_pings = 4;  // to a suspect
 constexpr duration handover_pause = std::chrono::milliseconds(25);
 constexpr std::size_t reconnect_greetings = 16;
 constexpr std::int64_t retry_growth = 64;
@@ -173,6 +174,7 @@ void detector::claim(const members& all, replica_id who, instant now) {
 }
 
 void detector::lost(const members& all, const std::string& endpoint, instant now) {
+  extend_timers(now);
   if (leaving()) return;
   for (const replica_id who : disputes_.at(endpoint)) {
     if (who != self_ && is_confirmer(who)) begin(all, who, false, now);
@@ -187,18 +189,36 @@ duration detector::timeout(const suspicion& doubt) const {
   const auto most = std::min<std::size_t>(options_.confirmations, n > 2 ? n - 2 : 0);
   if (options_.lifeguard && most > 0) {
     const double longest = shortest * options_.suspicion_spread;
-    const auto confirmed = static_cast<double>(std::min(most, doubt.accusers > 0 ? doubt.accusers - 1 : 0));
+    const std::size_t others = doubt.heard || doubt.accusers == 0 ? 0 : doubt.accusers - 1;
+    const auto confirmed = static_cast<double>(std::min(most, others));
     span = longest - (longest - shortest) * std::log(confirmed + 1) / std::log(static_cast<double>(most) + 1);
   }
   const auto rounded = duration(static_cast<std::int64_t>(span));
   return doubt.own ? slowed(rounded) : 2 * slowed(rounded) + doubt.extra_wait;
 }
 
-// In a slow network, a refutation can take longer than a suspicion. So a slow accuser pings the suspect up to
-// four times within the shortest timeout. An answer restarts the suspicion.
-instant detector::next_check(const suspicion& doubt) const {
-  if (!doubt.own || health_ == 0 || doubt.checks == 4) return due(doubt);
-  return doubt.since + slowed(options_.suspicion_min) * (doubt.checks + 1) / 5;
+// A refutation can take longer than a suspicion: it waits behind all earlier updates of its member.
+void detector::heard(replica_id who, instant now) {
+  extend_timers(now);
+  const auto found = suspicions_.find(who);
+  if (found == suspicions_.end()) return;
+  found->second.since = now;
+  found->second.pings = 0;
+  found->second.heard = true;
+}
+
+// The time of the next ping to a suspect, or of its death after the last one. An accuser pings within the
+// shortest timeout, since confirmations may arrive. The others ping in the second half, which few of them
+// reach. A timeout that shrinks skips no ping.
+instant detector::due(const suspicion& doubt) const {
+  const duration whole = timeout(doubt);
+  const duration pause = (doubt.own ? slowed(options_.suspicion_min) : whole / 2) / (last_pings + 1);
+  const duration first_ping = doubt.own ? pause : whole / 2;
+  return std::max(doubt.since + (pings_left(doubt) ? first_ping : whole), doubt.pinged + pause);
+}
+
+bool detector::pings_left(const suspicion& doubt) const {
+  return options_.lifeguard && doubt.pings < last_pings;
 }
 
 // The earliest deadline of a probe, a suspicion or the like.
@@ -206,7 +226,7 @@ instant detector::next_judgement() const {
   instant first = next_probe_;
   for (const probe& each : probes_) first = std::min(first, each.due);
   for (const relayed& each : relayed_) first = std::min(first, each.due);
-  for (const auto& [who, each] : suspicions_) first = std::min(first, next_check(each));
+  for (const auto& [who, each] : suspicions_) first = std::min(first, due(each));
   for (const auto& [who, until] : refute_until_) first = std::min(first, until);
   return first;
 }
@@ -225,6 +245,7 @@ void detector::extend_timers(instant now) {
   for (auto& [who, each] : suspicions_) each.since += missed;
   for (auto& [who, until] : refute_until_) until += missed;
   next_probe_ += missed;
+  promised_ = now;
   worsen_health();
 }
 
@@ -253,9 +274,13 @@ void detector::tick(const members& all, instant now) {
     return false;
   });
   for (auto& [who, each] : suspicions_) {
-    for (; due(each) > now && next_check(each) <= now; ++each.checks)
-      send_ping(all, who, static_cast<std::uint32_t>(random_()), true);
     if (due(each) > now) continue;
+    if (pings_left(each)) {
+      send_ping(all, who, static_cast<std::uint32_t>(random_()), true);
+      ++each.pings;
+      each.pinged = now;
+      continue;
+    }
     want(action::declare_dead, who);
     each.since = now;  // the suspicion ends when the member is dead
   }

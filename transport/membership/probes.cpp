@@ -119,9 +119,6 @@ void detector::receive(const members& all, kind kind, replica_id sender, std::sp
       const auto answer = read.operator()<ack>();
       check(answer.doubted);
       if (std::ranges::binary_search(ring_, sender)) {
-        // The suspect is alive. Its refutation may take long over a slow link.
-        if (const auto found = suspicions_.find(sender); found != suspicions_.end())
-          found->second.since = now, found->second.checks = 0;
         handover_.acknowledged(sender, answer.known, now);
         if (answer.vector_hash != 0)  // it is 0 in an answer to a relay
           intents_.push_back({.action = action::compare, .who = sender, .vector_hash = answer.vector_hash});

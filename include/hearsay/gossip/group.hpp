@@ -49,6 +49,8 @@ class group {
 
   /// Processes a frame of the failure detector: a ping, ack, relay or nack.
   void receive(const wire::frame& frame, instant now);
+  /// Reports any frame of a peer but a hello.
+  void heard(replica_id peer, instant now) { detector_.heard(peer, now); }
   /// Reports that a peer said hello.
   void on_hello(replica_id peer, const std::string& endpoint, instant now);
   /// Makes a member a peer again that was believed to be dead and has sent a frame. Returns null if it is

@@ -75,6 +75,8 @@ class rounds {
     std::uint32_t time;  // in the demand
   };
 
+  digest digest_for(const peer& to, std::uint8_t wishes, instant now);
+  void offer_own(const peer& to, instant now);
   void begin_contact(instant now);
   void end_contact();
   bool expects_answer(instant now) const;
@@ -86,6 +88,7 @@ class rounds {
   std::optional<std::vector<version_vector::entry>> understand(const digest& digest, instant now);
   bool respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                const demand& demand, bool ranked, instant now);
+  bool requested(replica_id origin, std::uint64_t sequence, const peer& from, instant now) const;
   void request(exchange& body, std::vector<version_vector::entry>& lacking, bool ranked, const peer& from,
                instant now);
   void add_run(exchange& body, replica_id origin, std::uint64_t known, std::size_t& left) const;
@@ -103,6 +106,7 @@ class rounds {
   instant next_round_;
   instant soonest_round_{0};  // earliest round because of changes
   instant introduce_until_{0};
+  std::uint64_t offered_ = 0;      // this node's sequence in the last `offer_own`
   std::uint64_t noticed_ = 0;      // hash of the version vector at the last `notice`
   std::uint64_t spread_hash_ = 0;  // hash of the last version vector that a peer is assumed to have
   std::optional<std::uint64_t> silent_hash_;  // in the last digest that got no answer

@@ -87,8 +87,12 @@ class detector {
   /// Processes a hello of `who` from `endpoint`. If another member is at this endpoint and stays there, the
   /// conflict is reported.
   void greeted(replica_id who, const std::string& endpoint, instant now) {
+    extend_timers(now);
     disputes_.greeted(who, endpoint, now);
   }
+  /// Restarts the timeout of `who` if it is suspect. Must be called for each frame but a hello, which even a
+  /// node that receives nothing sends for ever.
+  void heard(replica_id who, instant now);
   /// Processes the loss of a connection to `endpoint`. If a member there is a neighbour on the ring, this
   /// node probes it at once.
   void lost(const members& all, const std::string& endpoint, instant now);
@@ -166,8 +170,10 @@ class detector {
     instant since;
     std::size_t accusers = 0;
     bool own = false;
-    duration extra_wait;      // extra time that a node waits if it is not an accuser
-    std::int64_t checks = 0;  // pings since `since`; see `next_check`
+    duration extra_wait;     // extra time that a node waits if it is not an accuser
+    std::int64_t pings = 0;  // to the suspect, since `since`
+    instant pinged{};        // the time of the last one
+    bool heard = false;      // the suspect has sent a frame, which outweighs all confirmations
   };
   struct last_report {  // another member, as last reported
     bool here = false;
@@ -211,8 +217,8 @@ class detector {
   duration retry_pause(instant now) const;
   duration slowed(duration span) const { return span * static_cast<std::int64_t>(health_ + 1); }
   duration timeout(const suspicion& doubt) const;
-  instant due(const suspicion& doubt) const { return doubt.since + timeout(doubt); }
-  instant next_check(const suspicion& doubt) const;
+  instant due(const suspicion& doubt) const;
+  bool pings_left(const suspicion& doubt) const;
   instant next_judgement() const;
   void greet_dead(const members& all, std::size_t most);
 

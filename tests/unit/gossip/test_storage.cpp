@@ -332,7 +332,7 @@ TEST_CASE("disks do not grow while nodes restart again and again", "[long]") {
     if (restart == 100) early = disk_size();
   }
   net.run_for(1min);
-  CHECK(net.equal());
+  CHECK(net.run_until(net.now() + 1min, [&] { return net.equal(); }));  // each node folds at its own time
   CAPTURE(early, disk_size());
   CHECK(disk_size() < early + early / 2);
   CHECK(net[0].versions().entries().size() < 50);

@@ -155,6 +155,7 @@ TEST_CASE("a cluster forgets the old processes of nodes that restart again and a
     all.crash(which);
     all.restart(which, options);
     all.run_for(2s);
+    CHECK(all.status_of(which, all[0].self().id()) == status::alive);  // it has learned all from its seed
     for (std::size_t i = 0; i < 6; ++i) most = std::max(most, all[i].known_members().all().size());
   }
   CHECK(most < 6 + 90 / 2);
