@@ -342,12 +342,13 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
   return equal;
 }
 
-// True if these batches are on their way. Only a much faster peer takes over a backlog.
+// True if these batches are on their way. Only a much faster or an untried peer takes over a backlog.
 bool rounds::requested(replica_id origin, std::uint64_t sequence, const peer& from, instant now) const {
   const auto found = claims_.find(origin);
   if (found == claims_.end()) return false;
   const auto& asked = found->second;
-  const bool faster = asked.sequence == backlog && now + 8 * from.rtt < asked.until;
+  const peer* const sender = shared_.peers.find(asked.peer);
+  const bool faster = asked.sequence == backlog && sender != nullptr && 3 * from.rtt < sender->rtt;
   return asked.until > now && asked.sequence >= sequence && !faster;
 }
 
@@ -418,7 +419,8 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   // The peer sends nothing more for this request. It has had no room for the other origins, or lacks them.
   std::erase_if(claims_, [&](const auto& each) {
     if (each.second.peer != from.id || each.second.time != body.answers) return false;
-    if (full) lacking.push_back({each.first, each.second.sequence});
+    const std::uint64_t sequence = each.second.sequence;
+    if (full) lacking.push_back({each.first, sequence == backlog ? mine.merged(each.first) + 1 : sequence});
     return true;
   });
   if (!body.runs.empty()) comparison_.on_batches(now);
@@ -432,7 +434,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   std::size_t left = room_for(body.demand);
   std::vector<version_vector::entry> wanted = std::move(body.missing);
   // Origins take turns, so that none waits for the backlog of another.
-  const auto turn = std::ranges::upper_bound(wanted, from.sent.origin, {}, &version_vector::entry::origin);
+  const auto turn = std::ranges::upper_bound(wanted, from.served_first, {}, &version_vector::entry::origin);
   std::rotate(wanted.begin(), turn, wanted.end());
   if (body.request.origins_tag == mine.versions().origins_tag()) {
     for (const vector_sketch::entry& told : body.request.entries) {
@@ -479,6 +481,7 @@ void rounds::send(peer& to, const exchange& body, instant now) {
   shared_.stats.payload_out += size;
   shared_.peers.count_sent(to, size, now);
   if (!body.runs.empty()) {
+    to.served_first = body.runs.front().origin;
     const origin_run& run = body.runs.back();
     const instant arrived = now + shared_.peers.wait_for(to) + size * time_per_byte;
     to.sent = {run.origin, run.first + run.batches.size() - 1, arrived, run.first - 1};

@@ -39,8 +39,9 @@ struct peer {
   std::uint64_t agreed = 0;                  ///< the hash of the last version vector that both nodes had
   instant next_offer{0};                     ///< when it may be told again to compare its objects
   instant next_warning{0};                   ///< when it may be warned again that its clock is ahead
-  instant busy_until{0};  ///< when the data sent to it so far is used up at `options::answer_rate`
-  shipment sent{};        ///< the last one
+  instant busy_until{0};      ///< when the data sent to it so far is used up at `options::answer_rate`
+  shipment sent{};            ///< the last one
+  replica_id served_first{};  ///< the first origin in the last answer to this peer
 };
 
 /// The known peers, and the shuffled deck of neighbours from which rounds draw them. Each neighbour is drawn

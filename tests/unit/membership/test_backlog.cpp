@@ -110,7 +110,7 @@ TEST_CASE("a faster peer takes over a backlog", "[membership]") {
     all.cut(other, slow);
     write_backlog(all);
     all.heal();
-    all.set(other, slow, {});
+    all.set(other, slow, {.latency_min = 30ms, .latency_max = 30ms});
     const instant healed = all.now();
     CHECK(catch_up(all));
     CHECK((all.now() - healed) / 1ms < 5000);
