@@ -363,7 +363,7 @@ TEST_CASE("merging large states gives the same result as merging small parts") {
   check_large_merge<std::string>([](int i) { return "element number " + std::to_string(i); });
 }
 
-TEST_CASE("the time to merge a key with very many concurrent items is not quadratic") {
+TEST_CASE("the time to merge a key with very many concurrent items is not quadratic", "[long]") {
   std::array<mv_register<std::uint64_t>, 2> both;
   for (std::uint64_t i = 1; i <= 120'000; ++i) {
     auto writer = replica_with_id(i);

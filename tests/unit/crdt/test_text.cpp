@@ -272,7 +272,7 @@ TEST_CASE("text_history: undo and redo touch only one's own edits") {
   CHECK(text_history().undo(x, alice).is_bottom());
 }
 
-TEST_CASE("text_history: undoing all steps restores every text, and redoing them, too") {
+TEST_CASE("text_history: undoing all steps restores every text, and redoing them, too", "[long]") {
   for (std::uint64_t seed = 0; seed < 1000; ++seed) {
     CAPTURE(seed);
     choices choose(seed);

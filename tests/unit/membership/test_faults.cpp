@@ -20,7 +20,7 @@ TEST_CASE("lost frames do not make anybody declare a member dead", "[membership]
 }
 
 // As on a busy machine: an answer takes up to two seconds, and every tenth frame is lost.
-TEST_CASE("nodes that join while everything is slow declare nobody dead", "[membership]") {
+TEST_CASE("nodes that join while everything is slow declare nobody dead", "[membership][long]") {
   for (const std::uint64_t seed : {1u, 2u, 3u, 5u}) {
     INFO("seed " << seed);
     group all(seed, 0, {.latency_min = 20ms, .latency_max = 1s, .loss = 0.1});
