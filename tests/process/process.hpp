@@ -108,7 +108,8 @@ class process {
   std::string unread_;
 };
 
-/// A free port from a range that the system does not assign by itself.
+/// A free port from a range that the system does not assign by itself. No test draws it again, even while its
+/// server is down: a UDP socket at 127.0.0.2 reserves the number until this process ends.
 inline std::uint16_t free_port() {
   static std::mt19937 random{std::random_device{}()};
   for (;;) {
@@ -120,7 +121,10 @@ inline std::uint16_t free_port() {
     at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     const bool free = bind(probe, reinterpret_cast<sockaddr*>(&at), sizeof at) == 0;
     close(probe);
-    if (free) return port;
+    const int reservation = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK + 1);
+    if (free && bind(reservation, reinterpret_cast<sockaddr*>(&at), sizeof at) == 0) return port;
+    close(reservation);
   }
 }
 
