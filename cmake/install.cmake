@@ -20,7 +20,8 @@ endif()
 install(DIRECTORY include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${without_node})
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/hearsay-config-version.cmake COMPATIBILITY SameMinorVersion)
+# Programs for an earlier release work unchanged (tests/released), also before version 1.
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/hearsay-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES cmake/hearsay-config.cmake ${PROJECT_BINARY_DIR}/hearsay-config-version.cmake DESTINATION ${config_dir})
 
 # pkg-config, for all components together.

@@ -36,7 +36,10 @@ set_tests_properties(consumer.install PROPERTIES FIXTURES_SETUP installed)
 
 consumer(installed_crdt COMPONENT crdt OPTIONS ${no_zeromq} -DCMAKE_PREFIX_PATH=${root}/usr)
 add_test(NAME consumer.pkg_config COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pkg_config ${root}/usr ${CMAKE_CXX_COMPILER} ${sanitizer_flags})
-set(tests consumer.installed_crdt consumer.pkg_config)
+add_test(NAME consumer.versions COMMAND ${CMAKE_COMMAND} -S ${CMAKE_CURRENT_SOURCE_DIR}/versions -B ${CMAKE_CURRENT_BINARY_DIR}/versions
+  -G ${CMAKE_GENERATOR} -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} -DINSTALLED=${root}/usr
+  -DMAJOR=${PROJECT_VERSION_MAJOR} -DMINOR=${PROJECT_VERSION_MINOR} -DPATCH=${PROJECT_VERSION_PATCH})
+set(tests consumer.installed_crdt consumer.pkg_config consumer.versions)
 if(HEARSAY_WITH_NODE)
   consumer(installed_node COMPONENT node OPTIONS -DCMAKE_PREFIX_PATH=${root}/usr)
   list(APPEND tests consumer.installed_node)

@@ -23,7 +23,7 @@ target_link_libraries(earlier_names PRIVATE hearsay::node)
 add_test(NAME released.earlier_names COMMAND earlier_names)
 
 # Each folder is a release, made by ./make. Its programs are compiled with the headers of today; a program that does not
-# compile is a broken promise, too.
+# compile is a broken promise, too. A release has programs only for what it adds, so no program is compiled twice.
 file(GLOB releases CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} [0-9]*)
 foreach(release IN LISTS releases)
   set(folder ${CMAKE_CURRENT_SOURCE_DIR}/${release})
@@ -43,11 +43,31 @@ foreach(release IN LISTS releases)
 
   released_test(names ${check} names ${folder}/names.txt ${PROJECT_SOURCE_DIR}/include/hearsay)
   released_test(golden ${check} golden ${folder}/golden ${PROJECT_SOURCE_DIR}/tests/golden)
-  released_test(states sh -c "'${programs}/states' read < '${folder}/states.tsv'")
-  released_test(data ${programs}/data check ${folder}/data)
+  if(states IN_LIST names)
+    released_test(states sh -c "'${programs}/states' read < '${folder}/states.tsv'")
+  endif()
+  if(data IN_LIST names)
+    released_test(data ${programs}/data check ${folder}/data)
+  endif()
+  file(GLOB stored CONFIGURE_DEPENDS RELATIVE ${folder} ${folder}/data-*) # the types of earlier releases, as this release stores them
+  foreach(each IN LISTS stored)
+    string(REPLACE data- "" earlier ${each})
+    released_test(${each} ${CMAKE_CURRENT_BINARY_DIR}/${earlier}/data check ${folder}/${each})
+  endforeach()
   released_test(programs ${check} transcript ${folder}/programs.txt ${programs})
   if(TARGET hearsay)
     released_test(options ${check} options ${folder}/options.txt $<TARGET_FILE:hearsay>)
     released_test(transcript ${check} transcript ${folder}/transcript.txt $<TARGET_FILE_DIR:hearsay>)
   endif()
+  if(TARGET hearsay_redis AND EXISTS ${folder}/redis.txt AND NOT HEARSAY_SANITIZE) # the server has no sanitizers
+    released_test(redis ${check} transcript ${folder}/redis.txt $<TARGET_FILE_DIR:hearsay_redis>)
+    set_tests_properties(released.${release}.redis PROPERTIES ENVIRONMENT REDIS_MODULE=$<TARGET_FILE:hearsay_redis>)
+  endif()
 endforeach()
+
+# Commit 5849d98 has the code of release 0.2.0. The first run builds its agent, which takes too long for .ci/run.
+if(TARGET hearsay AND HEARSAY_PYTHON AND HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
+  add_test(NAME released.mixed_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> 5849d98
+                                               ${CMAKE_CURRENT_BINARY_DIR}/5849d98)
+  set_tests_properties(released.mixed_cluster PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 3600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+endif()
