@@ -18,6 +18,11 @@ std::string_view variable(const char* name) {
   return value == nullptr ? std::string_view() : value;
 }
 
+bool read_seed(std::string_view text, std::uint64_t& seed) {
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), seed);
+  return read.ec == std::errc{} && read.ptr == text.data() + text.size();
+}
+
 // Quotes a word for a shell, if necessary.
 std::string quoted(const std::string& word) {
   constexpr std::string_view plain =
@@ -33,14 +38,22 @@ std::string quoted(const std::string& word) {
 std::vector<std::uint64_t> seeds(std::uint64_t quick, std::uint64_t nightly) {
   if (const auto wanted = variable("HEARSAY_SEED"); !wanted.empty()) {
     std::uint64_t seed = 0;
-    const auto read = std::from_chars(wanted.data(), wanted.data() + wanted.size(), seed);
-    if (read.ec != std::errc{} || read.ptr != wanted.data() + wanted.size()) {
+    if (!read_seed(wanted, seed)) {
       throw std::invalid_argument(fmt::format("HEARSAY_SEED must be a number, not '{}'", wanted));
     }
     return {seed};
   }
-  std::vector<std::uint64_t> all(variable("HEARSAY_NIGHTLY") == "1" ? nightly : quick);
-  std::iota(all.begin(), all.end(), std::uint64_t{1});
+  std::uint64_t first = 1, last = variable("HEARSAY_NIGHTLY") == "1" ? nightly : quick;
+  if (const auto range = variable("HEARSAY_SEEDS"); !range.empty()) {
+    const auto dash = range.find('-');
+    if (dash == range.npos || !read_seed(range.substr(0, dash), first) ||
+        !read_seed(range.substr(dash + 1), last) || last < first) {
+      throw std::invalid_argument(
+          fmt::format("HEARSAY_SEEDS must be a range such as 1-100, not '{}'", range));
+    }
+  }
+  std::vector<std::uint64_t> all(last + 1 - first);
+  std::iota(all.begin(), all.end(), first);
   return all;
 }
 

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <hearsay/sim/choice.hpp>
+#include <hearsay/sim/detail/subject.hpp>
+#include <hearsay/sim/invariants.hpp>
+
+namespace hearsay::sim {
+
+/// What the seeds of an `oracle` may draw. Turn a feature off to narrow down a failure.
+struct oracle_options {
+  std::size_t most_changes = 1000;  ///< the most changes in one update; most updates have few
+  bool small_limits = true;         ///< small frames, batches, chunks, logs and room for set-aside deltas
+  bool members = true;              ///< clusters with membership
+  bool crashes = true;              ///< crashes, and restarts with and without data
+  bool busy_objects = true;         ///< long reads and updates
+  bool erases = true;               ///< calls of `engine::erase`
+  bool wrong_clocks = true;         ///< one clock at a time that is wrong by seconds, hours or a year
+  bool mixed_deadlines = true;      ///< updates of one object with different times to live
+  bool listeners = true;            ///< listeners on all objects
+};
+
+/// What happened in the storms of an `oracle`. A run that met no fault proves nothing.
+struct oracle_counts {
+  std::uint64_t storms = 0;            ///< calls of `run`
+  std::uint64_t updates = 0;           ///< updates that changed an object
+  std::uint64_t cut_updates = 0;       ///< flushes that cut an update into several batches
+  std::uint64_t crashes = 0;           ///< crashed processes
+  std::uint64_t busy_objects = 0;      ///< long reads and updates
+  std::uint64_t erases = 0;            ///< calls of `engine::erase`
+  std::uint64_t corrected_clocks = 0;  ///< nodes that followed a wrong clock, and then the right one
+  std::uint64_t states = 0;            ///< states that were compared with the updates
+  std::uint64_t excused = 0;           ///< storms in which an event excused half an update
+};
+
+/// Runs storms in which an oracle keeps every update, and checks the states of all nodes against them:
+///
+/// 1. A state is the join of whole updates.
+/// 2. A node never loses an update. After a restart, it has all updates that its disk had confirmed.
+/// 3. Listeners see whole updates, and miss no change.
+/// 4. In the end, all nodes have all updates that any remaining node or disk had, and fall silent.
+/// 5. An update of a small object arrives in bounded time, whatever the other objects do.
+///
+///     using tags = hearsay::or_set<std::uint64_t>;
+///     hearsay::sim::oracle oracle;
+///     oracle.add<tags>("tags", [](tags& set, hearsay::replica& me, hearsay::sim::choice& draw) {
+///       return draw.one_in(3) ? set.remove(me, draw.key()) : set.add(me, draw.key());
+///     });
+///     for (const std::uint64_t seed : hearsay::sim::seeds(200, 20'000)) oracle.run(seed);
+///
+/// Each seed draws up to three of the objects, and its own sizes, limits, links and faults. See
+/// docs/simulation.md for the exceptions to the checks.
+class oracle {
+ public:
+  /// An oracle without objects.
+  explicit oracle(const oracle_options& options = {}) : options_(options) {}
+
+  /// Adds an object that storms can use. `change(state, me, draw)` makes one random change, and returns its
+  /// delta. An update calls it once or many times. All its randomness has to come from `draw`. Throws
+  /// `std::invalid_argument` if the name is in use.
+  template <crdt T>
+  void add(const std::string& name, detail::change_of<T> change) {
+    add(detail::subject_of<T>(name, std::move(change)));
+  }
+
+  /// Runs one storm, which is a pure function of the seed, the options and the objects. Throws `violation`
+  /// if a check fails. The text names the node, the object, the time, the update and the seed's settings.
+  void run(std::uint64_t seed);
+
+  /// The totals of all storms, including those that failed.
+  const oracle_counts& totals() const noexcept { return totals_; }
+
+ private:
+  void add(detail::subject object);
+
+  oracle_options options_;
+  std::vector<detail::subject> subjects_;
+  oracle_counts totals_;
+};
+
+}  // namespace hearsay::sim

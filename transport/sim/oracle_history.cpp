@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "oracle_history.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include <hearsay/sim/invariants.hpp>
+
+namespace hearsay::sim::detail {
+namespace {
+
+// A carried update that was erased can have the same dots as a later update.
+bool is_news(any_state& state, const any_state& delta) {
+  try {
+    return state.absorb(delta) != nullptr;
+  } catch (const collision_error&) {
+    return true;
+  }
+}
+
+}  // namespace
+
+std::size_t history::add(past_update made, std::optional<deadline> asked) {
+  made.newest = made.delta->newest();
+  if (made.delta->next_deadline() != deadline()) {
+    const state_ptr rest = made.delta->copy();
+    for (deadline next; (next = rest->next_deadline()) != deadline() && !made.endings.contains(next);)
+      made.endings[next] = rest->expire(next.milliseconds());
+  }
+  if (asked) asked_.insert(*asked);
+  state_ptr& known = endings_[made.era];
+  if (!known) known = object.bottom->copy();
+  for (const auto& [until, ending] : made.endings) {
+    if (!known->absorb(*ending) || !asked || (until <= *asked && asked_.contains(until))) continue;
+    throw violation(fmt::format("check 4 (deadlines): an update asks for the deadline {}, but gets {}",
+                                asked->milliseconds(), until.milliseconds()));
+  }
+  updates.push_back(std::move(made));
+  return updates.size() - 1;
+}
+
+std::size_t history::carry(std::size_t index, std::uint64_t era) {
+  past_update copy = updates[index];
+  copy.era = era;
+  copy.carried = true;
+  return add(std::move(copy), {});
+}
+
+state_ptr history::delta_of(const leeway& allowed, std::uint64_t era) const {
+  state_ptr all;
+  const auto take = [&](const any_state& delta) { all ? all->merge(delta) : void(all = delta.copy()); };
+  for (const past_update& each : updates) {
+    if (each.era != era || each.erased) continue;
+    if (each.early && allowed.early_after && each.newest.milliseconds() > *allowed.early_after)
+      take(*each.delta);
+    for (const auto& [until, ending] : each.endings) {
+      if (until.passed(allowed.ended) || (each.forfeited && until.passed(allowed.forfeited))) take(*ending);
+    }
+  }
+  return all;
+}
+
+// The test of an update that the state lacks spoils a copy of the state. A spoilt copy is still good enough
+// to rule out other updates.
+update_set history::contained(const any_state& state, std::uint64_t era, const update_set& known) const {
+  update_set found;
+  state_ptr clean, spoilt;
+  for (std::size_t index = 0; index < updates.size(); ++index) {
+    const past_update& each = updates[index];
+    if (each.era != era || each.erased || known.contains(index)) continue;
+    if (spoilt && is_news(*spoilt, *each.delta)) continue;
+    if (!clean) clean = state.copy();
+    if (is_news(*clean, *each.delta)) {
+      spoilt = std::exchange(clean, nullptr);
+    } else {
+      found.insert(index);
+    }
+  }
+  return found;
+}
+
+std::string history::describe(std::size_t index) const {
+  const past_update& it = updates[index];
+  std::string out = fmt::format("update {} ({} changes by {} at {}", index, it.changes,
+                                cluster::name(it.node), seconds_of(it.at));
+  if (!it.endings.empty()) out += ", with deadlines";
+  if (it.early) out += ", stamped ahead of a clock";
+  if (it.carried) out += ", from before an erasure";
+  return out + ")";
+}
+
+std::shared_ptr<const any_state> joined(std::shared_ptr<const any_state> state, const state_ptr& delta) {
+  if (!delta) return state;
+  const state_ptr both = state->copy();
+  both->merge(*delta);
+  return both;
+}
+
+std::string difference(const any_state& found, const any_state& expected) {
+  constexpr std::size_t before = 30, length = 130;
+  const std::string a = found.print(), b = expected.print();
+  const auto same = static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
+  const std::size_t from = same - std::min(same, before);
+  const auto line = [&](const any_state& state, const std::string& text) {
+    const metrics size = state.size();
+    return fmt::format("{} items, {} dots: {}{}{}", size.items, size.dots, from == 0 ? "" : "...",
+                       text.substr(from, length), text.size() > from + length ? "..." : "");
+  };
+  return fmt::format("\n  found    {}\n  expected {}{}", line(found, a), line(expected, b),
+                     a == b ? "\n  Both look the same. They differ in removals or hidden writes." : "");
+}
+
+std::string seconds_of(instant time) {
+  return fmt::format("{:.3f} s", std::chrono::duration<double>(time).count());
+}
+
+}  // namespace hearsay::sim::detail

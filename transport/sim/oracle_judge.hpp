@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "oracle_history.hpp"
+#include "oracle_plan.hpp"
+#include "oracle_view.hpp"
+
+namespace hearsay::sim::detail {
+
+/// Plays the program on all nodes, and keeps track of what each node has to show. Nodes are named `i`, and
+/// objects `o`, by their index in the plan. All functions throw `violation` if a check fails.
+class judge {
+ public:
+  judge(cluster& all, const plan& settings, oracle_counts& counts);
+
+  /// Call this after a process has started.
+  void started(std::size_t i, bool with_data);
+  /// Call this after a process has crashed.
+  void crashed(std::size_t i);
+  /// Call this after each step of a node. With `read_all`, it reads the objects that are open and not busy.
+  void step(std::size_t i, bool read_all);
+
+  /// Opens an object, unless it is open.
+  void open(std::size_t i, std::size_t o);
+  /// Reads and checks an object. With `stay`, the object is busy until `release`.
+  void read(std::size_t i, std::size_t o, bool stay = false);
+  /// Updates an object. With `stay`, the object is busy until `release`.
+  void update(std::size_t i, std::size_t o, std::size_t changes, choice draw, bool stay = false);
+  /// Ends a long read or update.
+  void release(std::size_t i, std::size_t o);
+  /// Erases an object, which may be busy or not open.
+  void erase(std::size_t i, std::size_t o);
+
+  bool busy(std::size_t i, std::size_t o) const { return nodes_[i].objects[o].busy.active(); }
+  /// Whether node i has shown the latest update of an object.
+  bool has_latest(std::size_t i, std::size_t o) const;
+  /// Whether all live nodes follow the right time.
+  bool clocks_right() const;
+  /// Whether stamps of a fast clock still wait on other nodes. The nodes keep comparing their objects then.
+  bool stamps_wait() const;
+  /// Check 4: says what a node still lacks, or returns an empty string. All objects have to be open and free.
+  std::string lacking();
+
+ private:
+  struct opened {
+    std::unique_ptr<handle> object;
+    hold busy;
+    std::optional<view> shown;
+    std::uint64_t opened_at = 0;  // by the node's wall clock
+    replica_id opened_by{};
+    update_set own;                  // updates of this process in the current era
+    update_set unsaved;              // updates that the node has, but may not have passed to its disk yet
+    std::optional<instant> overdue;  // since when this state has had an entry whose deadline has passed
+  };
+  struct saved_update {
+    instant at;  // when the disk has confirmed it at the latest
+    bool own;
+  };
+  struct node {
+    bool running = false;
+    std::deque<opened> objects;
+    std::vector<std::map<std::size_t, saved_update>> saved;  // for each object
+    std::int64_t lead = 0;          // of the wall clock that the node follows, in milliseconds
+    std::uint64_t latest_wall = 0;  // the latest time that the node has believed since its data began
+    instant disturbed{0};           // when an object was last busy, or the clock last jumped
+    std::uint64_t sealed = 0;
+    std::uint64_t unflushed = 0;  // updates since the last batch
+  };
+
+  std::uint64_t true_wall() const;
+  /// Every node may lack the entries that end up to this time.
+  std::uint64_t common_end() const;
+  bool was_fast(const node& which) const { return which.latest_wall > common_end(); }
+  std::string place(std::size_t i, std::size_t o) const;
+
+  void follow(std::size_t i);
+  void follow_events(std::size_t i);
+  void follow_clock(std::size_t i);
+  void follow_era(std::size_t i, std::size_t o, bool erased_here = false);
+  void follow_disk(std::size_t i);
+  void mark_early();
+  void mark_forfeited();
+  void check(std::size_t i, std::size_t o, const reading& next);
+  void check_endings(std::size_t i, std::size_t o);
+  std::string lacking(std::size_t o);
+
+  cluster& all_;
+  const plan& plan_;
+  oracle_counts& counts_;
+  std::deque<history> histories_;
+  std::deque<node> nodes_;
+  std::uint64_t wall_start_ = 0;   // the right wall clock at virtual time 0
+  std::uint64_t latest_wall_ = 0;  // the latest time that any node has believed
+};
+
+}  // namespace hearsay::sim::detail
