@@ -21,6 +21,10 @@ function(hearsay_library component)
     add_library(${target} ${ARGN})
     target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
     hearsay_warnings(${target})
+    if(BUILD_SHARED_LIBS) # exports all symbols, even within a project that hides its own
+      set_target_properties(${target} PROPERTIES CXX_VISIBILITY_PRESET default INSTALL_RPATH "$ORIGIN"
+                            VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})
+    endif()
   else()
     set(scope INTERFACE)
     add_library(${target} INTERFACE)

@@ -38,6 +38,14 @@ list(JOIN pc_libraries " " pc_libraries)
 configure_file(cmake/hearsay.pc.in hearsay.pc @ONLY)
 install(FILES ${PROJECT_BINARY_DIR}/hearsay.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 
+# find_libraries_from(<target> <folder>): a target that is installed in this folder finds the shared libraries of hearsay.
+function(find_libraries_from target folder)
+  if(BUILD_SHARED_LIBS)
+    file(RELATIVE_PATH libraries /${folder} /${CMAKE_INSTALL_LIBDIR})
+    set_property(TARGET ${target} APPEND PROPERTY INSTALL_RPATH "$ORIGIN/${libraries}")
+  endif()
+endfunction()
+
 # The programs, each with a manual page made from its --help, and completion in Bash.
 find_program(HEARSAY_HELP2MAN help2man DOC "Makes the manual pages")
 set(about_hearsay "share counters, sets and maps between machines")
@@ -50,6 +58,7 @@ foreach(program IN ITEMS hearsay hearsay-sim hearsay-pages)
   if(NOT TARGET ${program})
     continue()
   endif()
+  find_libraries_from(${program} ${CMAKE_INSTALL_BINDIR})
   install(TARGETS ${program} COMPONENT programs)
   install(FILES cmake/completion.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME ${program}
           COMPONENT programs)
@@ -74,6 +83,7 @@ if(TARGET hearsay-pages)
 endif()
 
 if(TARGET hearsay_redis)
+  find_libraries_from(hearsay_redis lib/redis/modules)
   install(TARGETS hearsay_redis DESTINATION lib/redis/modules COMPONENT redis)
 endif()
 

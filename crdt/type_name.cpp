@@ -8,7 +8,7 @@ namespace hearsay::detail {
 
 std::size_t listing_scope::level(const std::type_info& type) noexcept {
   std::size_t level = 1;
-  for (const auto* each = innermost_; each != nullptr; each = each->outer_, ++level) {
+  for (const auto* each = innermost(); each != nullptr; each = each->outer_, ++level) {
     if (each->type_ == type) return level;
   }
   return 0;

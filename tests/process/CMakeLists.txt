@@ -12,9 +12,20 @@ hearsay_program(process_forker)
 target_include_directories(process_forker PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(process_forker PRIVATE hearsay::node)
 
-hearsay_add_test(process_nodes SOURCES test_nodes.cpp test_fork.cpp test_upgrade.cpp LIBS hearsay::node)
-add_dependencies(process_nodes process_peer process_forker)
+# A plugin that links hearsay again, hides its symbols, and has the opposite setting of NDEBUG.
+add_library(process_plugin MODULE module.cpp)
+hearsay_warnings(process_plugin)
+target_include_directories(process_plugin PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_options(process_plugin PRIVATE -O0 $<IF:$<CONFIG:Debug>,-DNDEBUG,-UNDEBUG>)
+target_link_libraries(process_plugin PRIVATE hearsay::node)
+target_link_options(process_plugin PRIVATE LINKER:--exclude-libs,ALL)
+set_target_properties(process_plugin PROPERTIES CXX_VISIBILITY_PRESET hidden)
+
+hearsay_add_test(process_nodes SOURCES test_nodes.cpp test_fork.cpp test_upgrade.cpp test_modules.cpp module.cpp
+                 LIBS hearsay::node ${CMAKE_DL_LIBS})
+add_dependencies(process_nodes process_peer process_forker process_plugin)
 target_compile_definitions(process_nodes PRIVATE PEER="$<TARGET_FILE:process_peer>"
+                                                 PLUGIN="$<TARGET_FILE:process_plugin>"
                                                  FORKER="$<TARGET_FILE:process_forker>")
 
 add_executable(process_writer writer.cpp)

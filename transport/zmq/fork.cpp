@@ -74,6 +74,7 @@ struct node_socket {
 };
 
 /// The functions that run before and after each fork. The thread that forks holds `mutex` meanwhile.
+/// Each module of a program has its own handlers, for the locks and sockets that it has created.
 class fork_handlers {
  public:
   static fork_handlers& get() {
@@ -135,7 +136,7 @@ class fork_handlers {
 
   // Calls only functions that are async-signal-safe. Other threads may have held any lock during the fork.
   void in_child() {
-    ++process_mark::forks;
+    ++forks_;
     for (object_mutex* each : mutexes) each->after_fork(true);
     for (const node_socket& each : sockets_) {
       if (each == node_socket(each.descriptor)) ::close(each.descriptor);  // not replaced meanwhile
@@ -151,6 +152,7 @@ class fork_handlers {
     mutex.unlock();
   }
 
+  std::atomic<unsigned>& forks_ = this_process().forks;
   std::vector<node_socket> sockets_;
   std::array<int, 2> closed_{-1, -1};  // a pipe that ends when the child has closed its sockets
 };
@@ -165,16 +167,14 @@ fork_exit::~fork_exit() {
   if (made_.inherited()) std::exit(EXIT_SUCCESS);
 }
 
-object_mutex::object_mutex() {
-  fork_handlers& all = fork_handlers::get();
-  const std::lock_guard lock(all.mutex);
-  all.mutexes.insert(this);
+object_mutex::object_mutex() : handlers_(fork_handlers::get()) {
+  const std::lock_guard lock(handlers_.mutex);
+  handlers_.mutexes.insert(this);
 }
 
 object_mutex::~object_mutex() {
-  fork_handlers& all = fork_handlers::get();
-  const std::lock_guard lock(all.mutex);
-  all.mutexes.erase(this);
+  const std::lock_guard lock(handlers_.mutex);
+  handlers_.mutexes.erase(this);
 }
 
 void object_mutex::refuse() {

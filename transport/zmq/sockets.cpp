@@ -31,6 +31,21 @@ std::shared_ptr<zmq::context_t> make(int io_threads, int sockets) {
   return made;
 }
 
+/// The contexts that the nodes of all modules of a program share. They are never destroyed.
+struct shared_contexts {
+  static shared_contexts& get() {
+    std::atomic<void*>& place = detail::this_process().contexts;
+    if (place == nullptr) {
+      auto fresh = std::make_unique<shared_contexts>();
+      if (void* none = nullptr; place.compare_exchange_strong(none, fresh.get())) return *fresh.release();
+    }
+    return *static_cast<shared_contexts*>(place.load());
+  }
+
+  detail::object_mutex mutex;
+  std::map<unsigned, std::weak_ptr<zmq::context_t>> by_process;  // a child process needs its own
+};
+
 }  // namespace
 
 void check_library() {
@@ -50,10 +65,9 @@ std::shared_ptr<zmq::context_t> make_context(const node_options& options, bool s
   // not freed yet.
   constexpr std::size_t closing = 2048;
   if (!shared) return make(1, static_cast<int>(3 * (options.max_connections + closing + 1)));
-  static detail::object_mutex mutex;
-  static std::map<unsigned, std::weak_ptr<zmq::context_t>> contexts;  // a child process needs its own
-  const std::lock_guard lock(mutex);
-  auto& known = contexts[detail::process_mark::forks];
+  shared_contexts& all = shared_contexts::get();
+  const std::lock_guard lock(all.mutex);
+  auto& known = all.by_process[detail::this_process().forks];
   auto context = known.lock();
   if (!context) known = context = make(1, 65'535);
   return context;
@@ -115,8 +129,7 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
 }
 
 std::string internal_endpoint() {
-  static std::atomic<std::uint64_t> count = 0;
-  return fmt::format("inproc://{}{}", reserved_name, ++count);
+  return fmt::format("inproc://{}{}", reserved_name, ++detail::this_process().endpoints);
 }
 
 socket_monitor::socket_monitor(zmq::context_t& context, zmq::socket_t& watched, int events,

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include <hearsay/crdt/detail/byte_archive.hpp>
+#include <hearsay/crdt/detail/process.hpp>
 
 namespace hearsay {
 
@@ -46,19 +47,20 @@ concept has_name = requires {
 /// Marks a type whose fields are being listed, for as long as this object exists. Lives on the stack.
 class listing_scope {
  public:
-  explicit listing_scope(const std::type_info& type) : type_(type), outer_(std::exchange(innermost_, this)) {}
-  ~listing_scope() { innermost_ = outer_; }
+  explicit listing_scope(const std::type_info& type)
+      : type_(type), outer_(std::exchange(innermost(), this)) {}
+  ~listing_scope() { innermost() = outer_; }
   listing_scope(const listing_scope&) = delete;
   listing_scope& operator=(const listing_scope&) = delete;
 
   /// Whether this thread is listing the fields of any type.
-  static bool any() noexcept { return innermost_ != nullptr; }
+  static bool any() noexcept { return innermost() != nullptr; }
   /// The nesting level of `type`: 1 for the innermost of these types, 2 for the next one, and so on; 0 if it
   /// is none of them.
   static std::size_t level(const std::type_info& type) noexcept;
 
  private:
-  static inline thread_local const listing_scope* innermost_ = nullptr;
+  static const listing_scope*& innermost() noexcept { return this_thread_state().innermost_listing; }
 
   const std::type_info& type_;
   const listing_scope* outer_;

@@ -11,6 +11,7 @@
 #include <type_traits>
 
 #include <hearsay/crdt/detail/byte_archive.hpp>
+#include <hearsay/crdt/detail/process.hpp>
 
 /// Hashes for tables and sums in memory. Each process keys them with random numbers of its own, so that no
 /// peer can choose values whose hashes collide. No bytes, no order and no metrics may depend on them: a
@@ -27,8 +28,8 @@ struct hash_secret {
   std::array<std::uint64_t, 24> of_bytes;
 };
 inline const hash_secret& secret() {
-  static const hash_secret drawn;
-  return drawn;
+  static const hash_secret copy = this_process().secret();
+  return copy;
 }
 
 /// Hashes up to four numbers, in this order. Two different lists of one length have independent, evenly

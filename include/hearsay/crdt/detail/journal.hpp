@@ -7,9 +7,11 @@
 #include <optional>
 #include <stdexcept>
 #include <type_traits>
+#include <typeinfo>
 #include <utility>
 
 #include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/process.hpp>
 #include <hearsay/crdt/detail/sendable.hpp>
 #include <hearsay/crdt/errors.hpp>
 
@@ -51,15 +53,17 @@ class journal {
   journal& operator=(const journal&) = delete;
 
   /// Whether the calling thread has a journal.
-  static bool running() noexcept { return top_ != nullptr; }
+  static bool running() noexcept { return top() != nullptr; }
 
   /// Adds a change to the journal of this state, if there is one. `merged` is true if `merge` made it.
   template <class T>
   static void tell(const T& state, const T& change, bool merged) {
-    for (journal* each = top_; each != nullptr; each = each->outer_) {
-      if (each->type_ != &type_mark<T>) continue;  // a product and its first field share an address
-      if (each->begin_ == &state) return each->add(&change);
-      if (!merged) each->copied_ = true;
+    for (journal* each = top(); each != nullptr; each = each->outer_) {
+      if (each->begin_ == &state) {
+        if (each->has_type<T>()) return each->add(&change);  // a product and its first field share an address
+      } else if (!merged && each->has_type<T>()) {
+        each->copied_ = true;
+      }
     }
   }
 
@@ -67,8 +71,8 @@ class journal {
   /// the state with.
   template <class T>
   static void before_assignment(const T& state) {
-    for (journal* each = top_; each != nullptr; each = each->outer_) {
-      if (each->type_ == &type_mark<T> && each->begin_ == &state) return each->keep();
+    for (journal* each = top(); each != nullptr; each = each->outer_) {
+      if (each->begin_ == &state && each->has_type<T>()) return each->keep();
     }
   }
 
@@ -76,19 +80,19 @@ class journal {
   /// a journal. Mutators call it before they change anything.
   template <class... Values>
   static void require_sendable(const void* part, const Values&... values) {
-    if (top_ == nullptr) return;
     if (const journal* const here = of(part)) here->limits_.check(values...);
   }
 
  protected:
   template <class T>
   journal(const T& state, const size_limits* most)
-      : limits_(most != nullptr   ? *most
+      : top_(top()),
+        limits_(most != nullptr   ? *most
                 : top_ != nullptr ? top_->limits_
                                   : size_limits()),
         begin_(&state),
         end_(&state + 1),
-        type_(&type_mark<T>),
+        type_(&typeid(type_mark<T>)),
         outer_(std::exchange(top_, this)) {}
   ~journal() { top_ = outer_; }
 
@@ -97,32 +101,40 @@ class journal {
 
   // Changes states without a note in any journal.
   struct pause {
-    pause() = default;
+    explicit pause(const journal& running) : top(running.top_) {}
     pause(const pause&) = delete;
     pause& operator=(const pause&) = delete;
-    ~pause() { top_ = before; }
-    journal* before = std::exchange(top_, nullptr);
+    ~pause() { top = before; }
+    journal*& top;
+    journal* before = std::exchange(top, nullptr);
   };
 
+  journal*& top_;  // of the thread
   size_limits limits_;
   bool copied_ = false;  // a mutator has changed another state of the same type, perhaps a copy of this one
 
  private:
   template <class T>
-  static constexpr char type_mark = 0;
+  struct type_mark {};
+
+  // Each module of a program may have its own `type_info`, so unequal addresses prove nothing.
+  template <class T>
+  bool has_type() const noexcept {
+    return type_ == &typeid(type_mark<T>) || *type_ == typeid(type_mark<T>);
+  }
+
+  static journal*& top() noexcept { return this_thread_state().top_journal; }
 
   static journal* of(const void* part) noexcept {
-    journal* each = top_;
+    journal* each = top();
     while (each != nullptr && !(std::less_equal<>()(each->begin_, part) && std::less<>()(part, each->end_)))
       each = each->outer_;
     return each;
   }
 
-  static inline constinit thread_local journal* top_ = nullptr;
-
   const void* begin_;
   const void* end_;
-  const void* type_;
+  const std::type_info* type_;
   journal* outer_;
 };
 
@@ -155,6 +167,7 @@ template <class T>
 class journal_of final : journal {
   static constexpr bool comparable =
       !std::same_as<decltype(fingerprint_of(std::declval<T&>())), no_fingerprint>;
+  static constexpr bool of_program = !reports_changes<T> || !comparable;  // not a type of hearsay
 
  public:
   /// Joins all changes into `changes`. `whole` is true if the state can be sent as a whole, which the value
@@ -162,8 +175,10 @@ class journal_of final : journal {
   journal_of(T& state, std::optional<T>& changes, bool whole, const size_limits* most)
       : journal(state, most), state_(state), changes_(changes), whole_(whole) {
     if (whole) mark_.emplace(fingerprint_of(state));
-#ifndef NDEBUG
-    if (whole && (!reports_changes<T> || !comparable)) first_.emplace(state);  // a type of the program
+#ifndef NDEBUG  // nothing else may depend on it, because a program can mix code with and without it
+    if constexpr (of_program) {
+      if (whole) first_.emplace(state);
+    }
 #endif
   }
 
@@ -206,7 +221,7 @@ class journal_of final : journal {
 
   void keep() override {
     if (before_) return;
-    const pause quietly;
+    const pause quietly(*this);
     before_.emplace(state_);
   }
 
@@ -218,24 +233,23 @@ class journal_of final : journal {
           "hearsay: the function that was passed to `update` has changed a copy of the state. Take the state "
           "by reference, as in [](auto& set, auto& me)");
     }
-    const pause quietly;
+    const pause quietly(*this);
     if (!empty) add(&delta);
     told_ = true;
   }
 
   std::exception_ptr settle(bool failed) {
-    const pause quietly;
+    const pause quietly(*this);
     if (before_) return compare();
-#ifndef NDEBUG
-    if (auto wrong = failed ? nullptr : find_omission()) return wrong;
-#endif
+    if constexpr (of_program) {
+      if (auto wrong = failed ? nullptr : find_omission()) return wrong;
+    }
     if (whole_ && (missed_ || (!told_ && (comparable || failed) && !(fingerprint_of(state_) == *mark_)))) {
       changes_.emplace(state_);
     }
     return nullptr;
   }
 
-#ifndef NDEBUG
   // Whether a type of the program has changed its state without telling.
   std::exception_ptr find_omission() {
     try {
@@ -251,7 +265,6 @@ class journal_of final : journal {
         "of all deltas, or let every mutator end with hearsay::report. (Only builds without NDEBUG find "
         "this)"));
   }
-#endif
 
   // The state was assigned. Only the comparison with the old one shows what has changed.
   std::exception_ptr compare() {
@@ -280,10 +293,8 @@ class journal_of final : journal {
   bool told_ = false;    // there was a report, or a returned delta
   bool missed_ = false;  // a change is not in `changes_`
   std::optional<T> before_;
-  std::optional<decltype(fingerprint_of(std::declval<T&>()))> mark_;  // at the start, if it is needed
-#ifndef NDEBUG
-  std::optional<T> first_;
-#endif
+  std::optional<decltype(fingerprint_of(std::declval<T&>()))> mark_;        // at the start, if it is needed
+  std::conditional_t<of_program, std::optional<T>, no_fingerprint> first_;  // the state at the start
 };
 
 }  // namespace hearsay::detail

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include <hearsay/crdt/detail/process.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/gossip/object.hpp>
 #include <hearsay/node/detail/fork.hpp>
@@ -25,13 +26,20 @@ template <crdt T>
 using node_object = gossip::replicated<T, object_mutex>;
 
 /// Counts the updates and reads that run on the calling thread. Each of them holds the lock of an object.
-struct lock_count {
-  lock_count() { ++held; }
+class lock_count {
+ public:
+  lock_count() { ++count_; }
   lock_count(const lock_count&) = delete;
   lock_count& operator=(const lock_count&) = delete;
-  ~lock_count() { --held; }
+  ~lock_count() { --count_; }
 
-  static inline thread_local std::size_t held = 0;
+  /// Converts to the count of the calling thread.
+  static constexpr struct {
+    operator std::size_t() const noexcept { return this_thread_state().locks_held; }
+  } held{};
+
+ private:
+  std::size_t& count_ = this_thread_state().locks_held;
 };
 
 /// A function that a node calls outside its own thread, on one thread at a time.

@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include <hearsay/crdt/detail/process.hpp>
+
 /// What a node does so that its process may fork. The child process has only the thread that called `fork`,
 /// and copies of all memory and files.
 namespace hearsay::detail {
@@ -14,13 +16,11 @@ namespace hearsay::detail {
 class process_mark {
  public:
   /// True in a child process that was forked since the construction.
-  bool inherited() const { return forks_ != forks; }
-
-  /// The number of forks that lie between the process that loaded the library and this one.
-  static inline std::atomic<unsigned> forks = 0;
+  bool inherited() const { return at_first_ != *forks_; }
 
  private:
-  unsigned forks_ = forks;
+  const std::atomic<unsigned>* forks_ = &this_process().forks;
+  unsigned at_first_ = *forks_;
 };
 
 /// Throws the `std::logic_error` of a node that is used in a child process.

@@ -7,7 +7,11 @@
 #include <mutex>
 #include <utility>
 
+#include <hearsay/crdt/detail/process.hpp>
+
 namespace hearsay::detail {
+
+class fork_handlers;
 
 /// The lock of an object. The threads of the program lock it, and wait for each other. The thread of the node
 /// only tries to, and waits for a millisecond at most. It then has the next turn, however often the program
@@ -52,10 +56,14 @@ class object_mutex {
   void after_fork(bool child);
   [[noreturn]] static void refuse();
 
-  // An address that differs from thread to thread. <thread> takes long to compile.
+  // An address that differs from thread to thread, and is the same in all modules of a program. <thread>
+  // takes long to compile.
   static const void* this_thread() noexcept {
-    static thread_local const char here = 0;
-    return &here;
+#if defined(__linux__) && (defined(__x86_64__) || defined(__aarch64__))
+    return __builtin_thread_pointer();
+#else
+    return &this_thread_state();
+#endif
   }
   void own(bool by_node) {
     owner_.store(this_thread(), std::memory_order_relaxed);
@@ -66,6 +74,7 @@ class object_mutex {
   // The node tries again every few milliseconds. If it does not come, the program goes on.
   void let_node_in();
 
+  fork_handlers& handlers_;  // of the module that constructed this lock
   std::mutex mutex_;
   std::atomic<const void*> owner_ = nullptr;
   std::atomic<bool> wanted_ = false;  // the node has found the object locked

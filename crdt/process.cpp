@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: BSL-1.0
+// Each module that contains hearsay has a `process_state`, and an ELF note that points to it. The loader
+// lists the notes of all modules, even of those that export no symbol.
+#include <cstring>
+
+#include <hearsay/crdt/detail/hash.hpp>
+#include <hearsay/crdt/detail/process.hpp>
+#include <hearsay/version.hpp>
+
+#ifdef __ELF__
+#include <dlfcn.h>
+#include <link.h>
+#endif
+
+namespace hearsay::detail {
+namespace {
+
+thread_state& own_thread_state() noexcept {
+  static constinit thread_local thread_state state;
+  return state;
+}
+
+const hash_secret& own_secret() {
+  static const hash_secret drawn;
+  return drawn;
+}
+
+}  // namespace
+
+extern "C" {
+[[gnu::used, gnu::visibility("hidden")]] constinit process_state hearsay_own_state{own_thread_state,
+                                                                                   own_secret};
+}
+
+#ifdef __ELF__
+
+// The type of the note is the version, because another version may have another `process_state`.
+#define HEARSAY_NOTE_TYPE \
+  (HEARSAY_VERSION_MAJOR * 1000000 + HEARSAY_VERSION_MINOR * 1000 + HEARSAY_VERSION_PATCH)
+#define HEARSAY_QUOTE(text) #text
+#define HEARSAY_QUOTE_VALUE(macro) HEARSAY_QUOTE(macro)
+// clang-format off
+__asm__(".pushsection .note.hearsay, \"a\", %note\n"
+        ".balign 4\n"
+        ".long 8, 4, " HEARSAY_QUOTE_VALUE(HEARSAY_NOTE_TYPE) "\n"
+        ".asciz \"hearsay\"\n"
+        ".long hearsay_own_state - .\n"
+        ".popsection");
+// clang-format on
+
+namespace {
+
+struct state_note {
+  std::uint32_t name_size = 8, content_size = 4, type = HEARSAY_NOTE_TYPE;
+  char name[8] = "hearsay";
+};
+
+struct first_module {
+  process_state* state = &hearsay_own_state;
+  const char* file = "";  // empty for the program itself
+};
+
+int find_state_note(dl_phdr_info* module, std::size_t, void* result) {
+  constexpr state_note wanted;
+  for (std::size_t i = 0; i < module->dlpi_phnum; ++i) {
+    const auto& segment = module->dlpi_phdr[i];
+    if (segment.p_type != PT_NOTE) continue;
+    const std::uintptr_t begin = module->dlpi_addr + segment.p_vaddr, end = begin + segment.p_memsz;
+    for (std::uintptr_t at = begin; at + sizeof wanted + sizeof(std::int32_t) <= end; at += 4) {
+      if (std::memcmp(reinterpret_cast<const void*>(at), &wanted, sizeof wanted) != 0) continue;
+      at += sizeof wanted;
+      at += static_cast<std::uintptr_t>(*reinterpret_cast<const std::int32_t*>(at));
+      *static_cast<first_module*>(result) = {reinterpret_cast<process_state*>(at), module->dlpi_name};
+      return 1;
+    }
+  }
+  return 0;
+}
+
+}  // namespace
+
+// Takes no lock of its own, since the loader may hold its lock while a constructor calls this function.
+process_state& this_process() noexcept {
+  static constinit std::atomic<process_state*> known = nullptr;
+  if (process_state* const state = known.load(std::memory_order_acquire)) return *state;
+  first_module first;
+  dl_iterate_phdr(find_state_note, &first);
+  if (first.state != &hearsay_own_state && *first.file != '\0')
+    dlopen(first.file, RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE);  // `dlclose` must not take the state away
+  known.store(first.state, std::memory_order_release);
+  return *first.state;
+}
+
+#else
+
+process_state& this_process() noexcept { return hearsay_own_state; }
+
+#endif
+
+}  // namespace hearsay::detail
