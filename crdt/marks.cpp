@@ -79,7 +79,6 @@ marks marks::write(replica& by, const text_contents& in, const marked_span& span
         fmt::format("marks: {} characters from position {} on end after {}", span.count, from, in.size()));
   marks delta;
   if (from == to) return delta;
-  detail::journal::require_sendable(this, span.name, span.value);
 
   std::vector<dot> replaced;           // the writes that the new one covers
   const mark_write* hidden = nullptr;  // a mark that it covers in part
@@ -110,7 +109,7 @@ marks marks::write(replica& by, const text_contents& in, const marked_span& span
     fresh.context_.insert(event);
     fresh.store_.insert(event, std::move(made));
     delta.merge(fresh);
-    merge(fresh);
+    merge(fresh);  // throws if the mark cannot be sent
   }
   for (const dot event : replaced) store_.erase(event.by, {event.counter, event.counter}, nullptr);
   return report(*this, std::move(delta));

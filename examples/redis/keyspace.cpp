@@ -124,10 +124,12 @@ void write_entry(record<entry>& in, replica& me, const change& what) {
 keyspace keyspace::apply(replica& me, const std::string& key, const change& what) {
   keyspace delta;
   if (what.does == change::drop && !contains(key)) return delta;
+  const auto mine = hearsay::detail::journal::limits_of(this);
+  const auto most = mine.within(1, mine.check(3, key));
   std::exception_ptr failure;
   store_.edit(key, delta.context_, delta.store_, [&](record<entry>& now, record<entry>& news) {
     const auto write = [&](record<entry>& in) { write_entry(in, me, what); };
-    failure = inside::change(now, context_, news, write);
+    failure = inside::change(now, context_, news, write, most);
     delta.context_ = std::move(inside::context(news));
   });
   delta = hearsay::report(*this, std::move(delta));

@@ -178,6 +178,7 @@ class causal : public detail::assignable<Self>, public Contents {
   /// Throws collision_error if a dot names different items in the two states. If it throws, a part of `other`
   /// may have been merged. The state is then still valid.
   void merge(const Self& other) {
+    detail::journal::require_mergeable(self(), other);
     join(other, nullptr);
     report_merge(self(), other);
   }
@@ -185,6 +186,7 @@ class causal : public detail::assignable<Self>, public Contents {
   /// Merges `delta` and returns the part of it that changed this state: new events, and removals of items
   /// that were alive here.
   Self absorb(const Self& delta) {
+    detail::journal::require_mergeable(self(), delta);
     causal_context changes;
     join(delta, &changes);
     report_merge(self(), delta);
@@ -487,6 +489,18 @@ class causal : public detail::assignable<Self>, public Contents {
     });
     return go_on;
   }
+  friend void check_values(const causal& state, const detail::component_limits& most) {
+    constexpr std::size_t stamp_bytes =
+        64;  // the limit leaves room for dots and stamps, so they do not count
+    typename store::saved saved;
+    state.for_each_leaf([&](replica_id, interval run, const auto& leaf) {
+      detail::wire_size size;
+      store::save_leaf(size, saved, run, leaf);
+      size.bytes -= std::min(size.bytes, stamp_bytes);
+      most.check_size(2, size);
+      return true;
+    });
+  }
   std::size_t leaves() const {
     std::size_t count = 0;
     for_each_leaf([&](replica_id, interval, const auto&) { return ++count != 0; });
@@ -622,9 +636,10 @@ struct causal_access {
   static auto& store(auto& x) noexcept { return x.store_; }
 
   /// Calls `f(inner)` while a causal type has the context of the one that contains it. Sets `delta` to what
-  /// has changed, and returns the exception that ended `f`.
+  /// has changed, and returns the exception that ended `f`. `most` are the limits of `inner`.
   template <class T, class F>
-  static std::exception_ptr change(T& inner, causal_context& outer, T& delta, F& f) {
+  static std::exception_ptr change(T& inner, causal_context& outer, T& delta, F& f,
+                                   const component_limits& most) {
     detail::require_change<T, F>();
     struct loan {
       causal_context& from;
@@ -633,7 +648,7 @@ struct causal_access {
       ~loan() { std::swap(from, to); }
     } const lent(outer, context(inner));
     std::optional<T> changes;
-    auto failure = journal_of<T>(inner, changes, false, nullptr).run(f);
+    auto failure = journal_of<T>(inner, changes, false, most).run(f);
     if (changes) delta = std::move(*changes);
     return failure;
   }

@@ -158,7 +158,7 @@ class counter_map : public causal<counter_map<K>, counter_map_contents<K>> {
   counter_map count(replica& by, K key, std::uint64_t amount, bool down, deadline until) {
     counter_map delta;
     if (amount == 0) return delta;
-    detail::journal::require_sendable(this, key);
+    detail::journal::require_sendable<3>(this, key);
     const auto count_on = [&](auto& cell, auto& news) {
       return cell.count_on(by, amount, down, delta.context_, news);
     };

@@ -85,12 +85,13 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// What it has changed before an exception stays.
   template <class Change>
   lexicographic advance(Change&& change) {
-    return detail::change_field(first_, change, [&, fresh = B{}](A news) mutable {
-      lexicographic delta;
-      delta.first_ = std::move(news);
-      if (!hearsay::is_bottom(delta.first_)) second_ = std::move(fresh);
-      return report(*this, std::move(delta));
-    });
+    return detail::change_field(first_, change, detail::journal::limits_of(this).within(1, 0),
+                                [&, fresh = B{}](A news) mutable {
+                                  lexicographic delta;
+                                  delta.first_ = std::move(news);
+                                  if (!hearsay::is_bottom(delta.first_)) second_ = std::move(fresh);
+                                  return report(*this, std::move(delta));
+                                });
   }
 
   /// Changes the second component with `change(second)`, which calls its mutators. Returns the delta of the
@@ -98,12 +99,13 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// component.
   template <class Change>
   lexicographic update(Change&& change) {
-    return detail::change_field(second_, change, [&, present = first_](B news) mutable {
-      lexicographic delta;
-      delta.second_ = std::move(news);
-      if (!hearsay::is_bottom(delta.second_)) delta.first_ = std::move(present);
-      return report(*this, std::move(delta));
-    });
+    return detail::change_field(second_, change, second_limits(detail::journal::limits_of(this)),
+                                [&, present = first_](B news) mutable {
+                                  lexicographic delta;
+                                  delta.second_ = std::move(news);
+                                  if (!hearsay::is_bottom(delta.second_)) delta.first_ = std::move(present);
+                                  return report(*this, std::move(delta));
+                                });
   }
 
   /// Whether both components are bottom.
@@ -128,6 +130,7 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// Merges `other` into this pair. Costs a merge and a comparison of the first components, and a merge or a
   /// copy of the second one.
   void merge(const lexicographic& other) {
+    detail::journal::require_mergeable(*this, other);
     if (first_ == other.first_) {
       second_.merge(other.second_);
     } else {
@@ -139,6 +142,7 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// Merges `delta` and returns the part of it that changed this pair. This is bottom if the first component
   /// of `delta` is smaller, and all of `delta` if it is larger.
   lexicographic absorb(const lexicographic& delta) {
+    detail::journal::require_mergeable(*this, delta);
     lexicographic changes;
     if (first_ == delta.first_) {
       A present = first_;
@@ -257,6 +261,14 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   }
 
  private:
+  // Each value of the second component is sent with the whole first one.
+  detail::component_limits second_limits(const detail::component_limits& most) const {
+    return most.within(1, most.check(1, first_));
+  }
+  friend void check_values(const lexicographic& state, const detail::component_limits& most) {
+    state.second_limits(most).check_state(state.second_);
+  }
+
   detail::component<B> component() const {
     static const summary_key key({});
     // The shifts of nested pairs add up, so each depth hashes in its own way.

@@ -273,10 +273,11 @@ class list : public causal<list<T>, list_contents<T>> {
   template <class F>
   list update(replica& by, std::size_t position, F&& f) requires nested {
     require(position < this->size(), position);
+    const auto most = detail::journal::limits_of(this).within(2, sizeof(dot));
     list delta;
     std::exception_ptr failure;
     this->store_.edit(this->id(position), delta.context_, delta.store_, [&](element& at, element& news) {
-      failure = detail::causal_access::change(at.second, this->context_, news.second, f);
+      failure = detail::causal_access::change(at.second, this->context_, news.second, f, most);
       delta.context_ = std::move(detail::causal_access::context(news.second));
       if (delta.context_.empty()) return;
       at.write(this->context_, by.id(), at.joined(), delta.context_, news);
@@ -391,7 +392,7 @@ class list : public causal<list<T>, list_contents<T>> {
     return write(by, fresh, {place(position, fresh), 0, std::move(value), 0});
   }
   list write(replica& by, dot id, item what) {
-    detail::journal::require_sendable(this, what);
+    detail::journal::require_sendable<nested ? 4 : 3>(this, what);
     list delta;
     this->store_.edit(id, delta.context_, delta.store_, [&](element& at, element& news) {
       at.write(this->context_, by.id(), std::move(what), delta.context_, news);

@@ -122,7 +122,7 @@ class lww_field : public causal<lww_field<T>, lww_field_contents<T>> {
   /// std::overflow_error if no later timestamp exists, and exhausted_error if the replica has no counter
   /// left. Strong exception guarantee.
   lww_field set(replica& by, T value, deadline until = {}) {
-    detail::journal::require_sendable(this, value);
+    detail::journal::require_sendable<3>(this, value);
     lww_field delta;
     detail::field_write<T> write{std::move(value), by.time().now(this->store_.newest()), until};
     this->store_.write(this->context_, by.id(), std::move(write), delta.context_, delta.store_);

@@ -193,6 +193,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
   /// the same stamp and different values. If it throws, or memory runs out, a part of `other` may have been
   /// merged. The state is then still valid.
   void merge(const lww_map& other) {
+    detail::journal::require_mergeable(*this, other);
     join(other, nullptr);
     report_merge(*this, other);
   }
@@ -206,6 +207,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
 
   /// Merges `delta` and returns the part of it that changed this map: the writes that won.
   lww_map absorb(const lww_map& delta) {
+    detail::journal::require_mergeable(*this, delta);
     lww_map changes;
     join(delta, &changes);
     report_merge(*this, changes);
@@ -465,8 +467,12 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
     });
   }
 
+  friend void check_values(const lww_map& state, const detail::component_limits& most) {
+    state.entries_.for_each([&](const entry& e) { most.check(2, e.key, e.value); });
+  }
+
   lww_map write(replica& by, K key, std::optional<V> value) {
-    detail::journal::require_sendable(this, key, value);
+    detail::journal::require_sendable<2>(this, key, value);
     const auto old = entries_.find(key);
     const bool known = old != detail::no_slot;
     const stamp written{by.time().now(known ? entries_[old].written.time : timestamp{}), by.id()};

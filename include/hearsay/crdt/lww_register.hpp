@@ -78,7 +78,7 @@ class lww_register
   /// than the write that it replaces. Returns the delta. O(1). Throws std::overflow_error if no later
   /// timestamp exists. Strong exception guarantee.
   lww_register set(replica& by, T value) {
-    detail::journal::require_sendable(this, value);
+    detail::journal::require_sendable<3>(this, value);
     return this->offer({std::move(value), {by.time().now(newest()), by.id()}});
   }
 

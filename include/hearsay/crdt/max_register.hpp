@@ -35,7 +35,7 @@ class max_register : public detail::extreme_register<max_register<T>, T, std::gr
   /// Writes `value` if it is larger than the current one. Returns the delta, which is bottom if nothing
   /// changed. Needs one comparison if `value` loses; otherwise two, and a copy. Strong exception guarantee.
   max_register raise(replica&, T value) {
-    detail::journal::require_sendable(this, value);
+    detail::journal::require_sendable<2>(this, value);
     return this->offer(std::move(value));
   }
 };

@@ -35,7 +35,7 @@ class min_register : public detail::extreme_register<min_register<T>, T, std::le
   /// Writes `value` if it is smaller than the current one. Returns the delta, which is bottom if nothing
   /// changed. Needs one comparison if `value` loses; otherwise two, and a copy. Strong exception guarantee.
   min_register lower(replica&, T value) {
-    detail::journal::require_sendable(this, value);
+    detail::journal::require_sendable<2>(this, value);
     return this->offer(std::move(value));
   }
 };

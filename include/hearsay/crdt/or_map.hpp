@@ -128,8 +128,8 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// The value is built in its final place, in the map and in the delta, which halves the time.
   template <class F>
   or_map update(replica&, K key, F&& f) {
-    return edit(std::move(key), [&](V& value, V& news) {
-      return detail::causal_access::change(value, this->context_, news, f);
+    return edit(std::move(key), [&](V& value, V& news, const auto& most) {
+      return detail::causal_access::change(value, this->context_, news, f, most);
     });
   }
 
@@ -138,7 +138,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// those of `update`, but if it throws, the old value stays.
   template <class F>
   or_map put(replica&, K key, F&& f) {
-    return edit(std::move(key), [&](V& value, V& news) {
+    return edit(std::move(key), [&](V& value, V& news, const auto& most) {
       V old = value, erased;
       if constexpr (detail::lasts<V>) {
         store_of(value).cancel(context_of(erased), store_of(erased));
@@ -148,7 +148,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
       }
       std::exception_ptr failure;
       try {
-        failure = detail::causal_access::change(value, this->context_, news, f);
+        failure = detail::causal_access::change(value, this->context_, news, f, most);
       } catch (...) {
         value = std::move(old);
         throw;
@@ -190,15 +190,16 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   }
 
  private:
-  // Changes the value under a key by `change(value, news)`, which sets `news` to the delta of the value and
-  // returns the exception that ended it.
+  // Changes the value under a key by `change(value, news, limits)`, which sets `news` to the delta of the
+  // value and returns the exception that ended it.
   template <class Change>
   or_map edit(K key, const Change& change) {
-    detail::journal::require_sendable(this, key);
+    const auto mine = detail::journal::limits_of(this);
+    const auto most = mine.within(1, mine.check(3, key));
     or_map delta;
     std::exception_ptr failure;
     this->store_.edit(std::move(key), delta.context_, delta.store_, [&](V& value, V& news) {
-      failure = change(value, news);
+      failure = change(value, news, most);
       delta.context_ = std::move(context_of(news));
     });
     if (!failure) return report(*this, std::move(delta));

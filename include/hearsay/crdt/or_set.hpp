@@ -91,7 +91,7 @@ class or_set : public causal<or_set<T>, or_set_contents<T>> {
   /// Adds an element. Returns the delta. Adding an element again makes it survive a concurrent remove. O(1).
   /// Throws exhausted_error if the replica has no counter left. Strong exception guarantee.
   or_set add(replica& by, T element) {
-    detail::journal::require_sendable(this, element);
+    detail::journal::require_sendable<2>(this, element);
     or_set delta;
     this->store_.edit(std::move(element), delta.context_, delta.store_, [&](auto& cell, auto& news) {
       cell.write(this->context_, by.id(), {}, delta.context_, news);

@@ -97,21 +97,23 @@ class product : public detail::assignable<product<Fields>> {
   /// product. Has the cost and the exceptions of `change`. What it has changed before an exception stays.
   template <class Field, class Change>
   product update(Field Fields::*which, Change&& change) {
-    return detail::change_field(fields_.*which, change, [&](Field news) {
-      product delta;
-      delta.fields_.*which = std::move(news);
-      return report(*this, std::move(delta));
-    });
+    return detail::change_field(fields_.*which, change, field_limits(detail::journal::limits_of(this)),
+                                [&](Field news) {
+                                  product delta;
+                                  delta.fields_.*which = std::move(news);
+                                  return report(*this, std::move(delta));
+                                });
   }
 
   /// The same for the field with the index `I`, counted from 0: `x.update<1>(change)`.
   template <std::size_t I, class Change>
   product update(Change&& change) {
-    return detail::change_field(detail::field<I>(fields_), change, [&](field_type<I> news) {
-      product delta;
-      detail::field<I>(delta.fields_) = std::move(news);
-      return report(*this, std::move(delta));
-    });
+    return detail::change_field(detail::field<I>(fields_), change,
+                                field_limits(detail::journal::limits_of(this)), [&](field_type<I> news) {
+                                  product delta;
+                                  detail::field<I>(delta.fields_) = std::move(news);
+                                  return report(*this, std::move(delta));
+                                });
   }
 
   /// Whether all fields are bottom.
@@ -147,12 +149,14 @@ class product : public detail::assignable<product<Fields>> {
   /// Merges each field of `other` into the same field here. If one of them throws, the fields before it have
   /// been merged.
   void merge(const product& other) {
+    detail::journal::require_mergeable(*this, other);
     fields::for_each([&]<std::size_t I>(index<I>) { detail::field<I>(fields_).merge(other.get<I>()); });
     report_merge(*this, other);
   }
 
   /// Merges `delta` and returns the part of it that changed this product, field by field.
   product absorb(const product& delta) {
+    detail::journal::require_mergeable(*this, delta);
     product changes;
     fields::for_each([&]<std::size_t I>(index<I>) {
       detail::field<I>(changes.fields_) = hearsay::absorb(detail::field<I>(fields_), delta.get<I>());
@@ -316,6 +320,14 @@ class product : public detail::assignable<product<Fields>> {
   }
 
  private:
+  // A value of one field is sent with the other fields, which take a few bytes each if they are bottom.
+  static detail::component_limits field_limits(const detail::component_limits& most) noexcept {
+    return most.within(1, 4 * (fields::places - 1));
+  }
+  friend void check_values(const product& state, const detail::component_limits& most) {
+    fields::for_each([&](auto i) { field_limits(most).check_state(detail::field<i>(state.fields_)); });
+  }
+
   template <std::size_t I>
   static range in_field(const range& all) {
     return all.within(fields::first_place(I), hearsay::place_fields<field_type<I>>);

@@ -132,7 +132,8 @@ class record : public causal<record<Fields>, record_contents<Fields>> {
   void edit(Change& change, record& delta) {
     const auto failure = this->store_.template edit<I>([&](auto& field) {
       return delta.store_.template edit<I>([&](auto& news) {
-        auto ended = detail::causal_access::change(field, this->context_, news, change);
+        auto ended = detail::causal_access::change(field, this->context_, news, change,
+                                                   detail::journal::limits_of(this).within(1, 0));
         delta.context_ = std::move(detail::causal_access::context(news));
         return ended;
       });

@@ -41,6 +41,14 @@ T report(const T& state, const std::type_identity_t<T>& delta) {
   return report(state, T(delta));
 }
 
+/// The first line of a mutator that stores values in plain members. Within an update, throws
+/// `std::length_error` or `std::invalid_argument` if the values cannot be sent, as the mutators of hearsay
+/// do.
+template <crdt T, class... Values>
+void require_sendable(const T& state, const Values&... values) {
+  detail::journal::require_sendable<1>(&state, values...);
+}
+
 /// The last line of `merge`. See `report`.
 template <crdt T>
 void report_merge(const T& state, const T& other) {

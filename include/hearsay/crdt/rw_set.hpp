@@ -109,7 +109,7 @@ class rw_set : public causal<rw_set<T>, rw_set_contents<T>> {
 
  private:
   rw_set write(replica& by, T element, bool added) {
-    detail::journal::require_sendable(this, element);
+    detail::journal::require_sendable<3>(this, element);
     rw_set delta;
     this->store_.edit(std::move(element), delta.context_, delta.store_, [&](auto& cell, auto& news) {
       cell.write(this->context_, by.id(), added, delta.context_, news);

@@ -443,7 +443,7 @@ class replicated final : public object {
   }
   // What fits into a part, with its dots and the names of the object and its type.
   static hearsay::detail::size_limits part_limits(const wire::limits& most) {
-    return {most.string_bytes, most.frame_bytes / 2 - std::min<std::size_t>(most.frame_bytes / 2, 128)};
+    return hearsay::detail::size_limits::of(most);
   }
 
   static bytes encode_part(const T& state, cursor& at, std::size_t max_bytes, const wire::limits& limits) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <concepts>
-#include <type_traits>
+#include <hearsay/crdt/detail/enum_range.hpp>
 
 namespace hearsay::wire {
 
@@ -17,20 +16,4 @@ namespace hearsay::wire {
 template <class E>
 struct enum_range;
 
-namespace detail {
-
-template <class E>
-concept ranged_enum = std::is_enum_v<E> && requires {
-  { enum_range<E>::first } -> std::convertible_to<E>;
-  { enum_range<E>::last } -> std::convertible_to<E>;
-};
-
-template <ranged_enum E>
-constexpr bool in_enum_range(std::underlying_type_t<E> value) {
-  using number = std::underlying_type_t<E>;
-  return static_cast<number>(enum_range<E>::first) <= value &&
-         value <= static_cast<number>(enum_range<E>::last);
-}
-
-}  // namespace detail
 }  // namespace hearsay::wire

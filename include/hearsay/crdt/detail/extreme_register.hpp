@@ -62,6 +62,7 @@ class extreme_register : public assignable<Self> {
   /// unchanged.
   void merge(const Self& other) {
     if (!loses_to(other.best_)) return;
+    journal::require_mergeable(static_cast<const Self&>(*this), other);
     best_ = std::optional<T>(other.best_);  // a copy that throws changes nothing
     report_merge(static_cast<const Self&>(*this), other);
   }
@@ -69,6 +70,7 @@ class extreme_register : public assignable<Self> {
   /// Merges `delta` and returns the part of it that changed this register: the value if it won.
   Self absorb(const Self& delta) {
     if (!loses_to(delta.best_)) return {};
+    journal::require_mergeable(static_cast<const Self&>(*this), delta);
     Self changes = delta;
     best_ = std::optional<T>(delta.best_);
     report_merge(static_cast<const Self&>(*this), changes);
@@ -109,6 +111,10 @@ class extreme_register : public assignable<Self> {
   }
 
  private:
+  friend void check_values(const extreme_register& state, const component_limits& most) {
+    if (state.best_) most.check(2, *state.best_);
+  }
+
   bool loses_to(const std::optional<T>& other) const { return other && (!best_ || Better()(*other, *best_)); }
 
   std::optional<T> best_;

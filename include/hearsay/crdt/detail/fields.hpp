@@ -22,12 +22,12 @@
 namespace hearsay::detail {
 
 /// Calls `change(field)`, which calls mutators of a component, and returns the join of their deltas. Calls
-/// `then(delta)` also if `change` throws, with what has changed before.
+/// `then(delta)` also if `change` throws, with what has changed before. `most` are the limits of the field.
 template <crdt T, class Change, class Then>
-auto change_field(T& field, Change& change, Then&& then) {
+auto change_field(T& field, Change& change, const component_limits& most, Then&& then) {
   require_change<T, Change>();
   std::optional<T> delta;
-  const auto failure = journal_of<T>(field, delta, true, nullptr).run(change);
+  const auto failure = journal_of<T>(field, delta, true, most).run(change);
   auto whole = then(delta ? std::move(*delta) : T{});
   if (failure) std::rethrow_exception(failure);
   return whole;

@@ -110,12 +110,14 @@ class growing_set : public assignable<Self> {
   /// Merges `other` into this set. O(m) for m elements of `other`. If memory runs out, a part of `other` may
   /// have been merged. The state is then still valid.
   void merge(const Self& other) {
+    journal::require_mergeable(self(), other);
     other.entries_.for_each([&](const entry& theirs) { put(theirs.key, theirs.removed); });
     report_merge(self(), other);
   }
   /// Merges `delta` and returns the part of it that changed this set: elements that were unknown here, and
   /// new removals.
   Self absorb(const Self& delta) {
+    journal::require_mergeable(self(), delta);
     Self changes;
     delta.entries_.for_each([&](const entry& theirs) {
       if (put(theirs.key, theirs.removed)) changes.put(theirs.key, theirs.removed);
@@ -197,9 +199,13 @@ class growing_set : public assignable<Self> {
   /// Whether the element is present or was removed.
   bool knows(const T& element) const { return entries_.find(element) != no_slot; }
 
+  friend void check_values(const growing_set& state, const component_limits& most) {
+    state.entries_.for_each([&](const entry& each) { most.check(2, each.key); });
+  }
+
   /// Moves an element to a later state, and returns the delta.
   Self write(T element, bool removed) {
-    if (!removed) journal::require_sendable(&self(), element);
+    if (!removed) journal::require_sendable<2>(&self(), element);
     Self delta;
     delta.put(element, removed);
     put(std::move(element), removed);

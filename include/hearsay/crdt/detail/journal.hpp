@@ -76,20 +76,30 @@ class journal {
     }
   }
 
-  /// Throws `std::length_error` if these values are too long to be sent, and `part` is a part of a state with
-  /// a journal. Mutators call it before they change anything.
-  template <class... Values>
+  /// The limits of `part`, if it is a part of a state with a journal. Otherwise there are none.
+  static component_limits limits_of(const void* part) noexcept {
+    const journal* const here = of(part);
+    return here != nullptr ? here->limits_ : component_limits();
+  }
+
+  /// Throws if these values cannot be sent; see `component_limits::check`. Mutators call it before they
+  /// change anything. The encoding of `part` has `Levels` around the values.
+  template <std::size_t Levels, class... Values>
   static void require_sendable(const void* part, const Values&... values) {
-    if (const journal* const here = of(part)) here->limits_.check(values...);
+    if (const journal* const here = of(part)) here->limits_.check(Levels, values...);
+  }
+
+  /// The same for all values of `other`, before it is merged into `state`.
+  template <class T>
+  static void require_mergeable(const T& state, const T& other) {
+    if (const journal* const here = of(&state)) here->limits_.check_state(other);
   }
 
  protected:
   template <class T>
-  journal(const T& state, const size_limits* most)
+  journal(const T& state, const component_limits& most)
       : top_(top()),
-        limits_(most != nullptr   ? *most
-                : top_ != nullptr ? top_->limits_
-                                  : size_limits()),
+        limits_(most),
         begin_(&state),
         end_(&state + 1),
         type_(&typeid(type_mark<T>)),
@@ -110,7 +120,7 @@ class journal {
   };
 
   journal*& top_;  // of the thread
-  size_limits limits_;
+  component_limits limits_;
   bool copied_ = false;  // a mutator has changed another state of the same type, perhaps a copy of this one
 
  private:
@@ -171,8 +181,8 @@ class journal_of final : journal {
 
  public:
   /// Joins all changes into `changes`. `whole` is true if the state can be sent as a whole, which the value
-  /// of a map cannot. Without `most`, the limits are those of the journal around this one.
-  journal_of(T& state, std::optional<T>& changes, bool whole, const size_limits* most)
+  /// of a map cannot. `most` are the limits of the state.
+  journal_of(T& state, std::optional<T>& changes, bool whole, const component_limits& most)
       : journal(state, most), state_(state), changes_(changes), whole_(whole) {
     if (whole) mark_.emplace(fingerprint_of(state));
 #ifndef NDEBUG  // nothing else may depend on it, because a program can mix code with and without it
@@ -206,6 +216,7 @@ class journal_of final : journal {
   void add(const void* change) override {
     if (before_) return;  // `settle` compares
     const T& delta = *static_cast<const T*>(change);
+    const pause quietly(*this);
     try {
       if (changes_) {
         changes_->merge(delta);
@@ -233,7 +244,6 @@ class journal_of final : journal {
           "hearsay: the function that was passed to `update` has changed a copy of the state. Take the state "
           "by reference, as in [](auto& set, auto& me)");
     }
-    const pause quietly(*this);
     if (!empty) add(&delta);
     told_ = true;
   }
@@ -281,6 +291,12 @@ class journal_of final : journal {
           "hearsay: an update has assigned a state that lacks earlier changes, which would come back from "
           "other nodes. The assignment was undone. Use the functions of the type instead, such as `clear` or "
           "`erase`"));
+    }
+    try {
+      limits_.check_state(*delta);
+    } catch (...) {
+      state_ = std::move(*before_);
+      return std::current_exception();
     }
     before_.reset();
     if (!is_bottom(*delta)) add(&*delta);
