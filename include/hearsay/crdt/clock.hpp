@@ -193,10 +193,14 @@ class clock {
 
   /// The wall clock in milliseconds since the Unix epoch, without ignored jumps.
   std::uint64_t wall() const { return wall_->now(); }
-  /// The deadline of something that ends after some time from now.
-  deadline after(std::chrono::milliseconds time) const {
-    return deadline::from_milliseconds(wall() + static_cast<std::uint64_t>(time.count()));
+  /// The deadline of something that ends after some time from now. After a negative time, the deadline has
+  /// passed. After many thousand years, such as `std::chrono::seconds::max()`, it is never.
+  template <class Rep, class Period>
+  deadline after(std::chrono::duration<Rep, Period> time) const {
+    return deadline::after(wall(), time);
   }
+  /// The same for milliseconds, and types that convert to them.
+  deadline after(std::chrono::milliseconds time) const { return deadline::after(wall(), time); }
 
   /// Reports the stamp of a peer's recent write, which may confirm a jump of the wall clock. This does not
   /// raise the clock. Call it before you check whether the stamp is too far ahead of `wall`.

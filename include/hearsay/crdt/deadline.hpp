@@ -21,10 +21,13 @@ class deadline {
  public:
   /// Never.
   constexpr deadline() = default;
-  /// This time.
+  /// This time. The largest time point means never. A time before 1970 has passed.
+  template <class Duration>
+  constexpr deadline(std::chrono::time_point<std::chrono::system_clock, Duration> at) noexcept
+      : deadline(at == at.max() ? deadline() : after(0, at.time_since_epoch())) {}
+  /// The same for the system clock's own time points, and types that convert to them.
   constexpr deadline(std::chrono::system_clock::time_point at) noexcept
-      : deadline(from_milliseconds(static_cast<std::uint64_t>(
-            std::chrono::duration_cast<std::chrono::milliseconds>(at.time_since_epoch()).count()))) {}
+      : deadline(at == at.max() ? deadline() : after(0, at.time_since_epoch())) {}
   /// Milliseconds since the Unix epoch.
   static constexpr deadline from_milliseconds(std::uint64_t ms) noexcept {
     deadline made;
@@ -52,6 +55,18 @@ class deadline {
   }
 
  private:
+  friend class clock;
+
+  // Computes in floating point, because a conversion of std::chrono::seconds::max() to integer milliseconds
+  // overflows. A time beyond the range of timestamps, which ends in the year 10889, is never.
+  template <class Rep, class Period>
+  static constexpr deadline after(std::uint64_t now, std::chrono::duration<Rep, Period> time) noexcept {
+    const long double ms =
+        static_cast<long double>(now) + std::chrono::duration<long double, std::milli>(time).count();
+    if (ms <= 0) return from_milliseconds(0);
+    return ms < 0x1p48L ? from_milliseconds(static_cast<std::uint64_t>(ms)) : deadline();
+  }
+
   std::uint64_t milliseconds_ = std::numeric_limits<std::uint64_t>::max();
 };
 

@@ -288,6 +288,24 @@ TEST_CASE("threads that share a clock all ignore a jump, and accept it together"
   CHECK(early == 0);
 }
 
+TEST_CASE("extreme durations and time points give deadlines that never pass, or have passed") {
+  using namespace std::chrono;
+  const machine m;
+  const auto check = [&]<class Duration>(Duration) {
+    CHECK(m.clock.after(Duration::max()).milliseconds() > noon + 200 * 365 * 24 * hour);
+    CHECK(m.clock.after(Duration::min()).passed(0));
+    CHECK(m.clock.after(Duration(hours(24))).milliseconds() == noon + 24 * hour);
+    CHECK(m.clock.after(Duration(hours(-24))).milliseconds() == noon - 24 * hour);
+    CHECK(deadline(sys_time<Duration>::max()) == deadline());
+    CHECK(deadline(sys_time<Duration>::min()).passed(0));
+    CHECK(deadline(sys_time<Duration>(Duration(-1))).passed(0));
+    CHECK(deadline(sys_time<Duration>(hours(48))).milliseconds() == 48 * hour);
+  };
+  check(nanoseconds()), check(milliseconds()), check(seconds()), check(hours()), check(duration<double>());
+  CHECK(m.clock.after(seconds::max()) == deadline());
+  CHECK(deadline(sys_days(year(3000) / 1 / 1)).milliseconds() == 32'503'680'000'000);
+}
+
 TEST_CASE("the system clock returns a plausible time") {
   const auto ms = system_milliseconds();
   CHECK(ms > 1'600'000'000'000);
