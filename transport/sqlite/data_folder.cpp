@@ -29,7 +29,7 @@ bool is_mounted(const fs::path& folder) {
 
 }  // namespace
 
-data_folder::data_folder(std::string path, bool closed) : path_(std::move(path)), closed_(closed) {
+data_folder::data_folder(const std::string& path, bool closed) : path_(fs::absolute(path)), closed_(closed) {
   std::error_code failed;
   if (fs::create_directories(path_, failed)) fs::permissions(path_, fs::perms::owner_all, failed);
   if (failed)

@@ -15,13 +15,14 @@ class data_folder {
  public:
   /// Creates the folder if there is none, and enters it. `closed`: the node belongs to a closed cluster. From
   /// then on, no node without a key can enter.
-  data_folder(std::string path, bool closed);
+  data_folder(const std::string& path, bool closed);
 
   /// Locks the folder. Throws `std::runtime_error` if it is gone, or another process uses it.
   void enter();
   /// Ends the lock.
   void leave() { lock_.reset(); }
 
+  /// An absolute path, because the program may change its working folder.
   const std::string& path() const { return path_; }
 
  private:

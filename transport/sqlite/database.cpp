@@ -32,10 +32,8 @@ std::size_t size_of(const gossip::storage_write& write) {
 
 }  // namespace
 
-database::database(std::string folder, std::size_t most_waiting, bool closed)
-    : folder_(std::move(folder), closed),
-      path_(fs::path(folder_.path()) / file_name),
-      most_waiting_(most_waiting) {
+database::database(const std::string& folder, std::size_t most_waiting, bool closed)
+    : folder_(folder, closed), path_(fs::path(folder_.path()) / file_name), most_waiting_(most_waiting) {
   try {
     open();
   } catch (const sqlite_error& error) {

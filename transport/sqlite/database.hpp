@@ -39,7 +39,7 @@ class database final : public gossip::storage {
   /// Opens or creates the database. Throws `std::runtime_error` if that fails, if another process uses the
   /// folder, or if a later version of hearsay wrote it. More than `most_waiting` bytes of writes make it
   /// `full`. See `data_folder` for `closed`.
-  database(std::string folder, std::size_t most_waiting, bool closed = false);
+  database(const std::string& folder, std::size_t most_waiting, bool closed = false);
   ~database() override;
 
   /// From now on, `changed` is called on another thread when writes begin or cease to fail, and after a loss.

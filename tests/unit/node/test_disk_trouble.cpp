@@ -196,6 +196,24 @@ TEST_CASE("all records outside a damaged page survive", "[data_dir]") {
   }
 }
 
+TEST_CASE("a relative data_dir stays the same folder when the working folder changes", "[data_dir]") {
+  home here;
+  const std::shared_ptr<void> back(nullptr,
+                                   [before = fs::current_path()](void*) { fs::current_path(before); });
+  fs::current_path(here.path);
+  {
+    auto options = here.options();
+    options.data_dir = "data";
+    hearsay::node node(options);
+    fs::create_directory("elsewhere");
+    fs::current_path("elsewhere");
+    add(node, "saved");
+    CHECK_NOTHROW(node.sync());
+  }
+  hearsay::node again(here.options());
+  CHECK(count(again) == 1);
+}
+
 TEST_CASE("a copy of the folder by the program does not let another process in", "[data_dir]") {
   home here;
   hearsay::node node(here.options());
