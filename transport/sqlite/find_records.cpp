@@ -13,11 +13,11 @@
 #include <hearsay/crdt/bytes.hpp>
 
 #include "transport/sqlite/record_file.hpp"
+#include "transport/sqlite/write_ahead_log.hpp"
 
 namespace hearsay::transport {
 namespace {
 
-constexpr std::size_t page_size = 4096;
 constexpr std::byte inner_page{2}, outer_page{10};  // of an index, which a table without row ids is
 constexpr std::size_t longest_record = std::size_t{1} << 30;
 
@@ -49,16 +49,14 @@ class pages {
       : file_(path, std::ios::binary), log_(path + "-wal", std::ios::binary) {
     file_.seekg(0, std::ios::end);
     count_ = file_ ? static_cast<std::uint64_t>(file_.tellg()) / page_size : 0;
-    constexpr std::size_t head_size = 32, frame_head = 24;
-    const auto head = read(log_, 0, head_size);
-    std::map<std::uint64_t, std::uint64_t> written;  // by transactions that may not have ended
-    for (std::uint64_t at = head_size; head; at += frame_head + page_size) {
-      const auto frame = read(log_, at, frame_head);
-      if (!frame || big_endian(*frame, 8, 8) != big_endian(*head, 16, 8)) break;  // of an earlier log
-      written[big_endian(*frame, 0, 4)] = at + frame_head;
-      if (big_endian(*frame, 4, 4) == 0) continue;
+    const write_ahead_log log(path);
+    std::map<std::uint64_t, std::uint64_t> written;  // by a transaction that may not have ended
+    for (const write_ahead_log::frame& each : log.frames()) {
+      written[each.page] = each.offset;  // even a damaged page has intact records
+      if (each.commit == 0) continue;
       for (const auto& [page, place] : written) logged_[page] = place;
-      count_ = std::max(count_, big_endian(*frame, 4, 4));
+      written.clear();
+      if (each.intact) count_ = std::max(count_, each.commit);
     }
   }
 

@@ -13,6 +13,8 @@
 
 #include <hearsay/wire/frame.hpp>
 
+#include "transport/sqlite/write_ahead_log.hpp"
+
 namespace hearsay::transport {
 namespace {
 
@@ -53,6 +55,12 @@ void read_from(sqlite3* db, std::string& from, const gossip::storage::reader& ta
   }
 }
 
+// Call this before SQLite opens the file, because SQLite then overwrites the frames that it has dropped.
+const std::string& check_log(const std::string& path) {
+  if (write_ahead_log::damaged(path)) throw sqlite_error(nullptr, SQLITE_CORRUPT);
+  return path;
+}
+
 // Creates a file that only this user can read, also in a folder that others can enter. Its logs get the same
 // mode.
 const std::string& create(const std::string& path) {
@@ -71,7 +79,8 @@ struct record_file::statements {
 };
 
 record_file::record_file(std::string path)
-    : path_(std::move(path)), db_(open_database(create(path_), SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)) {
+    : path_(std::move(path)),
+      db_(open_database(create(check_log(path_)), SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)) {
   sqlite3* const db = db_.get();
   execute(db, "PRAGMA locking_mode = EXCLUSIVE");  // until the process ends, however that happens
   const int version = number(db, "PRAGMA user_version");
@@ -168,6 +177,7 @@ void record_file::copy_to(const std::string& file) const {
 }
 
 void record_file::read_only(const std::string& path, const gossip::storage::reader& take) {
+  check_log(path);
   std::string uri = "file:";
   for (const char each : fs::absolute(path).string())
     uri += each == '%' || each == '?' || each == '#' ? fmt::format("%{:02x}", each) : std::string(1, each);

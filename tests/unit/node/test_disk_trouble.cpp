@@ -196,6 +196,57 @@ TEST_CASE("all records outside a damaged page survive", "[data_dir]") {
   }
 }
 
+TEST_CASE("a damaged byte in the write-ahead log is reported, and an interrupted write is not",
+          "[data_dir]") {
+  home here;
+  constexpr std::size_t saved = 20, header = 32, frame = 24 + 4096;
+  const fs::path data = here.path / "data", killed = here.path / "killed", log = data / "state.sqlite-wal";
+  std::uintmax_t last = 0;  // where the last transaction begins
+  {
+    hearsay::node node(here.options());
+    for (std::size_t i = 0; i < saved; ++i) {
+      last = fs::file_size(log);
+      add(node, std::to_string(i));
+      node.sync();
+    }
+    fs::copy(data, killed);  // the files as a kill leaves them
+  }
+  const auto size = fs::file_size(killed / log.filename());
+  const auto restore = [&] {
+    fs::remove_all(data);
+    fs::copy(killed, data);
+  };
+  const auto flip = [&](std::uintmax_t at) {
+    std::fstream file(log, std::ios::in | std::ios::out | std::ios::binary);
+    const int byte = file.seekg(static_cast<std::streamoff>(at)).get();
+    file.seekp(static_cast<std::streamoff>(at)).put(static_cast<char>(byte ^ 0xa5));
+  };
+
+  std::vector<std::size_t> places{3, 10, 17, 30};  // in the header: magic number, page size, salt, checksum
+  for (const std::size_t at : {0U, 4U, 9U, 20U, 4000U}) places.push_back(header + 6 * frame + at);
+  for (const std::size_t at : places) {
+    CAPTURE(at);
+    restore();
+    flip(at);
+    std::atomic<bool> reported = false;
+    auto options = here.options();
+    options.on_event = [&](const auto& event) {
+      if (event.kind == event_kind::storage_damaged) reported = true;
+    };
+    hearsay::node node(options);
+    REQUIRE(count(node) >= saved - 1);
+    CHECK(eventually([&] { return reported.load(); }));
+  }
+  for (const bool cut : {true, false}) {
+    CAPTURE(cut);
+    restore();
+    cut ? fs::resize_file(log, size - 100) : flip(last + 100);
+    hearsay::node node(here.options());
+    CHECK(count(node) >= saved - 1);
+    CHECK(!fs::exists(data / "state.sqlite.damaged1"));
+  }
+}
+
 TEST_CASE("a relative data_dir stays the same folder when the working folder changes", "[data_dir]") {
   home here;
   const std::shared_ptr<void> back(nullptr,
