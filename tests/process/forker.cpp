@@ -2,10 +2,12 @@
 //
 // process_forker CASE FOLDER: forks while it has a node with data in FOLDER. The child does what CASE says.
 // Prints "right" if the child ends with exit code 0 and the node goes on.
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstdlib>
@@ -133,6 +135,15 @@ bool right(const std::string& what, const std::string& folder, int files, std::o
              const auto visits = own.open<pairs>("visits");
              return own.wait_for(testing::deadline, [&] { return visits.value() == all->same.value(); }) ? 0
                                                                                                          : 1;
+           }) == 0;
+  }
+  if (what == "twice") {
+    return in_child([] {
+             std::array<int, 100> own{};  // enough to get all numbers that the nodes had
+             for (int& each : own) each = open("/dev/null", O_WRONLY);
+             return in_child([&] {
+               return std::ranges::all_of(own, [](int each) { return write(each, "", 1) == 1; }) ? 0 : 1;
+             });
            }) == 0;
   }
   if (what == "listener") {

@@ -85,7 +85,7 @@ class fork_handlers {
   std::mutex mutex;
   std::set<object_mutex*> mutexes;
   std::multiset<std::string> endpoints;
-  std::set<int> descriptors;
+  std::multiset<int> descriptors;
 
  private:
   fork_handlers() {
@@ -143,6 +143,9 @@ class fork_handlers {
     }
     for (const int each : descriptors) ::close(each);
     for (const int each : closed_) ::close(each);
+    // The child may use these numbers and endpoints for files of its own, and fork again.
+    inherited_endpoints_.merge(endpoints);
+    inherited_descriptors_.merge(descriptors);
     finish();
   }
 
@@ -153,6 +156,9 @@ class fork_handlers {
   }
 
   std::atomic<unsigned>& forks_ = this_process().forks;
+  // Only keep the memory, because `in_child` must not free any.
+  std::multiset<std::string> inherited_endpoints_;
+  std::multiset<int> inherited_descriptors_;
   std::vector<node_socket> sockets_;
   std::array<int, 2> closed_{-1, -1};  // a pipe that ends when the child has closed its sockets
 };
@@ -188,7 +194,8 @@ std::shared_ptr<void> add_for_children(Collection& to, Value value) {
   fork_handlers& all = fork_handlers::get();
   const std::lock_guard lock(all.mutex);
   const auto place = to.insert(to.end(), std::move(value));
-  return {nullptr, [&all, &to, place](void*) {
+  return {nullptr, [&all, &to, place, made = process_mark()](void*) {
+            if (made.inherited()) return;
             const std::lock_guard held(all.mutex);
             to.erase(place);
           }};

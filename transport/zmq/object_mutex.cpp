@@ -35,7 +35,7 @@ bool object_mutex::try_lock() {
 }
 
 void object_mutex::before_fork(std::chrono::steady_clock::time_point end) {
-  if (owner_ == this_thread()) return;
+  if (lost_ || owner_ == this_thread()) return;
   wanted_ = true;
   held_ = wait_until(end, [&] { return mutex_.try_lock(); });
   wanted_ = false;
