@@ -4,6 +4,7 @@
 // Prints "right" if the child ends with exit code 0 and the node goes on.
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -136,6 +137,21 @@ bool right(const std::string& what, const std::string& folder, int files, std::o
              return own.wait_for(testing::deadline, [&] { return visits.value() == all->same.value(); }) ? 0
                                                                                                          : 1;
            }) == 0;
+  }
+  if (what == "sockets") {
+    const auto count_tcp = [] {
+      int found = 0;
+      for (int each = 0; each < 1000; ++each) {
+        sockaddr name{};
+        socklen_t size = sizeof name;
+        found += getsockname(each, &name, &size) == 0 && name.sa_family == AF_INET;
+      }
+      return found;
+    };
+    const auto accepted = [](hearsay::node& node) { return node.stats().transport.accepted != 0; };
+    return all->goes_on() &&
+           testing::eventually([&] { return accepted(all->here) && accepted(all->there); }) &&
+           count_tcp() >= 6 && in_child(count_tcp) == 0;
   }
   if (what == "twice") {
     return in_child([] {

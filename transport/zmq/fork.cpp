@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <dirent.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sys/socket.h>
@@ -15,7 +17,6 @@
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
-#include <filesystem>
 #include <mutex>
 #include <set>
 #include <stdexcept>
@@ -42,6 +43,12 @@ struct socket_name {
   }
   bool operator==(const socket_name& other) const {
     return size == other.size && std::memcmp(&address, &other.address, size) == 0;
+  }
+  /// 0 if the socket has no port.
+  std::uint16_t port() const {
+    if (address.ss_family == AF_INET) return ntohs(reinterpret_cast<const sockaddr_in&>(address).sin_port);
+    return address.ss_family == AF_INET6 ? ntohs(reinterpret_cast<const sockaddr_in6&>(address).sin6_port)
+                                         : std::uint16_t{0};
   }
   /// As in an endpoint. Empty if the socket has another family, or no name.
   std::string text() const {
@@ -86,6 +93,7 @@ class fork_handlers {
   std::set<object_mutex*> mutexes;
   std::multiset<std::string> endpoints;
   std::multiset<int> descriptors;
+  std::multiset<int> sockets;  // see `note_socket`
 
  private:
   fork_handlers() {
@@ -101,17 +109,33 @@ class fork_handlers {
     if (endpoints.empty()) return;
     try {
       find_sockets();
-    } catch (const std::exception&) {  // there is no memory or no file left: the child keeps its copies
+    } catch (const std::exception&) {  // there is no memory left: the child keeps its copies
     }
     if (::pipe2(closed_.data(), O_CLOEXEC) != 0) closed_ = {-1, -1};
   }
 
   void find_sockets() {
-    for (const auto& each : std::filesystem::directory_iterator("/dev/fd")) {
-      const std::string name = each.path().filename();
-      int descriptor = -1;
-      std::from_chars(name.data(), name.data() + name.size(), descriptor);
-      if (const node_socket found(descriptor); is_known(found)) sockets_.push_back(found);
+    std::vector<std::uint16_t> ports;
+    for (const std::string& each : endpoints) {
+      if (each.starts_with("tcp:"))
+        std::from_chars(each.data() + each.rfind(':') + 1, each.data() + each.size(), ports.emplace_back());
+    }
+    std::ranges::sort(ports);
+    const auto may_match = [&](const socket_name& name) {  // is much faster than `is_known`
+      return name.size > offsetof(sockaddr_un, sun_path) &&
+             (name.address.ss_family == AF_UNIX || std::ranges::binary_search(ports, name.port()));
+    };
+    const auto look_at = [&](int descriptor) {
+      const node_socket found(descriptor);
+      if ((may_match(found.here) || may_match(found.there)) && is_known(found)) sockets_.push_back(found);
+    };
+    if (!sockets.contains(unknown_socket)) {
+      std::ranges::for_each(sockets, look_at);
+    } else if (const std::shared_ptr<DIR> all{::opendir("/dev/fd"),
+                                              [](DIR* open) { return open && ::closedir(open); }}) {
+      while (const dirent* const each = ::readdir(all.get())) {
+        if (each->d_name[0] != '.') look_at(std::atoi(each->d_name));
+      }
     }
   }
 
@@ -146,6 +170,7 @@ class fork_handlers {
     // The child may use these numbers and endpoints for files of its own, and fork again.
     inherited_endpoints_.merge(endpoints);
     inherited_descriptors_.merge(descriptors);
+    inherited_descriptors_.merge(sockets);
     finish();
   }
 
@@ -203,6 +228,10 @@ std::shared_ptr<void> add_for_children(Collection& to, Value value) {
 
 std::shared_ptr<void> close_in_children(std::string endpoint) {
   return add_for_children(fork_handlers::get().endpoints, std::move(endpoint));
+}
+
+std::shared_ptr<void> note_socket(int descriptor) {
+  return add_for_children(fork_handlers::get().sockets, descriptor);
 }
 
 std::shared_ptr<void> close_in_children(int descriptor) {

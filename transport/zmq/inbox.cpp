@@ -11,7 +11,7 @@
 namespace hearsay::transport {
 namespace {
 
-constexpr int inbox_events = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED |
+constexpr int inbox_events = ZMQ_EVENT_LISTENING | ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED |
                              ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |
                              ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
 
@@ -48,6 +48,8 @@ inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_o
   }
   endpoint_ = socket_.get(zmq::sockopt::last_endpoint);
   only_here_ = hearsay::detail::close_in_children(endpoint_);
+  if (where.scheme != parsed_endpoint::kind::inproc)
+    noted_[detail::unknown_socket] = detail::note_socket(detail::unknown_socket);
   if (where.scheme == parsed_endpoint::kind::tcp)
     guard_.listen_on(static_cast<std::uint16_t>(std::stoul(endpoint_.substr(endpoint_.rfind(':') + 1))));
   if (is_ipc) {
@@ -106,11 +108,17 @@ void inbox::on_events(transport_counters& counters, reporter& log, gossip::insta
   }
   while (const auto event = monitor_->next()) {
     switch (event->what) {
+      case ZMQ_EVENT_LISTENING:
+        noted_[event->value] = detail::note_socket(event->value);
+        noted_.erase(detail::unknown_socket);
+        break;
       case ZMQ_EVENT_ACCEPTED:
+        noted_[event->value] = detail::note_socket(event->value);
         ++counters.accepted;
         guard_.opened(event->value);
         break;
       case ZMQ_EVENT_DISCONNECTED:
+        noted_.erase(event->value);
         ++counters.closed;
         guard_.closed(event->value);
         break;

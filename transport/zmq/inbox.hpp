@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -63,7 +64,8 @@ class inbox {
   std::optional<socket_monitor> monitor_;
   connection_guard guard_;
   std::string endpoint_;
-  std::shared_ptr<void> only_here_;  // no child process keeps the sockets
+  std::shared_ptr<void> only_here_;             // no child process keeps the sockets
+  std::map<int, std::shared_ptr<void>> noted_;  // their descriptors, for a fork
 };
 
 }  // namespace hearsay::transport

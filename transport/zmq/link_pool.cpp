@@ -67,9 +67,12 @@ void link_pool::dial(link& to, instant now) {
     zmq::socket_t socket = make_socket(context_, role::link, options_, to.where.ipv6);
     if (keys_) keys_->secure_link(socket, *to.where.key);
     socket_monitor monitor(context_, socket, link_events, options_);
+    // A peer that was unreachable may keep a link connecting most of the time, which must not slow each fork.
+    const bool expected = to.where.scheme != parsed_endpoint::kind::inproc && to.failures == 0;
+    auto noted = expected ? detail::note_socket(detail::unknown_socket) : nullptr;
     socket.connect(to.where.address);
-    to.connection.emplace(
-        monitored_socket{std::move(socket), std::move(monitor), detail::close_in_children(to.where.address)});
+    to.connection.emplace(monitored_socket{std::move(socket), std::move(monitor),
+                                           detail::close_in_children(to.where.address), std::move(noted)});
   } catch (const zmq::error_t& error) {
     ++counters_.open_failures;
     log_.write("dial " + to.where.text, fmt::format("cannot dial {}: {}", to.where.text, error.what()), now);
@@ -154,7 +157,9 @@ void link_pool::on_poll(const std::vector<zmq_pollitem_t>& items, instant now) {
       if (!event) break;
       if (event->what == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
         connected(each, now);
-      } else if (event->what != ZMQ_EVENT_CONNECTED || connected_to_itself(event->value)) {
+      } else if (event->what == ZMQ_EVENT_CONNECTED && !connected_to_itself(event->value)) {
+        each.connection->noted = detail::note_socket(event->value);
+      } else {
         if (each.stage == link::state::up) lost_.push_back(endpoint);
         if (event->what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) refusing_ = endpoint;
         fail(each, now);

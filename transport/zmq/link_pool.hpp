@@ -66,6 +66,7 @@ class link_pool {
     zmq::socket_t socket;
     socket_monitor monitor;           // destroyed before the socket
     std::shared_ptr<void> only_here;  // no child process keeps the socket
+    std::shared_ptr<void> noted;      // its descriptor, for a fork
     int file = monitor.file();
     std::shared_ptr<void> watched{};  // keeps `file` in `activity_`; null if the system cannot do that
   };

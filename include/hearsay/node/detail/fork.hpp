@@ -59,8 +59,13 @@ class fork_exit {
 };
 
 /// While the result exists, child processes close their copies of the sockets that listen at this endpoint or
-/// are connected to it.
+/// are connected to it. See `note_socket`.
 std::shared_ptr<void> close_in_children(std::string endpoint);
+/// Stands for a socket whose descriptor libzmq has not reported yet.
+inline constexpr int unknown_socket = -1;
+/// While the result exists, a fork checks whether this descriptor is such a socket. With `unknown_socket`, a
+/// fork checks all descriptors of the process.
+std::shared_ptr<void> note_socket(int descriptor);
 /// While the result exists, child processes close their copies of this descriptor.
 std::shared_ptr<void> close_in_children(int descriptor);
 
