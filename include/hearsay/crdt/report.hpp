@@ -32,7 +32,7 @@ template <crdt T>
 T report(const T& state, std::type_identity_t<T>&& delta) {
   static_assert(reports_changes<T>,
                 "hearsay: a type whose mutators call `report` declares `using reports_changes = T;`");
-  if (detail::journal::running() && !is_bottom(delta)) detail::journal::tell(state, delta, false);
+  if (detail::journal::may_run() && !is_bottom(delta)) detail::journal::tell(state, delta, false);
   return std::move(delta);
 }
 /// The same, and leaves the delta as it is.
@@ -52,7 +52,7 @@ void require_sendable(const T& state, const Values&... values) {
 /// The last line of `merge`. See `report`.
 template <crdt T>
 void report_merge(const T& state, const T& other) {
-  if (detail::journal::running()) detail::journal::tell(state, other, true);
+  detail::journal::tell(state, other, true);
 }
 
 }  // namespace hearsay

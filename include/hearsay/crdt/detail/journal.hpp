@@ -55,25 +55,33 @@ class journal {
   /// Whether the calling thread has a journal.
   static bool running() noexcept { return top() != nullptr; }
 
+  /// The same without a call, for the paths of every update. Also true until this module knows the thread.
+  static bool may_run() noexcept {
+    const thread_state* const known = known_thread_state;
+    return known == nullptr || known->top_journal != nullptr;
+  }
+
   /// Adds a change to the journal of this state, if there is one. `merged` is true if `merge` made it.
   template <class T>
   static void tell(const T& state, const T& change, bool merged) {
-    for (journal* each = top(); each != nullptr; each = each->outer_) {
-      if (each->begin_ == &state) {
-        if (each->has_type<T>()) return each->add(&change);  // a product and its first field share an address
-      } else if (!merged && each->has_type<T>()) {
-        each->copied_ = true;
-      }
+    if (const thread_state* const known = known_thread_state) [[likely]] {
+      journal* const last = known->top_journal;
+      if (last == nullptr) return;
+      if (last->begin_ == &state && last->type_ == &typeid(type_mark<T>)) return last->add(&change);
     }
+    tell_any(&state, typeid(type_mark<T>), &change, merged);
   }
 
   /// Call this before a state is assigned or moved from. If it has a journal, that keeps a copy to compare
   /// the state with.
   template <class T>
   static void before_assignment(const T& state) {
-    for (journal* each = top(); each != nullptr; each = each->outer_) {
-      if (each->begin_ == &state && each->has_type<T>()) return each->keep();
+    if (const thread_state* const known = known_thread_state) [[likely]] {
+      const journal* each = known->top_journal;
+      while (each != nullptr && each->begin_ != &state) each = each->outer_;
+      if (each == nullptr) return;
     }
+    keep_any(&state, typeid(type_mark<T>));
   }
 
   /// The limits of `part`, if it is a part of a state with a journal. Otherwise there are none.
@@ -92,7 +100,7 @@ class journal {
   /// The same for all values of `other`, before it is merged into `state`.
   template <class T>
   static void require_mergeable(const T& state, const T& other) {
-    if (const journal* const here = of(&state)) here->limits_.check_state(other);
+    if (may_run()) limits_of(&state).check_state(other);
   }
 
  protected:
@@ -127,11 +135,9 @@ class journal {
   template <class T>
   struct type_mark {};
 
-  // Each module of a program may have its own `type_info`, so unequal addresses prove nothing.
-  template <class T>
-  bool has_type() const noexcept {
-    return type_ == &typeid(type_mark<T>) || *type_ == typeid(type_mark<T>);
-  }
+  // These compare types by name, because each module of a program may have its own `type_info`.
+  static void tell_any(const void* state, const std::type_info& type, const void* change, bool merged);
+  static void keep_any(const void* state, const std::type_info& type);
 
   static journal*& top() noexcept { return this_thread_state().top_journal; }
 
@@ -167,9 +173,7 @@ struct assignable {
   friend bool operator==(const assignable&, const assignable&) noexcept { return true; }
 
  private:
-  static void before(const assignable& state) {
-    if (journal::running()) journal::before_assignment(static_cast<const T&>(state));
-  }
+  static void before(const assignable& state) { journal::before_assignment(static_cast<const T&>(state)); }
 };
 
 /// The journal of a state of type `T`.
