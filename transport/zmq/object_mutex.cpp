@@ -36,8 +36,10 @@ bool object_mutex::try_lock() {
 
 void object_mutex::before_fork(std::chrono::steady_clock::time_point end) {
   if (lost_ || owner_ == this_thread()) return;
-  wanted_ = true;
-  held_ = wait_until(end, [&] { return mutex_.try_lock(); });
+  held_ = wait_until(end, [&] {
+    wanted_ = true;  // each time, because a writer that has waited in vain clears it
+    return mutex_.try_lock();
+  });
   wanted_ = false;
 }
 
