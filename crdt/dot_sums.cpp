@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <stdexcept>
 #include <tuple>
 #include <utility>
@@ -38,14 +39,18 @@ void dot_sums::count(causal_context& context, replica& by, std::uint64_t amount,
   total all = down ? -static_cast<total>(amount) : static_cast<total>(amount);
   dot at;
   tally sums;
-  bool counts = false;  // there is something that neither was erased nor has ended
+  std::optional<deadline> running;  // the last deadline of the sums that neither were erased nor have ended
   for_each([&](dot which, const tally& each) {
     if (each.until.passed(now)) return;
     all += static_cast<total>(each.up - each.erased_up) - static_cast<total>(each.down - each.erased_down);
-    if (!each.erased()) until = std::exchange(counts, true) ? std::max(until, each.until) : each.until;
+    // A deadline that is later than the one asked for may come from a wrong clock. A key without a deadline
+    // keeps none.
+    if (!each.erased() && (each.until <= until || each.until == deadline()))
+      running = std::max(running.value_or(each.until), each.until);
     if (which.by == by.id() && each.age == 0) std::tie(at, sums) = std::pair(which, each);
   });
   checked(all);
+  until = running.value_or(until);
   const bool fresh = at.counter == 0 || (sums.erased() && sums.until != until);
   if (fresh) {
     at = {by.id(), context.next(by.id())};

@@ -118,13 +118,16 @@ class lww_field : public causal<lww_field<T>, lww_field_contents<T>> {
   using reports_changes = lww_field;
 
   /// Writes a value. The write is later than every timestamp that the replica's clock has seen, and later
-  /// than the writes that it replaces. Returns the delta. O(n) for n concurrent writes. Throws
-  /// std::overflow_error if no later timestamp exists, and exhausted_error if the replica has no counter
-  /// left. Strong exception guarantee.
+  /// than the writes that it replaces, unless these are far in the future (`clock::is_future`). Returns the
+  /// delta. O(n) for n concurrent writes. Throws std::overflow_error if no later timestamp exists, and
+  /// exhausted_error if the replica has no counter left. Strong exception guarantee.
   lww_field set(replica& by, T value, deadline until = {}) {
     detail::journal::require_sendable<3>(this, value);
     lww_field delta;
-    detail::field_write<T> write{std::move(value), by.time().now(this->store_.newest()), until};
+    // The write replaces the others whatever its stamp is, so it need not follow a wrong clock.
+    const timestamp replaced = this->store_.newest();
+    const bool wrong = replaced > by.time().last() && by.time().is_future(replaced);
+    detail::field_write<T> write{std::move(value), by.time().now(wrong ? timestamp{} : replaced), until};
     this->store_.write(this->context_, by.id(), std::move(write), delta.context_, delta.store_);
     return report(*this, std::move(delta));
   }
