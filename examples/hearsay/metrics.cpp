@@ -49,7 +49,9 @@ constexpr std::string_view gossip_names[] = {"frames_received",
                                              "frames_of_unknown_senders",
                                              "frames_dropped",
                                              "frames_of_unknown_kinds",
-                                             "partial_answers"};
+                                             "partial_answers",
+                                             "trains",
+                                             "changes"};
 constexpr std::string_view transport_names[] = {"messages_sent",
                                                 "message_bytes_sent",
                                                 "messages_received",

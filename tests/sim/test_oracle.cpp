@@ -26,18 +26,26 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   }
   const sim::oracle_counts& all = oracle.totals();
   fmt::print(
-      "{} storms, {} failed: {} updates, {} cut updates, {} crashes, {} busy objects, {} erases, {} "
-      "corrected "
-      "clocks, {} checked states, {} storms with an excuse\n",
-      all.storms, failures, all.updates, all.cut_updates, all.crashes, all.busy_objects, all.erases,
-      all.corrected_clocks, all.states, all.excused);
+      "{} storms, {} failed: {} updates, {} cut updates, {} updates of two objects, {} crashes, {} busy "
+      "objects, "
+      "{} erases, {} corrected clocks, {} checked states, {} storms with an excuse\n",
+      all.storms, failures, all.updates, all.cut_updates, all.pairs, all.crashes, all.busy_objects,
+      all.erases, all.corrected_clocks, all.states, all.excused);
   CHECK(failures == 0);
   if (all.storms < 100) return;  // a replay
   CHECK(all.cut_updates > 0);
+  CHECK(all.pairs > 0);
+  CHECK(all.excused < all.storms / 10);
   CHECK(all.busy_objects > 0);
   CHECK(all.crashes > 0);
   CHECK(all.erases > 0);
   CHECK(all.corrected_clocks > 0);
+}
+
+TEST_CASE("the oracle lets a writer use the dots of erased entries again that had ended", "[oracle]") {
+  sim::oracle oracle;
+  add_objects(oracle);
+  CHECK_NOTHROW(oracle.run(2826));
 }
 
 TEST_CASE("the oracle finds a change that is missing from the delta", "[oracle]") {

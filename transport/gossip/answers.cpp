@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <hearsay/gossip/answers.hpp>
@@ -9,10 +10,12 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr std::size_t part_bytes = 8192;       // merging one takes less than a millisecond
-constexpr std::size_t small_object = 1024;     // is sent as a whole if it differs
-constexpr std::size_t most_departures = 1024;  // of an object; the peer remembers the others for longer
-constexpr std::size_t piece_overhead = 32;     // bytes of a piece without its parts
+constexpr std::size_t part_bytes = 8192;             // merging one takes less than a millisecond
+constexpr std::size_t small_object = 1024;           // is sent as a whole if it differs
+constexpr std::size_t most_departures = 1024;        // of an object; the peer remembers the others for longer
+constexpr std::size_t difference_bytes = 32 * 1024;  // of a part
+constexpr std::uint64_t clock_tolerance = 60'000;    // ms by which an entry may end early for the asker
+constexpr std::size_t piece_overhead = 32;           // bytes of a piece without its parts
 
 std::size_t payload(const piece& made) {
   std::size_t size = 0;
@@ -38,9 +41,11 @@ void check(const fetch& body) {
 class answers::finding {
  public:
   /// The parts get `room` bytes, or `most` if they cannot be divided among several answers.
-  finding(question asked, std::size_t room, std::size_t most)
+  /// `wall` is the asker's clock.
+  finding(question asked, std::uint64_t wall, std::size_t room, std::size_t most)
       : asked_(std::move(asked)),
         made_{.object = asked_.object},
+        wall_(wall),
         room_(room),
         most_(most),
         tallies_(asked_.sums.size()) {}
@@ -50,27 +55,38 @@ class answers::finding {
   /// Whether the program has interrupted the last step.
   bool pauses() const { return pauses_ != 0; }
 
-  bool step(const object_table& objects, const expiry& expired) {
+  bool step(ledger& from, instant now) {
     earlier_pauses_ = std::exchange(pauses_, 0);
-    const object_table::entry* const mine = objects.find(key());
+    const object_table::entry* const mine = from.objects().find(key());
     if (!mine || key().type == 0) return true;
-    if (!mine->state) return add_waiting(mine->waiting.all());
-    if (asked_.tells == question::about::sum) return add_unequal(*mine->state, expired);
-    if (asked_.tells == question::about::events) return add_unseen(*mine->state);
-    return summed_.end ? add_difference(*mine->state, expired) : subtract_sums(*mine->state, expired);
+    if (!mine->state) {
+      for (const ended_note& each : mine->ended) note_ended(each.until);
+      return add_waiting(mine->waiting.all());
+    }
+    const std::shared_ptr<object> type = mine->state;
+    const object::turn state = from.sealed_turn(type, now);
+    if (!state) return interrupted();
+    note_ended(state->ended_until());
+    const expiry expired = from.expired(wall_);
+    const bool last = asked_.tells == question::about::sum      ? add_unequal(*type, *state, expired)
+                      : asked_.tells == question::about::events ? add_unseen(*type, *state)
+                      : summed_.end                             ? add_difference(*type, *state, expired)
+                                                                : subtract_sums(*state, expired);
+    if (last && !made_.parts.empty() && made_.next.end)
+      made_.departed = state->departures(most_departures, now);
+    return last;
   }
 
   /// The result of all steps. Nothing if there is nothing to say.
-  std::optional<piece> take(const object_table& objects, instant now) {
+  std::optional<piece> take(const object_table& objects) {
     made_.lacks = objects.missing(key());
+    if (ended_early_) made_.lacks.insert(ended_early);
     const object_table::entry* const mine = objects.find(key());
     const bool erased = mine && key().type == 0;
     if (!erased && made_.has == piece::extent::some && made_.next.end && made_.parts.empty() &&
         made_.unequal.empty() && made_.lacks.empty())
       return std::nullopt;
     made_.type_name = objects.type_name(key().type);
-    if (mine && mine->state && !made_.parts.empty() && made_.next.end)
-      made_.departed = mine->state->departures(most_departures, now);
     return std::move(made_);
   }
 
@@ -84,60 +100,66 @@ class answers::finding {
     return true;
   }
 
+  // Entries that have ended here, but not for the asker, are in no part. It must get them from another node.
+  void note_ended(std::uint64_t until) { ended_early_ |= until > wall_ + clock_tolerance; }
+
   bool interrupted() {
+    if (!made_.next.end) return true;  // the asker continues from there
     const bool begun = hash_.version() || summed_ != cursor();
     pauses_ = earlier_pauses_ + 1;
     return (!begun || pauses_ > object::most_pauses) && without_parts(piece::extent::none);
   }
 
-  // The deltas of an object that the program has not opened.
+  // The deltas of an object that the program has not opened. The cursor has the next delta and its next part.
   bool add_waiting(const std::vector<set_aside_delta>& waiting) {
     made_.open = false;
-    made_.next = asked_.open ? cursor() : asked_.at;
-    while (made_.next.first < waiting.size() && room_ != 0) add(waiting[made_.next.first++].body);
-    made_.next.end = made_.next.first >= waiting.size();
+    cursor& at = made_.next = asked_.open ? cursor() : asked_.at;
+    while (at.first < waiting.size() && room_ != 0) {
+      const std::vector<bytes>& parts = waiting[at.first].parts.encoded;
+      if (at.second < parts.size()) add(parts[at.second]);
+      if (++at.second >= parts.size()) at = {at.first + 1, 0};
+    }
+    at.end = at.first >= waiting.size();
     return true;
   }
 
-  bool add_unequal(const object& state, const expiry& expired) {
+  bool add_unequal(const object& type, object::content& state, const expiry& expired) {
     if (asked_.sum == object::no_content) {  // a new node, for which no hash is needed
       if (state.empty()) return true;
     } else {
-      if (!state.add_hash(hash_, expired)) return interrupted();
+      state.add_hash(hash_, expired);
       if (!hash_.value()) return false;
       if (hash_.value() == asked_.sum || hash_.value() == object::no_content) return true;
     }
-    auto all = state.part(at_, small_object);
-    if (!all) return interrupted();
+    const auto all = state.part(at_, small_object, {}, wall_);
     if (!at_.end) return without_parts(piece::extent::more);
     made_.has = piece::extent::whole;
-    add(std::move(*all));
+    add(std::move(type.encode(*all).front()));
     return true;
   }
 
-  bool add_unseen(const object& state) {
+  bool add_unseen(const object& type, const object::content& state) {
     const bool first = made_.next.end;
     if (first && state.empty()) return true;
     if (first) made_.next = asked_.open ? asked_.at : cursor();
     const bool from_start = made_.next == cursor();
-    auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen);
-    if (!part) return !first || without_parts(piece::extent::none);
-    if (!part->empty()) {
+    if (const auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen, wall_)) {
       if (from_start && made_.next.end) made_.has = piece::extent::whole;
-      add(std::move(*part));
+      add(std::move(type.encode(*part).front()));
     }
     return made_.next.end || room_ == 0;
   }
 
-  bool subtract_sums(const object& state, const expiry& expired) {
-    if (!state.add_sums(summed_, asked_.pieces, tallies_, expired)) return interrupted();
+  bool subtract_sums(const object::content& state, const expiry& expired) {
+    state.add_sums(summed_, asked_.pieces, tallies_, expired);
     if (!summed_.end) return false;
     for (std::size_t i = 0; i < tallies_.size(); ++i) tallies_[i].sum -= asked_.sums[i];
     return std::ranges::all_of(tallies_, [](const strips::tally& each) { return each.sum == 0; });
   }
 
-  bool add_difference(const object& state, const expiry& expired) {
-    if (!state.add_difference(at_, asked_.pieces, tallies_, expired, made_.parts)) return interrupted();
+  bool add_difference(const object& type, const object::content& state, const expiry& expired) {
+    if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, wall_))
+      std::ranges::move(type.encode(*found, difference_bytes), std::back_inserter(made_.parts));
     if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less
     for (std::size_t i = 0; at_.end && i < tallies_.size(); ++i) {
       if (tallies_[i].open) made_.unequal.push_back(static_cast<std::uint32_t>(i));
@@ -148,6 +170,8 @@ class answers::finding {
   state_hash hash_;
   question asked_;
   piece made_;
+  std::uint64_t wall_;
+  bool ended_early_ = false;
   std::size_t room_, most_;
   std::vector<strips::tally> tallies_;
   cursor summed_;                             // how far `tallies_` are
@@ -164,7 +188,9 @@ class answers::draft {
         asker_(asker),
         asked_(std::move(asked)),
         room_(std::min(shared.options.chunk_bytes, asked_.demand.bytes())) {
-    if (asked_.claims && !shared.ledger.pending()) made.claims = shared.ledger.claims();
+    if (!asked_.claims) return;
+    made.claims = shared.ledger.claims();
+    if (made.claims->strays >= asked_.strays) made.calm = shared.ledger.objects().calm_since(asked_.strays);
   }
 
   /// Returns true if the answer is complete.
@@ -173,15 +199,15 @@ class answers::draft {
       auto next = next_question();
       if (next && room_ == 0) made.until = done_;
       if (!next || room_ == 0) return true;
-      current_.emplace(std::move(*next), room_, shared_.options.wire.frame_bytes / 4);
+      current_.emplace(std::move(*next), asked_.time, room_, shared_.options.wire.frame_bytes / 4);
     }
     const object_table& objects = shared_.ledger.objects();
     try {
-      if (!current_->step(objects, shared_.ledger.expired(asked_.time))) {
+      if (!current_->step(shared_.ledger, now)) {
         if (current_->pauses()) due = now + object::step_pause;
         return false;
       }
-      if (auto found = current_->take(objects, now)) add(std::move(*found));
+      if (auto found = current_->take(objects)) add(std::move(*found));
     } catch (const std::exception& error) {  // from the object's type; the peer continues with the next one
       shared_.events.add(event_kind::too_large, asker_, current_->key().name,
                          fmt::format("the object stays on this node: {}", error.what()));
@@ -238,7 +264,7 @@ void answers::on_fetch(peer& from, fetch body, instant now) {
     drafts_.erase(begun);
   }
   if (!shared_.peers.may_answer(from, now)) return;
-  shared_.ledger.flush(now);  // every update that leaves this node must be in a numbered batch
+  shared_.ledger.flush(now);  // the claims have to name the batch of an erasure that the answer shows
   work_on(drafts_.emplace(drafts_.end(), shared_, from.id, std::move(body)), now);
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
+#include <cassert>
 #include <functional>
 #include <utility>
 
@@ -8,18 +9,19 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr unsigned most_tries = 3;   // of a question
-constexpr unsigned most_passes = 5;  // while the peer itself copies objects
-constexpr unsigned most_splits = 8;  // of the questions about an object, until a copy is cheaper
+constexpr unsigned most_tries = 3;             // of a question
+constexpr unsigned most_tries_with_parts = 6;  // which would be lost
+constexpr unsigned most_passes = 5;            // while the peer itself copies objects
+constexpr unsigned most_splits = 8;            // of the questions about an object, until a copy is cheaper
 constexpr duration retry_min = std::chrono::milliseconds(250);
 constexpr duration pull_pause = std::chrono::milliseconds(100);   // between requests for the last batches
 constexpr duration last_wait = std::chrono::seconds(10);          // for these
+constexpr duration busy_wait = std::chrono::seconds(10);          // for an object that a program uses
 constexpr duration offer_pause = std::chrono::milliseconds(500);  // between two offers to a peer
 constexpr duration repair_min = std::chrono::milliseconds(100);   // between two repairs
 constexpr duration repair_max = std::chrono::minutes(1);
-constexpr std::size_t question_overhead = 24;  // bytes of a question without its name
-constexpr std::size_t parts_at_once = 4;
-constexpr std::size_t most_parts = 64;  // that wait until the program no longer uses their objects
+// After this time an object no longer lacks `ended_early`, since the entries may be nowhere. Audits go on.
+constexpr duration longest_doubt = std::chrono::minutes(5);
 
 // The events of each writer, from the first to the last one, in pieces that the peer can look at in one step.
 strips first_strips(const causal_context& seen) {
@@ -42,6 +44,12 @@ strips smaller_strips(const strips& all, const std::vector<std::uint32_t>& unequ
     next.add(by, events, count);
   }
   return next;
+}
+
+causal_context only_doubt() {
+  causal_context lacks;
+  lacks.insert(ended_early);
+  return lacks;
 }
 
 }  // namespace
@@ -70,7 +78,24 @@ void comparison::begin(replica_id peer, bool all, instant now) {
 
 void comparison::stop() {
   run_.reset();
+  copies_.clear();
   shared_.ledger.look_ahead_no_more();
+}
+
+// The peer does not answer, or its batches do not come. A later round begins another comparison.
+void comparison::cut_off(instant now) {
+  copies_.drop(now);
+  stop();
+}
+
+void comparison::enter(phase next) {
+  [[maybe_unused]] const phase before = std::exchange(run_->now_in, next);
+  assert(next != phase::asking || before == phase::awaiting || before == phase::pausing);
+  assert(next != phase::awaiting || before == phase::asking);
+  assert(next != phase::catching_up || before == phase::awaiting);
+  assert(next != phase::pausing || before == phase::catching_up);
+  assert(next == phase::asking || !run_->next);
+  assert(next != phase::catching_up || (run_->last && run_->open.empty() && !run_->done));
 }
 
 // Begins to ask about all objects, or once more if the peer has copied something itself. What it copied is in
@@ -79,60 +104,90 @@ void comparison::pass(instant now) {
   run& my = *run_;
   my.first.reset();
   my.last.reset();
-  my.again = instant::max();
-  my.held_bytes = 0;
-  for (auto& [key, each] : my.held) {  // these are sent again
-    each.lacks = {};
-    each.parts.clear();
-  }
+  for (auto& [key, each] : my.about) each.lacks = {}, each.busy_since = instant::max();
   if (my.all) {
     my.done = object_key();
   } else {
     for (const object_key& key : shared_.ledger.objects().incomplete())
-      my.held[key], my.open.emplace(key, question{.object = key, .tells = question::about::sum});
+      my.about[key], my.open.emplace(key, question{.object = key, .tells = question::about::sum});
   }
   proceed(now);
 }
 
+// Does what is next in the current phase.
 void comparison::proceed(instant now) {
   run& my = *run_;
-  merge(now);
-  if (my.waits) return;
-  if (my.next) return ask(now);
-  if (my.done || !my.open.empty()) {
-    if (my.parts.size() < most_parts) return ask(now);
-  } else if (!my.last) {
-    if (my.parts.empty()) return ask(now);
-  } else if (my.last->strays != my.first->strays) {
-    if (my.again == instant::max()) {
-      if (++my.passes == most_passes) return stop();
-      my.again = now + object::step_pause * (1 << my.passes);
-    }
-    if (my.again <= now) return pass(now);
-    my.retry = my.again;
-    return;
-  } else {
-    // An entry that was written again meanwhile has left a range that was still to be read for one that had
-    // been read. It is in one of the batches that the peer has had since.
-    const auto here = [&](const auto& each) { return shared_.ledger.contains(each); };
-    if (std::ranges::all_of(my.last->vector, here) && std::ranges::all_of(my.last->later, here) &&
-        release(now))
-      return finish(now);
-    if (my.give_up <= now) return stop();
-    if (my.give_up == instant::max()) my.pull = now;
-    my.give_up = std::min(my.give_up, now + last_wait);
+  switch (my.now_in) {
+    case phase::asking:
+      if (my.next || copies_.have_room()) return ask(now);
+      my.retry = now + object::step_pause;
+      return;
+    case phase::awaiting:
+      return ++my.tries <= (copies_.empty() ? most_tries : most_tries_with_parts) ? send(now) : cut_off(now);
+    case phase::catching_up:
+      return catch_up(now);
+    case phase::pausing:
+      if (my.passes == most_passes) return stop();
+      enter(phase::asking);
+      return pass(now);
   }
+}
+
+void comparison::catch_up(instant now) {
+  run& my = *run_;
+  std::uint64_t behind = 0;
+  bool all_here = true;
+  for (const auto* entries : {&my.last->vector, &my.last->later}) {
+    for (const version_vector::entry& each : *entries) {
+      if (shared_.ledger.contains(each)) continue;
+      all_here = false;
+      behind += each.sequence - std::min(each.sequence, shared_.ledger.received(each.origin));
+    }
+  }
+  if (std::exchange(my.behind, behind) > behind) my.give_up = now + last_wait;  // a long train takes its time
+  const bool settled = my.last->strays == my.first->strays;
+  if (my.give_up <= now && !all_here) return cut_off(now);
+  if (my.give_up <= now)
+    std::ranges::for_each(copies_.waiting(), [this](const object_key& key) { skip(key); });
+  if (settled && all_here && copies_.handed_over()) return finish(now);
+  if (!settled && copies_.handed_over()) {
+    enter(phase::pausing);
+    copies_.drop(now);
+    my.pull = instant::max();
+    my.retry = now + object::step_pause * (1 << ++my.passes);
+    return;
+  }
+  if (all_here) my.pull = instant::max();
   my.retry = now + object::step_pause;
+}
+
+// An object that a program keeps using must not hold up the batches of all others. It becomes incomplete
+// instead, and is repaired later.
+bool comparison::skip_if_stuck(const object_key& key, instant now) {
+  instant& since = run_->about[key].busy_since;
+  since = std::min(since, now);
+  if (now - since < busy_wait) return false;
+  skip(key);
+  return true;
+}
+
+void comparison::skip(const object_key& key) {
+  run_->open.erase(key);
+  run_->busy.erase(key);
+  run_->about[key];  // `finish` marks it
+  copies_.refuse(key);
+  skipped_.insert(key);
 }
 
 void comparison::ask(instant now) {
   run& my = *run_;
   const peer* const to = shared_.peers.find(my.peer);
-  if (!to) return stop();
+  if (!to) return cut_off(now);
   if (!my.next) {
-    my.next = draft{.body = {.claims = !my.first || (!my.done && my.open.empty()),
+    my.next = draft{.body = {.claims = !my.first || copies_.want_claims() || (!my.done && my.open.empty()),
                              .time = shared_.ledger.self().time().wall()},
-                    .room = std::min(shared_.options.chunk_bytes, peer_table::demand_for(*to, now).bytes())};
+                    .room = std::min({shared_.options.chunk_bytes, shared_.options.wire.frame_bytes / 4,
+                                      peer_table::demand_for(*to, now).bytes()})};
   }
   my.retry = now;
   for (std::size_t left = object::steps_at_once; !compose(*my.next, now);) {
@@ -145,8 +200,9 @@ void comparison::ask(instant now) {
     return;
   }
   body.number = ++number_;
+  if (body.claims && my.first) body.strays = my.first->strays + 1;
   my.asked = std::move(body);
-  my.waits = true;
+  enter(phase::awaiting);
   my.tries = 0;
   send(now);
 }
@@ -154,9 +210,10 @@ void comparison::ask(instant now) {
 void comparison::send(instant now) {
   run& my = *run_;
   const peer* const to = shared_.peers.find(my.peer);
-  if (!to) return stop();
+  if (!to) return cut_off(now);
   // Each retry waits longer, since the answer may be large or the link slow.
-  my.retry = now + std::max(retry_min, 2 * shared_.peers.wait_for(*to)) * (std::int64_t{1} << my.tries);
+  my.retry = now + std::max(retry_min, 2 * shared_.peers.wait_for(*to)) *
+                       (std::int64_t{1} << std::min(my.tries, most_tries));
   my.asked.demand = peer_table::demand_for(*to, now);
   shared_.out.send(to->endpoint, my.asked);
 }
@@ -180,17 +237,33 @@ bool comparison::compose(draft& next, instant now) {
   if (is == ready::not_yet) return false;
   question asked = std::move(next.current->asked);
   next.current.reset();
-  if (is == ready::never) run_->open.erase(next.last);
-  if (is == ready::busy && next.body.others) {  // without a question, the peer would send all of it
+  if (is == ready::never) run_->open.erase(next.last);  // the object was erased
+  if (is == ready::busy && next.body.others) {          // without a question, the peer would send all of it
     run_->busy.insert(next.last);
     asked = {.object = next.last, .tells = question::about::pieces};
   } else if (is != ready::yes) {
+    if (is == ready::busy) skip_if_stuck(next.last, now);
     return false;
   }
-  next.room -= std::min(next.room, question_overhead + next.last.name.size() + 8 * asked.sums.size() +
-                                       4 * asked.seen.intervals());
+  next.room -= std::min(next.room, shorten(asked));
   next.body.questions.push_back(std::move(asked));
   return false;
+}
+
+// Makes a question fit into half a frame, and returns its size.
+std::size_t comparison::shorten(question& asked) {
+  for (;;) {
+    const std::size_t size = wire::encode(asked).size(), count = asked.pieces.pieces();
+    if (size <= shared_.options.wire.frame_bytes / 2 || (count < 2 && asked.seen.empty())) return size;
+    if (count < 2) {  // too many events: the peer sends everything
+      asked = {.object = asked.object, .open = true};
+      continue;
+    }
+    run_->about[asked.object].unasked.push_back(asked.pieces.slice(count / 2, count));
+    asked.pieces = asked.pieces.slice(0, count / 2);
+    asked.sums.resize(count / 2);
+    run_->open.insert_or_assign(asked.object, asked);  // in case the answer has no room for it
+  }
 }
 
 // First the open questions, and then the next objects. Those that this node has not opened are left out, so
@@ -201,8 +274,11 @@ std::optional<question> comparison::next_question(draft& next) {
   if (!my.done) return std::nullopt;
   const auto& all = shared_.ledger.objects().all();
   const auto other =
-      std::find_if(all.upper_bound(std::max(*my.done, next.last)), all.end(),
-                   [](const auto& each) { return each.second.state && !each.second.state->empty(); });
+      std::find_if(all.upper_bound(std::max(*my.done, next.last)), all.end(), [](const auto& each) {
+        if (!each.second.state) return false;
+        const object::turn locked = each.second.state->try_turn();
+        return !locked || !locked->empty();
+      });
   next.body.others = std::pair(*my.done, other == all.end() ? object_key() : other->first);
   if (other == all.end()) return std::nullopt;
   return question{.object = other->first, .tells = question::about::sum};
@@ -214,26 +290,42 @@ comparison::ready comparison::prepare(survey& of, const expiry& expired, instant
   question& asked = of.asked;
   const object_table::entry* const mine = shared_.ledger.objects().find(asked.object);
   if (!mine || !mine->state) return asked.tells == about::events ? ready::yes : ready::never;
-  const object& state = *mine->state;
-  if (asked.tells == about::sum) {
-    if (shared_.ledger.outdated(asked.object, now)) {  // peers may have forgotten removals that it lacks
-      run_->held[asked.object].fresh = state.blank();
-      asked = {.object = asked.object};
-      return ready::yes;
-    }
-    if (!state.add_hash(of.hash, expired)) return ready::busy;
-    asked.sum = of.hash.value().value_or(0);
-    return of.hash.value() ? ready::yes : ready::not_yet;
+  if (asked.tells == about::sum && shared_.ledger.outdated(asked.object, now)) {
+    run_->about[asked.object].fresh =
+        mine->state->blank();  // peers may have forgotten removals that it lacks
+    asked = {.object = asked.object};
+    return ready::yes;
   }
+  if (asked.tells == about::events && (asked.at != cursor() || asked.open || run_->about[asked.object].fresh))
+    return ready::yes;
+  const auto unseen = asked.tells == about::pieces ? copies_.unseen(asked.object) : std::nullopt;
+  if (asked.tells == about::pieces && !unseen) return ready::not_yet;
+  const object::turn state = mine->state->try_turn();
+  if (!state) return ready::busy;
   if (asked.tells == about::events) {
-    if (asked.at != cursor() || asked.open || run_->held[asked.object].fresh) return ready::yes;
     if (of.at == cursor()) asked.seen = {};
-    if (!state.add_events(of.at, asked.seen)) return ready::busy;
+    state->add_events(of.at, asked.seen);
     return of.at.end ? ready::yes : ready::not_yet;
   }
-  of.tallies.resize(asked.pieces.pieces());
-  if (!state.add_sums(of.at, asked.pieces, of.tallies, expired)) return ready::busy;
-  if (!of.at.end) return ready::not_yet;
+  try {
+    if (asked.tells == about::sum) {
+      state->add_hash(of.hash, expired);
+      asked.sum = of.hash.value().value_or(0);
+      return of.hash.value() ? ready::yes : ready::not_yet;
+    }
+    of.tallies.resize(asked.pieces.pieces());
+    // The sums count the parts that wait, too. Otherwise the peer would find them missing, and send them
+    // again.
+    if (!of.at.end) {
+      state->add_sums(of.at, asked.pieces, of.tallies, expired);
+    } else if (of.parts < unseen->size()) {
+      state->add_sums(*(*unseen)[of.parts++], asked.pieces, of.tallies, expired);
+    }
+    if (!of.at.end || of.parts < unseen->size()) return ready::not_yet;
+  } catch (const std::exception&) {  // from the object's type; a copy needs no sums
+    asked = {.object = asked.object, .open = true};
+    return ready::yes;
+  }
   asked.sums.clear();
   for (const strips::tally& each : of.tallies) asked.sums.push_back(each.sum);
   return ready::yes;
@@ -247,7 +339,8 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
   shared_.stats.payload_in += size;
   shared_.peers.on_answer(from, body.answers, size, now);
   // Only the answer to the last question counts: the others are about what this node had before.
-  if (!run_ || run_->peer != from.id || !run_->waits || run_->asked.number != body.number) return;
+  if (!run_ || run_->peer != from.id || run_->now_in != phase::awaiting || run_->asked.number != body.number)
+    return;
   const auto falls = [](const piece& a, const piece& b) { return a.object >= b.object; };
   const auto mixed = [](const piece& each) {
     return std::ranges::adjacent_find(each.unequal, std::greater_equal<>()) != each.unequal.end();
@@ -260,20 +353,22 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
     version_vector::check(body.claims->later);
   }
   run& my = *run_;
-  my.waits = false;
   const fetch asked = std::move(my.asked);
-  if (asked.claims) {
-    if (!body.claims) {  // the peer has updates that are in no batch yet
-      my.retry = now + object::step_pause;
-      return;
-    }
-    if (my.first) {
-      my.last = std::move(body.claims);
-    } else {
-      my.first = std::move(body.claims);
-      if (my.all) shared_.ledger.look_ahead(my.first->vector);
-    }
+  const bool at_end = my.first && !my.done && my.open.empty() && asked.questions.empty() && !asked.others;
+  // A peer of version 0.2 makes no claims while it has updates that are in no batch yet.
+  const bool refuses_claims = asked.claims && !body.claims;
+  if (asked.claims && body.claims) on_claims(*body.claims, body.calm, now);
+  if (asked.claims && body.claims && at_end) {
+    my.last = std::move(body.claims);
+    enter(phase::catching_up);
+    my.pull = now;
+    my.give_up = now + last_wait;
+    copies_.tick(now);
+    return catch_up(now);
   }
+  enter(phase::asking);
+  my.retry = now + object::step_pause;
+  if (refuses_claims && (!my.first || at_end)) return;
   auto found = body.pieces.begin();
   for (const question& each : asked.questions) {
     if (body.until && *body.until < each.object) break;
@@ -293,14 +388,21 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
     } else if (asked.others->second.name.empty()) {
       my.done.reset();
       for (const object_key& key : std::exchange(my.busy, {}))
-        my.open.emplace(key, question{.object = key, .tells = question::about::sum});
+        my.open.insert_or_assign(key, question{.object = key, .tells = question::about::sum});
     } else {
       my.done = asked.others->second;
     }
   }
   const auto busy = [](const piece& each) { return each.has == piece::extent::none; };
-  my.retry = now + object::step_pause;
   if (body.pieces.empty() || !std::ranges::all_of(body.pieces, busy)) proceed(now);
+}
+
+// Takes what the peer had when it began an answer.
+void comparison::on_claims(claims told, std::uint64_t calm, instant now) {
+  run& my = *run_;
+  if (my.first) return copies_.on_claims(*my.first, told, calm, now);
+  my.first = std::move(told);
+  if (my.all) shared_.ledger.look_ahead(my.first->vector);
 }
 
 // Takes what the peer says of an object. `asked` is null if this node did not know the object.
@@ -308,11 +410,24 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
   const bool exists = shared_.ledger.enter_era(found.object, from, now) && found.object.type != 0;
   if (!exists) return void(run_->open.erase(found.object));
   shared_.ledger.name_type(found.object.type, found.type_name);
-  withheld& waits = run_->held[found.object];
-  waits.lacks.merge(found.lacks);
-  if (!found.departed.empty()) waits.departed = std::move(found.departed);
-  for (bytes& part : found.parts)
-    run_->parts.push_back({found.object, std::move(part), found.has == piece::extent::whole});
+  notes& known = run_->about[found.object];
+  known.lacks.merge(found.lacks);
+  if (found.has != piece::extent::none) known.busy_since = instant::max();
+  if (found.has == piece::extent::none && skip_if_stuck(found.object, now)) return;
+  if (!found.departed.empty()) known.departed = std::move(found.departed);
+  if (known.fresh) {
+    for (const bytes& part : found.parts) {
+      try {
+        known.refused |= !known.fresh->private_turn()
+                              ->merge({known.fresh->decode(part, shared_.options.wire)}, 0)
+                              .error.empty();
+      } catch (const decode_error&) {
+        known.refused = true;
+      }
+    }
+  } else {
+    copies_.add(found.object, std::move(found.parts), asked && asked->tells == question::about::events);
+  }
   advance(asked ? *asked : question{.object = found.object}, &found);
 }
 
@@ -333,7 +448,7 @@ void comparison::advance(const question& asked, const piece* found) {
   } else if (asked.seen.replicas() > strips::most_pieces || (found && found->has == piece::extent::more) ||
              (found && found->unequal.size() > strips::most_pieces / 8)) {
     next = everything;
-    run_->held[asked.object].unasked.clear();
+    run_->about[asked.object].unasked.clear();
   } else if (asked.tells == about::events) {
     strips all = first_strips(asked.seen);
     if (all.pieces() != 0) next = {.object = asked.object, .tells = about::pieces, .pieces = std::move(all)};
@@ -342,87 +457,28 @@ void comparison::advance(const question& asked, const piece* found) {
             .tells = about::pieces,
             .pieces = smaller_strips(asked.pieces, found->unequal)};
   }
-  const auto held = run_->held.find(asked.object);
-  if (!next && held != run_->held.end() && !held->second.unasked.empty()) {
-    next = {.object = asked.object, .tells = about::pieces, .pieces = std::move(held->second.unasked.back())};
-    held->second.unasked.pop_back();
+  const auto known = run_->about.find(asked.object);
+  if (!next && known != run_->about.end() && !known->second.unasked.empty()) {
+    next = {
+        .object = asked.object, .tells = about::pieces, .pieces = std::move(known->second.unasked.back())};
+    known->second.unasked.pop_back();
   }
   run_->open.erase(asked.object);
-  if (next) run_->open.emplace(asked.object, std::move(*next));
+  next ? void(run_->open.emplace(asked.object, std::move(*next))) : copies_.complete(asked.object);
 }
 
 // Replaces a question whose answer does not fit into a frame by its halves. False if that is of no use.
 bool comparison::split(const question& asked) {
-  withheld& waits = run_->held[asked.object];
+  notes& known = run_->about[asked.object];
   const std::size_t count = asked.pieces.pieces();
-  if (count < 2 || ++waits.splits > most_splits) return false;
-  waits.unasked.push_back(asked.pieces.slice(count / 2, count));
-  waits.unasked.push_back(asked.pieces.slice(0, count / 2));
+  if (count < 2 || ++known.splits > most_splits) return false;
+  known.unasked.push_back(asked.pieces.slice(count / 2, count));
+  known.unasked.push_back(asked.pieces.slice(0, count / 2));
   return true;
 }
 
-// Merges the next parts that have arrived, but for those of objects that the program is using. Other frames
-// are processed before the rest.
-void comparison::merge(instant now) {
-  run& my = *run_;
-  std::size_t merged = 0;
-  for (std::size_t left = my.parts.size(); left > 0 && merged < parts_at_once; --left) {
-    arrived next = std::move(my.parts.front());
-    my.parts.pop_front();
-    withheld& waits = my.held[next.object];
-    ++merged;
-    if (waits.fresh) {
-      try {
-        waits.fresh->merge(*waits.fresh->decode(next.part, shared_.options.wire));
-      } catch (const decode_error&) {
-        waits.refused = true;
-      }
-      continue;
-    }
-    std::unique_ptr<object::decoded> removals;
-    switch (shared_.ledger.take_part(next.object, next.part, next.whole ? nullptr : &removals, now)) {
-      case object_table::taken::merged:
-        if (removals) waits.removals.push_back(std::move(removals));
-        break;
-      case object_table::taken::unopened:
-        my.held_bytes += next.part.size();
-        if (my.held_bytes > shared_.options.set_aside_bytes) waits.refused = true;
-        if (waits.refused) my.held_bytes -= next.part.size();
-        if (!waits.refused) waits.parts.push_back(std::move(next.part));
-        break;
-      case object_table::taken::busy:
-        my.parts.push_back(std::move(next));
-        --merged;
-        break;
-      case object_table::taken::refused:
-        waits.refused = true;
-    }
-  }
-  my.merge = my.parts.empty() ? instant::max() : merged == parts_at_once ? now : now + object::step_pause;
-}
-
-// Merges what has waited: all that is alive, and then what is dead. Returns false while the program uses an
-// object.
-bool comparison::release(instant now) {
-  for (auto& [key, waits] : run_->held) {
-    for (; !waits.parts.empty(); waits.parts.pop_back()) {
-      bytes& part = waits.parts.back();
-      std::unique_ptr<object::decoded> removals;
-      const auto taken = shared_.ledger.take_part(key, part, &removals, now);
-      if (taken == object_table::taken::busy) return false;
-      if (removals) waits.removals.push_back(std::move(removals));
-      if (taken == object_table::taken::refused ||
-          (taken == object_table::taken::unopened && !shared_.ledger.keep_part(key, std::move(part), now)))
-        waits.refused = true;
-    }
-    for (; !waits.removals.empty(); waits.removals.pop_back()) {
-      if (!shared_.ledger.take_removals(key, *waits.removals.back())) return false;
-    }
-  }
-  return true;
-}
-
-// Claims what the peer had before its first answer, but for what it lacked itself.
+// Adopts the version vector that the peer had before its first answer. Batches that the peer lacked stay
+// marked as missing.
 void comparison::finish(instant now) {
   run done = std::move(*run_);
   run_.reset();
@@ -431,26 +487,37 @@ void comparison::finish(instant now) {
   const causal_context fresh = done.all ? told.minus(mine.objects().all_batches()) : causal_context();
   mine.join(now);
   for (const auto& [key, entry] : mine.objects().all()) {
-    if (done.all && !entry.complete()) done.held[key];
+    if (done.all && !entry.complete()) done.about[key];
   }
-  for (auto& [key, waits] : done.held) {
-    causal_context theirs = std::move(waits.lacks);
-    if (waits.fresh && !waits.refused && mine.replace(key, *waits.fresh, told.minus(theirs), now)) continue;
+  for (auto& [key, found] : done.about) {
+    const bool refused = found.refused || copies_.refused(key);
+    if (found.fresh && !refused && mine.replace(key, *found.fresh, told.minus(found.lacks), now)) continue;
     const object_table::entry* const entry = mine.objects().find(key);
     if (entry && entry->lacks_all) continue;
     const causal_context before = entry ? entry->lacks : causal_context();
+    causal_context missing = before;
+    const bool doubted = before.contains(ended_early);
+    if (doubted) missing = missing.minus(only_doubt());
     // A later batch that the object lacks may have replaced something that this node was still to read.
-    if (waits.refused || waits.fresh || !before.minus(told).empty()) theirs = told;
-    causal_context lacks = before.minus(told.minus(theirs));
+    const bool in_vain = refused || found.fresh || !told.covers(missing);
+    const causal_context& theirs = in_vain ? told : found.lacks;
+    causal_context lacks = missing.minus(told.minus(theirs));
     lacks.merge(theirs.intersection(fresh));
-    if (entry && entry->state) entry->state->learn(waits.departed, now);
+    // Nobody knows which batches wrote the entries that have ended early. So only a peer that had all
+    // batches, and no doubt of its own, has sent them.
+    const bool repaired = doubted && !in_vain && theirs.empty() && told.covers(entry->doubted);
+    if (doubted ? !repaired && now - entry->since < longest_doubt
+                : !fresh.empty() && found.lacks.contains(ended_early))
+      lacks.insert(ended_early);
+    mine.learn(key, std::move(found.departed), now);
     if (lacks != before) mine.set_lacks(key, std::move(lacks), now);
   }
+  copies_.clear(true);
   if (done.all) ++shared_.stats.transfers;
 }
 
 void comparison::on_batches(instant now) {
-  if (run_ && run_->last) run_->pull = run_->retry = now;
+  if (run_ && run_->now_in == phase::catching_up) run_->pull = run_->retry = now;
 }
 
 // Requests the last batches that the peer had. Rounds bring most of them.
@@ -458,40 +525,45 @@ void comparison::pull(instant now) {
   run_->pull = now + pull_pause;
   const peer* const from = shared_.peers.find(run_->peer);
   if (!from) return;
-  shared_.out.send(from->endpoint, full_vector{static_cast<std::uint8_t>(wish::batches),
-                                               shared_.ledger.reached(), peer_table::demand_for(*from, now)});
+  shared_.out.send(from->endpoint,
+                   full_vector{static_cast<std::uint8_t>(wish::batches), shared_.ledger.received(),
+                               peer_table::demand_for(*from, now)});
 }
 
 void comparison::repair(instant now) {
   const peer* const from = shared_.peers.random_peer(shared_.random, now);
   repair_pause_ = std::clamp(2 * repair_pause_, repair_min, repair_max);
   repair_at_ = now + repair_pause_;
-  if (from) begin(from->id, false, now);
+  if (from) return begin(from->id, false, now);
+  if (!shared_.peers.all().empty()) return;
+  for (const object_key& key :
+       std::set(shared_.ledger.objects().incomplete()))  // nobody else has the entries
+    shared_.ledger.set_lacks(key, shared_.ledger.objects().find(key)->lacks.minus(only_doubt()), now);
 }
 
 void comparison::tick(instant now) {
   const std::size_t incomplete = shared_.ledger.objects().incomplete().size();
+  if (!run_)
+    std::erase_if(skipped_,
+                  [&](const auto& key) { return !shared_.ledger.objects().incomplete().contains(key); });
   if (incomplete != incomplete_) {  // another object is incomplete, or the last repair succeeded
     incomplete_ = incomplete;
     repair_pause_ = {};
     repair_at_ = std::min(repair_at_, now + repair_min);
   }
-  if (run_ && run_->pull <= now) pull(now);
-  if (run_ && run_->merge <= now) proceed(now);
-  if (run_ && run_->retry <= now) {
-    if (!run_->waits) {
-      proceed(now);
-    } else if (++run_->tries <= most_tries) {
-      send(now);
-    } else {
-      stop();  // what has been merged is kept; a later round begins another comparison
-    }
+  if (run_ && copies_.next() <= now) {
+    copies_.tick(now);
+    if (run_->now_in == phase::catching_up ||
+        (run_->now_in == phase::asking && !run_->next && copies_.next() > now))
+      run_->retry = now;
   }
+  if (run_ && run_->retry <= now) proceed(now);
+  if (run_ && run_->pull <= now) pull(now);
   if (!run_ && incomplete != 0 && repair_at_ <= now) repair(now);
 }
 
 instant comparison::next() const {
-  if (run_) return std::min({run_->retry, run_->pull, run_->merge});
+  if (run_) return std::min({run_->retry, run_->pull, copies_.next()});
   return shared_.ledger.objects().incomplete().empty() ? instant::max() : repair_at_;
 }
 

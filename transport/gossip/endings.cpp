@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
+#include <vector>
 
 #include <hearsay/gossip/endings.hpp>
 
@@ -25,33 +26,42 @@ void endings::set(const object_key& key, deadline first, const std::shared_ptr<o
   in_order_.emplace(first, key);
 }
 
+void endings::note(const std::shared_ptr<object>& state, const object::content& locked) {
+  if (!state->ends()) return;
+  ended_until_ = std::max(ended_until_, locked.ended_until());
+  const deadline first = locked.next_deadline();
+  if (first < (in_order_.empty() ? deadline() : in_order_.begin()->first)) next_ = instant{0};
+  set(state->key(), first, state);
+}
+
 void endings::note(const std::shared_ptr<object>& state) {
-  const auto first = state->next_deadline();
-  if (!first) return;  // the program uses it; its changes are noted later
-  const auto before = in_order_.empty() ? deadline() : in_order_.begin()->first;
-  set(state->key(), *first, state);
-  if (*first < before) next_ = instant{0};
+  if (!state->ends()) return;
+  if (const object::turn locked = state->try_turn()) return note(state, *locked);
+  set(state->key(), deadline::from_milliseconds(0), state);
+  next_ = instant{0};
 }
 
 void endings::expire(std::uint64_t wall, instant now) {
   if (next_ > now) return;
-  std::chrono::milliseconds pause = longest_pause;
-  while (!in_order_.empty() && in_order_.begin()->first.passed(wall)) {
-    const object_key key = in_order_.begin()->second;
-    const std::shared_ptr<object> state = objects_.at(key).second.lock();
-    object::merged result;
-    if (state) result = state->expire(wall);
-    if (!result.failure.empty()) events_.add(event_kind::listener_failed, {}, key.name, result.failure);
-    if (result.busy) {
-      pause = pause_for_busy;
-      break;
+  std::vector<object_key> due;
+  for (auto each = in_order_.begin(); each != in_order_.end() && each->first.passed(wall); ++each)
+    due.push_back(each->second);
+  for (const object_key& key : due) {
+    const auto known = objects_.find(key);  // a listener may have changed the objects
+    const std::shared_ptr<object> state = known == objects_.end() ? nullptr : known->second.second.lock();
+    if (!state || state->key() != key) {  // it was erased
+      set(key, deadline(), nullptr);
+    } else if (const object::turn locked = state->try_turn()) {
+      const object::merged result = locked->expire(wall);
+      stats_.changes += result.changed ? 1 : 0;
+      if (!result.failure.empty()) events_.add(event_kind::listener_failed, {}, key.name, result.failure);
+      note(state, *locked);
     }
-    set(key, state ? state->next_deadline().value_or(deadline::from_milliseconds(wall + 1)) : deadline(),
-        state);
   }
-  if (!in_order_.empty() && !in_order_.begin()->first.passed(wall))
-    pause = std::min(pause, std::chrono::milliseconds(in_order_.begin()->first.milliseconds() - wall));
-  next_ = in_order_.empty() ? instant::max() : now + pause;
+  if (in_order_.empty()) return void(next_ = instant::max());
+  const deadline first = in_order_.begin()->first;
+  const auto left = std::min<std::uint64_t>(first.milliseconds() - wall, longest_pause.count());
+  next_ = now + (first.passed(wall) ? pause_for_busy : std::chrono::milliseconds(left));
 }
 
 }  // namespace hearsay::gossip

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <stdexcept>
 
 #include <hearsay/gossip/engine.hpp>
@@ -14,10 +15,19 @@ constexpr duration warning_pause = std::chrono::minutes(1);  // between two repo
 constexpr duration first_identity_pause = std::chrono::seconds(1);
 constexpr duration expiry_pause = std::chrono::minutes(1);  // without members, which have `fold_interval`
 
+// A batch and a part travel as vectors of bytes.
+options within_limits(options all) {
+  all.flush_bytes = std::min(all.flush_bytes, all.wire.elements / 2);
+  all.chunk_bytes = std::min(all.chunk_bytes, all.wire.elements / 2);
+  all.update_bytes =
+      std::min(all.update_bytes, std::numeric_limits<std::size_t>::max() / 4);  // no sum overflows
+  return all;
+}
+
 }  // namespace
 
 engine::engine(gossip::options options, replica self, std::uint64_t seed, instant now)
-    : options_(with_current_names(std::move(options))),
+    : options_(within_limits(with_current_names(std::move(options)))),
       random_(seed),
       ledger_(
           options_, std::move(self), [this](replica_id who) { return forgotten(who); }, stats_, events_),
@@ -79,13 +89,19 @@ void engine::introduce(instant now) {
 }
 
 void engine::check_clock(instant now) {
-  if (!ledger_.clock_is_ahead()) return;
-  ledger_.correct_clock(new_id(), now);
-  introduce(now);
+  const replica_id before = self().id();
+  if (ledger_.clock_is_ahead()) ledger_.correct_clock(new_id(), now);
+  ledger_.undo_endings(
+      [&] {
+        if (self().id() == before) ledger_.rename(new_id(), now);
+        comparison_.stop();  // its questions were about entries that the objects no longer have
+      },
+      now);
+  if (self().id() != before) introduce(now);
 }
 
 bool engine::most_disagree(std::map<replica_id, instant>& peers, replica_id by, instant now) {
-  std::erase_if(peers, [now](const auto& each) { return each.second <= now; });
+  std::erase_if(peers, [&](const auto& each) { return each.second <= now || !peers_.find(each.first); });
   peers[by] = now + 2 * warning_pause;
   return 2 * peers.size() > peers_.known();
 }
@@ -173,11 +189,11 @@ void engine::dispatch(const wire::frame& frame, instant now) {
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, options_.wire); };
   switch (kind) {
     case kind::digest:
-      return rounds_.on_digest(*from, body(digest()), now);
+      return on_digest(*from, body(digest()), now);
     case kind::vector:
       return rounds_.on_vector(*from, body(full_vector()), now);
     case kind::exchange:
-      return rounds_.on_exchange(*from, body(exchange()), now);
+      return on_exchange(*from, body(exchange()), now);
     case kind::offer:
       rounds_.answered_by(*from);
       return comparison_.on_offer(*from, body(offer()), now);
@@ -210,6 +226,25 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
   events_.add(event_kind::peer_joined, sender, {}, body.endpoint);
   presences_.greet(body.endpoint);
   rounds_.wake(now);
+}
+
+void engine::on_digest(peer& from, const digest& body, instant now) {
+  from.last_digest = now;
+  if (body.time != 0) {
+    self().time().confirm(
+        timestamp::from_milliseconds(body.time));  // this node's clock may have just been set
+    // Two clocks that are fast at different times must not confirm each other.
+    from.clock = std::min(body.time, self().time().wall());
+  }
+  rounds_.on_digest(from, body, now);
+}
+
+void engine::on_exchange(peer& from, exchange body, instant now) {
+  // A member acknowledges a train only at its end. Until then, its requests show the progress.
+  const auto own = std::ranges::find(body.missing, self().id(), &version_vector::entry::origin);
+  if (group_ && own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)
+    group_->progressed(now);
+  rounds_.on_exchange(from, std::move(body), now);
 }
 
 void engine::on_ahead(const peer& from, const ahead& body, instant now) {
@@ -259,7 +294,7 @@ void engine::expire(instant now) {
   // if they were forgotten, as long as what they have said of themselves waits.
   if (group_ && options_.audit_interval > duration{0} && !objects().waits_for_time())
     ledger_.fold(known_members().horizon(), now);
-  ledger_.expire(now);
+  ledger_.expire(peers_.agreed_time(self().time().wall(), now), now);
 }
 
 void engine::stored(instant now) {
@@ -277,7 +312,7 @@ void engine::report_storage() {
 }
 
 instant engine::next_tick() const {
-  return std::min({rounds_.next(), peers_.next_hello(), ledger_.flush_at(), objects().next_retry(),
+  return std::min({rounds_.next(), peers_.next_hello(), ledger_.flush_at(), ledger_.next_retry(),
                    comparison_.next(), answers_.next(), presences_.next(), next_expiry_, ledger_.next_end(),
                    group_ ? group_->next() : instant::max()});
 }

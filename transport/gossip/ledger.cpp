@@ -11,9 +11,8 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr std::size_t most_recalled = 1024;                     // batches that one call of `recall` decodes
-constexpr std::uint64_t ending_step = 16'000;                   // ms; a hash in steps takes less
-constexpr duration flush_again = std::chrono::milliseconds(2);  // after an object that the program uses
+constexpr std::size_t most_recalled = 1024;    // batches that one call of `recall` decodes
+constexpr std::uint64_t ending_step = 16'000;  // ms; a hash in steps takes less
 
 // An origin that no replica has. Its sequence in a version vector is a horizon of the members. It means that
 // the objects contain everything from the origins that were forgotten up to this horizon.
@@ -34,121 +33,13 @@ ledger::ledger(const gossip::options& options, replica self, writer_test forgott
       stats_(stats),
       events_(events),
       log_(options.log_bytes),
-      objects_(options, versions_, stats, events) {
+      objects_(options, versions_, stats, events,
+               [this](const auto& of, instant now) { return own_deltas(of, now); }) {
   self.time().limit_lead(static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(options.max_clock_lead).count()));
   replicas_.push_back(std::make_unique<replica>(std::move(self)));
   self_ = replicas_.back().get();
   if (options.storage) recorder_.emplace(options, *options.storage, objects_);
-}
-
-void ledger::load(instant now) {
-  if (!recorder_) return;
-  recorder::content found = recorder_->load();
-  const std::uint64_t started = self().time().wall();
-  objects_.accept(found.last);
-  if (!self().time().is_future(found.last)) self().time().witness(found.last);
-  objects_.keep_all(true);
-  for (auto& [object, parts] : found.objects) {
-    object_table::entry entry{.lacks = std::move(object.lacks),
-                              .lacks_all = object.lacks_all,
-                              .departed = std::move(object.departed)};
-    for (recorder::saved_part& each : parts) entry.waiting.add({std::move(each.body), each.batch});
-    objects_.restore(object.key, std::move(entry), object.type_name, now);
-  }
-  for (const auto& [origin, sequence, folded_until] : found.vector) {
-    if (folded_until != 0) {
-      folded_[origin] = {sequence, folded_until};
-      continue;
-    }
-    log_.skip_to(origin, sequence);
-    raise(origin, sequence, now);
-  }
-  for (auto& [name, body] : found.batches) {
-    batch contents;
-    try {
-      contents = decode_batch(body, name, wire::limits::none());
-    } catch (const decode_error&) {
-      ++found.damaged;
-      continue;
-    }
-    for (object_delta& each : contents.deltas) {
-      objects_.apply(std::move(each), name, self().time(), now);
-    }
-    if (name.counter <= reached(name.by)) continue;
-    unfold(name.by, now);
-    if (name.counter == versions_.at(name.by) + 1) {
-      log_.append(name.by, name.counter, std::move(body));
-      raise(name.by, name.counter, now);
-    } else {
-      // The batches before it were lost, or came as parts of objects. So nobody may have it, or ask for it.
-      recorder_->stray(name);
-      contents = decode_batch(body, name, wire::limits::none());
-      seal(contents, now);
-    }
-  }
-  objects_.keep_all(false);
-  events_.take();  // the program learns nothing new from its own storage
-  if (self().time().is_future(found.last)) tell_correction(found.last);
-  const duration away = std::chrono::milliseconds(started - std::min(started, found.last.milliseconds()));
-  // Members announce themselves again and again. Without that, the storage of an idle node looks old.
-  if (options_.members && found.last != timestamp{} && away >= keep_removals()) {
-    events_.add(
-        event_kind::storage_old, {}, {},
-        fmt::format("this node was away for {} hours. Elements that others removed meanwhile can return with "
-                    "it (option keep_removals)",
-                    std::chrono::floor<std::chrono::hours>(away).count()));
-  }
-  if (found.damaged != 0) {
-    const std::string what =
-        found.unknown ? "a part of this node's storage is damaged"
-                      : fmt::format("{} records of this node's storage are damaged", found.damaged);
-    events_.add(
-        event_kind::storage_damaged, {}, {},
-        fmt::format("{}, and {} objects are incomplete. This node has kept the rest, and asks its peers for "
-                    "what is missing",
-                    what, found.missing == 0 ? "some" : fmt::format("at least {}", found.missing)));
-  }
-}
-
-// Begins anew after the storage has lost its records.
-void ledger::save_again() {
-  events_.add(event_kind::storage_damaged, {}, {},
-              "the data in this node's storage were removed or damaged. The node saves everything again");
-  recorder_.emplace(options_, *options_.storage, objects_, recorder_->writes());
-  for (const auto& [key, entry] : objects_.all()) objects_.changed(key);
-  for (const auto& [origin, sequence] : versions_.entries()) recorder_->skipped(origin, 0);
-  recorder_->copied();
-  for (unconfirmed_batch& each : unconfirmed_)
-    each.write = recorder_->add(each.name, each.body, self().time().last());
-}
-
-void ledger::checkpoint(instant now) {
-  if (!recorder_) return;
-  if (!recorder_->running()) {
-    if (!recorder_->due()) return;
-    std::vector<recorder::saved_version> vector;
-    for (const auto& [origin, sequence] : versions_.entries()) vector.push_back({origin, sequence});
-    for (const auto& [origin, each] : folded_) vector.push_back({origin, each.sequence, each.until});
-    recorder_->begin(std::move(vector));
-  }
-  if (!recorder_->proceed(now)) return;
-  flush(now);
-  if (pending()) return;  // what the parts contain has to be in batches, too
-  recorder_->finish(self().time().last());
-}
-
-void ledger::publish(instant now) {
-  while (!unconfirmed_.empty() && unconfirmed_.front().write <= recorder_->confirmed()) {
-    auto& [name, body, write] = unconfirmed_.front();
-    if (name.counter == versions_.at(name.by) + 1) {  // else another process has used the same id
-      log_.append(name.by, name.counter, std::move(body));
-      raise(name.by, name.counter, now);
-    }
-    unconfirmed_.pop_front();
-  }
-  // Peers get the confirmed batches first, because no storage may have them any more.
-  if (recorder_ && recorder_->lost()) save_again();
 }
 
 const bytes* ledger::find(dot batch) const {
@@ -189,175 +80,22 @@ void ledger::tell_correction(timestamp last) {
 }
 
 void ledger::renew(replica_id id, instant now) {
-  become(replica(id, self().time().successor()), now);
-  for (const auto& [key, entry] : objects_.all()) {
-    if (!entry.state) continue;
-    entry.state->resend();
-    touched(entry.state, now);
+  rename(id, now);
+  for (const std::shared_ptr<object>& each : objects_.opened()) {
+    each->resend();
+    touched(each, now);
   }
-}
-
-void ledger::touched(std::shared_ptr<object> object, instant now) {
-  touched_.insert(std::move(object));
-  flush_at_ = std::min(flush_at_, now + options_.flush_delay);
-}
-
-void ledger::erase(const std::string& name, instant now) {
-  erased_.insert(objects_.erase(name, self().time(), now));
-  flush_at_ = std::min(flush_at_, now + options_.flush_delay);
 }
 
 bool ledger::enter_era(const object_key& key, replica_id by, instant now) {
-  const bool exists = objects_.enter_era(key, by, now);
-  restore_own(now);
-  return exists;
+  if (key.era > objects_.era(key.name)) objects_.strayed(key);
+  return objects_.enter_era(key, by, now);
 }
 
-// Restores this node's own updates of objects that were erased before this node opened them. This node
-// learned of the erasure only after the updates. Those that are still in the log are kept.
-void ledger::restore_own(instant now) {
-  for (auto& each : objects_.take_outlived()) {
-    object& state = *each.second;
-    causal_context own;
-    if (sealed_ != 0) own.insert(self().id(), {1, sealed_});
-    recall(each.first, own, [&](const bytes& delta) {
-      return state.merge(*state.decode(delta, options_.wire)).collision.empty();
-    });
-    state.resend();
-    touched(std::move(each.second), now);
-  }
-}
-
-void ledger::import(object_delta delta, instant now) {
-  delta.object.era = objects_.era(delta.object.name);
-  take_over(std::move(delta), now);
-}
-
-void ledger::take_over(object_delta delta, instant now) {
-  flush(now);
-  if (!objects_.apply(delta, {self().id(), sealed_ + 1}, self().time(), now)) return;
-  batch contents{{std::move(delta)}};
-  seal(contents, now);
-}
-
-void ledger::flush(instant now) {
-  flush_at_ = instant::max();
-  // The order is by key and not by address, so that a simulation depends only on its seed.
-  std::map<object_key, std::shared_ptr<object>> ordered;
-  for (const auto& each : std::exchange(touched_, {})) ordered.emplace(each->key(), each);
-  batch contents;
-  std::size_t size = 0;
-  const auto add = [&](const object_key& key, std::string type_name, bytes delta) {
-    const std::size_t more = key.name.size() + delta.size() + 16;
-    if (size + more > options_.flush_bytes && size > 0) {
-      seal(contents, now);
-      size = 0;
-    }
-    size += more;
-    contents.deltas.push_back({key, std::move(type_name), std::move(delta)});
-  };
-  for (const object_key& key : std::exchange(erased_, {})) add(key, {}, {});
-  for (const auto& [key, each] : ordered) {
-    objects_.ending().note(each);
-    object::pending pending = each->take_pending(options_.flush_bytes, options_.wire);
-    if (pending.busy) {
-      touched_.insert(each);
-      flush_at_ = now + flush_again;
-    }
-    if (!pending.failure.empty()) {
-      events_.add(event_kind::too_large, {}, key.name, "an update stays on this node: " + pending.failure);
-      unsent_.insert_or_assign(key, std::move(pending.failure));
-    }
-    for (bytes& piece : pending.pieces) add(key, objects_.announce(key), std::move(piece));
-  }
-  if (size > 0) seal(contents, now);
-}
-
-std::map<object_key, std::string> ledger::unsent() const {
-  std::map<object_key, std::string> found;
-  for (const auto& each : unsent_) {
-    if (objects_.all().contains(each.first)) found.insert(each);  // not erased since
-  }
-  return found;
-}
-
-void ledger::seal(batch& contents, instant now) {
-  const std::uint64_t sequence = ++sealed_;
-  bytes body = encode_batch(contents, {self().id(), sequence});
-  ++stats_.flushed;
-  stats_.flushed_bytes += body.size();
-  if (recorder_) {
-    for (const object_delta& each : contents.deltas) objects_.changed(each.object);
-    const dot name{self().id(), sequence};
-    const std::uint64_t write = recorder_->add(name, body, self().time().last());
-    unconfirmed_.push_back({name, std::move(body), write});
-    publish(now);
-  } else {
-    log_.append(self().id(), sequence, std::move(body));
-    raise(self().id(), sequence, now);
-  }
-  contents = {};
-}
-
-ledger::outcome ledger::add(replica_id origin, std::uint64_t sequence, bytes body, replica_id sender,
-                            instant now) {
-  const std::uint64_t known = reached(origin);
-  const auto ahead = ahead_.find(origin);
-  const bool next = sequence <= known + 1;  // else it may follow on a batch that this node looks ahead to
-  if (sequence <= known || (!next && ahead != ahead_.end() && sequence <= ahead->second)) {
-    ++stats_.repeated;
-    return outcome::known;
-  }
-  unfold(origin, now);
-  // Nobody can know a batch of this node that peers do not see yet. So another process uses its id, or has a
-  // bug.
-  const bool own = !unconfirmed_.empty() &&
-                   (unconfirmed_.front().name.by == origin || unconfirmed_.back().name.by == origin);
-  if (own || (!next && (ahead == ahead_.end() || sequence != ahead->second + 1))) {
-    ++stats_.gaps;
-    return outcome::gap;
-  }
-  if (!has_room(origin)) {
-    if (stats_.no_room++ == 0) {
-      events_.add(event_kind::no_room, origin, {},
-                  fmt::format("updates of another node are refused: there are updates of {} nodes already "
-                              "(option max_origins)",
-                              options_.max_origins));
-    }
-    return outcome::no_room;
-  }
-  batch contents;
-  try {
-    contents = decode_batch(body, {origin, sequence}, options_.wire);
-  } catch (const decode_error& error) {
-    events_.add(event_kind::refused, sender, {},
-                fmt::format("batch {} of {} cannot be read: {}", sequence, origin, error.what()));
-    if (sender != origin) return outcome::unreadable;
-    body = encode_batch({}, {origin, sequence});  // an empty batch, which other nodes can read
-  }
-  for (object_delta& each : contents.deltas) {
-    objects_.apply(std::move(each), {origin, sequence}, self().time(), now);
-  }
-  if (!next) {
-    if (recorder_) recorder_->copied();
-    ahead->second = sequence;
-    restore_own(now);
-    ++stats_.merged;
-    return outcome::added;
-  }
-  if (recorder_) {
-    if (recorder_->full()) {
-      recorder_->skipped(origin, sequence - 1);
-    } else {
-      recorder_->add({origin, sequence}, body, self().time().last());
-    }
-  }
-  if (origin == self().id()) sealed_ = sequence;
-  restore_own(now);
-  ++stats_.merged;
-  log_.append(origin, sequence, std::move(body));
-  raise(origin, sequence, now);
-  return outcome::added;
+object_table::taken ledger::take_parts(const object_key& key, delta_parts& parts, instant now) {
+  const object_table::taken result = objects_.take_parts(key, parts, self().time(), now);
+  if (recorder_ && result != object_table::taken::busy) recorder_->copied();
+  return result;
 }
 
 void ledger::raise(replica_id origin, std::uint64_t sequence, instant now) {
@@ -365,61 +103,79 @@ void ledger::raise(replica_id origin, std::uint64_t sequence, instant now) {
   if (versions_.raise(origin, sequence)) recent_.changed(origin, before, sequence, now, window());
 }
 
-template <class Take>
-causal_context ledger::recall(const object_key& key, const causal_context& batches, const Take& take) const {
+causal_context ledger::recall(const object_key& key, const causal_context& batches, std::size_t most,
+                              const std::function<bool(delta_parts&)>& take) const {
   causal_context recalled;
-  std::size_t left = most_recalled;
   batches.for_each_interval([&](replica_id origin, interval range) {
-    auto sequence = std::max(range.lo, log_.floor(origin) + 1);
-    for (; left > 0 && sequence <= range.hi; ++sequence, --left) {
-      const bytes* const body = find({origin, sequence});
-      if (!body) break;
-      bool all = true;
-      try {
-        for (object_delta& each : decode_batch(*body, {origin, sequence}, options_.wire).deltas) {
-          if (each.object == key) all &= take(std::move(each.delta));
+    for (auto sequence = std::max(range.lo, log_.floor(origin) + 1); most > 0 && sequence <= range.hi;
+         --most) {
+      const std::uint64_t first = sequence;
+      delta_parts parts;
+      bool whole = true;
+      for (bool more = true; more; ++sequence) {
+        const bytes* const body = find({origin, sequence});
+        if (!body) return;
+        try {
+          batch contents = decode_batch(*body, {origin, sequence}, options_.wire);
+          whole &= sequence != first || (contents.train & batch::continues) == 0;
+          more = (contents.train & batch::more_follows) != 0;
+          for (object_delta& each : contents.deltas) {
+            if (each.object == key) parts.encoded.push_back(std::move(each.delta));
+          }
+        } catch (const decode_error&) {
+          whole = more = false;
         }
-      } catch (const decode_error&) {
-        all = false;  // the rest of this batch is left out
       }
-      if (all) recalled.insert({origin, sequence});
+      if (whole && (parts.encoded.empty() || take(parts))) recalled.insert(origin, {first, sequence - 1});
     }
   });
   return recalled;
 }
 
 void ledger::set_lacks(const object_key& key, causal_context lacks, instant now) {
-  const causal_context recalled = recall(key, lacks, [&](bytes delta) {
-    const auto taken = take_part(key, delta, nullptr, now);
-    return taken == object_table::taken::merged ||
-           (taken == object_table::taken::unopened && keep_part(key, std::move(delta), now));
+  const causal_context recalled = recall(key, lacks, most_recalled, [&](delta_parts& parts) {
+    return take_parts(key, parts, now) == object_table::taken::merged;
   });
   objects_.set_lacks(key, lacks.minus(recalled), now);
 }
 
 bool ledger::outdated(const object_key& key, instant now) const {
   const object_table::entry* const entry = objects_.find(key);
-  return entry && entry->state && !entry->complete() && now - entry->since >= keep_removals();
+  if (!entry || !entry->state) return false;
+  const bool lacks_batches = entry->lacks.intervals() > (entry->lacks.contains(ended_early) ? 1 : 0);
+  return lacks_batches && now - entry->since >= keep_removals();
+}
+
+object::progress ledger::prepare_hash(instant now) const {
+  if (std::ranges::any_of(objects_.incomplete(), [&](const object_key& key) { return outdated(key, now); }))
+    return object::progress::changed;
+  return objects_.prepare_hash(expired());
 }
 
 bool ledger::replace(const object_key& key, object& fresh, const causal_context& held, instant now) {
-  flush(now);
-  if (pending()) return false;
   const object_table::entry* const mine = objects_.find(key);
   if (!mine || !mine->state) return key.era != objects_.era(key.name);  // true if it was erased meanwhile
+  const std::shared_ptr<object> state = mine->state;
+  const object::turn locked = sealed_turn(state, now);
+  if (!locked) return false;
   const causal_context others = all_batches().minus(held);
-  const causal_context recalled = recall(key, others, [&](const bytes& delta) {
+  const causal_context recalled = recall(key, others, most_recalled, [&](delta_parts& parts) {
     try {
-      return fresh.merge(*fresh.decode(delta, options_.wire)).collision.empty();
+      while (parts.decode_next(fresh, options_.wire)) {
+      }
     } catch (const decode_error&) {
       return false;
     }
+    const object::merged result = fresh.private_turn()->merge(std::move(parts.decoded), 0);
+    return result.collision.empty() && result.error.empty();
   });
   if (!recalled.covers(others)) return false;
-  mine->state->replace(fresh);
-  objects_.replaced(key);
+  objects_.changed(key);
+  objects_.strayed(key);
   if (recorder_) recorder_->copied();
   objects_.set_lacks(key, {}, now);
+  locked->replace(fresh);
+  objects_.ending().note(state, *locked);
   return true;
 }
 
@@ -427,8 +183,8 @@ gossip::claims ledger::claims() const {
   gossip::claims found;
   found.strays = objects_.strays();
   const auto waiting = objects_.waiting_for_program();
-  std::map<replica_id, std::uint64_t> most;
-  for (const auto& [origin, sequence] : reached()) most[origin] = sequence;
+  std::map<replica_id, std::uint64_t> most = ahead_;
+  for (const version_vector::entry& each : versions_.entries()) most[each.origin] = merged(each.origin);
   if (sealed_ != 0) most[self().id()] = sealed_;
   for (const auto& [origin, sequence] : versions_.entries()) {
     const auto first = waiting.find(origin);
@@ -448,15 +204,8 @@ void ledger::look_ahead(std::span<const version_vector::entry> vector) {
   }
 }
 
-std::vector<version_vector::entry> ledger::reached() const {
-  std::map<replica_id, std::uint64_t> all = ahead_;
-  for (const auto& [origin, sequence] : versions_.entries()) {
-    std::uint64_t& most = all[origin];
-    most = std::max(most, sequence);
-  }
-  std::vector<version_vector::entry> entries;
-  for (const auto& [origin, sequence] : all) entries.push_back({origin, sequence});
-  return entries;
+void ledger::look_ahead_no_more() {
+  if (!std::exchange(ahead_, {}).empty()) objects_.strayed();  // `claims` no longer names these batches
 }
 
 bool ledger::contains(const version_vector::entry& batch) const {
@@ -477,11 +226,6 @@ void ledger::join(instant now) {
     log_.skip_to(origin, sequence);
     raise(origin, sequence, now);
   }
-}
-
-std::uint64_t ledger::saved(replica_id origin) {
-  const std::uint64_t known = objects_.complete_up_to(origin);
-  return recorder_ ? recorder_->saved(origin, known) : known;
 }
 
 bool ledger::has_room(replica_id origin) const {
@@ -549,13 +293,34 @@ void ledger::fold(timestamp horizon, instant now) {
   }
 }
 
-void ledger::expire(instant now) {
+void ledger::expire(std::uint64_t agreed, instant now) {
   const expiry due = expired();
-  for (const auto& [key, each] : objects_.all()) {
-    if (!each.state) continue;
-    objects_.ending().note(each.state);
-    if (each.state->fold(due, keep_removals(), now)) touched(each.state, now);
+  // The parts of a checkpoint lack the entries in the notes, so it has to save these notes, too.
+  const bool saving = recorder_ && recorder_->running();
+  for (const std::shared_ptr<object>& each : objects_.opened()) {
+    objects_.learn(each->key(), {}, now);
+    const object::turn locked = each->try_turn();
+    if (!locked) continue;  // nothing of this is urgent
+    if (!saving) locked->confirm_endings(agreed);
+    if (locked->fold(due, keep_removals(), now)) touched(each, now);
   }
+}
+
+void ledger::undo_endings(const std::function<void()>& new_id, instant now) {
+  const std::uint64_t wall = self().time().wall();
+  if (!objects_.ending().after(wall)) return;
+  bool busy = false;
+  for (const auto& [key, each] : objects_.all()) {
+    if (!each.state || !each.state->ends()) continue;
+    const object::turn locked = each.state->try_turn();
+    busy |= !locked;
+    if (!locked || locked->ended_until() <= wall + wall_clock::tolerance) continue;
+    new_id();
+    locked->undo_endings(wall);
+    objects_.doubt(key, now);
+    if (recorder_) recorder_->copied();
+  }
+  if (!busy) objects_.ending().none_after(wall);
 }
 
 void ledger::unfold(replica_id origin, instant now) {

@@ -32,6 +32,8 @@ void verify(std::uint32_t check, std::span<const std::byte> body) {
   if (check != checksum_after(body)) throw decode_error("a chunk was damaged by its sender");
 }
 
+std::size_t stray_group(const std::string& name) { return wire::hash(std::as_bytes(std::span(name))) % 64; }
+
 std::uint32_t type_tag(std::string_view type_name) {
   return std::max(static_cast<std::uint32_t>(wire::hash(std::as_bytes(std::span(type_name)))), 1U);
 }

@@ -13,6 +13,8 @@ namespace {
 
 constexpr duration retry_failed = std::chrono::seconds(1);
 constexpr duration retry_busy = std::chrono::milliseconds(2);
+constexpr duration merge_pause =
+    std::chrono::microseconds(100);               // lets frames in between the steps of a merge
 constexpr std::int64_t longest_wait_ms = 10'000;  // until a stamp is tried again: the clock may be corrected
 
 // Returns by how many milliseconds a stamp is too far in the future, or 0. If the wall clock was set back,
@@ -28,17 +30,31 @@ std::int64_t too_early(timestamp stamp, clock& time, timestamp accepted, duratio
   return by();
 }
 
+// False while the program uses the object.
+bool looks_empty(object& state) {
+  const object::turn locked = state.try_turn();
+  return locked && locked->empty();
+}
+
 }  // namespace
 
 void object_table::restore(const object_key& key, entry known, const std::string& type_name, instant now) {
   if (!type_name.empty()) types_.try_emplace(key.type, type_name);
   if (key.type == 0) erased_.emplace(now, key);
   const causal_context lacks = std::exchange(known.lacks, {});
-  const set_aside_deltas waiting = std::exchange(known.waiting, {});
+  std::vector<set_aside_delta> waiting = known.waiting.take();
   known.since = now;
   const auto at = objects_.insert_or_assign(key, std::move(known)).first;
-  for (const set_aside_delta& each : waiting.all()) set_aside(at, each, {}, now);
+  for (set_aside_delta& each : waiting) set_aside(at, std::move(each), {}, now);
   set_lacks(key, lacks, now);
+}
+
+std::vector<std::shared_ptr<object>> object_table::opened() const {
+  std::vector<std::shared_ptr<object>> found;
+  for (const auto& [key, slot] : objects_) {
+    if (slot.state) found.push_back(slot.state);
+  }
+  return found;
 }
 
 const object_table::entry* object_table::find(const object_key& key) const {
@@ -52,7 +68,7 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
     throw std::invalid_argument(fmt::format("the name of an object must have 1 to {} bytes, not {}",
                                             limits_.max_name_bytes, key.name.size()));
   }
-  if (const std::uint64_t now_in = era(key.name); now_in != 0) fresh->erase(now_in, false);
+  if (const std::uint64_t now_in = era(key.name); now_in != 0) fresh->erase(now_in);
   auto at = objects_.find(key);
   if (at == objects_.end()) {
     // An object that the program opens may replace an unopened one.
@@ -78,15 +94,28 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
     return slot.state;
   }
   slot.state = std::move(fresh);
+  slot.state->adopt(limits_);
   slot.opened = time.wall();
   types_.try_emplace(key.type, slot.state->type_name());
   if (std::exchange(slot.lacks_all, false)) slot.lacks = all_batches();
-  const set_aside_deltas waiting = take_waiting(at);
-  for (const set_aside_delta& each : waiting.all()) {
-    if (const auto refused = merge_or_refuse(*at, each.body, time, now, {.kept = each.kept}))
-      postpone(at, each, *refused, now);
+  for (const ended_note& each : std::exchange(slot.ended, {})) {
+    try {
+      // The saved parts lack these entries. If the clock has gone back, peers have to send them again.
+      if (each.until > slot.opened + wall_clock::tolerance)
+        slot.lacks.insert(ended_early);
+      else
+        slot.state->private_turn()->restore(each);
+    } catch (const decode_error&) {
+      slot.lacks.insert(ended_early);
+    }
   }
-  slot.state->learn(std::exchange(slot.departed, {}), now);
+  if (slot.lacks.contains(ended_early)) slot.doubted = all_batches();
+  for (set_aside_delta& each : take_waiting(at)) {
+    if (auto refused = merge_or_refuse(at, each.parts, time, now, {.kept = each.kept, .at_once = true}))
+      postpone(key, std::move(each), std::move(*refused), now);
+  }
+  endings_.note(slot.state);
+  learn(key, {}, now);
   if (!slot.lacks.empty()) {
     slot.since = now;
     incomplete_.insert(key);
@@ -145,12 +174,10 @@ void object_table::begin_era(const object_key& key, instant now) {
     }
     at = remove(at);
   }
-  for (entry& slot : held) {
-    const bool outlives = slot.opened > era_start(key.era);
-    if (outlives) outlived_.emplace_back(slot.state->key(), slot.state);
-    slot.state->erase(key.era, outlives);
-    held_.push_back(slot.state->key());
-    objects_.emplace(slot.state->key(), std::move(slot));
+  for (const entry& slot : held) {
+    held_.push_back({key.name, slot.state->key().type, key.era});
+    objects_.emplace(held_.back(), slot);
+    retry_at(held_.back(), now);  // in case the program uses the object
   }
   if (make_room()) {
     objects_.emplace(key, entry{.since = now});
@@ -158,6 +185,10 @@ void object_table::begin_era(const object_key& key, instant now) {
     changed(key);
   }
   forget_missing();
+  for (const entry& slot : held) {  // last, because this calls listeners
+    const bool outlives = slot.opened > era_start(key.era);
+    slot.state->erase(key.era, outlives ? std::optional(own_(slot.state, now)) : std::nullopt);
+  }
 }
 
 // Removes erased objects that the program has released. It checks two of them for each erasure, so that they
@@ -170,7 +201,7 @@ void object_table::release_erased() {
     if (found == objects_.end() || !found->second.state) continue;
     if (found->second.state.use_count() > 1) {
       held_.push_back(key);
-    } else if (found->second.state->empty()) {
+    } else if (looks_empty(*found->second.state)) {
       take_waiting(found);
       incomplete_.erase(key);
       remove(found);
@@ -189,7 +220,7 @@ object_table::map::iterator object_table::remove(map::iterator which) {
   return objects_.erase(which);
 }
 
-bool object_table::apply(object_delta delta, dot batch, clock& time, instant now) {
+bool object_table::apply(whole_delta delta, dot batch, clock& time, instant now) {
   const object_key& key = delta.object;
   const std::uint64_t before = era(key.name);
   if (!enter_era(key, batch.by, now)) return false;
@@ -216,61 +247,136 @@ bool object_table::apply(object_delta delta, dot batch, clock& time, instant now
   }
   changed(key);
   news_ = false;
-  if (const auto refused = merge_or_refuse(*at, delta.delta, time, now, {})) {
-    if (refused->early_ms != 0) clock_leads_[batch.by] = refused->early_ms;
-    postpone(at, {std::move(delta.delta), batch}, *refused, now);
-  }
+  if (auto refused = merge_or_refuse(at, delta.parts, time, now, {.writer = batch.by}))
+    postpone(key, {std::move(delta.parts), batch}, std::move(*refused), now);
   return news_;
 }
 
-std::optional<object_table::refusal> object_table::merge_or_refuse(const map::value_type& to,
-                                                                   std::span<const std::byte> delta,
+void object_table::prepare(whole_delta& delta, clock& time, instant now) {
+  const entry* const slot = find(delta.object);
+  if (!slot || !slot->state) return;
+  std::size_t size = 0;
+  try {
+    while (delta.parts.decode_next(*slot->state, limits_.wire)) size += delta.parts.decoded.back()->size;
+  } catch (...) {  // `apply` meets the same error, and reports it
+  }
+  // The object merges as much as arrives for it, so that trains cannot pile up.
+  if (slot->merging) resume(delta.object, size, time, now);
+}
+
+std::optional<object_table::refusal> object_table::merge_or_refuse(map::iterator to, delta_parts& delta,
                                                                    clock& time, instant now,
                                                                    const circumstances& how) {
-  const auto& [key, slot] = to;
-  if (!slot.state) return refusal{obstacle::unopened};
-  const auto tell = [&, &name = key.name](event_kind kind, std::string text) {
-    if (!text.empty()) events_.add(kind, {}, name, std::move(text));
+  const std::shared_ptr<object> state = to->second.state;  // a listener may change the table
+  if (!state) return refusal{obstacle::unopened};
+  const auto failed = [&](const std::string& why) {
+    return refusal{obstacle::failed, "an update cannot be merged: " + why, now + retry_failed};
   };
-  const std::shared_ptr<object> state = slot.state;  // a listener may change the table
   try {
-    const auto decoded = state->decode(delta, limits_.wire);
-    std::optional<refusal> waits;
-    if (const auto early = how.kept ? 0 : too_early(decoded->newest, time, accepted_, limits_.max_clock_lead);
-        early > 0) {
-      waits = refusal{obstacle::future,
-                      fmt::format("an update is stamped {} ms too far in the future and has to wait", early),
-                      now + std::chrono::milliseconds(std::min(early, longest_wait_ms)),
-                      static_cast<std::uint64_t>(early)};
-      waits->rest =
-          state->take_later(*decoded, decoded->newest.milliseconds() - static_cast<std::uint64_t>(early));
+    const object::turn locked = state->try_turn(object::purpose::merge);
+    if (!locked) return refusal{obstacle::busy, {}, now + retry_busy};
+    while (delta.decode_next(*state, limits_.wire)) {
     }
-    // A stamp from the future does not take the clock there.
-    time.is_future(decoded->newest) ? accept(decoded->newest) : time.witness(decoded->newest);
-    if (how.removals) *how.removals = state->take_removals(*decoded);
-    object::merged merged = state->merge(*decoded);
-    if (merged.busy) return refusal{obstacle::busy, {}, now + retry_busy};
-    strays_ += how.stray && merged.changed ? 1 : 0;
-    news_ |= merged.changed;
-    if (merged.changed) endings_.note(state);
-    if (!merged.collision.empty()) ++stats_.collisions;
-    tell(event_kind::listener_failed, std::move(merged.failure));
-    tell(event_kind::id_collision, std::move(merged.collision));
+    std::optional<refusal> waits = check_stamps(*state, delta, time, now, how);
+    // Behind an unfinished merge, a delta only pays for its own size.
+    const std::size_t budget = how.at_once          ? object::all_at_once
+                               : to->second.merging ? std::min(delta.size_bytes(), merge_budget())
+                                                    : merge_budget();
+    object::merged result = locked->merge(std::exchange(delta.decoded, {}), time.wall(), budget);
+    if (how.stray && result.changed) strayed(state->key());
+    if (!result.error.empty()) waits = failed(result.error);
+    after_merge(state, *locked, std::move(result), now);
     return waits;
   } catch (const decode_error& error) {
     return refusal{obstacle::unreadable, fmt::format("an update cannot be decoded: {}", error.what())};
-  } catch (const std::exception& error) {
-    return refusal{obstacle::failed, fmt::format("an update cannot be merged: {}", error.what()),
-                   now + retry_failed};
   } catch (...) {
-    return refusal{obstacle::failed, "an update cannot be merged: an exception that is not a std::exception",
-                   now + retry_failed};
+    return failed(describe(std::current_exception()));
   }
 }
 
-void object_table::postpone(map::iterator to, const set_aside_delta& delta, const refusal& why, instant now) {
-  set_aside(to, {why.rest ? *why.rest : delta.body, delta.batch, why.reason, why.retry, delta.kept}, why.text,
-            now);
+std::optional<object_table::refusal> object_table::check_stamps(const object& type, delta_parts& delta,
+                                                                clock& time, instant now,
+                                                                const circumstances& how) {
+  const auto latest = [&](timestamp object::decoded::*which) {
+    timestamp found;
+    for (const auto& each : delta.decoded) found = std::max(found, *each.*which);
+    return found;
+  };
+  const auto lead_of = [&](timestamp stamp) {
+    return how.kept ? 0 : too_early(stamp, time, accepted_, limits_.max_clock_lead);
+  };
+  std::optional<refusal> waits;
+  if (const auto lead = lead_of(latest(&object::decoded::newest)); lead > 0) {
+    if (how.writer != replica_id{}) clock_leads_[how.writer] = static_cast<std::uint64_t>(lead);
+    // Only stamps that decide have to wait. A causal type would lose the old value, and lack the new one.
+    const timestamp deciding = latest(&object::decoded::deciding);
+    if (const auto early = lead_of(deciding); early > 0) {
+      waits =
+          refusal{obstacle::future,
+                  fmt::format("an update is stamped {} ms too far in the future and has to wait", early),
+                  now + std::chrono::milliseconds(std::min(early, longest_wait_ms)), std::vector<bytes>()};
+      const std::uint64_t limit = deciding.milliseconds() - static_cast<std::uint64_t>(early);
+      for (const auto& each : delta.decoded) {
+        if (each->deciding.milliseconds() > limit) waits->rest->push_back(type.take_later(*each, limit));
+      }
+    }
+  }
+  // A stamp from the future does not take the clock there.
+  const timestamp newest = latest(&object::decoded::newest), deciding = latest(&object::decoded::deciding);
+  if (!time.is_future(newest)) {
+    time.witness(newest);
+  } else {
+    time.is_future(deciding) ? accept(deciding) : time.witness(deciding);
+  }
+  return waits;
+}
+
+bool object_table::resume(const object_key& key, std::size_t budget, clock& time, instant now) {
+  const std::shared_ptr<object> state = objects_.at(key).state;
+  const object::turn locked = state->try_turn(object::purpose::merge);
+  if (locked) after_merge(state, *locked, locked->merge({}, time.wall(), budget), now);
+  return locked != nullptr;
+}
+
+void object_table::after_merge(const std::shared_ptr<object>& state, const object::content& locked,
+                               object::merged result, instant now) {
+  const object_key key = state->key();
+  const auto tell = [&](event_kind kind, std::string text) {
+    if (!text.empty()) events_.add(kind, {}, key.name, std::move(text));
+  };
+  news_ |= result.changed;
+  stats_.changes += result.changed ? 1 : 0;
+  if (!result.collision.empty()) ++stats_.collisions;
+  tell(event_kind::listener_failed, std::move(result.failure));
+  tell(event_kind::id_collision, std::move(result.collision));
+  const bool resumed = std::exchange(objects_.at(key).merging, result.unfinished);
+  if (result.unfinished) return retry_at(key, now + merge_pause);
+  endings_.note(state, locked);
+  if (!resumed || result.error.empty()) return;
+  // Nobody has the bytes of the parts that the object has dropped.
+  tell(event_kind::unreadable, "an update cannot be merged: " + result.error);
+  set_lacks(key, all_batches(), now);
+}
+
+std::size_t object_table::merge_budget() const {
+  return object::steps_at_once * std::max<std::size_t>(limits_.flush_bytes, 256);
+}
+
+void object_table::retry_at(const object_key& key, instant when) {
+  if (when == instant::max()) return;
+  instant& next = retries_.try_emplace(key, when).first->second;
+  next = std::min(next, when);
+  retry_at_ = std::min(retry_at_, next);
+}
+
+void object_table::postpone(const object_key& key, set_aside_delta delta, refusal why, instant now) {
+  const auto to = objects_.find(key);
+  if (to == objects_.end()) return;  // a listener has erased the object
+  if (why.rest) delta = {{std::move(*why.rest)}, delta.batch, {}, {}, delta.kept};
+  if (why.reason != obstacle::busy) delta.parts.decoded.clear();
+  delta.reason = why.reason;
+  delta.retry = why.retry;
+  set_aside(to, std::move(delta), why.text, now);
 }
 
 void object_table::set_aside(map::iterator to, set_aside_delta delta, const std::string& text, instant now) {
@@ -284,11 +390,7 @@ void object_table::set_aside(map::iterator to, set_aside_delta delta, const std:
     events_.add(reason == obstacle::future ? event_kind::future_stamp : event_kind::unreadable,
                 delta.batch.by, to->first.name, text);
   }
-  if (delta.retry != instant::max()) {
-    instant& next = retries_.try_emplace(to->first, instant::max()).first->second;
-    next = std::min(next, delta.retry);
-    retry_at_ = std::min(retry_at_, next);
-  }
+  retry_at(to->first, delta.retry);
   const std::size_t before = slot.waiting.size_bytes();
   if (!slot.waiting.add(std::move(delta))) return;
   news_ = true;
@@ -300,25 +402,24 @@ void object_table::set_aside(map::iterator to, set_aside_delta delta, const std:
     drop_waiting(objects_.find(std::prev(by_size_.end())->second), now);
 }
 
-set_aside_deltas object_table::take_waiting(map::iterator of) {
+std::vector<set_aside_delta> object_table::take_waiting(map::iterator of) {
   by_size_.erase({of->second.waiting.size_bytes(), of->first});
   set_aside_bytes_ -= of->second.waiting.size_bytes();
-  return std::exchange(of->second.waiting, {});
+  return of->second.waiting.take();
 }
 
 void object_table::drop_waiting(map::iterator of, instant now) {
   entry& slot = of->second;
-  const set_aside_deltas waiting = take_waiting(of);
   causal_context lacks = slot.lacks;
-  for (const set_aside_delta& each : waiting.all()) {
+  for (set_aside_delta& each : take_waiting(of)) {
     if (each.kept) {
-      slot.waiting.add(each);
+      slot.waiting.add(std::move(each));
       continue;
     }
     dropped(each.batch);
     if (!slot.state) continue;
     if (each.batch.counter == 0) {
-      lacks = all_batches();
+      lacks.merge(all_batches());
     } else {
       lacks.insert(each.batch);
     }
@@ -329,6 +430,7 @@ void object_table::drop_waiting(map::iterator of, instant now) {
   } else {
     slot.lacks_all = true;
     slot.lacks = {};
+    strayed(of->first);  // a peer that is reading the deltas would keep half of one
   }
 }
 
@@ -347,58 +449,72 @@ void object_table::retry(clock& time, instant now) {
   if (retry_at_ > now) return;
   retry_at_ = instant::max();
   for (const auto& [key, next] : std::exchange(retries_, {})) {
-    const auto at = objects_.find(key);
-    if (at == objects_.end()) continue;
+    if (!objects_.contains(key)) continue;
     if (next > now) {
-      retries_.emplace(key, next);
-      retry_at_ = std::min(retry_at_, next);
-      continue;
-    }
-    const set_aside_deltas waiting = take_waiting(at);
-    for (const set_aside_delta& each : waiting.all()) {
-      const bool stray = each.reason != obstacle::busy || each.batch.counter == 0;
-      const auto refused =
-          each.retry <= now ? merge_or_refuse(*at, each.body, time, now, {.stray = stray, .kept = each.kept})
-                            : refusal{each.reason, {}, each.retry};
-      if (refused) postpone(at, each, *refused, now);
+      retry_at(key, next);
+    } else if (objects_.at(key).state && !resume(key, merge_budget(), time, now)) {
+      retry_at(key, now + retry_busy);
+    } else if (const auto at = objects_.find(key); at != objects_.end()) {
+      retry_waiting(at, time, now);
     }
   }
 }
 
-object_table::taken object_table::take_part(const object_key& key, std::span<const std::byte> part,
-                                            std::unique_ptr<object::decoded>* removals, clock& time,
-                                            instant now) {
+void object_table::retry_waiting(map::iterator of, clock& time, instant now) {
+  const object_key key = of->first;
+  const auto& all = of->second.waiting.all();
+  const auto first = std::ranges::min_element(all, {}, &set_aside_delta::retry);
+  if (first == all.end()) return;
+  if (first->retry > now) return retry_at(key, first->retry);
+  for (set_aside_delta& each : take_waiting(of)) {
+    const auto at = objects_.find(key);
+    if (at == objects_.end()) return;  // a listener has erased the object
+    const bool stray = each.reason != obstacle::busy || each.batch.counter == 0;
+    const replica_id writer = each.reason == obstacle::busy ? each.batch.by : replica_id{};
+    auto refused = each.retry > now ? refusal{each.reason, {}, each.retry}
+                                    : merge_or_refuse(at, each.parts, time, now, {writer, stray, each.kept});
+    if (refused) postpone(key, std::move(each), std::move(*refused), now);
+  }
+}
+
+object_table::taken object_table::take_parts(const object_key& key, delta_parts& parts, clock& time,
+                                             instant now) {
   if (key.era != era(key.name)) return taken::merged;  // it has been erased meanwhile
-  const auto at = objects_.find(key);
-  if (at == objects_.end() || !at->second.state) return taken::unopened;
-  changed(key);
-  const auto refused = merge_or_refuse(*at, part, time, now, {.stray = true, .removals = removals});
-  if (!refused) return taken::merged;
-  return refused->reason == obstacle::busy ? taken::busy : taken::refused;
-}
-
-bool object_table::take_removals(const object_key& key, const object::decoded& removals) {
-  const auto at = objects_.find(key);
-  if (at == objects_.end() || !at->second.state) return true;
-  changed(key);
-  const object::merged merged = at->second.state->merge(removals);
-  strays_ += merged.changed ? 1 : 0;
-  return !merged.busy;
-}
-
-bool object_table::keep_part(const object_key& key, bytes part, instant now) {
-  if (key.era != era(key.name)) return true;
   auto at = objects_.find(key);
   if (at == objects_.end()) {
     if (!make_room()) {
       overflowed_ = true;
-      return false;
+      return taken::refused;
     }
     at = make(key);
   }
   changed(key);
-  set_aside(at, {std::move(part), {}, obstacle::unopened, instant::max()}, {}, now);
-  return !at->second.lacks_all;
+  if (!at->second.state) {
+    strayed(key);
+    set_aside(at, {std::move(parts), {}}, {}, now);
+    return at->second.lacks_all ? taken::refused : taken::merged;
+  }
+  const auto refused = merge_or_refuse(at, parts, time, now, {.stray = true});
+  return !refused ? taken::merged : refused->reason == obstacle::busy ? taken::busy : taken::refused;
+}
+
+void object_table::learn(const object_key& key, std::vector<departure> departed, instant now) {
+  const auto at = objects_.find(key);
+  if (at == objects_.end()) return;
+  entry& slot = at->second;
+  if (!departed.empty()) slot.departed = std::move(departed);
+  if (!slot.state || slot.departed.empty()) return;
+  if (const object::turn locked = slot.state->try_turn())
+    locked->learn(std::exchange(slot.departed, {}), now);
+}
+
+void object_table::doubt(const object_key& key, instant now) {
+  entry& slot = objects_.at(key);
+  causal_context lacks = slot.lacks;
+  lacks.insert(ended_early);
+  strayed(key);
+  set_lacks(key, std::move(lacks), now);
+  slot.doubted = all_batches();
 }
 
 std::map<replica_id, std::uint64_t> object_table::waiting_for_program() const {
@@ -413,6 +529,19 @@ std::map<replica_id, std::uint64_t> object_table::waiting_for_program() const {
   return first;
 }
 
+std::uint64_t object_table::calm_since(std::uint64_t strays) const {
+  std::uint64_t groups = 0;
+  for (std::size_t i = 0; i < last_strays_.size(); ++i)
+    groups |= std::uint64_t{last_strays_[i] < strays} << i;
+  return groups;
+}
+
+bool object_table::waits_for_program(const object_key& key) const {
+  if (!retries_.contains(key)) return false;
+  const auto& waiting = objects_.at(key).waiting.all();
+  return std::ranges::find(waiting, obstacle::busy, &set_aside_delta::reason) != waiting.end();
+}
+
 causal_context object_table::missing(const object_key& key) const {
   const entry* const slot = find(key);
   if (!slot) return overflowed_ ? all_batches() : causal_context();
@@ -420,8 +549,7 @@ causal_context object_table::missing(const object_key& key) const {
   causal_context all = slot->lacks;
   if (slot->state) {
     for (const set_aside_delta& each : slot->waiting.all()) {
-      if (each.batch.counter == 0) return all_batches();
-      all.insert(each.batch);
+      each.batch.counter == 0 ? all.merge(all_batches()) : all.insert(each.batch);
     }
   }
   return all;
@@ -438,6 +566,8 @@ void object_table::set_lacks(const object_key& key, causal_context lacks, instan
   entry& slot = at->second;
   const bool was = slot.lacks.empty();
   if (slot.lacks != lacks) changed(key);
+  const bool doubted = lacks.contains(ended_early);
+  if (doubted != slot.lacks.contains(ended_early)) slot.doubted = doubted ? all_batches() : causal_context();
   slot.lacks = std::move(lacks);
   slot.lacks.for_each_interval([this](replica_id origin, interval batches) {
     note_missing({origin, batches.lo});
@@ -448,8 +578,10 @@ void object_table::set_lacks(const object_key& key, causal_context lacks, instan
   if (was) {
     incomplete_.insert(key);
     events_.add(event_kind::incomplete, {}, key.name,
-                "updates are missing because there was no room for them (option set_aside_bytes); peers are "
-                "asked for them");
+                doubted
+                    ? "entries may be missing because a wrong clock has ended them; peers are asked for them"
+                    : "updates are missing because there was no room for them (option set_aside_bytes), "
+                      "or a copy could not be merged; peers are asked for them");
   } else {
     incomplete_.erase(key);
     events_.add(event_kind::repaired, {}, key.name, "peers have sent the missing updates");
@@ -460,7 +592,8 @@ void object_table::set_lacks(const object_key& key, causal_context lacks, instan
 // Once all objects are complete, no batch is missing.
 void object_table::forget_missing() {
   const auto complete = [](const auto& each) { return each.second.complete(); };
-  if (!missing_.empty() && !overflowed_ && std::ranges::all_of(objects_, complete)) missing_.clear();
+  if (!missing_.empty() && incomplete_.empty() && !overflowed_ && std::ranges::all_of(objects_, complete))
+    missing_.clear();
 }
 
 void object_table::forget(replica_id origin) {
@@ -490,9 +623,9 @@ bool object_table::waits_for_time() const {
 
 bool object_table::can_hash() const {
   const auto early = [](const set_aside_delta& each) { return each.reason == obstacle::future; };
-  return incomplete_.empty() && !overflowed_ && std::ranges::all_of(by_size_, [&](const auto& each) {
-           return std::ranges::all_of(objects_.at(each.second).waiting.all(), early);
-         });
+  return !overflowed_ && std::ranges::all_of(by_size_, [&](const auto& each) {
+    return std::ranges::all_of(objects_.at(each.second).waiting.all(), early);
+  });
 }
 
 object::progress object_table::prepare_hash(const expiry& expired) const {
@@ -500,8 +633,10 @@ object::progress object_table::prepare_hash(const expiry& expired) const {
   std::size_t steps = object::steps_at_once;
   for (const auto& [key, slot] : objects_) {
     if (!slot.state) continue;
-    auto made = slot.state->prepare_hash(expired);
-    while (made == object::progress::more && --steps != 0) made = slot.state->prepare_hash(expired);
+    const object::turn locked = slot.state->try_turn();
+    if (!locked) return object::progress::changed;
+    auto made = locked->prepare_hash(expired);
+    while (made == object::progress::more && --steps != 0) made = locked->prepare_hash(expired);
     if (made != object::progress::done) return made;
   }
   return object::progress::done;
@@ -512,7 +647,8 @@ std::optional<std::uint64_t> object_table::hash(const expiry& expired) const {
   std::vector<std::pair<object_key, std::uint64_t>> states;
   for (const auto& [key, slot] : objects_) {
     if (key.type == 0) continue;
-    const auto state = slot.state ? slot.state->hash(expired) : std::nullopt;
+    const object::turn locked = slot.state ? slot.state->try_turn() : nullptr;
+    const auto state = locked ? locked->hash(expired) : std::nullopt;
     if (!state) return std::nullopt;
     if (*state != object::no_content) states.emplace_back(key, *state);
   }
@@ -522,7 +658,8 @@ std::optional<std::uint64_t> object_table::hash(const expiry& expired) const {
 std::vector<object_info> object_table::list() const {
   std::vector<object_info> all;
   for (const auto& [key, slot] : objects_) {
-    if (key.type != 0 && !(slot.state && slot.state->empty())) all.push_back({key.name, type_name(key.type)});
+    if (key.type != 0 && !(slot.state && looks_empty(*slot.state)))
+      all.push_back({key.name, type_name(key.type)});
   }
   return all;
 }

@@ -167,6 +167,15 @@ const peer* peer_table::random_peer(generator& random, instant now) const {
   return fit.empty() ? nullptr : fit[random() % fit.size()];
 }
 
+std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
+  std::vector<std::uint64_t> clocks{own};
+  for (const auto& [endpoint, each] : all()) {
+    if (each.last_digest && now - *each.last_digest < std::chrono::minutes(10)) clocks.push_back(each.clock);
+  }
+  std::ranges::sort(clocks);
+  return clocks.size() == 1 ? 0 : clocks[(clocks.size() - 1) / 2];
+}
+
 demand peer_table::demand_for(const peer& remote, instant now) { return {remote.room, ticks(now)}; }
 
 void peer_table::on_answer(peer& remote, std::uint32_t time, std::size_t size, instant now) {

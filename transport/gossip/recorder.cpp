@@ -10,12 +10,13 @@ namespace {
 constexpr std::size_t saved_departures = 1024;  // saved with an object
 
 // Encodes the next part of an object. An element that cannot be encoded never reached a peer, and is left
-// out. Does not move the cursor while the program uses the object.
-std::optional<bytes> next_part(const object& state, cursor& at, std::size_t size) {
+// out.
+std::optional<bytes> next_part(const object& type, const object::content& state, cursor& at,
+                               std::size_t size) {
   for (;; size = 1) {
     cursor next = at;
     try {
-      std::optional<bytes> body = state.part(next, size);
+      bytes body = std::move(type.encode(*state.part(next, size)).front());
       at = next;
       return body;
     } catch (const std::exception&) {
@@ -28,7 +29,7 @@ std::optional<bytes> next_part(const object& state, cursor& at, std::size_t size
 }
 
 // The first byte of a key says what the record is. The order is that in which they are read.
-enum class record_kind : char { head = '1', object = '2', part = '3', batch = '4' };
+enum class record_kind : char { head = '1', object = '2', part = '3', batch = '4', ended = '5' };
 
 template <class... Numbers>
 std::string key(record_kind kind, Numbers... numbers) {
@@ -38,6 +39,10 @@ std::string key(record_kind kind, Numbers... numbers) {
   };
   (add(numbers), ...);
   return made;
+}
+
+storage_write::range records_of(record_kind kind, std::uint64_t object) {
+  return {key(kind, object), key(kind, object + 1)};
 }
 
 std::uint64_t number_in(std::string_view key, std::size_t index) {
@@ -121,6 +126,13 @@ recorder::content recorder::load() {
           found.batches.emplace_back(dot{replica_id{number}, number_in(key, 1)}, std::move(read.body));
           break;
         }
+        case record_kind::ended:
+          if (const auto of = index.find(number); of != index.end()) {
+            found.ended[found.objects[of->second].first.key] = decoded<std::vector<ended_note>>(*value);
+          } else {
+            drop(key);
+          }
+          break;
         default:  // of a later version, which may be back soon
           break;
       }
@@ -149,12 +161,15 @@ std::uint64_t recorder::write(storage_write changes) {
   return ++writes_;
 }
 
-std::uint64_t recorder::add(dot name, const bytes& body, timestamp last) {
+std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp last) {
   while (!unconfirmed_.empty() && unconfirmed_.front().second <= confirmed()) unconfirmed_.pop_front();
-  bytes value = wire::encode(logged_batch{body, last});
-  batch_bytes_ += value.size();
-  unconfirmed_.emplace_back(
-      name, write({{}, {{key(record_kind::batch, name.by.value, name.counter), std::move(value)}}}));
+  storage_write changes;
+  for (std::uint64_t sequence = first.counter; const bytes& body : batches) {
+    changes.records.push_back(
+        {key(record_kind::batch, first.by.value, sequence++), wire::encode(logged_batch{body, last})});
+    batch_bytes_ += changes.records.back().value.size();
+  }
+  unconfirmed_.emplace_back(first, write(std::move(changes)));
   return writes_;
 }
 
@@ -176,14 +191,14 @@ void recorder::stray(dot batch) {
   strays_.push_back({at, at + '\0'});
 }
 
-bool recorder::proceed(instant now) {
+bool recorder::proceed(const locker& lock, instant now) {
   if (run_->last_write > confirmed()) return false;
-  if (!run_->left.empty()) write_parts(now);
+  if (!run_->left.empty()) write_parts(lock, now);
   return run_->left.empty();
 }
 
 // Writes about `chunk_bytes`, which can be a part of an object or several objects.
-void recorder::write_parts(instant now) {
+void recorder::write_parts(const locker& lock, instant now) {
   checkpoint& run = *run_;
   storage_write changes;
   std::size_t size = 0;
@@ -197,28 +212,36 @@ void recorder::write_parts(instant now) {
       run.current.bytes += changes.records.back().value.size();
     };
     if (entry) {
-      if (run.current.number == 0) run.current.number = next_number_++;
-      if (entry->state && !run.at.end) {
-        const cursor before = run.at;
-        if (auto body = next_part(*entry->state, run.at, limits_.chunk_bytes)) {
-          save(std::move(*body), {});
-        } else if (run.at == before) {  // the program uses it; go on with the others
-          if (before != cursor()) break;
-          run.busy.insert(run.left.extract(run.left.begin()));
-          run.current = {};
-          if (!run.left.empty()) continue;
-          run.left.swap(run.busy);
-          break;
+      const object::turn state = entry->state ? lock(entry->state) : nullptr;
+      if (entry->state && !state) {  // the program uses it; go on with the others unless it is half written
+        if (run.current.number != 0) break;
+        run.busy.insert(run.left.extract(run.left.begin()));
+        if (!run.left.empty()) continue;
+        run.left.swap(run.busy);
+        break;
+      }
+      if (run.current.number == 0) {
+        run.current.number = next_number_++;
+        // These come first. The object may merge one of them between two parts, which would have half of it.
+        for (const set_aside_delta& each : entry->waiting.all()) {
+          for (const bytes& part : each.parts.encoded) save(part, each.batch);
         }
       }
-      if (entry->state && !run.at.end) continue;
-      for (const set_aside_delta& each : entry->waiting.all()) save(each.body, each.batch);
+      if (state) {
+        if (auto body = next_part(*entry->state, *state, run.at, limits_.chunk_bytes))
+          save(std::move(*body), {});
+        if (!run.at.end) continue;
+      }
       run.headers.push_back(
           {key(record_kind::object, run.current.number),
-           wire::encode(saved_object{
-               which, objects_.type_name(which.type), entry->lacks, entry->lacks_all,
-               entry->state ? entry->state->departures(saved_departures, now) : std::vector<departure>(),
-               run.parts})});
+           wire::encode(saved_object{which, objects_.type_name(which.type), entry->lacks, entry->lacks_all,
+                                     state ? state->departures(saved_departures, now) : entry->departed,
+                                     run.parts})});
+      if (const auto ended = state ? state->endings() : entry->ended; !ended.empty())
+        run.headers.push_back({key(record_kind::ended, run.current.number), wire::encode(ended)});
+    } else if (const std::uint64_t number = std::exchange(run.current, {}).number; number != 0) {
+      changes.erased.push_back(
+          records_of(record_kind::part, number));  // it was erased when it was half written
     }
     run.written.emplace(which, run.current);
     run.left.erase(run.left.begin());
@@ -227,7 +250,7 @@ void recorder::write_parts(instant now) {
     run.parts = 0;
     run.current = {};
   }
-  if (!changes.records.empty()) run.last_write = write(std::move(changes));
+  if (!changes.records.empty() || !changes.erased.empty()) run.last_write = write(std::move(changes));
 }
 
 void recorder::finish(timestamp last) {
@@ -236,8 +259,8 @@ void recorder::finish(timestamp last) {
   storage_write changes{std::move(run.strays), std::move(run.headers)};
   const auto erase = [&changes](std::uint64_t number) {
     if (number == 0) return;
-    for (const record_kind kind : {record_kind::object, record_kind::part})
-      changes.erased.push_back({key(kind, number), key(kind, number + 1)});
+    for (const record_kind kind : {record_kind::object, record_kind::part, record_kind::ended})
+      changes.erased.push_back(records_of(kind, number));
   };
   if (run.copies != copies_) {
     // A peer has sent parts of objects meanwhile. Parts from before and after that do not fit together.

@@ -13,6 +13,7 @@ namespace {
 constexpr unsigned search_after = 4;  // contacts without any frame until hellos are sent
 constexpr unsigned alone_after = 7;   // contacts without any frame until most peers are assumed to be gone
 constexpr duration time_per_byte = std::chrono::microseconds(16);  // on a slow link
+constexpr duration clock_pause = std::chrono::seconds(2);  // between two digests with this node's clock
 constexpr int growth = 4;  // factor by which the pause between rounds grows when there are no changes
 
 // The sequence in a claim whose peer has more batches than an answer holds.
@@ -53,7 +54,8 @@ rounds::rounds(const resources& shared, gossip::comparison& compared, instant no
       comparison_(compared),
       audit_(shared, compared, now),
       interval_(shared.options.round_min),
-      next_round_(now) {}
+      next_round_(now),
+      next_clock_(now + clock_pause) {}
 
 void rounds::wake(instant now) {
   interval_ = shared_.options.round_min;
@@ -150,6 +152,10 @@ void rounds::begin_contact(instant now) {
   --contacts_left_;
   digest body = digest_for(*to, wishes_of(shared_.options.mode), now);
   body.states = audit_.take(now);
+  if (next_clock_ <= now) {
+    body.time = shared_.ledger.self().time().wall();
+    next_clock_ = now + clock_pause;
+  }
   contact_ = contact{to->id, body.demand.time, now + shared_.peers.wait_for(*to), body.hash};
   ++shared_.stats.rounds;
   if (now < introduce_until_) shared_.out.send(to->endpoint, hello{shared_.options.endpoint, true});
@@ -241,8 +247,8 @@ void rounds::on_digest(peer& from, const digest& body, instant now) {
   send_vector(from, answered(body.wishes), now);
 }
 
-// Tells a peer the whole version vector. A node that looks ahead asks for the batches after those, too, but
-// offers only what it claims to have.
+// Tells a peer the whole version vector. A node that looks ahead, or has a part of a train, asks for the
+// batches after those, but offers only what it claims to have.
 void rounds::send_vector(const peer& to, std::uint8_t wishes, instant now) {
   constexpr auto batches = static_cast<std::uint8_t>(wish::batches);
   const auto tell = [&](std::uint8_t wanted, std::vector<version_vector::entry> entries) {
@@ -250,8 +256,8 @@ void rounds::send_vector(const peer& to, std::uint8_t wishes, instant now) {
       shared_.out.send(to.endpoint, full_vector{wanted, std::move(entries), peer_table::demand_for(to, now)});
   };
   const auto claimed = shared_.ledger.versions().entries();
-  const bool ahead = shared_.ledger.looks_ahead();
-  if (ahead) tell(wishes & batches, shared_.ledger.reached());
+  const bool ahead = shared_.ledger.beyond_vector();
+  if (ahead) tell(wishes & batches, shared_.ledger.received());
   tell(ahead ? wishes & ~batches : wishes, {claimed.begin(), claimed.end()});
 }
 
@@ -314,6 +320,7 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
   bool behind_log = false, equal = true;
   for (const auto& [origin, known] : theirs) {
     if (known > mine.reached(origin)) mine.unfold(origin, now);
+    if (ranked || has(wishes, wish::request)) mine.claimed(origin, known);  // else see `send_vector`
     const std::uint64_t own = mine.versions().at(origin);
     equal &= own > known ? known == 0 && mine.foldable(origin) : mine.merged(origin) >= known;
     if (own > known && may_send) {
@@ -326,7 +333,7 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
       }
     } else if (known > own && origin == mine.self().id()) {
       id_witnesses_.insert(to.id);
-    } else if (known > mine.merged(origin) && has(wishes, wish::request)) {
+    } else if (known > mine.received(origin) && has(wishes, wish::request)) {
       lacking.push_back({origin, known});
     }
   }
@@ -359,13 +366,13 @@ void rounds::request(exchange& body, std::vector<version_vector::entry>& lacking
   body.request.origins_tag = versions.origins_tag();
   body.demand = peer_table::demand_for(from, now);
   for (const auto& [origin, theirs] : lacking) {
-    const std::uint64_t own = versions.at(origin), merged = shared_.ledger.merged(origin);
+    const std::uint64_t own = versions.at(origin), received = shared_.ledger.received(origin);
     if (requested(origin, theirs, from, now)) continue;
     if (own == 0 && versions.entries().size() >= shared_.options.max_origins) continue;
-    if (ranked && own > 0 && own == merged) {
+    if (ranked && own > 0 && own == received) {
       body.request.add(*versions.rank(origin), own, theirs - own);
     } else {
-      body.missing.push_back({origin, merged});
+      body.missing.push_back({origin, received});
     }
     claims_[origin] = {theirs, now + shared_.peers.wait_for(from), from.id, body.demand.time};
   }
@@ -410,17 +417,19 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
       outcome = mine.add(run.origin, sequence++, std::move(each), from.id, now);
       if (outcome != ledger::outcome::added && outcome != ledger::outcome::known) break;
     }
-    const std::uint64_t merged = mine.merged(run.origin);
-    const bool more = full && outcome == ledger::outcome::added;
-    if (more) lacking.push_back({run.origin, backlog});
+    const std::uint64_t received = mine.received(run.origin);
+    const bool in_train = received != mine.merged(run.origin);
+    const bool more = (full || in_train) && outcome == ledger::outcome::added;
+    // A peer that answers a digest begins at the version vector, so it repeats the beginning of a train.
+    if (more || (in_train && outcome == ledger::outcome::known)) lacking.push_back({run.origin, backlog});
     const auto claimed = claims_.find(run.origin);
-    if (claimed != claims_.end() && (more || merged >= claimed->second.sequence)) claims_.erase(claimed);
+    if (claimed != claims_.end() && (more || received >= claimed->second.sequence)) claims_.erase(claimed);
   }
   // The peer sends nothing more for this request. It has had no room for the other origins, or lacks them.
   std::erase_if(claims_, [&](const auto& each) {
     if (each.second.peer != from.id || each.second.time != body.answers) return false;
     const std::uint64_t sequence = each.second.sequence;
-    if (full) lacking.push_back({each.first, sequence == backlog ? mine.merged(each.first) + 1 : sequence});
+    if (full) lacking.push_back({each.first, sequence == backlog ? mine.received(each.first) + 1 : sequence});
     return true;
   });
   if (!body.runs.empty()) comparison_.on_batches(now);

@@ -14,10 +14,13 @@ std::string_view to_string(obstacle reason) noexcept {
 }
 
 bool set_aside_deltas::add(set_aside_delta delta) {
-  const auto [known, fresh] =
-      places_.try_emplace(detail::hash_of_bytes(delta.body.data(), delta.body.size()), deltas_.size());
-  if (!fresh && deltas_[known->second].body == delta.body) return false;
-  if (!delta.kept) bytes_ += delta.body.size();
+  if (delta.hash == 0) {
+    for (const bytes& each : delta.parts.encoded)
+      delta.hash = detail::keyed_hash(delta.hash, detail::hash_of_bytes(each.data(), each.size()));
+  }
+  const auto [known, fresh] = places_.try_emplace(delta.hash, deltas_.size());
+  if (!fresh && deltas_[known->second].parts.encoded == delta.parts.encoded) return false;
+  if (!delta.kept) bytes_ += delta.parts.size_bytes();
   deltas_.push_back(std::move(delta));
   return true;
 }

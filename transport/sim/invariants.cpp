@@ -31,7 +31,9 @@ void invariants::check(std::size_t i) {
   if (nodes_.size() <= i) nodes_.resize(i + 1);
   seen& node = nodes_[i];
   const replica_id id = engine.self().id();
-  if (node.id != id) node = {id};
+  const gossip::storage* const disk = engine.options().storage.get();
+  if (node.id != id)
+    node = {.id = id, .ahead = node.ahead && disk != nullptr && disk == node.disk, .disk = disk};
   const auto chunks = engine.stats().frames_in[static_cast<std::size_t>(gossip::kind::chunk)];
   node.ahead = node.ahead || chunks > node.chunks;
   node.chunks = chunks;
@@ -46,10 +48,12 @@ void invariants::check(std::size_t i) {
       fail(i, fmt::format("its version vector fell from {1} to {2} for origin {0}", origin, known, sequence));
     if (origin == id) record(i, known);
     const auto& batches = batches_[origin];
+    std::uint64_t train = 0;  // its first batch stands for it
     for (auto at = batches.upper_bound(known); at != batches.end() && at->first <= sequence; ++at) {
+      if ((at->second.train & gossip::batch::continues) == 0) train = at->first;
       for (const auto& delta : at->second.deltas) {
         try {
-          check_holds(i, delta, {origin, at->first});
+          if (train != 0) check_holds(i, delta, {origin, train});
         } catch (const violation& lacks) {
           fail(i, fmt::format("its version vector has {1} for origin {0}, but batch {2} is missing: {3}",
                               origin, sequence, at->first, lacks.what()));
@@ -89,22 +93,28 @@ void invariants::check_holds(std::size_t i, const gossip::object_delta& delta, d
   if (here == nullptr || here->lacks_all || here->lacks.contains(batch)) return;
   const auto& waiting = here->waiting.all();
   if (std::ranges::find(waiting, batch, &gossip::set_aside_delta::batch) != waiting.end()) return;
-  const gossip::object* state = here->state.get();
-  std::unique_ptr<gossip::object> opened;
-  if (state == nullptr) {
+  std::shared_ptr<gossip::object> state = here->state;
+  if (!state) {
     // This node has not opened the object, so take the type from a node that has.
-    for (std::size_t j = 0; j < all_.size() && !opened; ++j) {
+    for (std::size_t j = 0; j < all_.size() && !state; ++j) {
       const auto* there = all_.alive(j) ? std::as_const(all_)[j].objects().find(delta.object) : nullptr;
-      if (there != nullptr && there->state) opened = there->state->blank();
+      if (there != nullptr && there->state) state = there->state->blank();
     }
-    if (!opened) return;
-    for (const auto& each : waiting) opened->merge(*opened->decode(each.body, wire::limits::none()));
-    state = opened.get();
+    if (!state) return;
+    for (const auto& each : waiting) {
+      for (const bytes& part : each.parts.encoded)
+        state->private_turn()->merge({state->decode(part, wire::limits::none())}, 0);
+    }
   }
+  const gossip::object::turn locked = state->try_turn();
+  if (!locked) return;  // it is merging a large delta, or the program uses it
   ++counts_.found_deltas;
-  if (!state->knows(*state->decode(delta.delta, wire::limits::none()))) {
+  if (locked->knows(*state->decode(delta.delta, wire::limits::none()))) return;
+  // A peer whose clock is ahead leaves out entries that have ended for it. `oracle` checks these.
+  const std::shared_ptr<gossip::object> alone = state->blank();
+  alone->private_turn()->merge({alone->decode(delta.delta, wire::limits::none())}, 0);
+  if (alone->private_turn()->next_deadline() == deadline())
     throw violation("a delta of '" + delta.object.name + "' is not in the state");
-  }
 }
 
 void invariants::check_equal(std::size_t i) {

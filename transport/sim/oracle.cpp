@@ -19,23 +19,29 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr duration progress_limit = 2min;  // for check 5
+constexpr duration progress_limit = 5min;  // for check 5; without a log, an update waits for a comparison
 constexpr duration end_limit = 15min;      // for check 4
 constexpr duration clock_delay = 65s;      // until a running node follows a jump of its clock
 
-// The small object of check 5. It is open on every node, and never busy or erased.
-const detail::subject& progress_probe() {
-  static const detail::subject probe = detail::subject_of<g_counter>(
-      "oracle.probe", [](g_counter& counter, replica& me, choice&) { return counter.increment(me); });
-  return probe;
+detail::subject counter_named(const std::string& name) {
+  return detail::subject_of<g_counter>(
+      name, [](g_counter& counter, replica& me, choice&) { return counter.increment(me); });
+}
+
+// The second object in updates of two objects, and the small object of check 5. Both are open on every node,
+// and never erased.
+const std::vector<detail::subject>& own_objects() {
+  static const std::vector all{counter_named("oracle.twin"), counter_named("oracle.probe")};
+  return all;
 }
 
 // One storm: random updates and faults, and then a calm in which the nodes have to converge.
 class judged_storm {
  public:
-  // The last object of the plan is the probe.
+  // The last objects of the plan are `own_objects`.
   judged_storm(const detail::plan& settings, std::uint64_t seed, oracle_counts& counts)
       : plan_(settings),
+        twin_(settings.objects.size() - 2),
         probe_(settings.objects.size() - 1),
         counts_(counts),
         random_(seed),
@@ -54,7 +60,7 @@ class judged_storm {
       begin_process(i, false);
     }
     for (std::size_t left = plan_.actions; left > 0; --left) {
-      act(below(plan_.nodes), below(probe_));
+      act(below(plan_.nodes), below(twin_));
       all_.run_for(up_to(one_in(2) ? 20ms : 400ms));
     }
     calm_down();
@@ -107,7 +113,7 @@ class judged_storm {
   void begin_process(std::size_t i, bool with_data) {
     judge_.started(i, with_data);
     for (std::size_t o = 0; o <= probe_; ++o) {
-      if (o == probe_ || !one_in(4)) judge_.open(i, o);
+      if (o >= twin_ || !one_in(4)) judge_.open(i, o);
     }
   }
 
@@ -142,7 +148,9 @@ class judged_storm {
     const auto lifetime = plan_.lifetimes[below(plan_.lifetimes.size())];
     const deadline until = lifetime == 0ms ? deadline() : all_[i].self().time().after(lifetime);
     const bool slow = plan_.busy_objects && one_in(10);
-    judge_.update(i, o, changes, choice(random_(), plan_.keys, plan_.text_bytes, until), slow);
+    const choice draw(random_(), plan_.keys, plan_.text_bytes, until);
+    !slow&& one_in(6) ? judge_.update_both(i, o, twin_, changes, draw)
+                      : judge_.update(i, o, changes, draw, slow);
     if (slow) release_later(i, o, "updates");
     if (large && one_in(5)) return crash_while_saving(i);
     if (one_in(large ? 4 : 25)) crash_soon(one_in(3) ? live_node(i) : i);
@@ -292,7 +300,7 @@ class judged_storm {
   }
 
   const detail::plan& plan_;
-  const std::size_t probe_;
+  const std::size_t twin_, probe_;
   oracle_counts& counts_;
   std::mt19937_64 random_;
   cluster all_;
@@ -310,7 +318,7 @@ class judged_storm {
 }  // namespace
 
 void oracle::add(detail::subject object) {
-  if (object.name == progress_probe().name ||
+  if (object.name.starts_with("oracle.") ||
       std::ranges::find(subjects_, object.name, &detail::subject::name) != subjects_.end())
     throw std::invalid_argument(fmt::format("sim::oracle: the name '{}' is in use", object.name));
   subjects_.push_back(std::move(object));
@@ -321,7 +329,7 @@ void oracle::run(std::uint64_t seed) {
   ++totals_.storms;
   std::mt19937_64 random(seed);
   detail::plan settings(random, options_, subjects_);
-  settings.objects.push_back(&progress_probe());
+  for (const detail::subject& each : own_objects()) settings.objects.push_back(&each);
   judged_storm weather(settings, random(), totals_);
   try {
     weather.run();

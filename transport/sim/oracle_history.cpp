@@ -45,6 +45,8 @@ std::size_t history::carry(std::size_t index, std::uint64_t era) {
   past_update copy = updates[index];
   copy.era = era;
   copy.carried = true;
+  copy.delta = copy.delta->written_by(copy.writer);  // what it removed of others is erased anyway
+  copy.endings.clear();
   return add(std::move(copy), {});
 }
 
@@ -101,6 +103,7 @@ std::shared_ptr<const any_state> joined(std::shared_ptr<const any_state> state, 
 std::string difference(const any_state& found, const any_state& expected) {
   constexpr std::size_t before = 30, length = 130;
   const std::string a = found.print(), b = expected.print();
+  if (a.empty() && b.empty()) return "\n  (Give the type a fmt::formatter to see both states.)";
   const auto same = static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
   const std::size_t from = same - std::min(same, before);
   const auto line = [&](const any_state& state, const std::string& text) {

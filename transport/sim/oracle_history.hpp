@@ -21,6 +21,7 @@ using update_set = std::set<std::size_t>;
 /// One call of `update`.
 struct past_update {
   std::size_t node = 0;
+  replica_id writer{};
   instant at{0};
   std::size_t changes = 0;
   std::uint64_t era = 0;

@@ -18,12 +18,15 @@ constexpr std::uint64_t most_restored = 1000;  // own batches that certainly out
 constexpr std::size_t ample_log = 16 << 20;    // a log of this size drops nothing in a storm
 
 // After these events, any node may show half an update of the object.
-bool excuses_half_updates(gossip::event_kind kind) { return kind == gossip::event_kind::too_large; }
+bool excuses_half_updates(gossip::event_kind kind) {
+  return kind == gossip::event_kind::partial_copy || kind == gossip::event_kind::update_split;
+}
 
 // No storm gives a cause for these events.
 bool is_failure(gossip::event_kind kind) {
   using enum gossip::event_kind;
-  return kind == id_collision || kind == unreadable || kind == refused || kind == listener_failed;
+  return kind == id_collision || kind == unreadable || kind == refused || kind == listener_failed ||
+         kind == too_large;
 }
 
 std::uint64_t milliseconds_in(duration span) {
@@ -59,8 +62,7 @@ void judge::started(std::size_t i, bool with_data) {
   }
   it.running = true;
   it.objects.resize(histories_.size());
-  it.sealed = all_[i].sealed();
-  it.unflushed = 0;
+  it.trains = 0;
   follow(i);
   mark_early();
 }
@@ -83,10 +85,8 @@ void judge::step(std::size_t i, bool read_all) {
   }
   follow_disk(i);
   mark_forfeited();
-  if (const std::uint64_t before = std::exchange(it.sealed, all_[i].sealed()); it.sealed > before) {
-    const std::uint64_t updates = std::exchange(it.unflushed, 0);
-    if (updates != 0 && it.sealed - before > updates + 1) ++counts_.cut_updates;
-  }
+  const std::uint64_t trains = all_[i].stats().trains;
+  counts_.cut_updates += trains - std::exchange(it.trains, trains);
 }
 
 void judge::follow(std::size_t i) {
@@ -102,7 +102,10 @@ void judge::follow_events(std::size_t i) {
           fmt::format("event: {}\n  object '{}' on {}", event.text, event.object, cluster::name(i)));
     if (!excuses_half_updates(event.kind)) continue;
     for (history& each : histories_) {
-      if (each.object.name != event.object) continue;
+      // The event about a split update names only one of its two objects.
+      if (each.object.name != event.object &&
+          (pairs_.empty() || event.kind != gossip::event_kind::update_split))
+        continue;
       if (std::ranges::none_of(histories_, &history::excused)) ++counts_.excused;
       each.excused = true;
     }
@@ -217,33 +220,49 @@ void judge::read(std::size_t i, std::size_t o, bool stay) {
   it.busy.begin();
 }
 
-void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice draw, bool stay) {
+void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice draw, bool stay,
+                   const std::function<void()>& within) {
   opened& it = nodes_[i].objects[o];
   history& past = histories_[o];
   const auto look = [&](const reading& next) {
     check(i, o, next);
-    // New updates can use the dots of carried updates that the state lacks by now.
+    // New updates can use the dots of carried updates that the state lacks by now. After the check, such
+    // an update is only owed if its entries have ended anyway.
     for (const std::size_t each : it.own) {
       past_update& own = past.updates[each];
-      if (own.carried && !own.erased)
-        own.erased = next.state->copy()->absorb(*own.delta) && !it.shown->owed().contains(each);
+      if (own.carried && !own.erased) own.erased = next.state->copy()->absorb(*own.delta) != nullptr;
     }
   };
   const auto made = [&](state_ptr delta) {
+    if (within) within();
     if (stay) it.busy.mark();
     if (!delta) return;
-    const std::size_t index = past.add(
-        {.node = i, .at = all_.now(), .changes = changes, .era = it.shown->era(), .delta = std::move(delta)},
-        draw.asked_until() ? std::optional(draw.until()) : std::nullopt);
+    const std::size_t index = past.add({.node = i,
+                                        .writer = all_[i].self().id(),
+                                        .at = all_.now(),
+                                        .changes = changes,
+                                        .era = it.shown->era(),
+                                        .delta = std::move(delta)},
+                                       draw.asked_until() ? std::optional(draw.until()) : std::nullopt);
     it.shown->owe(index);
     it.own.insert(index);
     it.unsaved.insert(index);
-    ++nodes_[i].unflushed;
     ++counts_.updates;
     mark_early();
   };
   it.object->update(all_[i], all_.now(), changes, draw, look, made);
   it.busy.begin();
+}
+
+void judge::update_both(std::size_t i, std::size_t o, std::size_t twin, std::size_t changes, choice draw) {
+  const std::size_t next = histories_[o].updates.size();
+  update(i, o, changes, draw, false, [&] {
+    handle &first = *nodes_[i].objects[o].object, &second = *nodes_[i].objects[twin].object;
+    update(i, twin, 1, draw, false, [&] { first.tie(second), second.tie(first); });
+  });
+  if (histories_[o].updates.size() == next) return;
+  pairs_.push_back({o, next, twin, histories_[twin].updates.size() - 1});
+  ++counts_.pairs;
 }
 
 void judge::erase(std::size_t i, std::size_t o) {
@@ -310,6 +329,18 @@ std::string judge::lacking() {
   for (std::size_t i = 0; i < nodes_.size(); ++i) step(i, true);
   for (std::size_t o = 0; o < histories_.size(); ++o) {
     if (std::string found = lacking(o); !found.empty()) return found;
+  }
+  // A comparison copies one object after the other, and its peer can die in between.
+  if (all_.totals().frames_in[static_cast<std::size_t>(gossip::kind::chunk)] != 0) return {};
+  for (const auto& [o, update, twin, twin_update] : pairs_) {
+    const history& past = histories_[o];
+    const view& shown = *nodes_[0].objects[o].shown;
+    if (past.excused || shown.era() != 0 || past.updates[update].early || latest_wall_ > common_end())
+      continue;
+    if (nodes_[0].objects[twin].shown->owed().contains(twin_update) &&
+        !past.contained(*shown.state(), 0).contains(update))
+      return fmt::format("{} is missing, but has changed another object\n  {}", past.describe(update),
+                         place(0, o));
   }
   return {};
 }

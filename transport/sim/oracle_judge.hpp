@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -34,7 +35,10 @@ class judge {
   /// Reads and checks an object. With `stay`, the object is busy until `release`.
   void read(std::size_t i, std::size_t o, bool stay = false);
   /// Updates an object. With `stay`, the object is busy until `release`.
-  void update(std::size_t i, std::size_t o, std::size_t changes, choice draw, bool stay = false);
+  void update(std::size_t i, std::size_t o, std::size_t changes, choice draw, bool stay = false,
+              const std::function<void()>& within = {});
+  /// Updates an object and the counter `twin` at once.
+  void update_both(std::size_t i, std::size_t o, std::size_t twin, std::size_t changes, choice draw);
   /// Ends a long read or update.
   void release(std::size_t i, std::size_t o);
   /// Erases an object, which may be busy or not open.
@@ -72,8 +76,10 @@ class judge {
     std::int64_t lead = 0;          // of the wall clock that the node follows, in milliseconds
     std::uint64_t latest_wall = 0;  // the latest time that the node has believed since its data began
     instant disturbed{0};           // when an object was last busy, or the clock last jumped
-    std::uint64_t sealed = 0;
-    std::uint64_t unflushed = 0;  // updates since the last batch
+    std::uint64_t trains = 0;       // that the process has made
+  };
+  struct pair {  // an update of two objects, by its indexes in their histories
+    std::size_t object, update, twin, twin_update;
   };
 
   std::uint64_t true_wall() const;
@@ -98,6 +104,7 @@ class judge {
   oracle_counts& counts_;
   std::deque<history> histories_;
   std::deque<node> nodes_;
+  std::vector<pair> pairs_;
   std::uint64_t wall_start_ = 0;   // the right wall clock at virtual time 0
   std::uint64_t latest_wall_ = 0;  // the latest time that any node has believed
 };

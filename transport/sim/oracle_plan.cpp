@@ -75,6 +75,8 @@ plan::plan(std::mt19937_64& random, const oracle_options& allowed, const std::ve
   small.log_bytes =
       one_of<std::size_t>(random, {0, below(3'000), below(30'000), small.log_bytes, small.log_bytes});
   if (below(5) == 0) small.set_aside_bytes = 1'000 + below(30'000);
+  if (below(3) == 0) small.update_bytes = 2'000 + below(below(4) == 0 ? 20'000 : 500'000);
+  if (!std::ranges::all_of(objects, &subject::divisible)) small.wire = options.wire;
   if (below(8) != 0 && allowed.small_limits) options = small;
   if (below(3) == 0 && allowed.members) options.members.emplace().probe_interval = 3s;
 
@@ -95,12 +97,13 @@ std::string plan::describe() const {
       "{} nodes, members {}, disks {} ({} ms), objects{}\n"
       "  most_changes {}, keys {}, text_bytes {}, read_every {}, listeners {}\n"
       "  frame_bytes {}, flush_bytes {}, chunk_bytes {}, log_bytes {}, checkpoint_bytes {}, set_aside_bytes "
-      "{}\n"
+      "{}, update_bytes {}\n"
       "  latency {} ms, loss {}, bytes_per_second {}, round_max {} ms, audit_interval {} ms",
       nodes, options.members.has_value(), disks, ms(disk_latency), names, most_changes, keys, text_bytes,
       read_every, listeners, options.wire.frame_bytes, options.flush_bytes, options.chunk_bytes,
-      options.log_bytes, options.checkpoint_bytes, options.set_aside_bytes, ms(links.latency_max), links.loss,
-      links.bytes_per_second, ms(options.round_max), ms(options.audit_interval));
+      options.log_bytes, options.checkpoint_bytes, options.set_aside_bytes, options.update_bytes,
+      ms(links.latency_max), links.loss, links.bytes_per_second, ms(options.round_max),
+      ms(options.audit_interval));
 }
 
 }  // namespace hearsay::sim::detail

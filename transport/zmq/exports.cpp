@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <stdexcept>
 #include <utility>
 
@@ -55,6 +56,25 @@ std::vector<gossip::object_delta> read_export(const std::string& file) {
   }
   if (found.damaged != 0) throw std::runtime_error(fmt::format("{} is damaged", file));
   return deltas_of(std::move(found));
+}
+
+std::vector<std::vector<gossip::object_delta>> by_object(std::vector<gossip::object_delta> all,
+                                                         std::size_t most_bytes) {
+  std::map<gossip::object_key, std::vector<gossip::object_delta>> sorted;
+  for (gossip::object_delta& each : all) {
+    if (!each.delta.empty() || each.object.type == 0)  // 0: the name was erased
+      sorted[each.object].push_back(std::move(each));
+  }
+  std::vector<std::vector<gossip::object_delta>> groups;
+  for (auto& [key, parts] : sorted) {
+    std::size_t size = most_bytes;
+    for (gossip::object_delta& each : parts) {
+      if (size + each.delta.size() >= most_bytes) groups.emplace_back(), size = 0;
+      size += each.delta.size();
+      groups.back().push_back(std::move(each));
+    }
+  }
+  return groups;
 }
 
 std::vector<gossip::object_delta> read_rest(const std::string& file) {

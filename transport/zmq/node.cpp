@@ -35,6 +35,13 @@ std::shared_ptr<gossip::object> node::open(const std::string& name, new_object* 
   return here;
 }
 
+void node::require_own(const detail::core_ptr& of_handle, const std::string& name) const {
+  if (&*of_handle == &*core_) return;
+  throw std::invalid_argument(
+      "hearsay::node::update: '" + name +
+      "' was opened on another node; open both objects on the node that updates them");
+}
+
 void node::erase(const std::string& name) {
   core_->run([&](gossip::engine& engine) { engine.erase(name, steady_now()); });
 }

@@ -21,26 +21,35 @@ bool wait_until(time::time_point end, const auto& holds) {
 
 }  // namespace
 
+bool object_mutex::lock_soon() {
+  if (owner_.load(std::memory_order_relaxed) == this_thread()) return lock(), true;
+  if (wanted_.load(std::memory_order_relaxed)) let_node_in();
+  // ThreadSanitizer does not know the function that waits for the steady clock.
+  if (!mutex_.try_lock() &&
+      !mutex_.try_lock_until(std::chrono::system_clock::now() + std::chrono::milliseconds(5)))
+    return false;
+  own();
+  return true;
+}
+
 bool object_mutex::try_lock() {
-  if (owner_.load(std::memory_order_relaxed) == this_thread()) {
-    depth_ += by_node_ ? 1 : 0;
-    return by_node_;
-  }
+  if (owner_.load(std::memory_order_relaxed) == this_thread()) return false;
   const auto lock = [&] { return mutex_.try_lock(); };
   if (!lock() && (wanted_.exchange(true) || !wait_until(time::now() + std::chrono::milliseconds(1), lock)))
     return false;
   wanted_ = false;
-  own(true);
+  own();
   return true;
 }
 
-void object_mutex::before_fork(std::chrono::steady_clock::time_point end) {
-  if (lost_ || owner_ == this_thread()) return;
+bool object_mutex::before_fork(std::chrono::steady_clock::time_point end) {
+  if (held_ || lost_ || owner_ == this_thread()) return true;
   held_ = wait_until(end, [&] {
     wanted_ = true;  // each time, because a writer that has waited in vain clears it
     return mutex_.try_lock();
   });
   wanted_ = false;
+  return held_;
 }
 
 void object_mutex::after_fork(bool child) {

@@ -121,10 +121,8 @@ std::optional<std::uint64_t> runner::flush(instant end) {
 void runner::take_found() {
   for (const std::string& file : disk_->found()) {
     try {
-      for (gossip::object_delta& each : read_rest(file)) {
-        if (!each.delta.empty() || each.object.type == 0)  // 0: the name was erased
-          run([&](gossip::engine& engine) { engine.take_over(std::move(each), steady_now()); });
-      }
+      for (auto& parts : by_object(read_rest(file), options().update_bytes))
+        run([&](gossip::engine& engine) { engine.take_over(std::move(parts), steady_now()); });
       save();
       record_file::remove(file);
     } catch (const std::exception& error) {
@@ -243,7 +241,9 @@ gossip::duration runner::loop() {
     }
     busy |= receive();
     if (engine_.next_tick() <= now) {
+      const std::uint64_t changes = engine_.stats().changes;
       engine_.tick(now);
+      busy |= engine_.stats().changes != changes;
       busy |= engine_.detector() && engine_.detector()->leaving();  // `node::leave` waits for times, too
     }
     const std::uint64_t saved = disk_ ? disk_->confirmed() : 0;
@@ -288,7 +288,11 @@ bool runner::receive() {
     send(now);
     now = steady_now();
   }
-  if (engine_.stats().partial_answers != partial) backlog_until_ = now + backlog_time;
+  if (engine_.stats().partial_answers != partial) {
+    backlog_until_ = now + backlog_time;
+    exchanges_before_ =
+        exchanges();  // `stop` must not end in the middle of a train, which the peer would drop
+  }
   return received > 0;
 }
 

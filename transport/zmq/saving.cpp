@@ -84,11 +84,12 @@ void node::import_from(const std::string& file) const {
   std::vector<gossip::object_delta> all = transport::read_export(file);
   std::map<std::string, std::uint64_t> eras;  // earlier ones were erased
   for (const auto& each : all) eras[each.object.name] = std::max(eras[each.object.name], each.object.era);
-  for (auto& each : all) {
+  std::erase_if(all, [&](const gossip::object_delta& each) {
     const auto& [name, type, era] = each.object;
-    if (each.delta.empty() || era != eras[name] || name.starts_with(gossip::reserved_names)) continue;
-    here.run([&](gossip::engine& engine) { engine.import(std::move(each), transport::steady_now()); });
-  }
+    return type == 0 || era != eras[name] || name.starts_with(gossip::reserved_names);
+  });
+  for (auto& parts : transport::by_object(std::move(all), here.options().update_bytes))
+    here.run([&](gossip::engine& engine) { engine.import(std::move(parts), transport::steady_now()); });
 }
 
 }  // namespace hearsay

@@ -22,6 +22,7 @@
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/deadlines.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
+#include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
@@ -326,6 +327,13 @@ class causal : public detail::assignable<Self>, public Contents {
     context_.for_each_replica([&](replica_id by) { f(by, any_alive(by)); });
   }
 
+  /// See hearsay::written_by.
+  Self written_by(replica_id writer) const {
+    causal_context own;
+    own.insert(writer, {1, std::numeric_limits<std::uint64_t>::max()});
+    return restrict(own);
+  }
+
   /// Removes every replica from the context that has no live dot and for which `gone(replica_id)` is true.
   /// See hearsay::forget_writers for when this is safe. O(r log n).
   template <class Gone>
@@ -356,6 +364,19 @@ class causal : public detail::assignable<Self>, public Contents {
   }
   /// The largest timestamp in the state, or zero if there is none. O(n).
   timestamp newest() const requires detail::stamped<store> { return store_.newest(); }
+  /// See hearsay::newest_deciding.
+  timestamp newest_deciding() const noexcept { return {}; }
+  /// See hearsay::forget_removals.
+  void forget_removals(const Self& removals) requires detail::ending<store> {
+    const causal_context common = context_.intersection(removals.context_);
+    causal_context alive;
+    common.for_each_interval([&](replica_id by, interval within) {
+      for (const store* each : {&std::as_const(store_), &removals.store_}) {
+        each->for_each(by, within, [&](interval run, const auto&) { return alive.insert(by, run), true; });
+      }
+    });
+    if (common != alive) context_ = context_.minus(common.minus(alive));
+  }
 
   /// Encodes the context, then which of its dots are alive, then the live items in dot order. For each
   /// interval of the context, the numbers of consecutive live and dead dots alternate. The first number is
@@ -553,7 +574,7 @@ class causal : public detail::assignable<Self>, public Contents {
   // adds, so that a set never holds an element twice that was written again.
   void join(const Self& other, causal_context* changes) {
     if (this == &other) return;
-    if (is_bottom()) {
+    if (is_bottom() && detail::key_collector::of(&store_) == nullptr) {
       if (changes != nullptr) *changes = other.context_;
       static_cast<Self&>(*this) = other;
       return;
@@ -666,12 +687,6 @@ concept causal_type = requires(const V& value) {
 /// The store of a causal type.
 template <causal_type T>
 using store_of = std::remove_cvref_t<decltype(causal_access::store(std::declval<T&>()))>;
-
-/// A set or a map whose deltas do not name the keys that they erase.
-template <class T>
-concept erases_keys = causal_type<T> && requires(const T& x, const typename store_of<T>::key_type& key) {
-  { x.contains(key) } -> std::same_as<bool>;
-};
 
 /// Whether an erase leaves something in a type.
 template <class T>

@@ -77,6 +77,18 @@ timestamp newest(const T& x) {
   }
 }
 
+/// The largest timestamp in `x` that decides which of two writes wins, even if one of them has seen the
+/// other. A node holds a delta back while this timestamp is far in the future. It is zero for causal types,
+/// where a write replaces what it has seen, and by default the same as `newest`.
+template <crdt T>
+timestamp newest_deciding(const T& x) {
+  if constexpr (requires { x.newest_deciding(); }) {
+    return x.newest_deciding();
+  } else {
+    return hearsay::newest(x);
+  }
+}
+
 /// Whether `x` is bottom: equal to a default-constructed value.
 template <crdt T>
 bool is_bottom(const T& x) {
@@ -145,6 +157,17 @@ T take_removals(T& x) {
   }
 }
 
+/// The entries of `x` that compete with entries of `other`, so that a merge would keep only one of each pair.
+/// A comparison uses it to compute sums as if `other` were merged already. Returns bottom for most types.
+template <crdt T>
+T overlap(const T& x, const T& other) {
+  if constexpr (requires { x.overlap(other); }) {
+    return x.overlap(other);
+  } else {
+    return T{};
+  }
+}
+
 /// All parts of `x`, each about `max_bytes` long when encoded, or as small as possible if `max_bytes` is 0.
 /// Bottom has no parts.
 template <crdt T>
@@ -208,6 +231,16 @@ void for_each_writer(const T& x, F&& f) {
   if constexpr (requires { x.for_each_writer(f); }) x.for_each_writer(f);
 }
 
+/// The part of `x` without the dots of other writers, alive or dead. All of `x` for types without dots.
+template <crdt T>
+T written_by(const T& x, replica_id writer) {
+  if constexpr (requires { x.written_by(writer); }) {
+    return x.written_by(writer);
+  } else {
+    return x;
+  }
+}
+
 /// Removes every writer that has no live events left in `x` and for which `gone(replica_id)` is true.
 ///
 /// This is not a lattice operation. If a state or delta that still contains removed items of such a writer is
@@ -269,6 +302,17 @@ T expire(T& x, std::uint64_t now) {
   } else {
     return T{};
   }
+}
+
+/// Makes `x` forget the events that are removed both in `x` and in `removals`, as if it had never seen them.
+/// A merge can then bring them back. A node uses this to keep the result of `expire` to itself, in case its
+/// clock is wrong. Does nothing for types without this member function.
+///
+/// This is not a lattice operation. A replica must not write to `x` again if `x` has forgotten one of its
+/// events.
+template <crdt T>
+void forget_removals(T& x, const T& removals) {
+  if constexpr (requires { x.forget_removals(removals); }) x.forget_removals(removals);
 }
 
 /// The size of `x`. For a type without a member `metrics`, this is one item of sizeof(T) bytes.

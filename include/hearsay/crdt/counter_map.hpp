@@ -57,7 +57,12 @@ class counter_map_contents {
   /// Whether the key is in the map. A counter that is back at 0 still is. O(w).
   template <class Any = K>
   bool contains(const Any& key) const {
-    return get(key).has_value();
+    if constexpr (detail::text_for<Any, K>) {
+      return store_.get(std::string_view(key)) != nullptr;
+    } else {
+      const K& wanted = key;
+      return store_.get(wanted) != nullptr;
+    }
   }
   /// The number of keys. O(n).
   std::size_t size() const noexcept { return store_.shown(); }

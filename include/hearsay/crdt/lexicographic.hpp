@@ -117,6 +117,10 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   timestamp newest() const requires(detail::stamped<A> || detail::stamped<B>) {
     return std::max(hearsay::newest(first_), hearsay::newest(second_));
   }
+  /// See hearsay::newest_deciding.
+  timestamp newest_deciding() const {
+    return std::max(hearsay::newest(first_), hearsay::newest_deciding(second_));
+  }
 
   /// The sum of both components' metrics.
   hearsay::metrics metrics() const {
@@ -212,6 +216,13 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
     hearsay::for_each_writer(first_, f);
     hearsay::for_each_writer(second_, f);
   }
+  /// See hearsay::written_by.
+  lexicographic written_by(replica_id writer) const {
+    lexicographic out;
+    out.first_ = first_;
+    out.second_ = hearsay::written_by(second_, writer);
+    return out;
+  }
   /// See hearsay::forget_writers.
   template <class Gone>
   void forget_writers(const Gone& gone) {
@@ -238,6 +249,10 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
     lexicographic delta = with_first(hearsay::expire(second_, now));
     report_merge(*this, delta);
     return delta;
+  }
+  /// See hearsay::forget_removals.
+  void forget_removals(const lexicographic& removals) {
+    if (first_ == removals.first_) hearsay::forget_removals(second_, removals.second_);
   }
 
   /// Prints both components as `(first: second)`.

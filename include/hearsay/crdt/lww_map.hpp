@@ -22,6 +22,7 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
+#include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
@@ -285,6 +286,18 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
     return out;
   }
 
+  /// See hearsay::overlap. O(m) for m entries of `other`.
+  lww_map overlap(const lww_map& other) const {
+    lww_map out;
+    other.entries_.for_each([&](const entry& theirs) {
+      const auto slot = entries_.find(theirs.key);
+      if (slot == detail::no_slot) return;
+      const entry& mine = entries_[slot];
+      out.set(detail::no_slot, K(mine.key), std::optional<V>(mine.value), mine.written);
+    });
+    return out;
+  }
+
   /// See hearsay::summary_of. The place of an entry is its stamp. O(n).
   hearsay::summary summary(const range& within, const summary_key& key) const {
     return detail::summary_of_all_steps(*this, within, key);
@@ -485,6 +498,10 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
   // Overwrites the entry in the slot `old`, or adds a new one if there is none. Strong exception guarantee.
   void set(slot_number old, K&& key, std::optional<V>&& value, stamp written) {
     const bool live = value.has_value();
+    if (const auto* const collector = detail::key_collector::of(this)) {
+      const bool known = old != detail::no_slot;
+      collector->touch(known ? entries_[old].key : key, known && entries_[old].live());
+    }
     if (old == detail::no_slot) {
       entries_.emplace(std::move(key), std::move(value), written);
     } else {

@@ -40,8 +40,8 @@ namespace hearsay {
 ///
 /// Merge joins the states field by field (the product of Baquero et al., "Composition of State-Based CRDTs",
 /// 2015). A delta has the change in its field, and bottom in the others. To change several fields together,
-/// merge the deltas of several updates into one. Other replicas then apply them together. (A large state that
-/// is sent in parts arrives one field after the other.)
+/// merge the deltas of several updates into one, or make them in one `shared::update`. Other replicas then
+/// apply them together.
 ///
 /// `Fields` is a struct of up to 100 fields, without base classes, constructors and private members, or a
 /// std::tuple, std::pair or std::array. A field can itself be a product. The order of the fields is part of
@@ -131,6 +131,14 @@ class product : public detail::assignable<product<Fields>> {
   timestamp newest() const requires(fields::stamps != 0) {
     timestamp latest;
     fields::for_each([&]<std::size_t I>(index<I>) { latest = std::max(latest, hearsay::newest(get<I>())); });
+    return latest;
+  }
+
+  /// See hearsay::newest_deciding.
+  timestamp newest_deciding() const {
+    timestamp latest;
+    fields::for_each(
+        [&]<std::size_t I>(index<I>) { latest = std::max(latest, hearsay::newest_deciding(get<I>())); });
     return latest;
   }
 
@@ -224,6 +232,15 @@ class product : public detail::assignable<product<Fields>> {
     return removals;
   }
 
+  /// See hearsay::overlap.
+  product overlap(const product& other) const {
+    product out;
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      detail::field<I>(out.fields_) = hearsay::overlap(get<I>(), other.get<I>());
+    });
+    return out;
+  }
+
   /// See hearsay::place_fields.
   static constexpr std::uint64_t place_fields = fields::places;
   /// See hearsay::summary_of. The places of each field come after those of the field before it.
@@ -251,6 +268,14 @@ class product : public detail::assignable<product<Fields>> {
   template <class F>
   void for_each_writer(F&& f) const {
     fields::for_each([&]<std::size_t I>(index<I>) { hearsay::for_each_writer(get<I>(), f); });
+  }
+  /// See hearsay::written_by.
+  product written_by(replica_id writer) const {
+    product out;
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      detail::field<I>(out.fields_) = hearsay::written_by(get<I>(), writer);
+    });
+    return out;
   }
   /// See hearsay::forget_writers.
   template <class Gone>
@@ -294,6 +319,13 @@ class product : public detail::assignable<product<Fields>> {
     });
     report_merge(*this, delta);
     return delta;
+  }
+
+  /// See hearsay::forget_removals.
+  void forget_removals(const product& removals) {
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      hearsay::forget_removals(detail::field<I>(fields_), removals.get<I>());
+    });
   }
 
   /// Prints the fields in parentheses.

@@ -2,13 +2,13 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <vector>
 
+#include <hearsay/gossip/copies.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/resources.hpp>
 
@@ -17,17 +17,19 @@ namespace hearsay::gossip {
 /// Compares the objects of this node with those of a peer, and copies what this node lacks. This is how a
 /// node gets what no log has any more: a new node, one that was away, and one with an incomplete object.
 ///
-/// This node asks, and the peer keeps nothing between two answers. This node merges live entries at once.
-/// Removals wait for the end, since the value that replaced a removed one may come later, or never. Only at
-/// the end does this node claim to have the batches of the peer. docs/gossip.md has the rules, and their
-/// reasons.
+/// This node asks, and the peer keeps nothing between two answers. The peer reads its parts at different
+/// times, so they can contain half an update. They wait in `copies` until this node also has the batches that
+/// the peer has had meanwhile. Only at the end does this node claim to have the batches of the peer.
+/// docs/gossip.md has the rules, and their reasons.
 class comparison {
  public:
   /// Creates an object without a running comparison.
-  explicit comparison(const resources& shared) : shared_(shared) {}
+  explicit comparison(const resources& shared) : shared_(shared), copies_(shared) {}
 
   /// True while this node compares its objects.
   bool active() const { return run_.has_value(); }
+  /// True if an object is incomplete because a program was using it for too long during a comparison.
+  bool has_skipped() const { return !skipped_.empty(); }
 
   /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
   void offer_to(peer& to, instant now);
@@ -38,6 +40,8 @@ class comparison {
   void compare(const peer& with, instant now) {
     if (!run_ || !run_->all) begin(with.id, true, now);
   }
+  /// Ends the comparison, and drops what has not been merged.
+  void stop();
   /// Processes an answer. Throws `decode_error` if it is malformed.
   void on_chunk(peer& from, chunk body, instant now);
   /// Notes that batches have arrived. They may be the last ones that a comparison waits for.
@@ -49,22 +53,23 @@ class comparison {
   instant next() const;
 
  private:
-  // A part that has arrived.
-  struct arrived {
-    object_key object;
-    bytes part;
-    bool whole;  // everything that this node lacked of the object, so nothing of it has to wait
+  // asking <-> awaiting -> catching_up -> pausing -> asking
+  // A comparison ends in `catching_up`, or is cut off in any phase.
+  enum class phase : std::uint8_t {
+    asking,       // this node composes the next fetch
+    awaiting,     // it waits for the answer
+    catching_up,  // the peer has answered everything; this node waits for the peer's last batches
+    pausing,      // the peer has copied objects itself meanwhile, so this node will ask everything again
   };
-  // What waits for the end, for each object.
-  struct withheld {
-    std::vector<std::unique_ptr<object::decoded>> removals{};
-    std::vector<bytes> parts{};         // of an object that the program has not opened
-    std::unique_ptr<object> fresh{};    // receives all parts if the object is outdated
-    std::vector<departure> departed{};  // see `object::learn`
-    causal_context lacks{};             // the batches that the peer lacks
-    std::vector<strips> unasked{};      // halves of questions whose answers were too large
-    unsigned splits = 0;                // of such questions
-    bool refused = false;               // a part could not be merged or kept
+  // What this node has learned about an object, apart from its parts.
+  struct notes {
+    std::unique_ptr<object> fresh{};      // receives all parts if the object is outdated
+    std::vector<departure> departed{};    // see `object::content::learn`
+    causal_context lacks{};               // the batches that the peer lacks
+    std::vector<strips> unasked{};        // halves of questions whose answers were too large
+    unsigned splits = 0;                  // of such questions
+    instant busy_since = instant::max();  // at this node or at the peer
+    bool refused = false;                 // `fresh` could not merge a part
   };
   // A question while this node adds what it has of the object, in steps.
   struct survey {
@@ -72,7 +77,8 @@ class comparison {
     question asked{};
     cursor at{};
     std::vector<strips::tally> tallies{};
-    unsigned pauses = 0;  // in a row, while the program uses the object
+    std::size_t parts = 0;  // of the peer that are in `tallies`
+    unsigned pauses = 0;    // in a row, while the program uses the object
   };
   // The next fetch, while this node adds its questions.
   struct draft {
@@ -83,47 +89,50 @@ class comparison {
   };
   struct run {
     replica_id peer;
-    bool all = true;                        // false: a repair of incomplete objects, which claims nothing
+    bool all = true;  // false: a repair of incomplete objects, which claims nothing
+    phase now_in = phase::asking;
     std::optional<claims> first{}, last{};  // of the peer, before its first answer and after the last one
     std::optional<object_key> done{};  // up to here, all objects were asked about; nothing: no more are left
     std::map<object_key, question> open{};  // what to ask next
     std::set<object_key> busy{};            // objects that the program was using
-    std::optional<draft> next{};
-    fetch asked{};
-    bool waits = false;  // for the answer
-    std::deque<arrived> parts{};
-    std::map<object_key, withheld> held{};
-    std::size_t held_bytes = 0;  // in `withheld::parts`
+    std::optional<draft> next{};            // while asking
+    fetch asked{};                          // while awaiting
+    std::map<object_key, notes> about{};
     unsigned tries = 0;
     unsigned passes = 0;
-    instant again = instant::max();  // when to compare everything again
-    instant retry{0};
-    instant merge = instant::max();    // when to merge more of `parts`
-    instant pull = instant::max();     // when to request the last batches again
-    instant give_up = instant::max();  // if the last batches do not come
+    instant retry{0};                  // when to go on in the current phase
+    instant pull = instant::max();     // while catching up: when to request the last batches again
+    instant give_up = instant::max();  // if they do not come
+    std::uint64_t behind = 0;          // how many of them were missing at the last look
   };
 
   void begin(replica_id peer, bool all, instant now);
-  void stop();
+  void enter(phase next);
+  void cut_off(instant now);
   void pass(instant now);
   void proceed(instant now);
   void ask(instant now);
   void send(instant now);
   bool compose(draft& next, instant now);
+  std::size_t shorten(question& asked);
   std::optional<question> next_question(draft& next);
   enum class ready : std::uint8_t { yes, not_yet, busy, never };
   ready prepare(survey& of, const expiry& expired, instant now);
   void take(piece& found, const question* asked, replica_id from, instant now);
   void advance(const question& asked, const piece* found);
   bool split(const question& asked);
-  void merge(instant now);
-  bool release(instant now);
+  void on_claims(claims told, std::uint64_t calm, instant now);
+  bool skip_if_stuck(const object_key& key, instant now);
+  void skip(const object_key& key);
+  void catch_up(instant now);
   void finish(instant now);
   void pull(instant now);
   void repair(instant now);
 
   resources shared_;
   std::optional<run> run_;
+  copies copies_;
+  std::set<object_key> skipped_;
   std::uint32_t number_ = 0;    // of the last question
   std::size_t incomplete_ = 0;  // number of incomplete objects at the last tick
   duration repair_pause_{0};

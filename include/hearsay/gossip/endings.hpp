@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/object.hpp>
@@ -15,28 +16,41 @@
 
 namespace hearsay::gossip {
 
+/// In the batches that an object lacks, this dot says that it may lack entries which a wrong clock has ended.
+/// Nobody knows which batches wrote them. No replica has the id 0, so nodes of version 0.2 ignore the dot.
+inline constexpr dot ended_early{replica_id{}, 1};
+
 /// Removes the entries of objects whose deadline has passed. Every node does this by its own clock, so it
-/// sends nothing.
+/// sends nothing. See `ended_entries` for wrong clocks.
 class endings {
  public:
-  /// Reports exceptions of listeners there.
-  explicit endings(event_list& events) : events_(events) {}
+  /// Counts changes, and reports exceptions of listeners, there.
+  endings(counters& stats, event_list& events) : stats_(stats), events_(events) {}
 
   /// Notes the first deadline in an object. Call it when the object has changed. O(log n) for n objects with
   /// deadlines.
+  void note(const std::shared_ptr<object>& state, const object::content& locked);
+  /// The same for an object that the caller has not locked. If it is busy, `expire` looks at it.
   void note(const std::shared_ptr<object>& state);
   /// Removes what has ended at `wall`, in milliseconds since the Unix epoch.
   void expire(std::uint64_t wall, instant now);
   /// When `expire` must be called next. `instant::max()` if nothing has a deadline.
   instant next() const { return next_; }
 
+  /// True if entries may have ended at a later time than `wall`, so that the clock has gone back.
+  bool after(std::uint64_t wall) const { return ended_until_ > wall + wall_clock::tolerance; }
+  /// Notes that no object has entries that have ended after `wall`.
+  void none_after(std::uint64_t wall) { ended_until_ = wall + wall_clock::tolerance; }
+
  private:
   void set(const object_key& key, deadline first, const std::shared_ptr<object>& state);
 
+  counters& stats_;
   event_list& events_;
   std::map<object_key, std::pair<deadline, std::weak_ptr<object>>> objects_;
   std::set<std::pair<deadline, object_key>> in_order_;
   instant next_ = instant::max();
+  std::uint64_t ended_until_ = 0;  // see `object::content::ended_until`
 };
 
 }  // namespace hearsay::gossip

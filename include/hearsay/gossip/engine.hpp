@@ -71,21 +71,22 @@ class engine {
   /// Others call `replicated::update` and then `touched`.
   template <class T, class Mutex, class Change>
   void update(const std::shared_ptr<replicated<T, Mutex>>& object, Change&& change, instant now) {
-    const auto run = [&] { object->update(self(), change, [&] { touched(object, now); }); };
-    try {
-      run();
-    } catch (const exhausted_error&) {
-      renew_identity(now);
-      run();
-    }
+    with_id([&] { object->update(self(), change, [&] { touched(object, now); }); }, now);
+  }
+  /// Updates two objects; see `node::update`. Calls `change(state of a, state of b, self())`.
+  template <class A, class B, class Mutex, class Change>
+  void update(const std::shared_ptr<replicated<A, Mutex>>& a, const std::shared_ptr<replicated<B, Mutex>>& b,
+              Change&& change, instant now) {
+    with_id([&] { update_together(a, b, self(), change, [&](const auto& each) { touched(each, now); }); },
+            now);
   }
   /// Erases all objects with this name on every node. See `node::erase`. Throws `std::invalid_argument` if
   /// the name is empty, too long or reserved.
   void erase(const std::string& name, instant now);
   /// See `ledger::import`.
-  void import(object_delta delta, instant now) { ledger_.import(std::move(delta), now); }
+  void import(std::vector<object_delta> parts, instant now) { ledger_.import(std::move(parts), now); }
   /// See `ledger::take_over`.
-  void take_over(object_delta delta, instant now) { ledger_.take_over(std::move(delta), now); }
+  void take_over(std::vector<object_delta> parts, instant now) { ledger_.take_over(std::move(parts), now); }
   /// See `ledger::touched`.
   void touched(std::shared_ptr<object> object, instant now) { ledger_.touched(std::move(object), now); }
 
@@ -164,8 +165,11 @@ class engine {
   /// What the nodes publish about themselves at the moment.
   presence_table& presences() { return presences_; }
 
-  /// A hash of all objects. Equal states have equal hashes. See `object_table::hash`.
-  std::optional<std::uint64_t> hash() const { return ledger_.hash(); }
+  /// A hash of all objects. Equal states have equal hashes. Nothing while an object is incomplete; see also
+  /// `object_table::hash`.
+  std::optional<std::uint64_t> hash() const {
+    return objects().incomplete().empty() ? ledger_.hash() : std::nullopt;
+  }
   /// Entries that end before this time are left out of the hash. It rises in steps. Hashes can be compared if
   /// the nodes left out the same.
   deadline hash_from() const { return ledger_.expired().endings_before; }
@@ -189,9 +193,18 @@ class engine {
   /// True while this node compares its objects with those of a peer.
   bool transferring() const { return comparison_.active(); }
   /// Whether this node has everything that the first peer had when it answered.
-  bool caught_up() const { return rounds_.caught_up(); }
+  bool caught_up() const { return rounds_.caught_up() && !comparison_.has_skipped(); }
 
  private:
+  // Runs an update, and again under a new id if the numbers of this one are used up.
+  void with_id(const auto& update, instant now) {
+    try {
+      update();
+    } catch (const exhausted_error&) {
+      renew_identity(now);
+      update();
+    }
+  }
   void dispatch(const wire::frame& frame, instant now);
   bool forgotten(replica_id who);
   void join(instant now);
@@ -205,6 +218,8 @@ class engine {
   replica_id new_id();
   void introduce(instant now);
   void on_hello(replica_id sender, const hello& body, instant now);
+  void on_digest(peer& from, const digest& body, instant now);
+  void on_exchange(peer& from, exchange body, instant now);
   void on_ahead(const peer& from, const ahead& body, instant now);
   group& joined();
 

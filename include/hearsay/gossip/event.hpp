@@ -27,8 +27,9 @@ enum class event_kind : std::uint8_t {
   future_stamp,
   /// An update of `object` was set aside because it cannot be decoded or merged here.
   unreadable,
-  /// `object` lacks updates that were dropped because of a size limit. This node requests them from its
-  /// peers.
+  /// `object` lacks updates that were dropped because of a size limit, or entries that a wrong clock has
+  /// ended.
+  /// This node requests them from its peers.
   incomplete,
   /// `object` has all updates again.
   repaired,
@@ -89,6 +90,11 @@ enum class event_kind : std::uint8_t {
   /// The clock of this node is behind those of most peers, so it sets their updates aside for now. With a
   /// single peer, nobody knows which of the two clocks is wrong.
   clock_behind,
+  /// An update of `object` on this node exceeds `options::update_bytes`, so other nodes can see parts of it.
+  update_split,
+  /// This node has merged a part of an update, or of a peer's copy of `object`, without the rest. `text` says
+  /// why. The object can show half an update until the rest arrives.
+  partial_copy,
 
   object_heard [[deprecated("it is called unopened_object")]] = unopened_object,  ///< an earlier name
   identity_taken [[deprecated("it is called id_in_use")]] = id_in_use,            ///< an earlier name
@@ -178,6 +184,8 @@ struct counters {
   std::uint64_t dropped_frames = 0;   ///< outgoing frames dropped because the outbox was full
   std::uint64_t unknown_kinds = 0;    ///< frames ignored because only later versions know their kind
   std::uint64_t partial_answers = 0;  ///< times that an answer had no room for all batches of an origin
+  std::uint64_t trains = 0;           ///< updates of this node that took several batches
+  std::uint64_t changes = 0;          ///< times that a merge or a deadline has changed an object
 };
 
 }  // namespace hearsay::gossip

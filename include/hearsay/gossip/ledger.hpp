@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,6 +22,7 @@
 #include <hearsay/gossip/object_table.hpp>
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/gossip/recorder.hpp>
+#include <hearsay/gossip/trains.hpp>
 #include <hearsay/gossip/version_vector.hpp>
 
 namespace hearsay::gossip {
@@ -30,7 +33,7 @@ namespace hearsay::gossip {
 /// > Where the vector has `n` for an origin, each delta in that origin's batches 1 to n is merged into its
 /// > object, or set aside for it, or that object is incomplete.
 ///
-/// So the vector always advances, and no object waits for another one.
+/// So the vector always advances, and no object waits for another one. It advances by whole trains.
 class ledger {
  public:
   /// Creates the ledger of a new node. `forgotten(origin)` must be true once no member remembers that origin.
@@ -56,6 +59,8 @@ class ledger {
   bool clock_is_ahead() const { return self().time().is_future(self().time().last()); }
   /// Continues under a new id with stamps of the present.
   void correct_clock(replica_id id, instant now);
+  /// Continues under a new id with the same clock.
+  void rename(replica_id id, instant now) { become(replica(id, self().time().successor()), now); }
 
   /// See `object_table::open`.
   std::shared_ptr<object> open(std::shared_ptr<object> fresh, instant now) {
@@ -74,13 +79,17 @@ class ledger {
   void touched(std::shared_ptr<object> object, instant now);
   /// Erases the objects with this name on this node, and with the next flush on all others.
   void erase(const std::string& name, instant now);
-  /// Merges a delta from elsewhere as if this node had made it. Does nothing if this node has it already. It
-  /// belongs to the current era of its name.
-  void import(object_delta delta, instant now);
-  /// The same for a delta that keeps its era, so it has no effect if its object was erased since.
-  void take_over(object_delta delta, instant now);
+  /// Merges the parts of one object from elsewhere, as if this node had made them in one update. Does nothing
+  /// if this node is known to have them already. They belong to the current era of their name.
+  void import(std::vector<object_delta> parts, instant now);
+  /// The same for parts that keep their era, so they have no effect if their object was erased since.
+  void take_over(std::vector<object_delta> parts, instant now);
   /// Puts all pending updates into batches. Those of objects with a running update stay pending.
   void flush(instant now);
+  /// Locks an object, and flushes its updates. Whoever reads an object in several turns needs this: an update
+  /// between two turns is then in a batch, which completes the half that the parts have. Null if the object
+  /// is busy, or tied to one that is.
+  [[nodiscard]] object::turn sealed_turn(const std::shared_ptr<object>& state, instant now);
   /// When `flush` must be called next. `instant::max()` if no update is pending.
   instant flush_at() const { return flush_at_; }
   /// True while updates wait for a flush.
@@ -96,17 +105,30 @@ class ledger {
 
   /// The result of `add`.
   enum class outcome : std::uint8_t {
-    added,       ///< the version vector covers the batch now
-    known,       ///< the version vector covered the batch already
+    added,       ///< this node has the batch now
+    known,       ///< this node had the batch already
     gap,         ///< the batch before it is missing
-    no_room,     ///< its origin is new, and the version vector has `max_origins` entries
+    no_room,     ///< its origin is new, and the version vector has `max_origins` entries; or its train has to
+                 ///< wait
     unreadable,  ///< the batch cannot be decoded
   };
-  /// Adds a batch that `sender` has sent. A batch that cannot be decoded counts as empty if its origin sent
-  /// it. Another sender may have damaged it, so this node waits for a copy from elsewhere.
+  /// Adds a batch that `sender` has sent. The batches of a train take effect with the last one. A batch that
+  /// cannot be decoded counts as empty if its origin sent it. Another sender may have damaged it, so this
+  /// node waits for a copy from elsewhere.
   outcome add(replica_id origin, std::uint64_t sequence, bytes body, replica_id sender, instant now);
-  /// Tries again to merge deltas that were set aside, when that is due.
-  void retry(instant now) { objects_.retry(self().time(), now); }
+  /// Continues merges, and gives up trains, when that is due.
+  void retry(instant now);
+  /// When `retry` must be called next.
+  instant next_retry() const { return std::min(objects_.next_retry(), trains_.next()); }
+  /// The sequence after which this node needs batches of `origin`: `merged`, or the end of an unfinished
+  /// train.
+  std::uint64_t received(replica_id origin) const;
+  /// This sequence for each origin.
+  std::vector<version_vector::entry> received() const;
+  /// True if `received` exceeds the version vector for some origin.
+  bool beyond_vector() const { return !ahead_.empty() || !trains_.all().empty(); }
+  /// See `unfinished_trains::claimed`.
+  void claimed(replica_id origin, std::uint64_t sequence) { trains_.claimed(origin, sequence); }
   /// See `object_table::take_clock_leads`.
   std::map<replica_id, std::uint64_t> take_clock_leads() { return objects_.take_clock_leads(); }
   /// @}
@@ -117,22 +139,14 @@ class ledger {
   /// See `object_table::enter_era`.
   bool enter_era(const object_key& key, replica_id by, instant now);
 
-  /// See `object_table::take_part`.
-  object_table::taken take_part(const object_key& key, std::span<const std::byte> part,
-                                std::unique_ptr<object::decoded>* removals, instant now) {
-    if (recorder_) recorder_->copied();
-    return objects_.take_part(key, part, removals, self().time(), now);
-  }
-  /// See `object_table::take_removals`.
-  bool take_removals(const object_key& key, const object::decoded& removals) {
-    return objects_.take_removals(key, removals);
+  /// See `object_table::take_parts`.
+  object_table::taken take_parts(const object_key& key, delta_parts& parts, instant now);
+  /// See `object_table::learn`.
+  void learn(const object_key& key, std::vector<departure> departed, instant now) {
+    objects_.learn(key, std::move(departed), now);
   }
   /// See `object_table::name_type`.
   void name_type(std::uint32_t tag, std::string name) { objects_.name_type(tag, std::move(name)); }
-  /// See `object_table::keep_part`.
-  bool keep_part(const object_key& key, bytes part, instant now) {
-    return objects_.keep_part(key, std::move(part), now);
-  }
   /// Sets which batches an object lacks, after a peer has sent it. Applies those that are in the log.
   void set_lacks(const object_key& key, causal_context lacks, instant now);
   /// True if an object was incomplete for so long that peers may have forgotten removals which it lacks. Its
@@ -146,17 +160,13 @@ class ledger {
   /// Accepts batches after those in `vector`, too, since the objects in between are being copied. Peers do
   /// not learn of that before `join`, because they would take it for a claim.
   void look_ahead(std::span<const version_vector::entry> vector);
-  /// True if it does that for some origin.
-  bool looks_ahead() const { return !ahead_.empty(); }
   /// Accepts only batches that follow on the version vector.
-  void look_ahead_no_more() { ahead_.clear(); }
+  void look_ahead_no_more();
   /// The sequence up to which the objects contain the batches of `origin`, or will, if this node looks ahead.
   std::uint64_t merged(replica_id origin) const;
-  /// This sequence for each origin.
-  std::vector<version_vector::entry> reached() const;
   /// True if the objects contain the batches of `origin` up to this one, or never can for lack of room.
   bool contains(const version_vector::entry& batch) const;
-  /// Raises the version vector to `reached()`. All objects must contain these batches, or lack them according
+  /// Raises the version vector to `merged`. All objects must contain these batches, or lack them according
   /// to `set_lacks`.
   void join(instant now);
   /// @}
@@ -186,10 +196,13 @@ class ledger {
   /// The same for hashes that other nodes compare by their own clocks. These also leave out the entries that
   /// will end soon, since some clocks are ahead.
   expiry expired() const;
-  /// Removes it. See `object::fold`.
-  void expire(instant now);
+  /// Removes it; see `object::content::fold`. `agreed` is a time that most clocks have passed.
+  void expire(std::uint64_t agreed, instant now);
   /// Removes the entries whose deadline has passed.
   void end(instant now) { objects_.ending().expire(self().time().wall(), now); }
+  /// If the clock has gone back, lets peers send the entries again that have ended too early. Calls
+  /// `new_id()` before, because the objects forget events, and this node would use their dots again.
+  void undo_endings(const std::function<void()>& new_id, instant now);
   /// When `end` must be called next.
   instant next_end() const { return objects_.ending().next(); }
   /// @}
@@ -210,8 +223,9 @@ class ledger {
   const recent_changes& recent(instant now);
   /// How long a change counts as recent.
   duration window() const;
-  /// See `object_table::prepare_hash`.
-  object::progress prepare_hash() const { return objects_.prepare_hash(expired()); }
+  /// See `object_table::prepare_hash`. Returns `changed` while an object is `outdated`, because a peer that
+  /// compared its objects would take the elements that it has removed for new ones.
+  object::progress prepare_hash(instant now) const;
   /// See `object_table::hash`.
   std::optional<std::uint64_t> hash() const { return objects_.hash(expired()); }
 
@@ -225,7 +239,18 @@ class ledger {
   bool has_room(replica_id origin) const;
   /// How long objects remember removals.
   duration keep_removals() const;
-  void seal(batch& contents, instant now);
+  /// Puts parts into a batch or a train, or into several if they exceed `update_bytes`.
+  void seal(std::vector<object_delta> parts, instant now);
+  /// Takes the updates of an object and of those that are tied to it. Each element of the result has to
+  /// arrive as a whole. Nothing if an update of one of the objects is running. The objects that it has
+  /// looked at are then added to `blocked`, so that the same flush does not look at them again.
+  std::optional<std::vector<std::vector<object_delta>>> take_updates(const std::shared_ptr<object>& first,
+                                                                     std::set<object_key>& blocked);
+  /// Merges, saves and logs the next batches of an origin.
+  void commit(train whole, instant now);
+  void commit_part(train part, const char* why, instant now);
+  void load(train saved, bool damaged, instant now);
+  void confirm(instant now);
   void save_again();
   void become(replica fresh, instant now);
   void tell_correction(timestamp last);
@@ -233,11 +258,11 @@ class ledger {
   const bytes* find(dot batch) const;
   /// All batches that are in the objects.
   causal_context all_batches() const;
-  void restore_own(instant now);
-  /// Calls `take(delta)` for each delta of an object in these batches, as far as the log has them. Returns
-  /// the batches of which it took all.
-  template <class Take>
-  causal_context recall(const object_key& key, const causal_context& batches, const Take& take) const;
+  own_updates own_deltas(const std::shared_ptr<object>& of, instant now);
+  /// Calls `take(parts)` for the delta of an object in each of these batches and trains, as far as the log
+  /// has them whole, and at most `most` times. Returns the batches for which it has returned true.
+  causal_context recall(const object_key& key, const causal_context& batches, std::size_t most,
+                        const std::function<bool(delta_parts&)>& take) const;
   void raise(replica_id origin, std::uint64_t sequence, instant now);
 
   const gossip::options& options_;
@@ -252,6 +277,7 @@ class ledger {
   recent_changes recent_;
   batch_log log_;
   object_table objects_;
+  unfinished_trains trains_;
 
   std::set<std::shared_ptr<object>, std::less<>> touched_;
   std::set<object_key> erased_;  // since the last flush

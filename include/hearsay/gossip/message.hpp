@@ -33,6 +33,19 @@
 /// ignore, and add kinds. See docs/wire.md.
 namespace hearsay::gossip {
 
+/// Saves or loads a number at the end of a message, which version 0.2 does not know. It is left out if it is
+/// 0.
+template <class Archive, class Number>
+void appended(Archive& archive, Number& number) {
+  if constexpr (requires { archive.remaining(); }) {
+    if (archive.remaining() == 0) return;
+    archive(number);
+    if (number == 0 && archive.remaining() == 0) throw decode_error("the last field of a message is 0");
+  } else if (number != 0) {
+    archive(number);
+  }
+}
+
 /// The delta of one object in a batch.
 struct object_delta {
   object_key object;      ///< the object
@@ -46,14 +59,20 @@ struct object_delta {
   }
 };
 
-/// All deltas of one node between two flushes.
+/// Deltas of one node. An update that is too large for one batch takes several in a row, which form a
+/// *train*.
 struct batch {
+  static constexpr std::uint8_t more_follows = 1;  ///< a bit of `train`: the next batch belongs to it
+  static constexpr std::uint8_t continues = 2;     ///< a bit of `train`: the previous batch belongs to it
+
   std::vector<object_delta> deltas;  ///< the deltas
+  std::uint8_t train = 0;            ///< the place in a train; 0 outside of one
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(deltas);
+    appended(archive, train);
   }
 };
 
@@ -116,11 +135,13 @@ struct digest {
   /// The hash of all states, in audits only. If the version vectors are equal, it must be equal, too.
   std::optional<std::uint64_t> states{};
   gossip::demand demand{};  ///< for the batches that the sender lacks
+  std::uint64_t time = 0;   ///< in some digests, the wall clock of the sender in milliseconds; else 0
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(hash, wishes, hot, states, demand);
+    appended(archive, time);
   }
 };
 
@@ -222,12 +243,14 @@ struct fetch {
   std::optional<std::pair<object_key, object_key>> others{};
   std::uint64_t time =
       0;  ///< the wall clock of the sender in milliseconds: what has expired by then does not count
-  gossip::demand demand{};  ///< for the answer
+  gossip::demand demand{};   ///< for the answer
+  std::uint64_t strays = 0;  ///< 1 more than `claims::strays` in the first answer, to ask for `chunk::calm`
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number, claims, questions, others, time, demand);
+    appended(archive, strays);
   }
 };
 
@@ -282,13 +305,19 @@ struct chunk {
   std::optional<gossip::claims> claims{};  ///< what the sender had when it began to answer
   std::vector<piece> pieces{};             ///< in ascending order of objects
   std::optional<object_key> until{};  ///< if there was no room for everything: the last object that it covers
+  /// With claims: bit i is set if no object in group i (`stray_group`) has had strays since `fetch::strays`.
+  std::uint64_t calm = 0;
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(check, number, answers, claims, pieces, until);
+    appended(archive, calm);
   }
 };
+
+/// Divides the names of objects into 64 groups.
+std::size_t stray_group(const std::string& name);
 
 /// The checksum of all other fields. A chunk determines which batches its reader claims to have afterwards.
 /// If a peer damaged it before sending it, it would damage the data of others.

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <array>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -33,14 +35,19 @@ class object_table {
     std::shared_ptr<object> state{};  ///< the object, null until the program opens it
     set_aside_deltas waiting{};       ///< the deltas that are set aside
     // An exact set lets two incomplete nodes find the batches that neither has.
-    causal_context lacks{};  ///< the missing batches, as (origin, sequence)
-    instant since{0};        ///< when the object became incomplete or was erased
+    causal_context
+        lacks{};       ///< the missing batches, as (origin, sequence); the first batch stands for a train
+    instant since{0};  ///< when the object became incomplete or was erased
     /// True if the deltas of this unopened object found no room. Nothing of it is kept, so it lacks all
     /// batches.
     bool lacks_all = false;
     std::uint64_t opened = 0;  ///< when the program opened the object, by the wall clock in milliseconds
     bool announced = false;    ///< true if this node has sent the name of the type to its peers
-    std::vector<departure> departed{};  ///< for `object::learn`, until the program opens the object
+    std::vector<departure> departed{};  ///< for `object::content::learn`, until the object is open and free
+    std::vector<ended_note> ended{};    ///< from the storage, until the program opens the object
+    /// With `ended_early` in `lacks`: the batches that a peer must have to repair the object.
+    causal_context doubted{};
+    bool merging = false;  ///< true while the object has parts that it has not merged yet
 
     /// True if no batch is missing.
     bool complete() const { return lacks.empty() && !lacks_all; }
@@ -48,9 +55,14 @@ class object_table {
   /// The objects in order.
   using map = std::map<object_key, entry>;
 
-  /// Creates an empty table. `versions` is the version vector of the node.
-  object_table(const options& limits, const version_vector& versions, counters& stats, event_list& events)
-      : limits_(limits), versions_(versions), stats_(stats), events_(events) {}
+  /// Returns this node's own deltas of an object, which an erasure that this node learns of does not erase.
+  using own_deltas = std::function<own_updates(const std::shared_ptr<object>& of, instant now)>;
+
+  /// Creates an empty table. `versions` is the version vector of the node. The table calls `own` for the
+  /// objects that this node has opened after their erasure, and before it learned of it.
+  object_table(const options& limits, const version_vector& versions, counters& stats, event_list& events,
+               own_deltas own = {})
+      : limits_(limits), versions_(versions), stats_(stats), events_(events), own_(std::move(own)) {}
 
   /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`,
   /// after it has merged the deltas that were set aside for it. Throws `std::invalid_argument` if the name is
@@ -74,6 +86,8 @@ class object_table {
   /// The objects that have content, in the order of their names. The program may not have opened them.
   /// O(objects).
   std::vector<object_info> list() const;
+  /// The open objects. Unlike `all()`, the result stays valid if a listener erases one of them.
+  std::vector<std::shared_ptr<object>> opened() const;
   /// The object with this key, or null.
   const entry* find(const object_key& key) const;
 
@@ -85,11 +99,6 @@ class object_table {
   /// True if the object `key` has not been erased. If its era is later than the one known here, the objects
   /// with this name are erased first. `by` is the peer that sent the key.
   bool enter_era(const object_key& key, replica_id by, instant now);
-  /// Removes and returns the objects that `enter_era` has erased although this node opened them after that
-  /// era had begun. What this node wrote to them still counts. The keys are those from before the erasure.
-  std::vector<std::pair<object_key, std::shared_ptr<object>>> take_outlived() {
-    return std::exchange(outlived_, {});
-  }
   /// The number of objects.
   std::size_t size() const { return objects_.size() - erased_.size(); }
 
@@ -100,8 +109,10 @@ class object_table {
 
   /// Merges a delta into its object, or sets it aside. `batch` is the origin and the sequence of its batch.
   /// Returns false if nothing has changed.
-  bool apply(object_delta delta, dot batch, clock& time, instant now);
-  /// Tries again to merge the deltas whose retry time has come.
+  bool apply(whole_delta delta, dot batch, clock& time, instant now);
+  /// Decodes the new parts of a delta whose train is still arriving, if its object is open.
+  void prepare(whole_delta& delta, clock& time, instant now);
+  /// Continues unfinished merges, and tries again to merge the deltas whose retry time has come.
   void retry(clock& time, instant now);
   /// When `retry` must be called next.
   instant next_retry() const { return retry_at_; }
@@ -111,20 +122,18 @@ class object_table {
   /// by how many milliseconds.
   std::map<replica_id, std::uint64_t> take_clock_leads() { return std::exchange(clock_leads_, {}); }
 
-  /// What became of a part of an object that a peer has sent.
+  /// What became of parts of an object that are in no batch.
   enum class taken : std::uint8_t {
-    merged,    ///< it is in the state, or the object has been erased meanwhile
-    unopened,  ///< the program has not opened the object
-    busy,      ///< the program uses the object
-    refused,   ///< it cannot be merged
+    merged,   ///< the object has them, or they are kept until it is opened, or it has been erased meanwhile
+    busy,     ///< the program uses the object
+    refused,  ///< they cannot be merged or kept
   };
-  /// Merges a part of an object. If `removals` is not null, it receives what `object::take_removals` returns.
-  taken take_part(const object_key& key, std::span<const std::byte> part,
-                  std::unique_ptr<object::decoded>* removals, clock& time, instant now);
-  /// Merges removals that were taken from a part. Returns false while the program uses the object.
-  bool take_removals(const object_key& key, const object::decoded& removals);
-  /// Keeps a part of an object that the program has not opened. Returns false if there is no room.
-  bool keep_part(const object_key& key, bytes part, instant now);
+  /// Hands such parts to their object. They stay in `parts` if the object is busy.
+  taken take_parts(const object_key& key, delta_parts& parts, clock& time, instant now);
+  /// Hands the departed writers of a peer to an object, or keeps them for it. See `object::content::learn`.
+  void learn(const object_key& key, std::vector<departure> departed, instant now);
+  /// Notes that an object may lack entries which a wrong clock has ended; see `ended_early`.
+  void doubt(const object_key& key, instant now);
   /// The objects whose entries have deadlines.
   endings& ending() { return endings_; }
   /// The same, to read when something ends.
@@ -132,10 +141,18 @@ class object_table {
   /// Rises when an object has changed although the version vector has not: after a part of an object, or a
   /// delta that was set aside.
   std::uint64_t strays() const { return strays_; }
+  /// Notes such a change of an object. A peer that is reading it has to begin again.
+  void strayed(const object_key& key) { last_strays_[stray_group(key.name)] = ++strays_; }
+  /// The same for all objects.
+  void strayed() { last_strays_.fill(++strays_); }
+  /// See `chunk::calm`.
+  std::uint64_t calm_since(std::uint64_t strays) const;
   /// True if a delta waits because its stamps are too far in the future. O(such deltas).
   bool waits_for_time() const;
   /// The first batch of each origin of which a delta waits because the program uses its object.
   std::map<replica_id, std::uint64_t> waiting_for_program() const;
+  /// True if such a delta waits for this object.
+  bool waits_for_program(const object_key& key) const;
 
   /// The batches that a peer lacks after it has copied this object from here.
   causal_context missing(const object_key& key) const;
@@ -154,12 +171,12 @@ class object_table {
   /// The sequence up to which no object lacks a batch of `origin`. O(log origins).
   std::uint64_t complete_up_to(replica_id origin) const;
 
-  /// A hash of all objects and their states. See `object::hash`. Returns nothing while an object is unopened,
-  /// incomplete, in use or waiting for a flush. A delta that waits for its time is left out. O(writers, and
-  /// the states that changed since the last call).
+  /// A hash of all objects and their states. See `object::content::hash`. Returns nothing while an object is
+  /// unopened, in use or waiting for a flush. A delta that waits for its time is left out. O(writers, and the
+  /// states that changed since the last call).
   std::optional<std::uint64_t> hash(const expiry& expired) const;
 
-  /// Does a part of the work for `hash`, which then takes a moment. See `object::prepare_hash`.
+  /// Does a part of the work for `hash`, which then takes a moment. Returns `changed` if an object is in use.
   object::progress prepare_hash(const expiry& expired) const;
 
   /// Notes the name of the type with this tag.
@@ -172,11 +189,6 @@ class object_table {
   void changed(const object_key& key) {
     if (limits_.storage) changed_.insert(key);
   }
-  /// The same for an object with a new state. A peer that is reading it has to begin again; see `strays`.
-  void replaced(const object_key& key) {
-    changed(key);
-    ++strays_;
-  }
   /// The objects that have changed since the last call, and those that are gone. Empty without a storage.
   std::set<object_key> take_changed() { return std::exchange(changed_, {}); }
   /// The size of all deltas that are set aside.
@@ -187,13 +199,13 @@ class object_table {
     obstacle reason;
     std::string text{};
     instant retry = instant::max();
-    std::uint64_t early_ms = 0;
-    std::optional<bytes> rest{};  // what has to wait, if something was merged
+    std::optional<std::vector<bytes>> rest{};  // what has to wait, if something was merged
   };
-  struct circumstances {  // of a merge
-    bool stray = false;   // the delta is in no batch
-    bool kept = false;    // it comes from this node's storage, where any stamp counts
-    std::unique_ptr<object::decoded>* removals = nullptr;  // receives what `object::take_removals` returns
+  struct circumstances {   // of a merge
+    replica_id writer{};   // who is warned of stamps in the future
+    bool stray = false;    // the delta is in no batch
+    bool kept = false;     // it comes from this node's storage, where any stamp counts
+    bool at_once = false;  // the merge must be finished afterwards
   };
 
   bool can_hash() const;
@@ -204,12 +216,21 @@ class object_table {
   map::iterator make(const object_key& key);
   map::iterator remove(map::iterator which);
   /// Merges a delta, or returns why it has to wait.
-  [[nodiscard]] std::optional<refusal> merge_or_refuse(const map::value_type& to,
-                                                       std::span<const std::byte> delta, clock& time,
+  [[nodiscard]] std::optional<refusal> merge_or_refuse(map::iterator to, delta_parts& delta, clock& time,
                                                        instant now, const circumstances& how);
-  void postpone(map::iterator to, const set_aside_delta& delta, const refusal& why, instant now);
+  /// Removes from a delta what has to wait for its time, and lets the clock witness the rest.
+  std::optional<refusal> check_stamps(const object& type, delta_parts& delta, clock& time, instant now,
+                                      const circumstances& how);
+  /// Continues the merge of an object, and carries out its orders. False if the program uses the object.
+  bool resume(const object_key& key, std::size_t budget, clock& time, instant now);
+  void after_merge(const std::shared_ptr<object>& state, const object::content& locked, object::merged result,
+                   instant now);
+  std::size_t merge_budget() const;
+  void retry_waiting(map::iterator of, clock& time, instant now);
+  void retry_at(const object_key& key, instant when);
+  void postpone(const object_key& key, set_aside_delta delta, refusal why, instant now);
   void set_aside(map::iterator to, set_aside_delta delta, const std::string& text, instant now);
-  set_aside_deltas take_waiting(map::iterator of);
+  std::vector<set_aside_delta> take_waiting(map::iterator of);
   void drop_waiting(map::iterator of, instant now);
   void dropped(dot batch);
   void note_missing(dot batch);
@@ -220,7 +241,8 @@ class object_table {
   const version_vector& versions_;
   counters& stats_;
   event_list& events_;
-  endings endings_{events_};
+  own_deltas own_;
+  endings endings_{stats_, events_};
 
   map objects_;
   std::map<std::uint32_t, std::string> types_;
@@ -229,7 +251,6 @@ class object_table {
 
   std::set<std::pair<instant, object_key>> erased_;  // when, and the name; the keys have type 0
   std::deque<object_key> held_;                      // erased while the program held them
-  std::vector<std::pair<object_key, std::shared_ptr<object>>> outlived_;
 
   std::set<std::pair<std::size_t, object_key>> by_size_;  // the objects with deltas set aside
   std::size_t set_aside_bytes_ = 0;
@@ -238,7 +259,8 @@ class object_table {
   std::map<replica_id, std::uint64_t> clock_leads_;
   timestamp accepted_;  // the latest stamp that was merged although it was in the future
   std::uint64_t strays_ = 0;
-  bool news_ = false;  // set when an object has changed, or a delta was set aside
+  std::array<std::uint64_t, 64> last_strays_{};  // by `stray_group`
+  bool news_ = false;                            // set when an object has changed, or a delta was set aside
   bool keep_all_ = false;
 
   std::set<object_key> incomplete_;

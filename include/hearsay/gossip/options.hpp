@@ -99,7 +99,7 @@ struct options {
   /// The size limit of such a value.
   std::size_t presence_bytes = 4096;
 
-  /// The size at which a batch is split.
+  /// The size at which a batch is split. The batches of one update form a train; see `update_bytes`.
   std::size_t flush_bytes = 32 * 1024;
   /// The size limit of what a peer sends at once of objects that differ.
   std::size_t chunk_bytes = 256 * 1024;
@@ -139,6 +139,10 @@ struct options {
   /// Turns on membership. Each node then learns of all others from any seed, and the nodes monitor each
   /// other. Set it on all nodes of a cluster or on none. See membership/options.hpp.
   std::optional<membership::options> members{};
+
+  /// The size up to which an update arrives as a whole, in encoded bytes. A larger one travels in pieces, and
+  /// causes the event `update_split`. Set the same size on all nodes.
+  std::size_t update_bytes = std::size_t{16} << 20;
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <random>
 #include <string>
 #include <vector>
@@ -39,9 +40,12 @@ struct peer {
   std::uint64_t agreed = 0;                  ///< the hash of the last version vector that both nodes had
   instant next_offer{0};                     ///< when it may be told again to compare its objects
   instant next_warning{0};                   ///< when it may be warned again that its clock is ahead
-  instant busy_until{0};      ///< when the data sent to it so far is used up at `options::answer_rate`
-  shipment sent{};            ///< the last one
-  replica_id served_first{};  ///< the first origin in the last answer to this peer
+  instant busy_until{0};        ///< when the data sent to it so far is used up at `options::answer_rate`
+  shipment sent{};              ///< the last one
+  replica_id served_first{};    ///< the first origin in the last answer to this peer
+  std::uint64_t requested = 0;  ///< the sequence of this node after which it last requested batches
+  std::optional<instant> last_digest{};  ///< when its last digest arrived
+  std::uint64_t clock = 0;  ///< a time in milliseconds that its clock and this node's had both passed
 };
 
 /// The known peers, and the shuffled deck of neighbours from which rounds draw them. Each neighbour is drawn
@@ -84,6 +88,10 @@ class peer_table {
 
   /// A random peer that has answered its last hello, or null if there is none. O(n).
   const peer* random_peer(generator& random, instant now) const;
+
+  /// The latest time that most clocks have passed: `own`, and those of the peers that have sent a digest in
+  /// the last ten minutes. 0 if there is no such peer. O(n log n).
+  std::uint64_t agreed_time(std::uint64_t own, instant now) const;
 
   /// What a request for data from this peer demands.
   static demand demand_for(const peer& remote, instant now);

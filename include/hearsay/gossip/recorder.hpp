@@ -4,9 +4,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -50,7 +52,7 @@ class recorder {
     std::string type_name;            ///< the name of its type
     causal_context lacks;             ///< see `object_table::entry`
     bool lacks_all = false;           ///< likewise
-    std::vector<departure> departed;  ///< see `object::departures`
+    std::vector<departure> departed;  ///< see `object::content::departures`
     std::uint32_t parts = 0;          ///< how many parts there are
 
     /// For cereal.
@@ -75,7 +77,8 @@ class recorder {
     std::vector<saved_version> vector;                                      ///< of the last checkpoint
     timestamp last;                                                         ///< no later stamp was in use
     std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
-    std::vector<std::pair<dot, bytes>> batches;                             ///< in ascending order
+    std::map<object_key, std::vector<ended_note>> ended;  ///< entries that the parts of these objects lack
+    std::vector<std::pair<dot, bytes>> batches;           ///< in ascending order
     std::size_t damaged = 0;    ///< the number of damaged records; if it is not 0, `vector` is empty
     std::uint64_t missing = 0;  ///< the number of objects that are gone or lack a part
     bool unknown = false;       ///< true if nobody knows how many records are damaged
@@ -94,8 +97,9 @@ class recorder {
 
   /// True if the storage has no room for the batches of other nodes.
   bool full() const { return storage_.full(); }
-  /// Writes a batch. Returns the number of the write; see `storage::confirmed`.
-  std::uint64_t add(dot name, const bytes& body, timestamp last);
+  /// Saves consecutive batches in one write, so that a crash leaves all of them or none. Returns the number
+  /// of the write; see `storage::confirmed`.
+  std::uint64_t add(dot first, std::span<const bytes> batches, timestamp last);
   /// Notes that objects have changed without a batch on the disk, for example because a peer has sent them as
   /// a whole. A checkpoint writes them soon.
   void copied() { ++copies_; }
@@ -108,10 +112,12 @@ class recorder {
   bool running() const { return run_.has_value(); }
   /// Begins a checkpoint. The objects contain all batches in `vector`.
   void begin(std::vector<saved_version> vector);
+  /// Locks an object that has no updates which are in no batch; see `ledger::sealed_turn`.
+  using locker = std::function<object::turn(const std::shared_ptr<object>&)>;
   /// Writes the next parts, unless the storage is still busy with the last ones. Returns true when only
   /// `finish` is left to do.
-  bool proceed(instant now);
-  /// Ends a checkpoint. All updates must be in batches by now.
+  bool proceed(const locker& lock, instant now);
+  /// Ends a checkpoint.
   void finish(timestamp last);
 
   /// Notes that the disk lacks the batches of `origin` after the first `before`, until the next checkpoint
@@ -149,7 +155,7 @@ class recorder {
     std::uint64_t last_write = 0;
   };
 
-  void write_parts(instant now);
+  void write_parts(const locker& lock, instant now);
   std::uint64_t write(storage_write changes);
 
   const options& limits_;

@@ -104,6 +104,7 @@ class rounds {
   duration interval_;
   unsigned quick_contacts_ = 0;  // contacts until the interval grows
   instant next_round_;
+  instant next_clock_;        // earliest digest with this node's wall clock
   instant soonest_round_{0};  // earliest round because of changes
   instant introduce_until_{0};
   std::uint64_t offered_ = 0;      // this node's sequence in the last `offer_own`

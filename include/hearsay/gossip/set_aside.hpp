@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
 #include <hearsay/crdt/dot.hpp>
+#include <hearsay/gossip/delta_parts.hpp>
 #include <hearsay/gossip/options.hpp>
 
 namespace hearsay::gossip {
@@ -25,13 +27,16 @@ enum class obstacle : std::uint8_t {
 /// Describes the obstacle. The text fits after the word "because".
 std::string_view to_string(obstacle) noexcept;
 
-/// A delta that is kept as bytes until its object can take it.
+/// A delta that is kept until its object can take it. It is merged or dropped as a whole.
 struct set_aside_delta {
-  bytes body;  ///< the encoded delta
-  dot batch;   ///< origin and sequence of its batch; (0, 0) for a part of an object that a peer has sent
+  delta_parts parts;  ///< the delta
+  /// The origin and the sequence of its batch, or of the first batch of its train. (0, 0) for parts of an
+  /// object that a peer has sent.
+  dot batch;
   obstacle reason = obstacle::unopened;  ///< why it is set aside
   instant retry = instant::max();        ///< when to try again; `max()`: when the object is opened
   bool kept = false;                     ///< true: it comes from this node's storage, and is never dropped
+  std::uint64_t hash = 0;                ///< of the parts; `set_aside_deltas` sets it
 };
 
 /// The deltas that are set aside for one object, without duplicates.
@@ -42,6 +47,8 @@ class set_aside_deltas {
 
   /// All deltas in the order in which they were added.
   const std::vector<set_aside_delta>& all() const { return deltas_; }
+  /// Removes and returns all deltas.
+  std::vector<set_aside_delta> take() { return std::exchange(*this, {}).deltas_; }
   /// The size of the deltas that may be dropped.
   std::size_t size_bytes() const { return bytes_; }
 

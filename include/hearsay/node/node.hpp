@@ -71,6 +71,29 @@ class node {
     }
   }
 
+  /// Changes two objects of this node, both or neither:
+  ///
+  ///     node.update(orders, stock, [](auto& open, auto& left, auto& me) {
+  ///       open.add(me, "order 17");
+  ///       left.decrement(me, "apples", 3);
+  ///     });
+  ///
+  /// Calls `change(state of a, state of b, me)`, which returns nothing. The changes are saved and sent
+  /// together, so no crash leaves those of one object without the others. A reader at another node can still
+  /// see one object before the other; the fields of a `product` change at one moment. It does not hold one
+  /// lock while it waits for the other, and is otherwise like `shared::update`: if `change` throws, what it
+  /// has changed before stays. Throws `std::invalid_argument` for a handle of another node.
+  template <class A, class B, class Change>
+  void update(const shared<A>& a, const shared<B>& b, Change&& change) {
+    require_own(a.core_, a.name());
+    require_own(b.core_, b.name());
+    a.core_.wait_for_disk();
+    const auto notify = [&](const auto& object) { a.core_.touched(object); };
+    if (a.with_lock(
+            [&] { return gossip::update_together(a.object_, b.object_, a.writer(), change, notify); }))
+      a.core_.flush();
+  }
+
   /// Erases all objects with this name on every node. The name can be used again at once. Handles stay valid,
   /// and their objects continue without content. The other nodes get the event `erased`. Updates that they
   /// make before they receive the erasure are erased, too. Throws `std::invalid_argument` for a name that is
@@ -200,6 +223,7 @@ class node {
   std::exception_ptr error() const;
 
  private:
+  void require_own(const detail::core_ptr& of_handle, const std::string& name) const;
   bool exists(const std::string& name, std::uint32_t type) const;
   using new_object = std::shared_ptr<gossip::object>(const std::string& name, const wire::limits& most);
   std::shared_ptr<gossip::object> open(const std::string& name, new_object* make) const;

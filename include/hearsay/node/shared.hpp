@@ -3,8 +3,6 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
-#include <optional>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -66,10 +64,11 @@ class shared {
   /// Changes the object: `visits.update([](auto& counter, auto& me) { counter.increment(me); })`.
   ///
   /// Calls `change(state, me)` with a `T&` and the `replica&` that writes. `change` calls any number of
-  /// mutators, and returns nothing. Their changes reach the other nodes together, within milliseconds. If
-  /// `change` throws, `update` rethrows, and all changes made before that are still sent. Costs as much as
-  /// `change` and a merge of its deltas. Never waits for the network. When 100 changed entries wait to be
-  /// sent, it waits until the node's thread has taken them, so a program writes no faster than its node
+  /// mutators, and returns nothing. Their changes reach the other nodes within milliseconds. Every disk,
+  /// reader and listener gets all of them or none, up to `gossip.update_bytes` (docs/node.md, Whole updates).
+  /// If `change` throws, `update` rethrows, and all changes made before that are still sent. Costs as much as
+  /// `change` and a merge of its deltas. Never waits for the network. When 100 changed entries or 1 MiB wait
+  /// to be sent, it waits until the node's thread has taken them, so a program writes no faster than its node
   /// sends.
   ///
   /// If `T` is a type of your own whose mutators do not report their changes (hearsay::report), `change`
@@ -89,7 +88,7 @@ class shared {
   void update(Change&& change) {
     core_.wait_for_disk();
     const bool many =
-        with_lock([&] { return object_->update(core_.self(), change, [this] { core_.touched(object_); }); });
+        with_lock([&] { return object_->update(writer(), change, [this] { core_.touched(object_); }); });
     if (many) core_.flush();
   }
 
@@ -163,28 +162,57 @@ class shared {
   }
   /// @}
 
-  /// Calls `listen(changes)` after other nodes have changed the object, and with `{.local = true}` also after
-  /// updates on this node. `changes` is the join of everything that is new since the last call.
+  /// Keeps a listener informed of the entries of a set, a map, a list, a record or a product:
   ///
-  /// The listener runs outside the node's thread and holds no lock. A slow listener delays only itself. It
-  /// may call every function of its object and its node, and may stop or destroy both. An exception
-  /// becomes the event `listener_failed`. The first call may come before `on_change` has returned. No call
-  /// begins after `node::stop`, which also destroys the listener.
-  [[nodiscard]] subscription on_change(listener listen, gossip::listen_options options = {}) {
-    return subscribe<T>(
-        std::move(listen), [](T& all, const T& more) { all.merge(more); },
-        [&](auto collect) { return object_->on_change(collect, options); });
+  ///     std::map<std::string, int> copy;
+  ///     auto watching = prices.watch([&](const auto& news) {
+  ///       if (news.again) copy.clear();
+  ///       for (const auto& each : news.entries) each.value ? void(copy[each.key] = *each.value) :
+  ///       void(copy.erase(each.key));
+  ///     });
+  ///
+  /// Calls `listen` with a `const hearsay::news<T>&`, first with all entries, and then with those that have
+  /// changed for any reason, updates on this node included. After each call, such a copy equals a state that
+  /// the object really had. A slow listener skips states, and what waits for it is never larger than the keys
+  /// of the object. Without `watch_options::old`, it may be told of a key that has not changed.
+  ///
+  /// The listener runs outside the node's thread and holds no lock. It may call every function of its object
+  /// and its node, and may stop or destroy both. An exception becomes the event `listener_failed`, and the
+  /// next call has all entries. The first call may come before `watch` has returned. No call begins after
+  /// `node::stop`, which also destroys the listener.
+  template <class Listen>
+  [[nodiscard]] subscription watch(Listen listen, watch_options options = {}) {
+    static_assert(detail::has_keys<T>,
+                  "hearsay: `watch` is for sets, maps, lists, records and products. Use `on_change` for a "
+                  "counter, a register, a flag or a text");
+    if constexpr (detail::has_keys<T>) {
+      static_assert(
+          std::is_invocable_v<Listen&, const news<T>&>,
+          "hearsay: `watch` calls its listener with one argument: [](const auto& news) { for (const auto& "
+          "each : news.entries) ... }");
+      return subscribe(std::make_shared<gossip::watch_inbox<T>>(options),
+                       std::function<void(const news<T>&)>(std::move(listen)));
+    } else {
+      return {};
+    }
   }
 
-  /// The same for the keys of a map, or the elements of a set, that are there no longer, because they were
-  /// erased or their deadline has passed: calls `listen(keys)` with a std::vector. The changes that
-  /// `on_change` receives do not name them.
+  /// Calls `listen(changes)` after other nodes have changed the object, and with `{.local = true}` also after
+  /// updates on this node. `changes` is the delta: the join of everything that is new since the last call.
+  /// After `node::erase`, it is the whole state. The listener runs like one of `watch`.
+  ///
+  /// A slow listener delays itself, and the listeners of `on_erase` for the same object.
+  [[nodiscard]] subscription on_change(listener listen, gossip::listen_options options = {}) {
+    return subscribe(std::make_shared<gossip::change_inbox<T>>(options), std::move(listen));
+  }
+
+  /// The same for the keys of a map, or the elements of a set, that are there no longer, because they or the
+  /// object were erased, or their deadline has passed: calls `listen(keys)` with a std::vector. Keys that are
+  /// back at the time of the call are left out. It never runs at the same time as a listener of `on_change`
+  /// for the same object.
   [[nodiscard]] subscription on_erase(erase_listener listen,
                                       gossip::listen_options options = {}) requires detail::erases_keys<T> {
-    return subscribe<std::vector<typename detail::node_object<T>::erased>>(
-        std::move(listen),
-        [](auto& all, const auto& more) { all.insert(all.end(), more.begin(), more.end()); },
-        [&](auto collect) { return object_->on_erase(collect, options); });
+    return subscribe(std::make_shared<gossip::erase_inbox<T>>(options), std::move(listen));
   }
 
   /// The first form of `on_change`, which listens as long as the node runs: calls `listen(state, changes)`.
@@ -223,32 +251,20 @@ class shared {
     return counted();
   }
 
-  // Joins the news of the object until the thread of the listeners calls `listen`.
-  template <class News, class Listen, class Join, class Register>
-  subscription subscribe(Listen listen, Join join, const Register& add) {
-    struct inbox {
-      std::mutex mutex;
-      std::optional<News> unseen;
-    };
-    const auto in = std::make_shared<inbox>();
-    const auto callback = core_.add_listener(name(), [in, listen = std::move(listen)] {
-      std::unique_lock lock(in->mutex);
-      const std::optional<News> news = std::exchange(in->unseen, std::nullopt);
-      lock.unlock();
-      listen(*news);
-    });
-    const auto collect = [in, callback, join](const News& news) {
-      const std::lock_guard lock(in->mutex);
-      if (in->unseen) {
-        join(*in->unseen, news);
-      } else {
-        in->unseen.emplace(news);
-        if (!callback->post()) in->unseen.reset();
-      }
-    };
-    return subscription([object = object_, place = add(collect), callback] {
-      object->ignore(place);
+  // The node can take a new id until the object is locked.
+  auto writer() const {
+    return [this]() -> replica& { return core_.self(); };
+  }
+
+  template <class Inbox, class Listen>
+  subscription subscribe(std::shared_ptr<Inbox> box, Listen listen) {
+    const auto callback = core_.add_listener(
+        name(), [object = object_, box, listen = std::move(listen)] { object->deliver(*box, listen); });
+    object_->subscribe(
+        box, [callback, here = detail::process_mark()] { return !here.inherited() && callback->post(); });
+    return subscription([object = object_, box, callback] {
       callback->end();
+      object->ignore(box);
     });
   }
 

@@ -18,8 +18,8 @@ class presence_topic;
 /// Keeps a listener subscribed. The listener is unsubscribed when the subscription is destroyed.
 ///
 /// The destructor waits for a running call of the listener and then destroys the listener. To avoid a
-/// deadlock, do not destroy a subscription within `shared::update` or `read`, or while holding a lock that
-/// the listener takes. A listener may destroy its own subscription. The destructor does not wait then, and
+/// deadlock, do not destroy a subscription while holding a lock that the listener takes, such as that of an
+/// object which it reads. A listener may destroy its own subscription. The destructor does not wait then, and
 /// the running call is the last one.
 class [[nodiscard]] subscription {
  public:

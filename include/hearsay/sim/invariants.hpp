@@ -22,7 +22,8 @@ class violation : public std::logic_error {
 /// Checks these invariants after every step of every node of a cluster:
 ///
 /// - A version vector never falls. If it has `n` for an origin, each delta in batches 1 to `n` of that
-///   origin is merged into its object or set aside for it, or the object is incomplete.
+///   origin is merged into its object or set aside for it, or the object is incomplete. Entries with a
+///   deadline may be missing.
 /// - Two nodes with equal vectors, nothing pending, no delta that waits for its time and no transfer under
 /// way
 ///   have equal states, byte for byte. The exception is a node whose state is ahead of its vector because it
@@ -66,7 +67,8 @@ class invariants {
     replica_id id{};                                 // the id of the process
     std::map<replica_id, std::uint64_t> versions{};  // the version vector at the last check
     std::uint64_t chunks = 0;                        // the number of chunks received
-    bool ahead = false;                              // whether a chunk was received
+    bool ahead = false;  // whether a chunk was received, also by an earlier process with this disk
+    const gossip::storage* disk = nullptr;
   };
   struct equal_state {
     std::uint64_t states;

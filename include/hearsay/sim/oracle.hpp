@@ -30,7 +30,8 @@ struct oracle_options {
 struct oracle_counts {
   std::uint64_t storms = 0;            ///< calls of `run`
   std::uint64_t updates = 0;           ///< updates that changed an object
-  std::uint64_t cut_updates = 0;       ///< flushes that cut an update into several batches
+  std::uint64_t cut_updates = 0;       ///< updates that took several batches
+  std::uint64_t pairs = 0;             ///< updates of two objects at once
   std::uint64_t crashes = 0;           ///< crashed processes
   std::uint64_t busy_objects = 0;      ///< long reads and updates
   std::uint64_t erases = 0;            ///< calls of `engine::erase`
@@ -44,7 +45,8 @@ struct oracle_counts {
 /// 1. A state is the join of whole updates.
 /// 2. A node never loses an update. After a restart, it has all updates that its disk had confirmed.
 /// 3. Listeners see whole updates, and miss no change.
-/// 4. In the end, all nodes have all updates that any remaining node or disk had, and fall silent.
+/// 4. In the end, all nodes have all updates that any remaining node or disk had, and fall silent. An update
+///    of two objects has changed both or neither.
 /// 5. An update of a small object arrives in bounded time, whatever the other objects do.
 ///
 ///     using tags = hearsay::or_set<std::uint64_t>;

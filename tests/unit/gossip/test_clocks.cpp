@@ -53,7 +53,7 @@ TEST_CASE("a wall clock that is an hour ahead during one write delays nothing") 
   net.clock_of(0).offset = 0;
   net.run_for(5s);
   CHECK(net.quiet());
-  CHECK(net[1].open<scores>("scores")->hash() == map->hash());
+  CHECK(net[1].open<scores>("scores")->try_turn()->hash({}) == map->try_turn()->hash({}));
   CHECK_FALSE(has_event(net[1], gossip::event_kind::future_stamp));
   CHECK(net[0].self().time().ignored_jump() == 0);
 }

@@ -31,7 +31,7 @@ TEST_CASE("updates arrive at once while a new node copies a large object") {
   auto copy = net[1].open<names>("large");
   auto here = net[0].open<g_counter>("counter"), there = net[1].open<g_counter>("counter");
   const auto size = [&] { return copy->read([](const auto& all) { return all.size(); }); };
-  REQUIRE(net.run_until(net.now() + 10s, [&] { return size() > 0; }));
+  REQUIRE(net.run_until(net.now() + 10s, [&] { return net[1].stats().payload_in > 10'000; }));
   std::uint64_t updates = 0;
   for (; size() < 20'000; ++updates) {
     net[0].update(here, one_more, net.now());
@@ -43,7 +43,7 @@ TEST_CASE("updates arrive at once while a new node copies a large object") {
   REQUIRE(net.run_until(net.now() + 20s, [&] { return net.equal(); }));
 }
 
-TEST_CASE("a copy of a large map that was cut off is completed by the next comparison") {
+TEST_CASE("a copy of a large map that was cut off is dropped, and made again by the next comparison") {
   using texts = lww_map<std::uint64_t, std::string>;
   network net(4);
   auto options = network::defaults(2);
@@ -59,10 +59,10 @@ TEST_CASE("a copy of a large map that was cut off is completed by the next compa
   net.run_for(1s);
   auto copy = net.restart(1, options).open<texts>("map");
   const auto size = [&] { return copy->read([](const auto& all) { return all.size(); }); };
-  REQUIRE(net.run_until(net.now() + 60s, [&] { return size() > 30'000; }));
+  REQUIRE(net.run_until(net.now() + 60s, [&] { return net[1].stats().payload_in > 10'000'000; }));
   net.pause(0);
   net.run_for(20s);
-  REQUIRE(size() < 100'000);
+  REQUIRE(size() == 0);
   net.resume(0);
   CHECK(net.run_until(net.now() + 60s, [&] { return net.equal(); }));
   CHECK(size() == 100'000);

@@ -195,8 +195,8 @@ TEST_CASE("a node that was away longer than the log reaches receives what it lac
   CHECK(net[2].stats().transfers >= 1);
   CHECK(net[2].open<names>("names")->read([](const auto& s) { return s.size(); }) == 2'000);
   CHECK(net[0].open<g_counter>("counter")->read(value) == 2'000);
-  CHECK(net[2].open<names>("names")->hash() == set->hash());
-  CHECK(net[2].open<scores>("scores")->hash() == map->hash());
+  CHECK(net[2].open<names>("names")->try_turn()->hash({}) == set->try_turn()->hash({}));
+  CHECK(net[2].open<scores>("scores")->try_turn()->hash({}) == map->try_turn()->hash({}));
   // Equal objects are not sent, and different ones about once.
   CHECK(net[2].stats().payload_in - before <= differing * 13 / 10);
 }
@@ -274,7 +274,7 @@ TEST_CASE("two live replicas with the same id are reported by both nodes, and af
   CHECK(net[1].open<g_counter>("c")->read(value) == 2);
 }
 
-TEST_CASE("data from an unfinished transfer still reaches everybody after its sender has died") {
+TEST_CASE("the parts of a third unfinished transfer reach everybody after their sender has died") {
   network net(14);
   auto options = network::defaults(3);
   options.log_bytes = 1'000;
@@ -291,9 +291,16 @@ TEST_CASE("data from an unfinished transfer still reaches everybody after its se
     net.run_for(10ms);
   }
   net.heal();
-  // Node 0 restarts after it has transferred a part of the set to one or both of the others.
-  REQUIRE(net.run_until(net.now() + 10s,
-                        [&] { return net[1].stats().payload_in + net[2].stats().payload_in > 1'000; }));
+  // Node 0 fails three times after it has transferred a part of the set to node 1.
+  for (int times = 1; times <= 3; ++times) {
+    const std::uint64_t before = net[1].stats().payload_in;
+    net.cut({2});
+    REQUIRE(net.run_until(net.now() + 60s, [&] { return net[1].stats().payload_in > before + 1'000; }));
+    net.cut({0});
+    REQUIRE(net.run_until(net.now() + 60s, [&] { return !net[1].transferring(); }));
+    CHECK(has_event(net[1], gossip::event_kind::partial_copy, "cut off") == (times == 3));
+  }
+  net.heal();
   net.restart(0, options);
   REQUIRE(net.run_until(net.now() + 5s, [&] { return net.quiet(); }));
   const auto size = [&](std::size_t i) {
@@ -302,6 +309,23 @@ TEST_CASE("data from an unfinished transfer still reaches everybody after its se
   CHECK(net.run_until(net.now() + 200s,
                       [&] { return size(0) > 0 && size(0) == size(1) && size(1) == size(2); }));
   CHECK(size(0) < 300);
+}
+
+TEST_CASE("a node follows a peer that has no log and never stops writing") {
+  network net(15);
+  auto options = network::defaults(2);
+  options.log_bytes = 0;
+  for (std::size_t i = 0; i < 2; ++i) net.add(options);
+  auto here = net[0].open<names>("names"), there = net[1].open<names>("names");
+  const auto size = [](auto& set) { return set->read([](auto& s) { return s.size(); }); };
+  std::size_t most_behind = 0;
+  for (int i = 0; i < 24'000; ++i) {  // 200 in a second
+    net[0].update(
+        here, [&](auto& s, auto& me) { return s.add(me, std::to_string(i)); }, net.now());
+    net.run_for(5ms);
+    if (i >= 12'000) most_behind = std::max(most_behind, size(here) - size(there));
+  }
+  CHECK(most_behind < 25 * 200);  // two comparisons, each of which waits for 10 s
 }
 
 }  // namespace engine_test

@@ -149,12 +149,14 @@ TEST_CASE("a malformed batch does not affect the rest of its frame") {
 
 TEST_CASE("a malformed delta is set aside, and the rest of its batch is merged") {
   bench b;
-  auto counter = b.engine.open<g_counter>("c");
+  auto counter = b.engine.open<g_counter>("c"), other = b.engine.open<g_counter>("d");
   const gossip::object_key key = counter->key();
   gossip::batch batch = bench::counter_batch("c", 7);
   batch.deltas.push_back({key, {}, bytes(3)});
+  batch.deltas.push_back(bench::counter_batch("d", 5).deltas.front());
   b.send_batch(1, batch);
-  CHECK(counter->read([](auto& c) { return c.value(); }) == 7);
+  CHECK(counter->read([](auto& c) { return c.value(); }) == 0);  // both parts are one update
+  CHECK(other->read([](auto& c) { return c.value(); }) == 5);
   CHECK(b.engine.versions().at(replica_id{9}) == 1);
   CHECK(b.has_event(event_kind::unreadable, "cannot be decoded"));
   REQUIRE(b.engine.objects().find(key)->waiting.all().size() == 1);

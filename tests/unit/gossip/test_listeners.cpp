@@ -27,7 +27,7 @@ TEST_CASE("a listener receives only what is new, and an exception from it has no
   }
   CHECK(news == std::vector<std::size_t>{1, 1});
   CHECK(has_event(net[1], gossip::event_kind::listener_failed, "no"));
-  CHECK(there->hash() == here->hash());
+  CHECK(there->try_turn()->hash({}) == here->try_turn()->hash({}));
 }
 
 TEST_CASE("a listener may open an object that comes later in the same batch") {

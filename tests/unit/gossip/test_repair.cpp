@@ -233,7 +233,7 @@ TEST_CASE("an object can be erased while its content is being replaced") {
       other, [](auto& all, auto& me) { return all.increment(me, 10); }, [] {});
   one.erase("n", 0s);
   CHECK(one.replace(before, fresh, {}, 0s));
-  CHECK(one.open<g_counter, gossip::no_mutex>("n", 0s)->empty());
+  CHECK(one.open<g_counter, gossip::no_mutex>("n", 0s)->try_turn()->empty());
 }
 
 TEST_CASE("an unopened object takes no room from the others, and is complete soon after it is opened") {
@@ -261,7 +261,7 @@ TEST_CASE("an unopened object takes no room from the others, and is complete soo
   REQUIRE(net.run_until(net.now() + 10s,
                         [&] { return late->read([](const auto& set) { return set.size(); }) == 300; }));
   net.run_for(2s);
-  CHECK(late->hash() == big->hash());
+  CHECK(late->try_turn()->hash({}) == big->try_turn()->hash({}));
   CHECK(net[2].health(net.now()).empty());
 }
 

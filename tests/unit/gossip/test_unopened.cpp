@@ -29,9 +29,9 @@ TEST_CASE("objects that nobody opened are kept, relayed, and merged when they ar
   net.run_for(2s);
   REQUIRE(net.quiet());
   CHECK(has_event(net[1], gossip::event_kind::unopened_object, "or_set<string>"));
-  CHECK(net[2].open<names>("names")->hash() == set->hash());
+  CHECK(net[2].open<names>("names")->try_turn()->hash({}) == set->try_turn()->hash({}));
   auto late = net[1].open<names>("names");
-  CHECK(late->hash() == set->hash());
+  CHECK(late->try_turn()->hash({}) == set->try_turn()->hash({}));
   net[1].update(
       late, [](auto& s, auto& me) { return s.remove(me, "bob"); }, net.now());
   net.run_for(2s);
@@ -42,7 +42,7 @@ TEST_CASE("an unopened object keeps each delta once, however often it arrives") 
   gossip::set_aside_deltas one;
   const hearsay::bytes first(3, std::byte{1}), second(3, std::byte{2});
   for (int times = 0; times < 3; ++times) {
-    for (const auto& each : {first, second}) CHECK(one.add({each, {}}) == (times == 0));
+    for (const auto& each : {first, second}) CHECK(one.add({{{each}}, {}}) == (times == 0));
   }
   CHECK(one.all().size() == 2);
   CHECK(one.size_bytes() == 6);
@@ -60,7 +60,7 @@ TEST_CASE("an unopened object keeps different deltas with equal checksums, each 
   REQUIRE(hearsay::wire::hash(delta(1)) == hearsay::wire::hash(delta(2)));
   for (int times = 0; times < 3; ++times) {
     for (const std::uint64_t n : {1u, 2u, 3u}) {
-      CHECK(one.add({delta(n), {}}) == (times == 0));
+      CHECK(one.add({{{delta(n)}}, {}}) == (times == 0));
     }
   }
   CHECK(one.all().size() == 3);
@@ -83,7 +83,7 @@ TEST_CASE("an unopened object survives a comparison") {
   REQUIRE(net.quiet());
   REQUIRE(net[1].stats().transfers == 1);
   net.crash(0);
-  CHECK(net[1].open<names>("names")->hash() == set->hash());
+  CHECK(net[1].open<names>("names")->try_turn()->hash({}) == set->try_turn()->hash({}));
 }
 
 TEST_CASE("one name with two types makes two objects, and an event names both types") {
@@ -101,7 +101,7 @@ TEST_CASE("one name with two types makes two objects, and an event names both ty
   CHECK(has_event(net[1], gossip::event_kind::type_conflict,
                   "'thing' is a or_set<string> here and a g_counter"));
   CHECK(net[1].open<g_counter>("thing")->read(value) == 1);
-  CHECK(net[0].open<names>("thing")->hash() == set->hash());
+  CHECK(net[0].open<names>("thing")->try_turn()->hash({}) == set->try_turn()->hash({}));
 }
 
 }  // namespace unopened_test

@@ -17,6 +17,15 @@ using sets = or_map<std::string, set>;
 
 namespace {
 
+/// Merges what is pending in one object into another one.
+void send(gossip::object& from, gossip::object& to) {
+  const auto taken = from.try_flush()->take();
+  taken->encode(1 << 16, {});
+  for (const auto& parts : taken->deltas) {
+    for (const bytes& each : parts) to.try_turn()->merge({to.decode(each, {})}, 0);
+  }
+}
+
 /// An object on the node that writes, and what another node makes of its updates.
 template <class T>
 struct pair_of {
@@ -29,8 +38,7 @@ struct pair_of {
   }
   /// Sends what is pending. Returns the state here, which must equal that of the other node.
   T sent() {
-    for (const auto& piece : here.take_pending(1 << 16, wire::limits{}).pieces)
-      there.merge(*there.decode(piece, wire::limits{}));
+    send(here, there);
     const auto state = [](const T& x) { return x; };
     CHECK(here.read(state) == there.read(state));
     return here.read(state);
@@ -95,7 +103,7 @@ TEST_CASE("a writer learns of many additions or removals that wait for a flush, 
   };
   CHECK_FALSE(tells(counter, [](auto& all, auto& by, int) { all.increment(by); }));
   CHECK(tells(words, [](auto& all, auto& by, int i) { all.add(by, i), all.add(by, i + 1); }));
-  words.take_pending(1 << 20, {});
+  words.try_flush()->take();
   CHECK(tells(words, [](auto& all, auto& by, int i) { all.remove(by, i); }));
 }
 
@@ -184,7 +192,7 @@ TEST_CASE("an update can update another object, and its own", "[update]") {
       notify);
   CHECK(flushes > 0);
   gossip::replicated<set> there("x");
-  for (const auto& piece : own.take_pending(1 << 16, {}).pieces) there.merge(*there.decode(piece, {}));
+  send(own, there);
   CHECK(there.read([](auto& all) { return all.size(); }) == 3);
 }
 

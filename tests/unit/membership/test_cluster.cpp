@@ -477,7 +477,7 @@ TEST_CASE("whatever a program does reaches an idle cluster at once", "[membershi
        [&](auto& here, instant now) {
          hearsay::replica other(replica_id{7});
          here.import(
-             {{"x", gossip::type_tag(type)}, type, hearsay::wire::encode(g_counter().increment(other, 5))},
+             {{{"x", gossip::type_tag(type)}, type, hearsay::wire::encode(g_counter().increment(other, 5))}},
              now);
        },
        has(6)},

@@ -67,6 +67,33 @@ TEST_CASE("a listener receives remote changes, and local ones on request", "[lis
   CHECK(others.all().value() == 10);
 }
 
+TEST_CASE("a copy that is kept from watch follows the object, also through its erasure", "[listeners]") {
+  hearsay::node here(quick_options());
+  hearsay::node there(quick_options({here.endpoint()}));
+  auto mine = here.open<numbers>("set"), theirs = there.open<numbers>("set");
+  mine.update([](auto& set, auto& me) { set.add(me, 1); });
+  std::mutex mutex;
+  std::set<std::uint64_t> copy;
+  const auto watching = mine.watch([&](const hearsay::news<numbers>& news) {
+    const std::lock_guard lock(mutex);
+    if (news.again) copy.clear();
+    for (const auto& each : news.entries)
+      each.value ? void(copy.insert(each.key)) : void(copy.erase(each.key));
+  });
+  const auto becomes = [&](const std::set<std::uint64_t>& wanted) {
+    return here.wait_for(deadline, [&] {
+      const std::lock_guard lock(mutex);
+      return copy == wanted;
+    });
+  };
+  CHECK(becomes({1}));
+  REQUIRE(there.wait_for(deadline, [&] { return theirs.contains(1u); }));
+  theirs.update([](auto& set, auto& me) { set.remove(me, 1), set.add(me, 2); });
+  CHECK(becomes({2}));
+  there.erase("set");
+  CHECK(becomes({}));
+}
+
 TEST_CASE("a blocked listener delays nothing else, and then receives all missed changes in one call",
           "[listeners]") {
   auto options = quick_options();

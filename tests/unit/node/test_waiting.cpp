@@ -80,6 +80,66 @@ TEST_CASE("no thread can use an object before the node knows of its first update
   CHECK_FALSE(entered);
 }
 
+TEST_CASE("threads update two objects in either order, and nobody sees one change alone", "[waiting]") {
+  hearsay::node here(quick_options());
+  hearsay::node there(quick_options({here.endpoint()}));
+  auto a = here.open<g_counter>("a"), b = here.open<g_counter>("b");
+  std::atomic<bool> differ = false;
+  const auto write = [&](auto& first, auto& second) {
+    for (int i = 0; i < 500; ++i) {
+      here.update(first, second, [&](g_counter& x, g_counter& y, auto& me) {
+        if (x.value() != y.value()) differ = true;
+        x.increment(me), y.increment(me);
+      });
+    }
+  };
+  std::jthread other([&] { write(b, a); });
+  write(a, b);
+  other.join();
+  CHECK_FALSE(differ);
+  auto copy = there.open<g_counter>("b");
+  CHECK(there.wait_for(deadline, [&] { return copy.value() == 1000; }));
+  CHECK_THROWS_AS(here.update(a, copy, [](auto&, auto&, auto&) {}), std::invalid_argument);
+}
+
+TEST_CASE("an update of two objects lets a reader pass that locks them in the other order", "[waiting]") {
+  hearsay::node here(quick_options());
+  auto a = here.open<g_counter>("a"), b = here.open<g_counter>("b");
+  std::atomic<bool> over = false;
+  std::jthread writer([&] {
+    while (!over) here.update(b, a, [](auto& x, auto& y, auto& me) { x.increment(me), y.increment(me); });
+  });
+  for (int i = 0; i < 50; ++i) {
+    const std::uint64_t before = a.value();
+    CHECK(eventually([&] { return a.value() > before; }));
+    CHECK(b.read(
+        [&](const g_counter& locked) { return std::this_thread::yield(), locked.value() == a.value(); }));
+  }
+  over = true;
+}
+
+TEST_CASE("a subscription can end within an update while its listener waits for the object", "[waiting]") {
+  hearsay::node here(quick_options());
+  auto set = here.open<numbers>("set");
+  std::atomic<int> calls = 0;
+  set.update([&](numbers& all, auto& me) {
+    const auto watching = set.watch([&](const auto&) { ++calls; });
+    all.add(me, 1);
+  });
+  set.read([&](const numbers&) {
+    const auto watching = set.watch([&](const auto&) { ++calls; });
+    return here.wait_for(50ms, [&] { return calls != 0; });  // the listener's thread starts meanwhile
+  });
+  CHECK(calls == 0);
+}
+
+TEST_CASE("wait_for notices that an entry has ended", "[waiting]") {
+  hearsay::node here(quick_options());
+  auto token = here.open<hearsay::lww_field<int>>("token");
+  token.update([](auto& field, auto& me) { field.set(me, 1, me.time().after(300ms)); });
+  CHECK(here.wait_for(deadline, [&] { return token.empty(); }));
+}
+
 TEST_CASE("threads that write without a pause delay no other object", "[waiting]") {
   hearsay::node here(quick_options());
   hearsay::node there(quick_options({here.endpoint()}));

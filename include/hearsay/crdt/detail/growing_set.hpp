@@ -14,6 +14,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
+#include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
@@ -268,6 +269,8 @@ class growing_set : public assignable<Self> {
     const auto [slot, added] = entries_.emplace(std::move(key), removed);
     const bool removes = removed && (added || !std::exchange(entries_[slot].removed, true));
     removed_ += removes ? 1 : 0;
+    if (const auto* const collector = key_collector::of(&self()); collector != nullptr && (added || removes))
+      collector->touch(entries_[slot].key, !added);
     return added || removes;
   }
 

@@ -282,14 +282,15 @@ class journal_of final : journal {
 
   // The state was assigned. Only the comparison with the old one shows what has changed.
   std::exception_ptr compare() {
-    T joined = *before_;
+    // The state itself takes the difference, so that a `key_collector` sees it.
+    const T assigned = std::exchange(state_, *before_);
     std::optional<T> delta;
     try {
-      delta.emplace(absorb(joined, std::as_const(state_)));
+      delta.emplace(absorb(state_, assigned));
     } catch (const collision_error&) {
       delta.reset();
     }
-    if (!delta || !(joined == state_)) {
+    if (!delta || !(assigned == state_)) {
       state_ = std::move(*before_);
       return std::make_exception_ptr(std::logic_error(
           "hearsay: an update has assigned a state that lacks earlier changes, which would come back from "

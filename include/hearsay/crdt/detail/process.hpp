@@ -11,14 +11,15 @@ namespace hearsay::detail {
 
 struct hash_secret;
 class journal;
+class key_collector;
 class listing_scope;
 
 /// What all modules of a program know about one thread.
 struct thread_state {
   journal* top_journal = nullptr;
   const listing_scope* innermost_listing = nullptr;
-  void* key_collector = nullptr;  ///< the innermost collector of changed keys
-  std::size_t locks_held = 0;     ///< see `lock_count`
+  key_collector* top_collector = nullptr;
+  std::size_t locks_held = 0;  ///< see `lock_count`
 };
 
 /// What all modules of a program share.

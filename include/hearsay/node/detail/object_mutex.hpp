@@ -35,10 +35,13 @@ class object_mutex {
     }
     if (wanted_.load(std::memory_order_relaxed)) let_node_in();
     mutex_.lock();
-    own(false);
+    own();
   }
 
-  /// Locks the object for the node. False if the program uses it, which includes the calling thread.
+  /// The same, but gives up after some milliseconds. Returns true if it has locked the object.
+  bool lock_soon();
+
+  /// Locks the object for the node. False if any thread has locked it, including the calling one.
   bool try_lock();
 
   /// Unlocks the object, after as many calls as of the others.
@@ -51,8 +54,9 @@ class object_mutex {
  private:
   friend class fork_handlers;
 
-  // Before a fork, on the thread that forks. `after_fork` follows in both processes.
-  void before_fork(std::chrono::steady_clock::time_point end);
+  // Before a fork, on the thread that forks. `after_fork` follows in both processes. Returns false if
+  // another thread still has the lock at the `end`.
+  bool before_fork(std::chrono::steady_clock::time_point end);
   void after_fork(bool child);
   [[noreturn]] static void refuse();
 
@@ -65,23 +69,21 @@ class object_mutex {
     return &this_thread_state();
 #endif
   }
-  void own(bool by_node) {
+  void own() {
     owner_.store(this_thread(), std::memory_order_relaxed);
     depth_ = 1;
-    by_node_ = by_node;
   }
 
   // The node tries again every few milliseconds. If it does not come, the program goes on.
   void let_node_in();
 
   fork_handlers& handlers_;  // of the module that constructed this lock
-  std::mutex mutex_;
+  std::timed_mutex mutex_;
   std::atomic<const void*> owner_ = nullptr;
   std::atomic<bool> wanted_ = false;  // the node has found the object locked
-  std::size_t depth_ = 0;             // guarded by `mutex_`, like the next member
-  bool by_node_ = false;
-  bool held_ = false;  // for a fork
-  bool lost_ = false;  // locked by a thread that this process does not have
+  std::size_t depth_ = 0;             // guarded by `mutex_`
+  bool held_ = false;                 // for a fork
+  bool lost_ = false;                 // locked by a thread that this process does not have
 };
 
 }  // namespace hearsay::detail

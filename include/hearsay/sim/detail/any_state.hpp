@@ -22,10 +22,13 @@ class any_state {
   virtual ~any_state() = default;
 
   virtual state_ptr copy() const = 0;
+  /// Without the events of other writers.
+  virtual state_ptr written_by(replica_id writer) const = 0;
   virtual void merge(const any_state& other) = 0;
   /// Merges a delta. Returns the changes, or null if there are none.
   virtual state_ptr absorb(const any_state& delta) = 0;
   virtual bool equals(const any_state& other) const = 0;
+  /// See hearsay::newest_deciding.
   virtual timestamp newest() const = 0;
   virtual deadline next_deadline() const = 0;
   /// Removes the entries that have ended at `wall`. Returns the delta.
@@ -43,13 +46,14 @@ class state_of final : public any_state {
   static std::shared_ptr<state_of> make(T initial) { return std::make_shared<state_of>(std::move(initial)); }
 
   state_ptr copy() const override { return make(value); }
+  state_ptr written_by(replica_id writer) const override { return make(hearsay::written_by(value, writer)); }
   void merge(const any_state& other) override { value.merge(of(other)); }
   state_ptr absorb(const any_state& delta) override {
     T changes = hearsay::absorb(value, of(delta));
     return hearsay::is_bottom(changes) ? nullptr : make(std::move(changes));
   }
   bool equals(const any_state& other) const override { return value == of(other); }
-  timestamp newest() const override { return hearsay::newest(value); }
+  timestamp newest() const override { return hearsay::newest_deciding(value); }
   deadline next_deadline() const override { return hearsay::next_deadline(value); }
   state_ptr expire(std::uint64_t wall) override { return make(hearsay::expire(value, wall)); }
   hearsay::metrics size() const override { return hearsay::metrics_of(value); }

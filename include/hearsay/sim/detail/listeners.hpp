@@ -11,6 +11,7 @@
 
 #include <hearsay/gossip/object.hpp>
 #include <hearsay/sim/detail/any_state.hpp>
+#include <hearsay/sim/detail/mirror.hpp>
 #include <hearsay/sim/mutex.hpp>
 
 namespace hearsay::sim::detail {
@@ -35,7 +36,7 @@ class listeners {
 
  public:
   /// The object must not call its listeners after the end of this instance.
-  explicit listeners(object& of) {
+  explicit listeners(object& of) : watchers_(of) {
     of.on_change([this](const T& changes) { on_change(changes); }, {.local = true});
     if constexpr (names_keys) {
       of.on_erase(
@@ -58,6 +59,8 @@ class listeners {
           fail("on_erase has not named a key that is gone", key_of(entry));
       }
     }
+    if (const char* const rule = watchers_.difference(now); rule != nullptr && report_.failure.empty())
+      report_.failure = rule;
     before_ = &now;
     named_.clear();
     written_.clear();
@@ -99,6 +102,7 @@ class listeners {
     if constexpr (fmt::is_formattable<key>::value) report_.failure += fmt::format(": {}", which);
   }
 
+  watchers<T> watchers_;
   const T* before_ = nullptr;  // the state at the last report
   std::set<key> named_;        // the keys that `on_erase` has named since
   std::set<key> written_;      // the keys that `on_change` has shown since, unless they were named later

@@ -33,6 +33,9 @@ class handle {
   virtual void update(gossip::engine& node, gossip::instant now, std::size_t changes, choice& draw,
                       const std::function<void(const reading&)>& look,
                       const std::function<void(state_ptr)>& made) = 0;
+  /// See `gossip::replicated::tie`.
+  virtual void tie(const handle& other) = 0;
+  virtual std::shared_ptr<gossip::object> object() const = 0;
 };
 
 /// An object that a storm can use, without its type.
@@ -41,6 +44,7 @@ struct subject {
   std::shared_ptr<const any_state> bottom;
   bool waits_for_stamps = false;  ///< true if entries with stamps in the future are set aside
   bool has_tombstones = false;    ///< true if a node removes tombstones by its wall clock
+  bool divisible = true;          ///< false if a state always travels in one frame
   std::function<std::unique_ptr<handle>(gossip::engine& node, gossip::instant now, bool listen)> open;
 };
 
@@ -75,6 +79,9 @@ class handle_of final : public handle {
     if (listeners_) listeners_->updating = false;
   }
 
+  void tie(const handle& other) override { object_->tie(other.object()); }
+  std::shared_ptr<gossip::object> object() const override { return object_; }
+
  private:
   // Copies the state, unless it is the same as before.
   reading take(const T& state) {
@@ -96,10 +103,12 @@ class handle_of final : public handle {
 template <crdt T>
 subject subject_of(const std::string& name, change_of<T> change) {
   return {name, state_of<T>::make({}), hearsay::detail::stamped<T> && !hearsay::detail::causal_type<T>,
-          keeps_tombstones<T>,
-          [name, change](gossip::engine& node, gossip::instant now, bool listen) -> std::unique_ptr<handle> {
-            return std::make_unique<handle_of<T>>(node.open<T, mutex>(name, now), change, listen);
-          }};
+          keeps_tombstones<T>, requires(const T& state, cursor& at){state.part(at, std::size_t{1});
+}
+, [name, change](gossip::engine& node, gossip::instant now, bool listen) -> std::unique_ptr<handle> {
+  return std::make_unique<handle_of<T>>(node.open<T, mutex>(name, now), change, listen);
+}
+};  // namespace hearsay::sim::detail
 }
 
 }  // namespace hearsay::sim::detail

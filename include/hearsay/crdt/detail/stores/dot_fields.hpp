@@ -19,6 +19,7 @@
 #include <hearsay/crdt/detail/boxed.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/fields.hpp>
+#include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/detail/stores/dot_index.hpp>
@@ -61,6 +62,7 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   /// Calls `change(field)` and returns its result.
   template <std::size_t J, class Change>
   decltype(auto) edit(Change&& change) {
+    touch(J);
     const tidy<boxed<field_type<J, Fields>>> after{std::get<J>(all_)};
     return change(std::get<J>(all_).make());
   }
@@ -206,8 +208,11 @@ class dot_fields<Fields, std::index_sequence<I...>> {
     });
   }
   void expire(std::uint64_t now, causal_context& removed) requires((ending<inner<I>> || ...)) {
-    for_each_field([&]<class Store>(Store& store) {
-      if constexpr (ending<Store>) store.expire(now, removed);
+    for_each_store([&]<class Store>(auto i, const Store& store) {
+      if constexpr (ending<Store>) {
+        if (store.next_deadline().passed(now))
+          edit<decltype(i)::value>([&](auto& field) { causal_access::store(field).expire(now, removed); });
+      }
     });
   }
   timestamp newest() const noexcept requires((stamped<inner<I>> || ...)) {
@@ -282,6 +287,11 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   /// @}
 
  private:
+  // Before a field changes.
+  void touch(std::size_t field) const noexcept {
+    if (const auto* const collector = key_collector::of(this)) collector->touch(field, true);
+  }
+
   template <std::size_t J>
   void collect_field(causal_context& removed) {
     if (!get<J>()) return;
@@ -322,13 +332,6 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   void for_each_store(F&& f) const {
     fields::for_each([&](auto i) {
       if (std::get<i>(all_)) f(i, causal_access::store(*std::get<i>(all_)));
-    });
-  }
-  // Calls `change(store)` for each of them.
-  template <class Change>
-  void for_each_field(Change&& change) {
-    fields::for_each([&](auto i) {
-      if (std::get<i>(all_)) edit<i>([&](auto& field) { change(causal_access::store(field)); });
     });
   }
 

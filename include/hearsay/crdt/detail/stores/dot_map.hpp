@@ -17,7 +17,7 @@
 #include <hearsay/crdt/detail/boxed.hpp>
 #include <hearsay/crdt/detail/deadlines.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
-#include <hearsay/crdt/detail/erased_keys.hpp>
+#include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
@@ -107,6 +107,12 @@ class dot_map {
   const entry& operator[](slot_number slot) const noexcept { return entries_[slot]; }
   const_iterator begin() const { return entries_.begin(); }
   const_iterator end() const { return entries_.end(); }
+  /// Calls `f(key)` for the entries that iterators visit. Computes no value, which could overflow.
+  void for_each_key(const auto& f) const {
+    entries_.for_each([&](const entry& each) {
+      if (each.live()) f(each.key);
+    });
+  }
   /// See keyed_slots::at.
   template <class Wanted>
   const_iterator at(const Wanted& key) const {
@@ -121,6 +127,7 @@ class dot_map {
     Cell& news = delta.entries_[in_delta].cell;
     const auto reached = reach(std::move(key));
     const slot_number slot = reached.first;
+    touch(slot, reached.second);
     Cell& cell = entries_[slot].cell;
     try {
       change(cell, news);
@@ -164,6 +171,7 @@ class dot_map {
   bool amend(const Key& key, dot_map& delta, const Change& change) {
     const slot_number slot = find(key);
     if (slot == no_slot) return false;
+    touch(slot);
     Cell& news = delta.entries_[delta.reach(key).first].cell;
     if (!change(entries_[slot].cell, news)) return false;
     ++weakened_;
@@ -182,6 +190,7 @@ class dot_map {
       if (!others.empty()) seen.merge(others);
       return;
     }
+    touch(slot);
     const auto& gone = store_of(entries_[slot].cell);
     gone.for_each_dot([&](replica_id by, interval run) { seen.insert(by, run); });
     gone.for_each_dot([&](replica_id by, interval run) { unindex(by, run); });
@@ -192,11 +201,11 @@ class dot_map {
     if constexpr (lasting<store>) {
       dot_map left = *this;
       entries_.for_each([&](const entry& each) { left.erase(each.key, seen, delta); });
-      tell_erased();
+      touch_all();
       *this = std::move(left);
     } else {
       for_each_dot([&](replica_id by, interval run) { seen.insert(by, run); });
-      tell_erased();
+      touch_all();
       *this = {};
     }
   }
@@ -270,6 +279,7 @@ class dot_map {
         if (deadlines_.next().second == no_slot) return;  // memory is still short
         continue;
       }
+      touch(next.second);
       causal_context over;
       store_of(entries_[next.second].cell).expire(now, over);
       over.for_each_interval([&](replica_id by, interval run) { unindex(by, run); });
@@ -291,6 +301,7 @@ class dot_map {
     return {slot, &entries_[slot], inner};
   }
   void erase(replica_id by, interval run, const leaf& at) {
+    touch(at.slot);
     auto& cell = store_of(entries_[at.slot].cell);
     cell.erase(by, run, at.inner);
     unindex(by, run);
@@ -302,12 +313,11 @@ class dot_map {
   }
   {
     if (mine.at->key != theirs.at->key) throw_collision({by, run.lo});
+    touch(mine.slot);
     store& cell = store_of(entries_[mine.slot].cell);
     const std::uint64_t before = cell.dots();
     cell.weaken(by, run, mine.inner, theirs.inner, changes);
-    if (cell.dots() == before) return;
-    ++weakened_;
-    tell_hidden(mine.slot);
+    if (cell.dots() != before) ++weakened_;
   }
 
   void collect(causal_context& removed) requires collecting<store> {
@@ -315,6 +325,7 @@ class dot_map {
       auto& cell = store_of(entries_[slot].cell);
       causal_context from_cell;
       cell.collect(from_cell);
+      if (!from_cell.empty()) touch(slot);  // only tombstones have gone, so `live` has not changed
       from_cell.for_each_interval([&](replica_id by, interval run) { unindex(by, run); });
       removed.merge(from_cell);
       settle(slot);
@@ -405,6 +416,7 @@ class dot_map {
   template <class K, class Fill>
   slot_number add(replica_id by, const interval& run, K&& key, Fill&& fill) {
     const auto [slot, added] = reach(std::forward<K>(key));
+    touch(slot, added);
     try {
       fill(store_of(entries_[slot].cell));
     } catch (...) {
@@ -436,25 +448,22 @@ class dot_map {
       changed(slot);
     }
   }
-  void tell_erased() const noexcept {
-    if (erased_keys<Key>::wanted(this))
-      entries_.for_each([](const entry& each) {
-        if (each.live()) erased_keys<Key>::tell(each.key);
-      });
+  // Before the cell in a slot changes.
+  void touch(slot_number slot, bool added = false) const noexcept {
+    if (const auto* const collector = key_collector::of(this))
+      collector->touch(entries_[slot].key, !added && entries_[slot].live());
   }
-  // After an entry may have become one that iterators do not visit.
-  void tell_hidden(slot_number slot) const noexcept {
-    if (erased_keys<Key>::wanted(this) && !entries_[slot].live()) erased_keys<Key>::tell(entries_[slot].key);
+  void touch_all() const noexcept {
+    if (const auto* const collector = key_collector::of(this))
+      entries_.for_each([&](const entry& each) { collector->touch(each.key, each.live()); });
   }
   void changed(slot_number slot) noexcept {
-    tell_hidden(slot);
     order_.changed(slot, entries_);
     if constexpr (ending<store>) deadlines_.set(slot, store_of(entries_[slot].cell).next_deadline());
   }
 
   // Removes an entry whose dots are not in the index.
   void drop(slot_number slot) noexcept {
-    if (erased_keys<Key>::wanted(this)) erased_keys<Key>::tell(entries_[slot].key);
     order_.gone(slot);
     if constexpr (ending<store>) deadlines_.set(slot, {});
     entries_.erase(slot);

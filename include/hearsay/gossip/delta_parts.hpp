@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include <hearsay/crdt/bytes.hpp>
+#include <hearsay/gossip/message.hpp>
+#include <hearsay/gossip/object_interface.hpp>
+
+namespace hearsay::gossip {
+
+/// The parts of one delta. An object takes all of them or none, so all are decoded before the first one is
+/// merged. A node decodes them as they arrive, because decoding a large delta at once would take long.
+struct delta_parts {
+  std::vector<bytes> encoded;       ///< all parts
+  object::decoded_parts decoded{};  ///< the first of them
+
+  /// Decodes the next part. Returns false if all are decoded. Throws `decode_error`.
+  bool decode_next(const object& type, const wire::limits& limits) {
+    if (decoded.size() >= encoded.size()) return false;
+    decoded.push_back(type.decode(encoded[decoded.size()], limits));
+    return true;
+  }
+  /// The size of the encoded parts. O(parts).
+  std::size_t size_bytes() const {
+    std::size_t size = 0;
+    for (const bytes& each : encoded) size += each.size();
+    return size;
+  }
+};
+
+/// All that one batch or train has for one object.
+struct whole_delta {
+  object_key object;      ///< the object
+  std::string type_name;  ///< see `object_delta`
+  delta_parts parts;      ///< the delta
+};
+
+/// Adds a part to the last delta if that belongs to the same object, and otherwise begins another delta.
+inline void add_part(std::vector<whole_delta>& to, object_delta part) {
+  if (to.empty() || to.back().object != part.object) to.push_back({std::move(part.object), {}, {}});
+  if (!part.type_name.empty()) to.back().type_name = std::move(part.type_name);
+  to.back().parts.encoded.push_back(std::move(part.delta));
+}
+
+}  // namespace hearsay::gossip

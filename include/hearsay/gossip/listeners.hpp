@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/key_collector.hpp>
+#include <hearsay/gossip/keyed.hpp>
+
+namespace hearsay::gossip {
+
+/// Selects the changes that a listener receives.
+struct listen_options {
+  bool local = false;  ///< true: changes made on this node, too; false: only changes from other nodes
+};
+
+/// The message of an exception.
+std::string describe(const std::exception_ptr& error);
+
+/// The news that wait for one listener. The lock of the object guards it.
+class inbox {
+ public:
+  /// What a listener receives.
+  enum class kind : std::uint8_t {
+    changes,   ///< see `replicated::on_change`
+    erasures,  ///< see `replicated::on_erase`
+    entries,   ///< see `replicated::watch`
+  };
+  /// Arranges a call of `replicated::deliver`, at once or on another thread. Returns false if none will come.
+  using waker = std::function<bool()>;
+
+  /// Creates an empty inbox. With `local`, it also collects the updates of this node.
+  inbox(kind of, bool local) : kind_(of), local_(local) {}
+  inbox(const inbox&) = delete;
+  inbox& operator=(const inbox&) = delete;
+  /// For deletion through the base class.
+  virtual ~inbox() = default;
+
+  /// True if the inbox collects a change that this node, or another one, has made.
+  bool collects(bool local) const { return local_ || !local; }
+  /// The state is whole again. Returns true if there are news.
+  virtual bool complete() = 0;
+  /// Drops the news. An inbox of `watch` then has all entries in its next news.
+  virtual void clear() = 0;
+
+ private:
+  friend class inboxes;
+
+  kind kind_;
+  bool local_;
+  waker wake_;
+  std::uint64_t due_ = 0;  // the place in the queue of calls, or 0 without news
+  bool called_ = false;    // from the wake-up to the end of the call
+  // Only the thread that calls the listener uses these.
+  bool running_ = false;  // from `begin_call` to `end_call`
+  bool failed_ = false;   // the listener has thrown
+};
+
+/// The inboxes of one object. This class decides when their listeners run. A listener for changes and one for
+/// erasures never run at the same time, because a program that keeps a copy from both needs them in order.
+class inboxes {
+ public:
+  /// Adds an inbox.
+  void add(std::shared_ptr<inbox> box, inbox::waker wake);
+  /// Removes an inbox.
+  void remove(inbox& box);
+  /// True if there is no inbox.
+  bool empty() const { return all_.empty(); }
+  /// True if an inbox collects such a change.
+  bool collect(bool local) const {
+    return std::ranges::any_of(all_, [local](const auto& each) { return each->collects(local); });
+  }
+  /// Wakes the listeners that have news. Call it when the state is whole.
+  void complete();
+  /// A listener takes its news.
+  static void begin_call(inbox& box) { box.due_ = 0, box.running_ = true; }
+  /// The listener has returned.
+  void end_call(inbox& box);
+  /// @name For the thread that calls the listener, which needs no lock for these
+  /// @{
+  static bool in_call(const inbox& box) {
+    return box.running_;
+  }                                                            ///< true between `begin_call` and `end_call`
+  static void call_failed(inbox& box) { box.failed_ = true; }  ///< notes that the listener has thrown
+  static void wake_again(inbox& box) { box.wake_(); }          ///< arranges another `replicated::deliver`
+  /// @}
+  /// Removes and returns the first exception of a listener that `inbox::waker` called at once.
+  std::exception_ptr take_failure() { return std::exchange(failure_, nullptr); }
+
+ protected:
+  /// Remembers the current exception.
+  void failed() noexcept;
+
+  std::vector<std::shared_ptr<inbox>> all_;  ///< in the order in which they were added
+
+ private:
+  void wake();
+
+  std::uint64_t last_due_ = 0;
+  std::exception_ptr failure_;
+};
+
+/// The keys that one change has touched.
+template <class T>
+struct touched_keys {
+  using key = void*;  ///< `T` has no keys
+};
+/// The same for a type with keys.
+template <hearsay::detail::has_keys T>
+struct touched_keys<T> {
+  using key = typename hearsay::detail::keyed<T>::key;  ///< a key, an element, or the index of a field
+
+  std::vector<std::pair<key, bool>> all;  ///< in order, each with whether the key was there before
+  bool incomplete = false;                ///< true if memory ran out
+
+  /// See `detail::key_collector`.
+  static void collect(void* to, const void* which, bool shown) noexcept {
+    auto& self = *static_cast<touched_keys*>(to);
+    try {
+      self.all.emplace_back(*static_cast<const key*>(which), shown);
+    } catch (...) {
+      self.incomplete = true;
+    }
+  }
+};
+
+/// An inbox for an object of type `T`.
+template <crdt T>
+class inbox_of : public inbox {
+ public:
+  using inbox::inbox;
+  /// The state has absorbed `changes`, which may be only a part of a delta.
+  virtual void note(const T& state, const T& changes, const touched_keys<T>& keys) = 0;
+  /// The state was erased or replaced.
+  virtual void restart(const T& state, const T& before) = 0;
+};
+
+/// Joins the changes for `replicated::on_change`.
+template <crdt T>
+class change_inbox final : public inbox_of<T> {
+ public:
+  /// Creates an empty inbox.
+  explicit change_inbox(listen_options options) : inbox_of<T>(inbox::kind::changes, options.local) {}
+
+  void note(const T&, const T& changes, const touched_keys<T>&) override {
+    joined_ ? joined_->merge(changes) : void(joined_.emplace(changes));
+  }
+  void restart(const T& state, const T&) override { joined_.emplace(state); }
+  bool complete() override { return joined_.has_value(); }
+  void clear() override { joined_.reset(); }
+  /// Removes and returns the news.
+  std::optional<T> take(const T&) { return std::exchange(joined_, std::nullopt); }
+
+ private:
+  std::optional<T> joined_;
+};
+
+/// Collects the keys for `replicated::on_erase`.
+template <hearsay::detail::erases_keys T>
+class erase_inbox final : public inbox_of<T> {
+  using key = typename touched_keys<T>::key;
+
+ public:
+  /// Creates an empty inbox.
+  explicit erase_inbox(listen_options options) : inbox_of<T>(inbox::kind::erasures, options.local) {}
+
+  void note(const T& state, const T&, const touched_keys<T>& keys) override {
+    for (const auto& [each, shown] : keys.all) {
+      if (were_there_.try_emplace(each, shown).first->second && !state.contains(each)) gone_.insert(each);
+    }
+  }
+  void restart(const T& state, const T& before) override {
+    hearsay::detail::keyed<T>::for_each_key(before, [&](const key& each) {
+      if (!state.contains(each)) gone_.insert(each);
+    });
+  }
+  bool complete() override {
+    were_there_.clear();
+    return !gone_.empty();
+  }
+  void clear() override { gone_.clear(); }
+  /// Removes and returns the news, without the keys that are back.
+  std::optional<std::vector<key>> take(const T& state) {
+    std::vector<key> keys;
+    for (const key& each : std::exchange(gone_, {})) {
+      if (!state.contains(each)) keys.push_back(each);
+    }
+    return keys.empty() ? std::nullopt : std::optional(std::move(keys));
+  }
+
+ private:
+  std::map<key, bool> were_there_;  // before the delta that is being merged
+  std::set<key> gone_;
+};
+
+/// Passes the changes of an object of type `T` to its inboxes.
+template <crdt T>
+class listeners : public inboxes {
+ public:
+  /// Calls `change()`, which changes the state and returns a pointer to the changes, or null if there are
+  /// none. Call `complete` when the state is whole.
+  template <class Change>
+  void observe(const T& state, bool local, const Change& change) {
+    touched_keys<T> keys;
+    const T* changes = nullptr;
+    try {
+      std::optional<hearsay::detail::key_collector> collector;
+      if constexpr (hearsay::detail::reports_keys<T>) {
+        if (by_key_ && collect(local))
+          collector.emplace(hearsay::detail::container_of(state), &touched_keys<T>::collect, &keys);
+      }
+      changes = change();
+    } catch (...) {
+      for_each(local, [&](inbox_of<T>& each) { each.note(state, T{}, keys); });  // a part may be merged
+      throw;
+    }
+    if (changes != nullptr) for_each(local, [&](inbox_of<T>& each) { each.note(state, *changes, keys); });
+  }
+  /// The state was erased or replaced.
+  void restart(const T& state, const T& before) {
+    for_each(false, [&](inbox_of<T>& each) { each.restart(state, before); });
+    complete();
+  }
+  /// From now on, `observe` collects keys. That costs a copy of each key.
+  void collect_keys() { by_key_ = true; }
+
+ private:
+  void for_each(bool local, const auto& f) {
+    for (const auto& each : all_) {
+      try {
+        if (each->collects(local)) f(static_cast<inbox_of<T>&>(*each));
+      } catch (...) {
+        failed();
+      }
+    }
+  }
+
+  bool by_key_ = false;
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The functions of the ledger that load and save it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <hearsay/gossip/ledger.hpp>
+
+namespace hearsay::gossip {
+
+void ledger::load(instant now) {
+  if (!recorder_) return;
+  recorder::content found = recorder_->load();
+  const std::uint64_t started = self().time().wall();
+  objects_.accept(found.last);
+  if (!self().time().is_future(found.last)) self().time().witness(found.last);
+  objects_.keep_all(true);
+  for (auto& [object, parts] : found.objects) {
+    object_table::entry entry{.lacks = std::move(object.lacks),
+                              .lacks_all = object.lacks_all,
+                              .departed = std::move(object.departed),
+                              .ended = std::move(found.ended[object.key])};
+    for (auto each = parts.begin(); each != parts.end();) {
+      set_aside_delta delta{{}, each->batch};
+      do {  // the parts of a train have the same batch
+        delta.parts.encoded.push_back(std::move(each->body));
+      } while (++each != parts.end() && each->batch == delta.batch && delta.batch.counter != 0);
+      entry.waiting.add(std::move(delta));
+    }
+    objects_.restore(object.key, std::move(entry), object.type_name, now);
+  }
+  for (const auto& [origin, sequence, folded_until] : found.vector) {
+    if (folded_until != 0) {
+      folded_[origin] = {sequence, folded_until};
+      continue;
+    }
+    log_.skip_to(origin, sequence);
+    raise(origin, sequence, now);
+  }
+  train saved;
+  for (auto& [name, body] : found.batches) {
+    try {
+      batch contents = decode_batch(body, name, wire::limits::none());
+      if (saved.finished || name != dot{saved.first.by, saved.last() + 1})
+        load(std::exchange(saved, {.first = name}), found.damaged != 0, now);
+      saved.add(std::move(body), std::move(contents));
+    } catch (const decode_error&) {
+      ++found.damaged;
+    }
+  }
+  load(std::move(saved), found.damaged != 0, now);
+  objects_.keep_all(false);
+  events_.take();  // the program learns nothing new from its own storage
+  if (self().time().is_future(found.last)) tell_correction(found.last);
+  const duration away = std::chrono::milliseconds(started - std::min(started, found.last.milliseconds()));
+  // Members announce themselves again and again. Without that, the storage of an idle node looks old.
+  if (options_.members && found.last != timestamp{} && away >= keep_removals()) {
+    events_.add(
+        event_kind::storage_old, {}, {},
+        fmt::format("this node was away for {} hours. Elements that others removed meanwhile can return with "
+                    "it (option keep_removals)",
+                    std::chrono::floor<std::chrono::hours>(away).count()));
+  }
+  if (found.damaged != 0) {
+    const std::string what =
+        found.unknown ? "a part of this node's storage is damaged"
+                      : fmt::format("{} records of this node's storage are damaged", found.damaged);
+    events_.add(
+        event_kind::storage_damaged, {}, {},
+        fmt::format("{}, and {} objects are incomplete. This node has kept the rest, and asks its peers for "
+                    "what is missing",
+                    what, found.missing == 0 ? "some" : fmt::format("at least {}", found.missing)));
+  }
+}
+
+// Takes over a batch or a train from the storage.
+void ledger::load(train saved, bool damaged, instant now) {
+  if (saved.batches.empty()) return;
+  const auto [origin, first] = saved.first;
+  // Damage has torn this train, and a half could remove old values without their replacements. Otherwise, a
+  // half is what a node of version 0.2 has merged.
+  const bool torn = damaged && (saved.headless || !saved.finished);
+  const bool stray = torn || first > reached(origin) + 1;
+  std::vector<object_delta> again;
+  for (whole_delta& each : saved.deltas) {
+    if (torn) break;
+    for (const bytes& part : each.parts.encoded) {
+      if (stray) again.push_back({each.object, each.type_name, part});
+    }
+    objects_.apply(std::move(each), saved.first, self().time(), now);
+  }
+  for (std::uint64_t sequence = first; sequence <= saved.last(); ++sequence) {
+    if (stray) recorder_->stray({origin, sequence});
+    if (stray || sequence <= reached(origin)) continue;
+    unfold(origin, now);
+    if (sequence != versions_.at(origin) + 1) break;  // the folded entry has found no room
+    log_.append(origin, sequence, std::move(saved.batches[sequence - first]));
+    raise(origin, sequence, now);
+  }
+  // The batches before it were lost, or came as parts of objects. So nobody may have it, or ask for it.
+  seal(std::move(again), now);
+}
+
+// Begins anew after the storage has lost its records.
+void ledger::save_again() {
+  events_.add(event_kind::storage_damaged, {}, {},
+              "the data in this node's storage were removed or damaged. The node saves everything again");
+  recorder_.emplace(options_, *options_.storage, objects_, recorder_->writes());
+  for (const auto& [key, entry] : objects_.all()) objects_.changed(key);
+  for (const auto& [origin, sequence] : versions_.entries()) recorder_->skipped(origin, 0);
+  recorder_->copied();
+  for (auto first = unconfirmed_.begin(), end = first; first != unconfirmed_.end();) {
+    std::vector<bytes> together;
+    for (; end != unconfirmed_.end() && end->write == first->write; ++end) together.push_back(end->body);
+    const std::uint64_t write = recorder_->add(first->name, together, self().time().last());
+    for (; first != end; ++first) first->write = write;
+  }
+}
+
+void ledger::checkpoint(instant now) {
+  if (!recorder_) return;
+  if (!recorder_->running()) {
+    if (!recorder_->due()) return;
+    std::vector<recorder::saved_version> vector;
+    for (const auto& [origin, sequence] : versions_.entries()) vector.push_back({origin, sequence});
+    for (const auto& [origin, each] : folded_) vector.push_back({origin, each.sequence, each.until});
+    recorder_->begin(std::move(vector));
+  }
+  if (recorder_->proceed([&](const auto& state) { return sealed_turn(state, now); }, now))
+    recorder_->finish(self().time().last());
+}
+
+void ledger::publish(instant now) {
+  confirm(now);
+  // Peers get the confirmed batches first, because no storage may have them any more.
+  if (recorder_ && recorder_->lost()) save_again();
+}
+
+void ledger::confirm(instant now) {
+  while (!unconfirmed_.empty() && unconfirmed_.front().write <= recorder_->confirmed()) {
+    auto& [name, body, write] = unconfirmed_.front();
+    if (name.counter == versions_.at(name.by) + 1) {  // else another process has used the same id
+      log_.append(name.by, name.counter, std::move(body));
+      raise(name.by, name.counter, now);
+    }
+    unconfirmed_.pop_front();
+  }
+}
+
+std::uint64_t ledger::saved(replica_id origin) {
+  const std::uint64_t known = objects_.complete_up_to(origin);
+  return recorder_ ? recorder_->saved(origin, known) : known;
+}
+
+}  // namespace hearsay::gossip

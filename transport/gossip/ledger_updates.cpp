@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The functions of the ledger that put this node's updates into batches.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include <hearsay/gossip/ledger.hpp>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr duration flush_again = std::chrono::milliseconds(2);  // after an object that the program uses
+
+}  // namespace
+
+void ledger::touched(std::shared_ptr<object> object, instant now) {
+  touched_.insert(std::move(object));
+  flush_at_ = std::min(flush_at_, now + options_.flush_delay);
+}
+
+void ledger::erase(const std::string& name, instant now) {
+  erased_.insert(objects_.erase(name, self().time(), now));
+  flush_at_ = std::min(flush_at_, now + options_.flush_delay);
+}
+
+// This node has opened an object after its erasure, and has learned of the erasure only after its updates.
+// Those that are still in the log are kept, and sent again.
+own_updates ledger::own_deltas(const std::shared_ptr<object>& of, instant now) {
+  causal_context own;
+  if (sealed_ != 0) own.insert(self().id(), {1, sealed_});
+  std::vector<bytes> all;
+  recall(of->key(), own, sealed_, [&](delta_parts& parts) {
+    std::ranges::move(parts.encoded, std::back_inserter(all));
+    return true;
+  });
+  touched(of, now);
+  return {self().id(), std::move(all)};
+}
+
+void ledger::import(std::vector<object_delta> parts, instant now) {
+  for (object_delta& each : parts) each.object.era = objects_.era(each.object.name);
+  take_over(std::move(parts), now);
+}
+
+void ledger::take_over(std::vector<object_delta> parts, instant now) {
+  flush(now);
+  std::vector<whole_delta> deltas;
+  for (const object_delta& each : parts) add_part(deltas, each);
+  if (deltas.empty()) return;
+  assert(deltas.size() == 1);
+  if (objects_.apply(std::move(deltas.front()), {self().id(), sealed_ + 1}, self().time(), now))
+    seal(std::move(parts), now);
+}
+
+void ledger::flush(instant now) {
+  flush_at_ = instant::max();
+  // The order is by key and not by address, so that a simulation depends only on its seed.
+  std::map<object_key, std::shared_ptr<object>> ordered;
+  for (const auto& each : std::exchange(touched_, {})) ordered.emplace(each->key(), each);
+  std::vector<object_delta> small;  // these share a batch
+  std::size_t small_bytes = 0;
+  std::vector<std::vector<object_delta>> large;  // these come last, so that no small update waits for them
+  const auto add = [&](std::vector<object_delta> update, bool after_large) {
+    std::size_t size = 0;
+    for (const object_delta& each : update) size += size_in_batch(each);
+    if (after_large || size > options_.flush_bytes) return large.push_back(std::move(update));
+    if (small_bytes + size > options_.flush_bytes) {
+      seal(std::exchange(small, {}), now);
+      small_bytes = 0;
+    }
+    small_bytes += size;
+    std::ranges::move(update, std::back_inserter(small));
+  };
+  for (const object_key& key : std::exchange(erased_, {})) add({{key, {}, {}}}, false);
+  std::set<object_key> blocked;
+  for (const auto& [key, each] : ordered) {
+    auto updates = take_updates(each, blocked);
+    if (!updates) {
+      touched_.insert(each);
+      flush_at_ = std::min(flush_at_, now + flush_again);
+      continue;
+    }
+    const std::size_t before = large.size();
+    for (auto& update : *updates) add(std::move(update), large.size() != before);
+  }
+  seal(std::move(small), now);
+  for (auto& update : large) seal(std::move(update), now);
+}
+
+std::optional<std::vector<std::vector<object_delta>>> ledger::take_updates(
+    const std::shared_ptr<object>& first, std::set<object_key>& blocked) {
+  struct member {
+    std::shared_ptr<object> state;
+    object::flush_turn locked{};
+    std::unique_ptr<object::taken_updates> taken{};
+  };
+  std::map<object_key, member> group;
+  for (std::vector<std::shared_ptr<object>> left{first}; !left.empty();) {
+    const std::shared_ptr<object> next = std::move(left.back());
+    left.pop_back();
+    if (!next || group.contains(next->key())) continue;
+    object::flush_turn locked = blocked.contains(next->key()) ? nullptr : next->try_flush();
+    const member& added = group.emplace(next->key(), member{next, std::move(locked)}).first->second;
+    if (!added.locked) {
+      for (const auto& each : group) blocked.insert(each.first);
+      return std::nullopt;
+    }
+    for (const std::weak_ptr<object>& each : added.locked->ties()) left.push_back(each.lock());
+  }
+  for (auto& [key, each] : group) each.taken = each.locked->take();
+  for (auto& [key, each] : group) each.locked.reset();  // the program can go on while the updates are encoded
+  std::vector<std::vector<object_delta>> updates;
+  for (auto& [key, each] : group) {
+    objects_.ending().note(each.state);
+    each.taken->encode(options_.flush_bytes, options_.wire);
+    if (std::string& failure = each.taken->failure; !failure.empty()) {
+      events_.add(event_kind::too_large, {}, key.name, "an update stays on this node: " + failure);
+      unsent_.insert_or_assign(key, std::move(failure));
+    }
+    for (std::vector<bytes>& parts : each.taken->deltas) {
+      if (updates.empty() || group.size() == 1) updates.emplace_back();
+      for (bytes& part : parts) updates.back().push_back({key, objects_.announce(key), std::move(part)});
+    }
+  }
+  return updates;
+}
+
+object::turn ledger::sealed_turn(const std::shared_ptr<object>& state, instant now) {
+  object::turn locked = state->try_turn();
+  if (!locked || !locked->has_pending()) return locked;
+  touched(state, now);
+  flush(now);
+  return locked->has_pending() ? nullptr : std::move(locked);
+}
+
+std::map<object_key, std::string> ledger::unsent() const {
+  std::map<object_key, std::string> found;
+  for (const auto& each : unsent_) {
+    if (objects_.all().contains(each.first)) found.insert(each);  // not erased since
+  }
+  return found;
+}
+
+void ledger::seal(std::vector<object_delta> parts, instant now) {
+  if (parts.empty()) return;
+  const dot first{self().id(), sealed_ + 1};
+  std::vector<bytes> bodies;
+  std::size_t trains = 0;
+  for (const batch& contents : make_batches(std::move(parts), options_)) {
+    if ((contents.train & batch::continues) == 0 && ++trains == 2) {
+      events_.add(
+          event_kind::update_split, {}, contents.deltas.front().object.name,
+          fmt::format("an update exceeds {} bytes (option update_bytes), so other nodes can see parts of "
+                      "it. Make smaller updates, or raise the option on all nodes",
+                      options_.update_bytes));
+    }
+    for (const object_delta& each : contents.deltas) objects_.changed(each.object);
+    bodies.push_back(encode_batch(contents, {first.by, ++sealed_}));
+    ++stats_.flushed;
+    stats_.flushed_bytes += bodies.back().size();
+  }
+  stats_.trains += bodies.size() > 1 ? 1 : 0;
+  const std::uint64_t write = recorder_ ? recorder_->add(first, bodies, self().time().last()) : 0;
+  for (dot name = first; bytes & body : bodies) {
+    if (recorder_) {
+      unconfirmed_.push_back({name, std::move(body), write});
+    } else {
+      log_.append(name.by, name.counter, std::move(body));
+      raise(name.by, name.counter, now);
+    }
+    ++name.counter;
+  }
+  confirm(now);
+}
+
+}  // namespace hearsay::gossip
