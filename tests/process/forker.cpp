@@ -172,6 +172,18 @@ bool right(const std::string& what, const std::string& folder, int files, std::o
     all->write();
     return all->there.wait_for(testing::deadline, [&] { return code != -1; }) && code == 0;
   }
+  if (what == "pairs") {  // whichever of the two locks has the lower address
+    const auto counter = [&](const char* name) { return all->here.open<hearsay::g_counter>(name); };
+    const auto a = counter("a"), b = counter("b"), d = counter("d"), c = counter("c");
+    const std::jthread writer([&](const std::stop_token& stop) {
+      const auto both = [](auto& x, auto& y, auto& me) { x.increment(me), y.increment(me); };
+      while (!stop.stop_requested()) all->here.update(a, b, both), all->here.update(c, d, both);
+    });
+    int failed = 0;
+    for (int i = 0; i < 20; ++i)
+      failed += in_child([&] { return a.value() == b.value() && c.value() == d.value() ? 0 : 1; });
+    return failed == 0;
+  }
   if (what == "writers") {
     std::atomic<bool> over = false;
     std::thread writer([&] {

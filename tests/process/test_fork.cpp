@@ -7,7 +7,7 @@ namespace fork_test {
 
 TEST_CASE("a program with a node can fork", "[process]") {
   const std::string what = GENERATE("return", "exit", "destroy", "call", "system", "exec", "new node",
-                                    "listener", "writers", "stay", "twice", "sockets");
+                                    "listener", "writers", "pairs", "stay", "twice", "sockets");
   CAPTURE(what);
   const testing::folder folder;
   testing::process forker({FORKER, what, folder.path("data")});

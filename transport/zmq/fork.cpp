@@ -30,6 +30,7 @@ namespace hearsay::detail {
 namespace {
 
 constexpr auto longest_wait = std::chrono::milliseconds(100);  // for updates that run
+constexpr auto short_wait = std::chrono::milliseconds(5);      // while other objects are locked
 constexpr int longest_start = 1000;                            // milliseconds until the child runs
 
 }  // namespace
@@ -104,14 +105,28 @@ class fork_handlers {
 
   void prepare() {
     mutex.lock();
-    const auto deadline = std::chrono::steady_clock::now() + longest_wait;
-    for (object_mutex* each : mutexes) each->before_fork(deadline);
+    lock_objects();
     if (endpoints.empty()) return;
     try {
       find_sockets();
     } catch (const std::exception&) {  // there is no memory left: the child keeps its copies
     }
     if (::pipe2(closed_.data(), O_CLOEXEC) != 0) closed_ = {-1, -1};
+  }
+
+  // An update of two objects holds one and waits for the other. So this waits long for a lock only while it
+  // holds no other one.
+  void lock_objects() {
+    const auto now = std::chrono::steady_clock::now;
+    const auto deadline = now() + longest_wait;
+    for (auto each = mutexes.begin(); each != mutexes.end();) {
+      object_mutex& next = **each++;
+      if (next.before_fork(std::min(now() + short_wait, deadline + short_wait)) || now() >= deadline)
+        continue;
+      for (object_mutex* held : mutexes) held->after_fork(false);
+      next.before_fork(deadline);
+      each = mutexes.begin();
+    }
   }
 
   void find_sockets() {
