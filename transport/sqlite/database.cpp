@@ -22,7 +22,7 @@ using steady = std::chrono::steady_clock;
 
 constexpr auto retry_pause = std::chrono::milliseconds(200);
 constexpr auto look_pause = std::chrono::milliseconds(500);  // between two looks at the place of the file
-constexpr auto patience = std::chrono::seconds(1);           // with a write, until it is reported
+constexpr auto patience = std::chrono::seconds(1);           // with a write, and again for each MiB of it
 
 std::size_t size_of(const gossip::storage_write& write) {
   std::size_t size = 64 * (write.erased.size() + 1);
@@ -80,7 +80,7 @@ void database::write(gossip::storage_write changes) {
 }
 
 std::string database::problem() const {
-  if (failure_.empty() && writing_ && steady::now() - began_ > patience) return "the disk does not answer";
+  if (failure_.empty() && writing_ && steady::now() > overdue_) return "the disk does not answer";
   return failure_;
 }
 
@@ -104,7 +104,7 @@ void database::run() {
     if (!last) write_waiting(lock);
     for (auto& each : std::exchange(tasks_, {})) {
       writing_ = true;
-      began_ = steady::now();
+      overdue_ = steady::now() + patience;
       lock.unlock();
       each();
       lock.lock();
@@ -143,7 +143,7 @@ void database::wait_for_room() {
 
 void database::write_waiting(std::unique_lock<std::mutex>& lock) {
   writing_ = true;
-  began_ = steady::now();
+  overdue_ = steady::now() + patience * static_cast<std::int64_t>(1 + (waiting_bytes_ >> 20));
   writes_.insert(writes_.end(), std::make_move_iterator(waiting_.begin()),
                  std::make_move_iterator(waiting_.end()));
   waiting_.clear();

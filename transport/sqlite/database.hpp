@@ -98,7 +98,7 @@ class database final : public gossip::storage {
   std::condition_variable written_out_;
   std::deque<gossip::storage_write> waiting_;
   bool writing_ = false;                      // by one thread, which uses `file_` and `writes_`
-  time_point began_;                          // when that thread began
+  time_point overdue_;                        // when the running write counts as hanging
   std::deque<gossip::storage_write> writes_;  // taken from `waiting_`, and not confirmed yet
   std::string failure_;
   std::function<void()> changed_ = [] {};
