@@ -32,9 +32,14 @@ add_executable(process_writer writer.cpp)
 hearsay_program(process_writer)
 target_include_directories(process_writer PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(process_writer PRIVATE hearsay::node)
+add_executable(process_rewriter rewriter.cpp)
+hearsay_program(process_rewriter)
+target_include_directories(process_rewriter PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(process_rewriter PRIVATE hearsay::node)
 hearsay_add_test(process_disk SOURCES test_disk.cpp test_trouble.cpp LIBS hearsay::node)
-add_dependencies(process_disk process_writer)
-target_compile_definitions(process_disk PRIVATE WRITER="$<TARGET_FILE:process_writer>")
+add_dependencies(process_disk process_writer process_rewriter)
+target_compile_definitions(process_disk PRIVATE WRITER="$<TARGET_FILE:process_writer>"
+                                                REWRITER="$<TARGET_FILE:process_rewriter>")
 
 # Two versions of one program.
 foreach(version IN ITEMS 1 2)

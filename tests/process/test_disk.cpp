@@ -34,7 +34,45 @@ void run(int rounds) {
   CHECK(all.saved() > 0);
 }
 
+// Kills processes at random moments between the end of a large update and the end of its `sync`.
+void kill_rewriters(int processes) {
+  const std::uint32_t seed = std::random_device{}();
+  CAPTURE(seed);
+  std::mt19937 random(seed);
+  struct temporary {
+    ~temporary() { fs::remove_all(path); }
+    std::string path = writers::folder(3);
+  } const folder;
+  int saved = 0, kept = 0;
+  for (int left = processes; left > 0; --left) {
+    process one({REWRITER, folder.path});
+    const std::string found = one.read_line();
+    REQUIRE((found == "has " + std::to_string(saved) || found == "has " + std::to_string(saved + 1)));
+    kept += found == "has " + std::to_string(saved) ? 0 : 1;
+    REQUIRE(one.read_line() == "saving");
+    const auto begin = std::chrono::steady_clock::now();
+    const std::string first = one.read_line();
+    const auto saving_takes = std::chrono::steady_clock::now() - begin;
+    REQUIRE(first.starts_with("saved "));
+    saved = std::stoi(first.substr(6));
+    REQUIRE(one.read_line() == "saving");
+    std::string next = one.read_line(saving_takes * (random() % 120) / 100);
+    one.send_signal(SIGKILL);
+    one.wait();
+    for (; next != "the end"; next = one.read_line()) {
+      if (next.starts_with("saved ")) saved = std::stoi(next.substr(6));
+    }
+  }
+  WARN(processes << " processes were killed; " << kept << " had saved an update that they had not confirmed");
+}
+
 }  // namespace
+
+TEST_CASE("a large update of two objects is on the disk as a whole or not at all", "[process]") {
+  kill_rewriters(8);
+}
+
+TEST_CASE("the same after 500 kills", "[process][.]") { kill_rewriters(500); }
 
 TEST_CASE("what was saved survives SIGKILL at any moment, also of all nodes at once", "[process]") { run(5); }
 
