@@ -59,9 +59,7 @@ class canvas : public web::values {
  public:
   explicit canvas(hearsay::shared<shapes> all)
       : all_(std::move(all)),
-        changes_(all_.on_change([this](const shapes& changes) { show(changes); }, {.local = true})) {
-    all_.read([&](const shapes& now) { return show(now), 0; });
-  }
+        changes_(all_.watch([this](const hearsay::news<shapes>& news) { show(news, as_json); })) {}
 
   web::json ask(web::page&, const web::json& request) override {
     const std::string key = request.at("key"), what = request.at("do");
@@ -91,25 +89,15 @@ class canvas : public web::values {
     return std::clamp<std::int64_t>(number, 0, 10'000);
   }
 
-  void show(const shapes& changes) {
-    std::vector<std::pair<std::string, web::json>> news;
-    all_.read([&](const shapes& all) {
-      for (const auto& entry : changes) {
-        const auto* const one = all.get(entry.first);
-        if (one == nullptr || one->get(&shape::place).empty()) continue;  // erased while somebody painted it
-        const auto* const colour = one->get(&shape::colour).get();
-        const auto [x, y] = *one->get(&shape::place).get();
-        news.emplace_back(entry.first, web::json{{"x", x},
-                                                 {"y", y},
-                                                 {"colour", colour ? *colour : "gray"},
-                                                 {"likes", web::shown(one->get(&shape::likes))}});
-      }
-      retain([&](const std::string& key) {
-        return all.contains(key) && !all.get(key)->get(&shape::place).empty();
-      });
-      return 0;
-    });
-    for (auto& [key, value] : news) set(key, std::move(value));
+  static web::json as_json(const hearsay::news<shapes>::value_type& one) {
+    const spot* const place = one.get(&shape::place).get();
+    if (place == nullptr) return nullptr;  // it was erased while somebody painted it
+    const auto* const colour = one.get(&shape::colour).get();
+    const auto [x, y] = *place;
+    return {{"x", x},
+            {"y", y},
+            {"colour", colour ? *colour : "gray"},
+            {"likes", web::shown(one.get(&shape::likes))}};
   }
 
   hearsay::shared<shapes> all_;

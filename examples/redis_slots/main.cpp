@@ -51,8 +51,7 @@ std::string owner_of(const slot_map& map, std::uint16_t slot) {
 struct server {
   explicit server(const hearsay::node_options& given) : name_(given.name), node_(given) {
     fmt::print("{}\n", node_.endpoint());
-    changes_ = map_.on_change([this](const auto&) { changed_ = true; });
-    changed_ = true;  // the map may have changed before the subscription
+    changes_ = map_.watch([this](const auto&) { changed_ = true; });
     watcher_ =
         std::jthread([this] { node_.wait_for(std::chrono::years(99), [this] { return on_activity(); }); });
   }

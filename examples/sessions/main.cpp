@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 #include <httplib.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <exception>
@@ -71,7 +72,10 @@ class session_store {
 
   void write(const std::string& id, const std::string& user) {
     sessions_.update([&](sessions& all, hearsay::replica& me) {
-      all.update(me, id, [&](auto& session) { session.set(me, user, me.time().after(idle_)); });
+      all.update(me, id, [&](auto& session) {
+        const hearsay::deadline end = me.time().after(idle_);  // a slow clock must not shorten the session
+        session.set(me, user, session.empty() ? end : std::max(session.until(), end));
+      });
     });
   }
 

@@ -50,12 +50,6 @@ void values::retain(const std::function<bool(const std::string& key)>& keep) {
   announce();
 }
 
-std::size_t values::size() {
-  const std::lock_guard lock(mutex_);
-  return static_cast<std::size_t>(
-      std::ranges::count_if(pieces_, [](const auto& each) { return !each.second.value.is_null(); }));
-}
-
 void values::forget_removed() {
   const auto long_ago = std::chrono::steady_clock::now() - std::chrono::minutes(1);
   std::erase_if(pieces_, [&](const auto& each) {

@@ -13,6 +13,7 @@
 #include <limits>
 #include <map>
 #include <mutex>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <type_traits>
@@ -113,8 +114,16 @@ class values : public object {
   void set(const std::string& key, json value);
   /// Removes all keys but those for which `keep(key)` is true.
   void retain(const std::function<bool(const std::string& key)>& keep);
-  /// The number of keys.
-  std::size_t size();
+  /// Takes over what `watch` reports of a map. `as_json(value)` returns null for a value that pages do not
+  /// see.
+  void show(const auto& news, const auto& as_json) {
+    std::set<std::string> keys;
+    for (const auto& each : news.entries) {
+      set(each.key, each.value ? as_json(*each.value) : json());
+      if (news.again) keys.insert(each.key);
+    }
+    if (news.again) retain([&](const std::string& key) { return keys.contains(key); });
+  }
 
   json since(std::uint64_t& seen) override;
 

@@ -161,8 +161,8 @@ class shared_map : public values {
 
  public:
   explicit shared_map(hearsay::shared<map> of) : of_(std::move(of)) {
-    changes_ = of_.on_change([this](const map& changes) { show(changes); }, {.local = true});
-    of_.read([&](const map& all) { show(all); });
+    changes_ = of_.watch(
+        [this](const hearsay::news<map>& news) { show(news, [](const V& value) { return json(value); }); });
   }
 
   json ask(page&, const json& request) override {
@@ -176,15 +176,6 @@ class shared_map : public values {
   }
 
  private:
-  void show(const map& changes) {
-    of_.read([&](const map& all) {
-      for (const auto& [key, value] : changes) {
-        if (const auto* now = all.get(key)) set(key, *now);
-      }
-      if (all.size() != size()) retain([&](const std::string& key) { return all.contains(key); });
-    });
-  }
-
   hearsay::shared<map> of_;
   hearsay::subscription changes_;  // the first to be destroyed
 };

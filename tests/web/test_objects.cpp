@@ -33,7 +33,6 @@ TEST_CASE("a page receives the current value of everything that changed since it
   all.set("a", 99);           // the same value again
   all.set("never", nullptr);  // removing an unknown key has no effect
   CHECK(all.since(slow) == json{{"all", false}, {"values", {{"a", 99}, {"b", nullptr}}}});
-  CHECK(all.size() == 1);
   all.retain([](const std::string&) { return false; });
   CHECK(all.since(slow) == json{{"all", false}, {"values", {{"a", nullptr}}}});
   std::uint64_t later = ~std::uint64_t{0} / 2;  // of a node whose clock was ahead
