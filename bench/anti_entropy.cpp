@@ -40,11 +40,13 @@ void row(std::string_view what, std::string_view figure, double found, std::stri
 
 double seconds(auto time) { return std::chrono::duration<double>(time).count(); }
 
-/// Two nodes whose logs are so short that they serve nobody.
+/// Two nodes whose logs are, by default, so short that they serve nobody.
 struct pair : cluster {
-  static gossip::options options() { return {.seeds = {name(0), name(1)}, .log_bytes = 0}; }
-  explicit pair(const hearsay::sim::link& links) : cluster(1, links) {
-    for (int i = 0; i < 2; ++i) add(options());
+  static gossip::options options(std::size_t log = 0) {
+    return {.seeds = {name(0), name(1)}, .log_bytes = log};
+  }
+  explicit pair(const hearsay::sim::link& links, std::size_t log = 0) : cluster(1, links) {
+    for (int i = 0; i < 2; ++i) add(options(log));
   }
   std::uint64_t copied() const {
     std::uint64_t sum = 0;
@@ -82,8 +84,7 @@ void differences(std::string_view what, const std::function<void(T&, hearsay::re
     const auto bytes = nodes.copied(), asked = nodes.questions();
     nodes.heal();
     const auto begin = nodes.now();
-    if (!nodes.run_until(begin + 10min, [&] { return nodes.quiet() && here->hash() == there->hash(); }))
-      fmt::print("not equal\n");
+    if (!nodes.run_until(begin + 10min, [&] { return nodes.equal(); })) fmt::print("not equal\n");
     const std::string name = fmt::format("{} {}", count, what);
     row(name, "bytes, times the difference",
         static_cast<double>(nodes.copied() - bytes) / static_cast<double>(size), "");
@@ -144,7 +145,8 @@ void many_objects() {
 /// A node that has `common` elements copies `fresh` others, while its peer writes.
 void copy(std::string_view what, std::uint64_t common, std::uint64_t fresh) {
   constexpr std::uint64_t rate = 12'500'000;  // bytes a second
-  pair nodes({.latency_min = 5ms, .latency_max = 5ms, .bytes_per_second = rate, .queue_bytes = 64 << 20});
+  pair nodes({.latency_min = 5ms, .latency_max = 5ms, .bytes_per_second = rate, .queue_bytes = 64 << 20},
+             1 << 20);
   auto here = nodes[0].open<numbers>("x"), there = nodes[1].open<numbers>("x");
   const auto add = [&](std::uint64_t first, std::uint64_t count) {
     nodes[0].update(
