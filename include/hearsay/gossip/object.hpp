@@ -108,6 +108,8 @@ class replicated final : public object, private object_state<T>, private object:
       return std::unique_lock(mutex_);
     }
   }
+  /// Keeps flushes out, as an update does. The caller has locked the object.
+  std::unique_lock<Mutex> lock_writing() { return std::unique_lock(writing_); }
   /// Like `read`, for the thread of the engine. Returns false, and does not call `look`, if `try_turn` fails.
   template <class Look>
   [[nodiscard]] bool try_read(Look&& look) {
@@ -382,13 +384,16 @@ bool update_together(const std::shared_ptr<replicated<A, Mutex>>& a,
                 "[](auto& first, auto& second, auto& me) { ... }");
   // Such updates agree on the order of the names. The program may lock the two objects in the other order, so
   // a thread that cannot get the second lock releases the first one.
+  const bool in_order = std::tie(a->key().name, a->key().type) <= std::tie(b->key().name, b->key().type);
   std::unique_lock<Mutex> first, second;
-  for (bool a_first = std::tie(a->key().name, a->key().type) <= std::tie(b->key().name, b->key().type);
-       !second; a_first = !a_first) {
+  for (bool a_first = in_order; !second; a_first = !a_first) {
     first = {};
     first = a_first ? a->lock_soon() : b->lock_soon();
     if (first) second = a_first ? b->lock_soon() : a->lock_soon();
   }
+  // The updates would take these in the order of the arguments, which ThreadSanitizer reports as a cycle.
+  const auto writing_first = in_order ? a->lock_writing() : b->lock_writing();
+  const auto writing_second = in_order ? b->lock_writing() : a->lock_writing();
   bool many = false;
   const auto in_a = [&](A& state_of_a, replica&) {
     const auto in_both = [&](B& state_of_b, replica& me) {
