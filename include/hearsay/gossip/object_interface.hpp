@@ -56,7 +56,7 @@ class object {
   /// The parts of one delta.
   using decoded_parts = std::vector<std::shared_ptr<decoded>>;
 
-  /// What has happened to the state since the last such result.
+  /// Describes how merges have changed the state since the object last returned a `merged`.
   struct merged {
     bool changed = false;     ///< true if the state has changed, or probably will
     bool unfinished = false;  ///< true if parts are left for further calls of `content::merge`

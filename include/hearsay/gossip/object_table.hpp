@@ -202,7 +202,7 @@ class object_table {
     std::optional<std::vector<bytes>> rest{};  // what has to wait, if something was merged
   };
   struct circumstances {   // of a merge
-    replica_id writer{};   // who is warned of stamps in the future
+    replica_id writer{};   // the node warns this writer of stamps in the future
     bool stray = false;    // the delta is in no batch
     bool kept = false;     // it comes from this node's storage, where any stamp counts
     bool at_once = false;  // the merge must be finished afterwards
