@@ -12,7 +12,10 @@ function(hearsay_forward module)
 endfunction()
 
 hearsay_forward(gossip
-  answers auditor batch_log comparison copies delta_parts departed ended_entries endings group keyed ledger listeners
+  answers auditor batch_log comparison copies delta_parts ended_entries endings group keyed ledger listeners
   object_interface object_state object_table outbox peers pending_updates presence_table recorder resources rounds
   set_aside state_hash trains version_vector)
 hearsay_forward(membership detector disputes handover)
+# What is left of this one is in object_key.hpp.
+file(CONFIGURE OUTPUT ${forwarding_headers}/hearsay/gossip/departed.hpp CONTENT
+     "// SPDX-License-Identifier: BSL-1.0\n#pragma once\n\n#include <hearsay/gossip/object_key.hpp>\n")

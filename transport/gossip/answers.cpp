@@ -12,7 +12,6 @@ namespace {
 
 constexpr std::size_t part_bytes = 8192;             // merging one takes less than a millisecond
 constexpr std::size_t small_object = 1024;           // is sent as a whole if it differs
-constexpr std::size_t most_departures = 1024;        // of an object; the peer remembers the others for longer
 constexpr std::size_t difference_bytes = 32 * 1024;  // of a part
 constexpr std::uint64_t clock_tolerance = 60'000;    // ms by which an entry may end early for the asker
 constexpr std::size_t piece_overhead = 32;           // bytes of a piece without its parts
@@ -68,13 +67,9 @@ class answers::finding {
     if (!state) return interrupted();
     note_ended(state->ended_until());
     const expiry expired = from.expired(wall_);
-    const bool last = asked_.tells == question::about::sum      ? add_unequal(*type, *state, expired)
-                      : asked_.tells == question::about::events ? add_unseen(*type, *state)
-                      : summed_.end                             ? add_difference(*type, *state, expired)
-                                                                : subtract_sums(*state, expired);
-    if (last && !made_.parts.empty() && made_.next.end)
-      made_.departed = state->departures(most_departures, now);
-    return last;
+    if (asked_.tells == question::about::sum) return add_unequal(*type, *state, expired);
+    if (asked_.tells == question::about::events) return add_unseen(*type, *state);
+    return summed_.end ? add_difference(*type, *state, expired) : subtract_sums(*state, expired);
   }
 
   /// The result of all steps. Nothing if there is nothing to say.

@@ -13,7 +13,7 @@ constexpr duration comparison_pause = std::chrono::minutes(1);
 void auditor::tick(instant now) {
   const bool own = shared_.options.audit_interval > duration{0} && next_ <= now && !ready_;
   if (!own && !asked_) return;
-  const object::progress made = shared_.ledger.prepare_hash(now);
+  const object::progress made = shared_.ledger.prepare_hash();
   working_ = made == object::progress::more;
   if (working_) return;
   const auto asked = std::exchange(asked_, std::nullopt);
@@ -27,14 +27,14 @@ void auditor::tick(instant now) {
   peer* const by = shared_.peers.find(asked->by);
   if (!by || !mine || *mine == asked->states) return;
   ++shared_.stats.unequal_states;
-  comparison_.offer_to(*by, now);
+  if (comparison_.follows_audit(*by, now)) comparison_.offer_to(*by, now);
 }
 
 std::optional<std::uint64_t> auditor::take(instant now) {
   if (!std::exchange(ready_, false)) return std::nullopt;
   next_ = now + shared_.options.audit_interval;
   const bool current =
-      shared_.ledger.prepare_hash(now) == object::progress::done;  // else an object has changed since
+      shared_.ledger.prepare_hash() == object::progress::done;  // else an object has changed since
   return current ? shared_.ledger.hash() : std::nullopt;
 }
 

@@ -20,6 +20,7 @@ constexpr duration busy_wait = std::chrono::seconds(10);          // for an obje
 constexpr duration offer_pause = std::chrono::milliseconds(500);  // between two offers to a peer
 constexpr duration repair_min = std::chrono::milliseconds(100);   // between two repairs
 constexpr duration repair_max = std::chrono::minutes(1);
+constexpr duration old_audit_pause = std::chrono::minutes(1);
 // After this time an object no longer lacks `ended_early`, since the entries may be nowhere. Audits go on.
 constexpr duration longest_doubt = std::chrono::minutes(5);
 
@@ -46,6 +47,19 @@ strips smaller_strips(const strips& all, const std::vector<std::uint32_t>& unequ
   return next;
 }
 
+// The half of the intervals that has the most events.
+causal_context larger_half(const causal_context& seen) {
+  std::vector<causal_context::run> all;
+  seen.for_each_interval([&](replica_id by, interval events) { all.emplace_back(by, events.lo, events.hi); });
+  std::ranges::stable_sort(all, std::greater(),
+                           [](const auto& each) { return each.counters.hi - each.counters.lo; });
+  all.erase(all.begin() + static_cast<std::ptrdiff_t>(all.size() / 2), all.end());
+  std::ranges::sort(all, {}, [](const auto& each) { return dot{each.by, each.counters.lo}; });
+  causal_context half;
+  for (const auto& [by, events] : all) half.insert(by, events);
+  return half;
+}
+
 causal_context only_doubt() {
   causal_context lacks;
   lacks.insert(ended_early);
@@ -66,8 +80,15 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
   version_vector::check(body.vector);
   const ledger& mine = shared_.ledger;
   const auto ahead = [&](const auto& each) { return each.sequence > mine.reached(each.origin); };
-  if (std::ranges::any_of(body.vector, ahead) || std::ranges::equal(body.vector, mine.versions().entries()))
-    compare(from, now);
+  const bool audit = std::ranges::equal(body.vector, mine.versions().entries());
+  if (audit ? follows_audit(from, now) : std::ranges::any_of(body.vector, ahead)) compare(from, now);
+}
+
+bool comparison::follows_audit(const peer& of, instant now) {
+  if (!of.hashes_differently()) return true;
+  if (now < next_old_audit_) return false;
+  next_old_audit_ = now + old_audit_pause;
+  return true;
 }
 
 void comparison::begin(replica_id peer, bool all, instant now) {
@@ -227,7 +248,7 @@ bool comparison::compose(draft& next, instant now) {
     next.current = survey{.asked = std::move(*asked)};
   }
   survey& work = *next.current;
-  const ready is = prepare(work, shared_.ledger.expired(next.body.time), now);
+  const ready is = prepare(work, shared_.ledger.expired(next.body.time));
   if (is == ready::busy && (work.hash.version() || work.at != cursor()) &&
       work.pauses++ < object::most_pauses) {
     run_->retry = now + object::step_pause;
@@ -250,13 +271,15 @@ bool comparison::compose(draft& next, instant now) {
   return false;
 }
 
-// Makes a question fit into half a frame, and returns its size.
+// Makes a question fit into half a frame, or into a quarter if it has events, which each further question
+// repeats. Returns its size.
 std::size_t comparison::shorten(question& asked) {
   for (;;) {
     const std::size_t size = wire::encode(asked).size(), count = asked.pieces.pieces();
-    if (size <= shared_.options.wire.frame_bytes / 2 || (count < 2 && asked.seen.empty())) return size;
-    if (count < 2) {  // too many events: the peer sends everything
-      asked = {.object = asked.object, .open = true};
+    const std::size_t most = shared_.options.wire.frame_bytes / (count < 2 ? 4 : 2);
+    if (size <= most || (count < 2 && asked.seen.empty())) return size;
+    if (count < 2) {  // leaving out events is safe: the peer sends them, although this node has them
+      asked.seen = larger_half(asked.seen);
       continue;
     }
     run_->about[asked.object].unasked.push_back(asked.pieces.slice(count / 2, count));
@@ -285,19 +308,12 @@ std::optional<question> comparison::next_question(draft& next) {
 }
 
 // Adds to a question a step of what this node has now.
-comparison::ready comparison::prepare(survey& of, const expiry& expired, instant now) {
+comparison::ready comparison::prepare(survey& of, const expiry& expired) {
   using about = question::about;
   question& asked = of.asked;
   const object_table::entry* const mine = shared_.ledger.objects().find(asked.object);
   if (!mine || !mine->state) return asked.tells == about::events ? ready::yes : ready::never;
-  if (asked.tells == about::sum && shared_.ledger.outdated(asked.object, now)) {
-    run_->about[asked.object].fresh =
-        mine->state->blank();  // peers may have forgotten removals that it lacks
-    asked = {.object = asked.object};
-    return ready::yes;
-  }
-  if (asked.tells == about::events && (asked.at != cursor() || asked.open || run_->about[asked.object].fresh))
-    return ready::yes;
+  if (asked.tells == about::events && (asked.at != cursor() || asked.open)) return ready::yes;
   const auto unseen = asked.tells == about::pieces ? copies_.unseen(asked.object) : std::nullopt;
   if (asked.tells == about::pieces && !unseen) return ready::not_yet;
   const object::turn state = mine->state->try_turn();
@@ -414,20 +430,7 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
   known.lacks.merge(found.lacks);
   if (found.has != piece::extent::none) known.busy_since = instant::max();
   if (found.has == piece::extent::none && skip_if_stuck(found.object, now)) return;
-  if (!found.departed.empty()) known.departed = std::move(found.departed);
-  if (known.fresh) {
-    for (const bytes& part : found.parts) {
-      try {
-        known.refused |= !known.fresh->private_turn()
-                              ->merge({known.fresh->decode(part, shared_.options.wire)}, 0)
-                              .error.empty();
-      } catch (const decode_error&) {
-        known.refused = true;
-      }
-    }
-  } else {
-    copies_.add(found.object, std::move(found.parts), asked && asked->tells == question::about::events);
-  }
+  copies_.add(found.object, std::move(found.parts), asked && asked->tells == question::about::events);
   advance(asked ? *asked : question{.object = found.object}, &found);
 }
 
@@ -490,8 +493,6 @@ void comparison::finish(instant now) {
     if (done.all && !entry.complete()) done.about[key];
   }
   for (auto& [key, found] : done.about) {
-    const bool refused = found.refused || copies_.refused(key);
-    if (found.fresh && !refused && mine.replace(key, *found.fresh, told.minus(found.lacks), now)) continue;
     const object_table::entry* const entry = mine.objects().find(key);
     if (entry && entry->lacks_all) continue;
     const causal_context before = entry ? entry->lacks : causal_context();
@@ -499,7 +500,7 @@ void comparison::finish(instant now) {
     const bool doubted = before.contains(ended_early);
     if (doubted) missing = missing.minus(only_doubt());
     // A later batch that the object lacks may have replaced something that this node was still to read.
-    const bool in_vain = refused || found.fresh || !told.covers(missing);
+    const bool in_vain = copies_.refused(key) || !told.covers(missing);
     const causal_context& theirs = in_vain ? told : found.lacks;
     causal_context lacks = missing.minus(told.minus(theirs));
     lacks.merge(theirs.intersection(fresh));
@@ -509,7 +510,6 @@ void comparison::finish(instant now) {
     if (doubted ? !repaired && now - entry->since < longest_doubt
                 : !fresh.empty() && found.lacks.contains(ended_early))
       lacks.insert(ended_early);
-    mine.learn(key, std::move(found.departed), now);
     if (lacks != before) mine.set_lacks(key, std::move(lacks), now);
   }
   copies_.clear(true);

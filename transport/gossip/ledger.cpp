@@ -48,12 +48,6 @@ const bytes* ledger::find(dot batch) const {
   return made == unconfirmed_.end() ? log_.find(batch.by, batch.counter) : &made->body;
 }
 
-causal_context ledger::all_batches() const {
-  causal_context all = objects_.all_batches();
-  for (const unconfirmed_batch& each : unconfirmed_) all.insert(each.name);
-  return all;
-}
-
 void ledger::become(replica fresh, instant now) {
   assert(fresh.id() != self().id() && "the numbers of batches begin again, so the id must be new");
   flush(now);
@@ -145,46 +139,6 @@ void ledger::set_lacks(const object_key& key, causal_context lacks, instant now)
   objects_.set_lacks(key, lacks.minus(recalled), now);
 }
 
-bool ledger::outdated(const object_key& key, instant now) const {
-  const object_table::entry* const entry = objects_.find(key);
-  if (!entry || !entry->state) return false;
-  const bool lacks_batches = entry->lacks.intervals() > (entry->lacks.contains(ended_early) ? 1 : 0);
-  return lacks_batches && now - entry->since >= keep_removals();
-}
-
-object::progress ledger::prepare_hash(instant now) const {
-  if (std::ranges::any_of(objects_.incomplete(), [&](const object_key& key) { return outdated(key, now); }))
-    return object::progress::changed;
-  return objects_.prepare_hash(expired());
-}
-
-bool ledger::replace(const object_key& key, object& fresh, const causal_context& held, instant now) {
-  const object_table::entry* const mine = objects_.find(key);
-  if (!mine || !mine->state) return key.era != objects_.era(key.name);  // true if it was erased meanwhile
-  const std::shared_ptr<object> state = mine->state;
-  const object::turn locked = sealed_turn(state, now);
-  if (!locked) return false;
-  const causal_context others = all_batches().minus(held);
-  const causal_context recalled = recall(key, others, most_recalled, [&](delta_parts& parts) {
-    try {
-      while (parts.decode_next(fresh, options_.wire)) {
-      }
-    } catch (const decode_error&) {
-      return false;
-    }
-    const object::merged result = fresh.private_turn()->merge(std::move(parts.decoded), 0);
-    return result.collision.empty() && result.error.empty();
-  });
-  if (!recalled.covers(others)) return false;
-  objects_.changed(key);
-  objects_.strayed(key);
-  if (recorder_) recorder_->copied();
-  objects_.set_lacks(key, {}, now);
-  locked->replace(fresh);
-  objects_.ending().note(state, *locked);
-  return true;
-}
-
 gossip::claims ledger::claims() const {
   gossip::claims found;
   found.strays = objects_.strays();
@@ -252,7 +206,7 @@ duration ledger::keep_removals() const {
 }
 
 expiry ledger::expired(std::uint64_t wall) const {
-  expiry result{[this](replica_id by) { return foldable(by); }};
+  expiry result;
   const std::uint64_t step = expiry_step(keep_removals());
   result.tombstones_before = timestamp::from_milliseconds((wall - std::min(wall, 4 * step)) / step * step);
   // Nodes have different pauses, so that one of them removes the tombstones before the others try.
@@ -305,11 +259,10 @@ void ledger::expire(std::uint64_t agreed, instant now) {
   // The parts of a checkpoint lack the entries in the notes, so it has to save these notes, too.
   const bool saving = recorder_ && recorder_->running();
   for (const std::shared_ptr<object>& each : objects_.opened()) {
-    objects_.learn(each->key(), {}, now);
     const object::turn locked = each->try_turn();
     if (!locked) continue;  // nothing of this is urgent
     if (!saving) locked->confirm_endings(agreed);
-    if (locked->fold(due, keep_removals(), now)) touched(each, now);
+    if (locked->fold(due, now)) touched(each, now);
   }
 }
 

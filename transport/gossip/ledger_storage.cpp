@@ -21,7 +21,6 @@ void ledger::load(instant now) {
   for (auto& [object, parts] : found.objects) {
     object_table::entry entry{.lacks = std::move(object.lacks),
                               .lacks_all = object.lacks_all,
-                              .departed = std::move(object.departed),
                               .ended = std::move(found.ended[object.key])};
     for (auto each = parts.begin(); each != parts.end();) {
       set_aside_delta delta{{}, each->batch};
@@ -129,7 +128,7 @@ void ledger::checkpoint(instant now) {
     for (const auto& [origin, each] : folded_) vector.push_back({origin, each.sequence, each.until});
     recorder_->begin(std::move(vector));
   }
-  if (recorder_->proceed([&](const auto& state) { return sealed_turn(state, now); }, now))
+  if (recorder_->proceed([&](const auto& state) { return sealed_turn(state, now); }))
     recorder_->finish(self().time().last());
 }
 

@@ -206,14 +206,9 @@ void object_state::restore(const ended_note& note) {
   ++version_;
 }
 
-bool object_state::fold(const expiry& expired, duration after, instant now) {
+bool object_state::fold(const expiry& expired, instant now) {
   assert(arriving_.empty() && "nobody may see half a delta");
   state_.forget_tombstones(expired.tombstones_before);
-  const auto due = departed_.settle(departed_from(state_, expired.gone), after, now);
-  if (!due.empty()) {
-    state_.forget_writers([&](replica_id by) { return std::ranges::binary_search(due, by); });
-    ++version_;
-  }
   if (now < collect_at_) return false;
   collect_at_ = now + expired.collect_every;
   const bool first = !has_pending();
@@ -227,15 +222,6 @@ bool object_state::fold(const expiry& expired, duration after, instant now) {
   pending_.add(*removed);
   listeners_.complete();
   return first;
-}
-
-std::vector<departure> object_state::departures(std::size_t most, instant now) const {
-  return departed_.tell(most, now);
-}
-
-void object_state::learn(const std::vector<departure>& departures, instant now) {
-  if (!departures.empty())
-    departed_.learn(departures, departed_from(state_, [](replica_id) { return true; }), now);
 }
 
 }  // namespace hearsay::gossip

@@ -116,7 +116,6 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
       postpone(key, std::move(each), std::move(*refused), now);
   }
   endings_.note(slot.state);
-  learn(key, {}, now);
   if (!slot.lacks.empty()) {
     slot.since = now;
     incomplete_.insert(key);
@@ -502,16 +501,6 @@ object_table::taken object_table::take_parts(const object_key& key, delta_parts&
   }
   const auto refused = merge_or_refuse(at, parts, time, now, {.stray = true});
   return !refused ? taken::merged : refused->reason == obstacle::busy ? taken::busy : taken::refused;
-}
-
-void object_table::learn(const object_key& key, std::vector<departure> departed, instant now) {
-  const auto at = objects_.find(key);
-  if (at == objects_.end()) return;
-  entry& slot = at->second;
-  if (!departed.empty()) slot.departed = std::move(departed);
-  if (!slot.state || slot.departed.empty()) return;
-  if (const object::turn locked = slot.state->try_turn())
-    locked->learn(std::exchange(slot.departed, {}), now);
 }
 
 void object_table::doubt(const object_key& key, instant now) {

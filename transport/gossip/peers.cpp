@@ -56,7 +56,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.rtt = {};
     remote.shortest_trip = duration::max();
     remote.sent = {};
-    remote.agreed = 0;
+    remote.agreed = remote.clock = 0;
     remote.demoted_until = {};
     by_id_[id] = &remote;
     deck_.clear();

@@ -8,8 +8,6 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr std::size_t saved_departures = 1024;  // saved with an object
-
 // Encodes the next part of an object. An element that cannot be encoded never reached a peer, and is left
 // out.
 std::optional<bytes> next_part(const object& type, const object::content& state, cursor& at,
@@ -193,14 +191,14 @@ void recorder::stray(dot batch) {
   strays_.push_back({at, at + '\0'});
 }
 
-bool recorder::proceed(const locker& lock, instant now) {
+bool recorder::proceed(const locker& lock) {
   if (run_->last_write > confirmed()) return false;
-  if (!run_->left.empty()) write_parts(lock, now);
+  if (!run_->left.empty()) write_parts(lock);
   return run_->left.empty();
 }
 
 // Writes about `chunk_bytes`, which can be a part of an object or several objects.
-void recorder::write_parts(const locker& lock, instant now) {
+void recorder::write_parts(const locker& lock) {
   checkpoint& run = *run_;
   storage_write changes;
   std::size_t size = 0;
@@ -236,9 +234,8 @@ void recorder::write_parts(const locker& lock, instant now) {
       }
       run.headers.push_back(
           {key(record_kind::object, run.current.number),
-           wire::encode(saved_object{which, objects_.type_name(which.type), entry->lacks, entry->lacks_all,
-                                     state ? state->departures(saved_departures, now) : entry->departed,
-                                     run.parts})});
+           wire::encode(saved_object{
+               which, objects_.type_name(which.type), entry->lacks, entry->lacks_all, {}, run.parts})});
       if (const auto ended = state ? state->endings() : entry->ended; !ended.empty())
         run.headers.push_back({key(record_kind::ended, run.current.number), wire::encode(ended)});
     } else if (const std::uint64_t number = std::exchange(run.current, {}).number; number != 0) {

@@ -153,7 +153,7 @@ void rounds::begin_contact(instant now) {
   --contacts_left_;
   digest body = digest_for(*to, wishes_of(shared_.options.mode), now);
   body.states = audit_.take(now);
-  if (next_clock_ <= now) {
+  if (next_clock_ <= now || body.states) {  // see `peer::hashes_differently`
     body.time = shared_.ledger.self().time().wall();
     next_clock_ = now + clock_pause;
   }

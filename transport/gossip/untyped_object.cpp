@@ -38,16 +38,6 @@ void untyped_object::release() noexcept {
   unlock_mutex(state_lock);
 }
 
-void untyped_object::replace(const object& with) {
-  assert(with.key().type == key_.type);
-  auto& other = const_cast<untyped_object&>(static_cast<const untyped_object&>(with));
-  turn held = other.private_turn();
-  other.begin_use();
-  const value_ptr fresh = other.state_.copy();
-  held.reset();
-  restart(*fresh);
-}
-
 void untyped_object::after_update(std::exception_ptr& failure) {
   constexpr std::size_t most_encoded = 8;  // deltas that wait for a flush
   if (updating_ != 0) return;              // the outer update is not whole yet
@@ -96,7 +86,6 @@ void untyped_object::erase(std::uint64_t era, std::optional<own_updates> own) {
       kept->keep_written_by(own->writer);
     }
     pending_ = {};
-    departed_ = {};
     restart(*kept);
     add_all_to_pending();
   });

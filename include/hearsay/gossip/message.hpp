@@ -293,7 +293,7 @@ struct piece {
   bool open = true;            ///< whether the sender has opened the object, so that `next` refers to a state
   std::vector<std::uint32_t> unequal{};  ///< the pieces in the question that differ in too much
   causal_context lacks{};                ///< the batches that the sender lacks of the object
-  std::vector<departure> departed{};     ///< departed writers that the sender will forget
+  std::vector<departure> departed{};     ///< empty, except from version 0.2
 
   /// For cereal.
   template <class Archive>

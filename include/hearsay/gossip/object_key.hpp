@@ -64,7 +64,8 @@ std::string_view to_string(kind which) noexcept;
 /// The size of an array that is indexed by `kind`.
 inline constexpr std::size_t kinds = 14;
 
-/// A departed writer of an object. See `departed_writers`.
+/// A writer that a node of version 0.2 is going to forget. Later nodes forget no writer, so they write empty
+/// lists of these, and ignore what they read.
 struct departure {
   replica_id who;            ///< the writer
   std::uint64_t age_ms = 0;  ///< for how many milliseconds it has been departed

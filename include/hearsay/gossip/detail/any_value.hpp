@@ -29,7 +29,6 @@ class any_value : public object::decoded {
  public:
   /// The facts about a type that the engine needs.
   struct traits {
-    bool causal;      ///< see `detail::causal_type`
     bool tombstones;  ///< see `keeps_tombstones`
   };
 
@@ -61,7 +60,6 @@ class any_value : public object::decoded {
                     any_value& result) const = 0;
   virtual void take_removals(any_value& result) = 0;
 
-  virtual summary summary_of(const range& within, const summary_key& key) const = 0;
   virtual summary summary_of(cursor& at, const range& within, const summary_key& key) const = 0;
   virtual void add_events(cursor& at, causal_context& to) const = 0;
   virtual void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to,
@@ -76,8 +74,6 @@ class any_value : public object::decoded {
   /// The size in memory, for a type with deadlines. It is 0 for other types.
   virtual std::size_t memory() const = 0;
 
-  virtual void for_each_writer(hearsay::detail::function_ref<void(replica_id, bool alive)> f) const = 0;
-  virtual void forget_writers(hearsay::detail::function_ref<bool(replica_id)> gone) = 0;
   /// Keeps only the events of one writer.
   virtual void keep_written_by(replica_id writer) = 0;
   virtual void forget_tombstones(timestamp before) = 0;
@@ -94,7 +90,7 @@ class value_of final : public any_value {
   [[gnu::noinline]] static void set(any_value& to, T&& from) { typed(to) = std::move(from); }
 
   value_ptr blank() const override { return value_ptr(new value_of); }
-  traits type() const override { return {hearsay::detail::causal_type<T>, keeps_tombstones<T>}; }
+  traits type() const override { return {keeps_tombstones<T>}; }
   const void* address() const override { return &value; }
   void assign(const any_value& other) override { set(*this, T(typed(other))); }
   void move_from(any_value& other) override { set(*this, std::move(typed(other))); }
@@ -118,9 +114,6 @@ class value_of final : public any_value {
   }
   void take_removals(any_value& result) override { set(result, hearsay::take_removals(value)); }
 
-  summary summary_of(const range& within, const summary_key& key) const override {
-    return hearsay::summary_of(value, within, key);
-  }
   summary summary_of(cursor& at, const range& within, const summary_key& key) const override {
     return hearsay::summary_of(value, at, within, key);
   }
@@ -155,12 +148,6 @@ class value_of final : public any_value {
     return 0;
   }
 
-  void for_each_writer(hearsay::detail::function_ref<void(replica_id, bool)> f) const override {
-    hearsay::for_each_writer(value, f);
-  }
-  void forget_writers(hearsay::detail::function_ref<bool(replica_id)> gone) override {
-    hearsay::forget_writers(value, gone);
-  }
   void keep_written_by(replica_id writer) override { set(*this, hearsay::written_by(value, writer)); }
   void forget_tombstones(timestamp before) override { hearsay::forget_tombstones(value, before); }
   void collect(any_value& result) override { set(result, hearsay::collect(value)); }

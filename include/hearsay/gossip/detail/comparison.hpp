@@ -36,6 +36,9 @@ class comparison {
   /// Begins a comparison with a peer that has more batches, or the same ones. Throws `decode_error` if the
   /// offer is malformed.
   void on_offer(const peer& from, const offer& body, instant now);
+  /// True if different hashes of this peer are a reason for a comparison now. With a peer that
+  /// `hashes_differently`, that is so once a minute.
+  bool follows_audit(const peer& of, instant now);
   /// Begins a comparison with a peer, unless there is one.
   void compare(const peer& with, instant now) {
     if (!run_ || !run_->all) begin(with.id, true, now);
@@ -63,13 +66,10 @@ class comparison {
   };
   // What this node has learned about an object, apart from its parts.
   struct notes {
-    std::unique_ptr<object> fresh{};      // receives all parts if the object is outdated
-    std::vector<departure> departed{};    // see `object::content::learn`
     causal_context lacks{};               // the batches that the peer lacks
     std::vector<strips> unasked{};        // halves of questions whose answers were too large
     unsigned splits = 0;                  // of such questions
     instant busy_since = instant::max();  // at this node or at the peer
-    bool refused = false;                 // `fresh` could not merge a part
   };
   // A question while this node adds what it has of the object, in steps.
   struct survey {
@@ -117,7 +117,7 @@ class comparison {
   std::size_t shorten(question& asked);
   std::optional<question> next_question(draft& next);
   enum class ready : std::uint8_t { yes, not_yet, busy, never };
-  ready prepare(survey& of, const expiry& expired, instant now);
+  ready prepare(survey& of, const expiry& expired);
   void take(piece& found, const question* asked, replica_id from, instant now);
   void advance(const question& asked, const piece* found);
   bool split(const question& asked);
@@ -137,6 +137,7 @@ class comparison {
   std::size_t incomplete_ = 0;  // number of incomplete objects at the last tick
   duration repair_pause_{0};
   instant repair_at_{0};
+  instant next_old_audit_{0};  // see `follows_audit`
 };
 
 }  // namespace hearsay::gossip

@@ -27,6 +27,9 @@
 
 namespace hearsay::gossip {
 
+/// A predicate on writers.
+using writer_test = std::function<bool(replica_id)>;
+
 /// The state of a node that must survive a restart: its replica, its objects, its version vector and its log
 /// of recent batches. They have one invariant:
 ///
@@ -141,20 +144,10 @@ class ledger {
 
   /// See `object_table::take_parts`.
   object_table::taken take_parts(const object_key& key, delta_parts& parts, instant now);
-  /// See `object_table::learn`.
-  void learn(const object_key& key, std::vector<departure> departed, instant now) {
-    objects_.learn(key, std::move(departed), now);
-  }
   /// See `object_table::name_type`.
   void name_type(std::uint32_t tag, std::string name) { objects_.name_type(tag, std::move(name)); }
   /// Sets which batches an object lacks, after a peer has sent it. Applies those that are in the log.
   void set_lacks(const object_key& key, causal_context lacks, instant now);
-  /// True if an object was incomplete for so long that peers may have forgotten removals which it lacks. Its
-  /// state must then be replaced by a peer's state instead of merged with it.
-  bool outdated(const object_key& key, instant now) const;
-  /// Replaces the state of an object by `fresh`, a copy from a peer. `held` are the batches that the copy
-  /// contains. All others must be in the log. If they are not, returns false and leaves the object unchanged.
-  bool replace(const object_key& key, object& fresh, const causal_context& held, instant now);
   /// What a peer can claim after it has copied all objects from here.
   gossip::claims claims() const;
   /// Accepts batches after those in `vector`, too, since the objects in between are being copied. Peers do
@@ -224,9 +217,8 @@ class ledger {
   const recent_changes& recent(instant now);
   /// How long a change counts as recent.
   duration window() const;
-  /// See `object_table::prepare_hash`. Returns `changed` while an object is `outdated`, because a peer that
-  /// compared its objects would take the elements that it has removed for new ones.
-  object::progress prepare_hash(instant now) const;
+  /// See `object_table::prepare_hash`.
+  object::progress prepare_hash() const { return objects_.prepare_hash(expired()); }
   /// See `object_table::hash`.
   std::optional<std::uint64_t> hash() const { return objects_.hash(expired()); }
 
@@ -257,8 +249,6 @@ class ledger {
   void tell_correction(timestamp last);
   /// A batch that is in the log, or unconfirmed. Null if there is none.
   const bytes* find(dot batch) const;
-  /// All batches that are in the objects.
-  causal_context all_batches() const;
   own_updates own_deltas(const std::shared_ptr<object>& of, instant now);
   /// Calls `take(parts)` for the delta of an object in each of these batches and trains, as far as the log
   /// has them whole, and at most `most` times. Returns the batches for which it has returned true.

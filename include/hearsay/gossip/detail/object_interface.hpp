@@ -97,8 +97,6 @@ class object {
     virtual bool empty() const = 0;
     /// True if the state contains updates that wait for a flush.
     virtual bool has_pending() const = 0;
-    /// Replaces the state by that of another object of the same type. Updates that wait for a flush remain.
-    virtual void replace(const object& with) = 0;
     /// The next part of the state without the events in `seen`; see `hearsay::part`. Null if `seen` covers
     /// it. The part does not show that entries have ended whose deadline may be after the time `wall`.
     virtual std::unique_ptr<decoded> part(cursor& at, std::size_t max_bytes, const causal_context& seen = {},
@@ -147,15 +145,9 @@ class object {
     virtual void restore(const ended_note& note) = 0;
     /// @}
 
-    /// Removes writers from the state: those that had no live events, and for which `expired.gone` was true,
-    /// at every call for the time `after`. Also removes expired tombstones. O(w log n) for w writers, and
-    /// O(state) if there are tombstones. Returns true if this has made the first update since the last flush.
-    virtual bool fold(const expiry& expired, duration after, instant now) = 0;
-    /// Returns at most `most` of the writers that `fold` will remove, and how long they have met its
-    /// conditions. A node that copies the object continues to count from there.
-    virtual std::vector<departure> departures(std::size_t most, instant now) const = 0;
-    /// Takes over the `departures` of another node.
-    virtual void learn(const std::vector<departure>& departed, instant now) = 0;
+    /// Removes expired tombstones. O(state) if there are any. Returns true if this has made the first update
+    /// since the last flush.
+    virtual bool fold(const expiry& expired, instant now) = 0;
 
     /// Ends the turn. The guard calls this.
     virtual void release() noexcept = 0;

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include <hearsay/gossip/detail/any_value.hpp>
-#include <hearsay/gossip/detail/departed.hpp>
 #include <hearsay/gossip/detail/ended_entries.hpp>
 #include <hearsay/gossip/detail/listeners.hpp>
 #include <hearsay/gossip/detail/object_interface.hpp>
@@ -48,7 +47,6 @@ class object_state : public object::content {
   std::list<std::shared_ptr<object::decoded>> arriving_;  // parts of deltas that are not merged yet
   merged outcome_;                                        // since the engine last asked
   inboxes listeners_;
-  departed_writers departed_;
 
  private:
   merged merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget) override;
@@ -78,9 +76,7 @@ class object_state : public object::content {
   std::vector<ended_note> endings() const override;
   void restore(const ended_note& note) override;
 
-  bool fold(const expiry& expired, duration after, instant now) override;
-  std::vector<departure> departures(std::size_t most, instant now) const override;
-  void learn(const std::vector<departure>& departures, instant now) override;
+  bool fold(const expiry& expired, instant now) override;
 
   // Calls `make(changes)`, which changes the state for another node or for a deadline.
   void change(hearsay::detail::function_ref<void(any_value&)> make);

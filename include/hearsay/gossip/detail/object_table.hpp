@@ -43,8 +43,7 @@ class object_table {
     bool lacks_all = false;
     std::uint64_t opened = 0;  ///< when the program opened the object, by the wall clock in milliseconds
     bool announced = false;    ///< true if this node has sent the name of the type to its peers
-    std::vector<departure> departed{};  ///< for `object::content::learn`, until the object is open and free
-    std::vector<ended_note> ended{};    ///< from the storage, until the program opens the object
+    std::vector<ended_note> ended{};  ///< from the storage, until the program opens the object
     /// With `ended_early` in `lacks`: the batches that a peer must have to repair the object.
     causal_context doubted{};
     bool merging = false;  ///< true while the object has parts that it has not merged yet
@@ -130,8 +129,6 @@ class object_table {
   };
   /// Hands such parts to their object. They stay in `parts` if the object is busy.
   taken take_parts(const object_key& key, delta_parts& parts, clock& time, instant now);
-  /// Hands the departed writers of a peer to an object, or keeps them for it. See `object::content::learn`.
-  void learn(const object_key& key, std::vector<departure> departed, instant now);
   /// Notes that an object may lack entries which a wrong clock has ended; see `ended_early`.
   void doubt(const object_key& key, instant now);
   /// The objects whose entries have deadlines.

@@ -46,6 +46,10 @@ struct peer {
   std::uint64_t requested = 0;  ///< the sequence of this node after which it last requested batches
   std::optional<instant> last_digest{};  ///< when its last digest arrived
   std::uint64_t clock = 0;  ///< a time in milliseconds that its clock and this node's had both passed
+
+  /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
+  /// it has forgotten out of its hashes, so these can differ although a comparison finds nothing.
+  bool hashes_differently() const { return clock == 0; }
 };
 
 /// The known peers, and the shuffled deck of neighbours from which rounds draw them. Each neighbour is drawn

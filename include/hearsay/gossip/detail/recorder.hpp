@@ -52,7 +52,7 @@ class recorder {
     std::string type_name;            ///< the name of its type
     causal_context lacks;             ///< see `object_table::entry`
     bool lacks_all = false;           ///< likewise
-    std::vector<departure> departed;  ///< see `object::content::departures`
+    std::vector<departure> departed;  ///< empty, except from version 0.2
     std::uint32_t parts = 0;          ///< how many parts there are
 
     /// For cereal.
@@ -116,7 +116,7 @@ class recorder {
   using locker = std::function<object::turn(const std::shared_ptr<object>&)>;
   /// Writes the next parts, unless the storage is still busy with the last ones. Returns true when only
   /// `finish` is left to do.
-  bool proceed(const locker& lock, instant now);
+  bool proceed(const locker& lock);
   /// Ends a checkpoint.
   void finish(timestamp last);
 
@@ -155,7 +155,7 @@ class recorder {
     std::uint64_t last_write = 0;
   };
 
-  void write_parts(const locker& lock, instant now);
+  void write_parts(const locker& lock);
   std::uint64_t write(storage_write changes);
 
   const options& limits_;

@@ -2,9 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
-#include <vector>
 
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -12,9 +10,6 @@
 namespace hearsay::gossip {
 
 class any_value;
-
-/// A predicate on writers. An empty function matches nobody.
-using writer_test = std::function<bool(replica_id)>;
 
 /// The secret of hashes that no other cluster compares.
 inline const summary_key& plain_key() {
@@ -24,15 +19,11 @@ inline const summary_key& plain_key() {
 
 /// What nodes remove from objects, each at its own time, so that hashes leave it out.
 struct expiry {
-  writer_test gone{};             ///< writers without live events for which this is true
-  timestamp tombstones_before{};  ///< tombstones that were written earlier
+  timestamp tombstones_before{};                             ///< tombstones that were written earlier
   deadline endings_before = deadline::from_milliseconds(0);  ///< entries with an earlier deadline
   duration collect_every{0};                                 ///< the pause between calls of hearsay::collect
   const summary_key* key = &plain_key();                     ///< the secret of the cluster, for hashes
 };
-
-/// The writers without live events for which `gone` is true, in ascending order.
-std::vector<replica_id> departed_from(const any_value& state, const writer_test& gone);
 
 /// The hash of a state without what has expired, made in steps. Equal states have equal hashes.
 class state_hash {
@@ -57,7 +48,6 @@ class state_hash {
     const summary_key* key = nullptr;
     timestamp tombstones_from{};
     deadline endings_from{};
-    std::vector<replica_id> without{};  // writers
 
     bool operator==(const terms&) const = default;
   };

@@ -85,7 +85,6 @@ class untyped_object : public object, protected object_state, private object::up
   std::size_t updating_ = 0;  // how many updates are running within each other
 
  private:
-  void replace(const object& with) override;
   void release() noexcept override;
   const tied_objects& ties() const override;
   std::unique_ptr<taken_updates> take() override;
