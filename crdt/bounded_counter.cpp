@@ -62,6 +62,14 @@ std::uint64_t bounded_counter::rights(replica_id of) const noexcept {
   return static_cast<std::uint64_t>(std::min(balance_of(of).left(), detail::max_sum));
 }
 
+std::set<replica_id> bounded_counter::holders() const {
+  std::set<replica_id> all;
+  for (const auto& each : sums_.up) all.insert(each.key);
+  for (const auto& each : transfers_) all.insert(each.key.to);
+  std::erase_if(all, [this](replica_id who) { return rights(who) == 0; });
+  return all;
+}
+
 std::uint64_t bounded_counter::value() const {
   if (total() > detail::max_sum) throw std::overflow_error(overflow_message);
   return static_cast<std::uint64_t>(total());

@@ -13,6 +13,8 @@
 namespace hearsay::detail {
 namespace {
 
+constexpr std::uint64_t odd = 0x9e37'79b9'7f4a'7c15;  // spreads small numbers over all bits
+
 std::int64_t checked(dot_sums::total value) {
   if (value < std::numeric_limits<std::int64_t>::min() || value > std::numeric_limits<std::int64_t>::max())
     throw std::overflow_error("hearsay: the value of a counter does not fit into 64 bits");
@@ -106,8 +108,7 @@ bool dot_sums::live() const noexcept {
 }
 
 std::uint64_t dot_sums::dots() const noexcept {
-  constexpr std::uint64_t odd = 0x9e37'79b9'7f4a'7c15;  // so that no rise looks like a lost dot
-  std::uint64_t all = size();
+  std::uint64_t all = size();  // `odd` sees to it that no rise looks like a lost dot
   for_each([&](dot, const tally& each) {
     all -= odd * (each.up + 3 * each.down + 5 * each.erased_up + 7 * each.erased_down);
   });
@@ -129,13 +130,18 @@ void dot_sums::weaken(replica_id by, interval run, leaf, leaf theirs, causal_con
   if (mine.join(*theirs) && changes != nullptr) changes->insert(by, run);
 }
 
-void dot_sums::collect(causal_context& removed) {
+void dot_sums::collect(causal_context& removed, collection& how) {
+  constexpr std::size_t tombstone_bytes = 126;  // with its key and its entries in the indexes
   std::vector<dot> old;
   for_each([&](dot which, const tally& each) {
     if (!each.erased()) return;
+    if (how.finished && how.finished(which.by)) return old.push_back(which);
+    // A saved age must not count for a sum that has risen since, and was erased again.
+    const std::uint64_t name = ((which.counter * odd + each.up) * odd + each.down) * 2 + 1;
     tally& mine = *find(which);
-    mine.age = std::min<std::uint8_t>(mine.age + 1, calls_to_stay);
-    if (mine.age == calls_to_stay) old.push_back(which);
+    mine.age = how.age(which.by, {name, name}, mine.age);
+    if (how.by_age && mine.age == calls_to_stay) return old.push_back(which);
+    how.kept_bytes += tombstone_bytes;
   });
   for (const dot which : old) {
     removed.insert(which);

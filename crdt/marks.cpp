@@ -115,8 +115,8 @@ marks marks::write(replica& by, const text_contents& in, const marked_span& span
   return report(*this, std::move(delta));
 }
 
-void detail::dot_marks::collect(text& in, causal_context& removed) {
-  if (empty() || causal_access::store(in).empty()) return;
+void detail::dot_marks::collect(text& in, causal_context& removed, collection& how) {
+  if ((!how.by_age && how.earlier == nullptr) || empty() || causal_access::store(in).empty()) return;
   text_tree& tree = causal_access::store(in).tree();
   std::vector<dot> over;
   for (const auto& [name, writes] : locate(*this, in)) {
@@ -127,9 +127,10 @@ void detail::dot_marks::collect(text& in, causal_context& removed) {
       };
       if (marks_there(each) || std::ranges::any_of(writes, marks_there)) {
         each.write->idle = 0;
-      } else if (++each.write->idle >= calls_to_stay) {
-        over.push_back(each.event);
+        continue;
       }
+      each.write->idle = how.age(each.event.by, {each.event.counter, each.event.counter}, each.write->idle);
+      if (how.by_age && each.write->idle == calls_to_stay) over.push_back(each.event);
     }
   }
   for (const dot event : over) {

@@ -329,12 +329,25 @@ void text_tree::erase(replica_id by, interval counters) {
   }
 }
 
+constexpr std::size_t tombstone_bytes = 127;  // of a run, with its entries in the indexes
+
 void text_tree::keep(dot which) {
   if (const auto x = find(which); x != no_slot)
     pieces_[x].age = std::min<std::uint8_t>(pieces_[x].age, calls_to_stay - 2);
 }
 
-void text_tree::collect(causal_context& removed) {
+void text_tree::collect(causal_context& removed, collection& how) {
+  const auto grow_older = [&](text_piece& piece) {
+    piece.age = how.age(piece.first.by, {piece.first.counter, piece.last()}, piece.age);
+  };
+  if (!how.by_age) {
+    for (auto x = by_dot_.next(0); x != no_slot; x = by_dot_.next(x)) {
+      if (pieces_[x].is_text()) continue;
+      grow_older(pieces_[x]);
+      how.kept_bytes += tombstone_bytes;
+    }
+    return;
+  }
   const auto can_go = [&](slot_number x) {
     const auto& piece = pieces_[x];
     return piece.age == calls_to_stay && piece.children[0] == no_slot && piece.children[1] == no_slot;
@@ -353,7 +366,7 @@ void text_tree::collect(causal_context& removed) {
   std::vector<slot_number> old;
   for (auto x = by_dot_.back(); x != 0; x = by_dot_.previous(x)) {
     if (pieces_[x].is_text()) continue;
-    pieces_[x].age = std::min<std::uint8_t>(pieces_[x].age + 1, calls_to_stay);
+    grow_older(pieces_[x]);
     if (can_go(x)) old.push_back(x);
   }
   const auto take = [&](slot_number x) {

@@ -76,6 +76,15 @@ TEST_CASE("the golden messages", "[golden]") {
       .number = 7, .answers = 300, .claims = {{{{a, 4}}, {{b, 5}}, 6}}, .pieces = {part}, .until = visits};
   chunk.check = checksum(chunk);
   is_message(file, "chunk", chunk);
+  gossip::batch with_receipt = batch;
+  with_receipt.deltas.back().receipt = lacks;
+  is_line(file, "batch with a receipt", gossip::encode_batch(with_receipt, {b, 300}));
+  is_message(file, "offer of a turn", gossip::offer{{}, true});
+  sum.receipts = {300, {a, 5}};
+  is_message(file, "fetch of receipts", gossip::fetch{.questions = {sum}, .receipts = true, .checked = 3});
+  gossip::chunk page{.pieces = {{.object = visits, .receipts = {{lacks, {b, 1}}}}}};
+  page.check = checksum(page);
+  is_message(file, "chunk with receipts", page);
   is_message(file, "ahead", gossip::ahead{3'600'000});
   is_message(file, "presence", gossip::presence{{{300, b, 5, delta}, {300, a, 6, std::nullopt}}});
   is_message(file, "ping", membership::ping{.number = 300, .doubted = {65536}, .endpoint = "x"});

@@ -117,7 +117,7 @@ TEST_CASE("erased keys and characters expire, with and without members") {
   }
 }
 
-TEST_CASE("an idle cluster compares no objects for a day, and few when it forgets a writer", "[long]") {
+TEST_CASE("an idle cluster compares no objects for a day, and few when it forgets a member", "[long]") {
   nodes all(4);
   for (std::size_t i = 0; i < 4; ++i) {
     all.put(i, static_cast<int>(i));
@@ -136,13 +136,12 @@ TEST_CASE("an idle cluster compares no objects for a day, and few when it forget
   all.run_for(2h);  // the members forget the dead one at different times, and compare hashes for that
   CHECK(questions() - before <= 12);
   CHECK(all.map_of(0)->read(metrics_of<map>).dots == 0);
-  CHECK(all.names_of(0)->read(metrics_of<names>).replicas == 3);
+  CHECK(all.names_of(0)->read(metrics_of<names>).replicas == 4);
 }
 
-TEST_CASE("a node that was cut off brings back no erased key, unless it was away for longer than agreed") {
+TEST_CASE("a node that was cut off brings back no erased key, even if it was away for longer than agreed") {
   for (const std::size_t with_members : {0u, 2u, 4u}) {
     for (const auto away : {9min, 60min}) {
-      if (with_members == 2 && away > keep) continue;  // these nodes need audits, which a mix does not have
       CAPTURE(with_members, away.count());
       nodes all(with_members, 2'000);  // too small for what the node misses, so it gets whole objects
       for (int key = 0; key < 5; ++key) all.put(0, key);
@@ -161,7 +160,7 @@ TEST_CASE("a node that was cut off brings back no erased key, unless it was away
         CAPTURE(i);
         CHECK(all.agrees(i));
         CHECK(all.has(i, 399));
-        if (away < keep) CHECK_FALSE(all.has(i, 0));
+        CHECK_FALSE(all.has(i, 0));
       }
     }
   }

@@ -28,9 +28,11 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   fmt::print(
       "{} storms, {} failed: {} updates, {} cut updates, {} updates of two objects, {} crashes, {} busy "
       "objects, "
-      "{} erases, {} corrected clocks, {} checked states, {} storms with an excuse\n",
+      "{} erases, {} corrected clocks, {} checked states, {} storms with an excuse\n"
+      "{} storms with absences, {} stops, {} restores, {} tidied states\n",
       all.storms, failures, all.updates, all.cut_updates, all.pairs, all.crashes, all.busy_objects,
-      all.erases, all.corrected_clocks, all.states, all.excused);
+      all.erases, all.corrected_clocks, all.states, all.excused, all.storms_with_absences, all.stops,
+      all.restores, all.tidyings);
   CHECK(failures == 0);
   if (all.storms < 100) return;  // a replay
   CHECK(all.cut_updates > 0);
@@ -40,12 +42,22 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   CHECK(all.crashes > 0);
   CHECK(all.erases > 0);
   CHECK(all.corrected_clocks > 0);
+  CHECK(all.storms_with_absences > all.storms / 3);
+  CHECK(all.stops > 0);
+  CHECK(all.restores > 0);
+  CHECK(all.tidyings > 0);
 }
 
 TEST_CASE("the oracle lets a writer use the dots of erased entries again that had ended", "[oracle]") {
-  sim::oracle oracle;
+  sim::oracle oracle({.absences = false});
   add_objects(oracle);
   CHECK_NOTHROW(oracle.run(2826));
+}
+
+TEST_CASE("a continued writer gives new numbers to the batches that it makes while it loads", "[oracle]") {
+  sim::oracle oracle;
+  add_objects(oracle);
+  CHECK_NOTHROW(oracle.run(3048));
 }
 
 TEST_CASE("the oracle finds a change that is missing from the delta", "[oracle]") {

@@ -22,6 +22,22 @@ std::size_t payload(const piece& made) {
   return size;
 }
 
+// The next `most` intervals.
+receipts_page page_of(const causal_context& receipts, dot from, std::size_t most) {
+  receipts_page page;
+  for (auto next = receipts.next_interval(from); next; next = receipts.next_interval(from)) {
+    const auto [by, dots] = *next;
+    if (most-- == 0) {
+      page.next = {by, dots.lo};
+      break;
+    }
+    page.receipts.insert(by, dots);
+    if (dots.hi + 1 == 0 && by.value + 1 == 0) break;
+    from = dots.hi + 1 == 0 ? dot{{by.value + 1}, 0} : dot{by, dots.hi + 1};
+  }
+  return page;
+}
+
 void check(const fetch& body) {
   const auto falls = [](const question& a, const question& b) { return a.object >= b.object; };
   if (std::ranges::adjacent_find(body.questions, falls) != body.questions.end() ||
@@ -60,11 +76,16 @@ class answers::finding {
     if (!mine || key().type == 0) return true;
     if (!mine->state) {
       for (const ended_note& each : mine->ended) note_ended(each.until);
-      return add_waiting(mine->waiting.all());
+      causal_context receipts;
+      for (const set_aside_delta& each : mine->waiting.all()) {
+        if (asked_.receipts) receipts.merge(each.parts.receipt);
+      }
+      return add_receipts(receipts) || add_waiting(mine->waiting.all());
     }
     const std::shared_ptr<object> type = mine->state;
     const object::turn state = from.sealed_turn(type, now);
     if (!state) return interrupted();
+    if (add_receipts(state->all_receipts())) return true;
     note_ended(state->ended_until());
     const expiry expired = from.expired(wall_);
     if (asked_.tells == question::about::sum) return add_unequal(*type, *state, expired);
@@ -79,7 +100,7 @@ class answers::finding {
     const object_table::entry* const mine = objects.find(key());
     const bool erased = mine && key().type == 0;
     if (!erased && made_.has == piece::extent::some && made_.next.end && made_.parts.empty() &&
-        made_.unequal.empty() && made_.lacks.empty())
+        made_.unequal.empty() && made_.lacks.empty() && !made_.receipts)
       return std::nullopt;
     made_.type_name = objects.type_name(key().type);
     return std::move(made_);
@@ -91,8 +112,20 @@ class answers::finding {
     made_.parts.push_back(std::move(part));
   }
   bool without_parts(piece::extent why) {
-    made_ = {.object = key(), .has = why};
+    made_ = {.object = key(), .has = why, .receipts = std::move(made_.receipts)};
     return true;
+  }
+
+  // Receipts come before the state, so that the state has all that they cover. Returns true if they take
+  // several pages. The asker then repeats its question after the last one.
+  bool add_receipts(const causal_context& all) {
+    const auto request = std::exchange(asked_.receipts, std::nullopt);
+    if (!request) return false;
+    const bool first = request->from.counter == 0;
+    if (first && (all.empty() || hash_of(all) == request->hash)) return false;
+    made_.receipts = page_of(all, request->from, std::min(room_, most_) / receipt_bytes + 1);
+    room_ -= std::min(room_ - 1, encoded_bytes(made_.receipts->receipts));
+    return (!first || made_.receipts->next.counter != 0) && without_parts(piece::extent::none);
   }
 
   // Entries that have ended here, but not for the asker, are in no part. It must get them from another node.
@@ -119,12 +152,12 @@ class answers::finding {
   }
 
   bool add_unequal(const object& type, object::content& state, const expiry& expired) {
-    if (asked_.sum == object::no_content) {  // a new node, for which no hash is needed
-      if (state.empty()) return true;
-    } else {
+    // A state whose tombstones have all expired has the hash of an empty one, but the asker may need them.
+    if (state.empty()) return true;
+    if (asked_.sum != object::no_content) {  // else it is a new node, for which no hash is needed
       state.add_hash(hash_, expired);
       if (!hash_.value()) return false;
-      if (hash_.value() == asked_.sum || hash_.value() == object::no_content) return true;
+      if (hash_.value() == asked_.sum) return true;
     }
     const auto all = state.part(at_, small_object, {}, wall_);
     if (!at_.end) return without_parts(piece::extent::more);
@@ -194,6 +227,10 @@ class answers::draft {
       auto next = next_question();
       if (next && room_ == 0) made.until = done_;
       if (!next || room_ == 0) return true;
+      if (leaves_out(next->object)) {
+        done_ = next->object;
+        return false;
+      }
       current_.emplace(std::move(*next), asked_.time, room_, shared_.options.wire.frame_bytes / 4);
     }
     const object_table& objects = shared_.ledger.objects();
@@ -228,14 +265,24 @@ class answers::draft {
       const auto other = all.upper_bound(std::max(after, done_));
       if (other != all.end() && (last.name.empty() || other->first <= last) &&
           (!listed || other->first < asked_.questions[answered_].object))
-        return question{.object = other->first};
+        return question{.object = other->first,
+                        .receipts = asked_.receipts ? std::optional(receipts_request()) : std::nullopt};
     }
     return listed ? std::optional(std::move(asked_.questions[answered_++])) : std::nullopt;
   }
 
+  // See `fetch::checked`.
+  bool leaves_out(const object_key& key) const {
+    const object_table& objects = shared_.ledger.objects();
+    const object_table::entry* const mine = asked_.checked == 0 ? nullptr : objects.find(key);
+    return mine != nullptr && !mine->state &&
+           (objects.calm_since(asked_.checked) >> stray_group(key.name) & 1) != 0;
+  }
+
   void add(piece found) {
-    room_ -=
-        std::min(room_, piece_overhead + found.object.name.size() + found.type_name.size() + payload(found));
+    const std::size_t names = found.object.name.size() + found.type_name.size();
+    const std::size_t receipts = found.receipts ? encoded_bytes(found.receipts->receipts) : 0;
+    room_ -= std::min(room_, piece_overhead + names + receipts + payload(found));
     made.pieces.push_back(std::move(found));
   }
 

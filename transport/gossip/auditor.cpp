@@ -7,10 +7,21 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration comparison_pause = std::chrono::minutes(1);
+constexpr duration check_pause = std::chrono::minutes(10);
 
 }  // namespace
 
+void auditor::postpone_check(instant now) {
+  const duration pause = shared_.options.audit_interval;
+  if (pause > duration{0} && pause < instant::max() / 4) next_check_ = now + std::max(check_pause, 2 * pause);
+}
+
 void auditor::tick(instant now) {
+  if (next_check_ <= now) {
+    postpone_check(now);
+    if (const peer* const with = shared_.peers.random_peer(shared_.random, now))
+      comparison_.check(*with, now);
+  }
   const bool own = shared_.options.audit_interval > duration{0} && next_ <= now && !ready_;
   if (!own && !asked_) return;
   const object::progress made = shared_.ledger.prepare_hash();
@@ -35,7 +46,9 @@ std::optional<std::uint64_t> auditor::take(instant now) {
   next_ = now + shared_.options.audit_interval;
   const bool current =
       shared_.ledger.prepare_hash() == object::progress::done;  // else an object has changed since
-  return current ? shared_.ledger.hash() : std::nullopt;
+  const auto hash = current ? shared_.ledger.hash() : std::nullopt;
+  if (hash) postpone_check(now);
+  return hash;
 }
 
 void auditor::check(const peer& by, std::uint64_t states, instant now) {

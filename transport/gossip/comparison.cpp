@@ -12,7 +12,6 @@ namespace {
 constexpr unsigned most_tries = 3;             // of a question
 constexpr unsigned most_tries_with_parts = 6;  // which would be lost
 constexpr unsigned most_passes = 5;            // while the peer itself copies objects
-constexpr unsigned most_splits = 8;            // of the questions about an object, until a copy is cheaper
 constexpr duration retry_min = std::chrono::milliseconds(250);
 constexpr duration pull_pause = std::chrono::milliseconds(100);   // between requests for the last batches
 constexpr duration last_wait = std::chrono::seconds(10);          // for these
@@ -20,45 +19,11 @@ constexpr duration busy_wait = std::chrono::seconds(10);          // for an obje
 constexpr duration offer_pause = std::chrono::milliseconds(500);  // between two offers to a peer
 constexpr duration repair_min = std::chrono::milliseconds(100);   // between two repairs
 constexpr duration repair_max = std::chrono::minutes(1);
+constexpr duration hold_time = std::chrono::seconds(10);  // see `hold_back`
+constexpr duration least_hold = std::chrono::seconds(1);
 constexpr duration old_audit_pause = std::chrono::minutes(1);
 // After this time an object no longer lacks `ended_early`, since the entries may be nowhere. Audits go on.
 constexpr duration longest_doubt = std::chrono::minutes(5);
-
-// The events of each writer, from the first to the last one, in pieces that the peer can look at in one step.
-strips first_strips(const causal_context& seen) {
-  strips all;
-  const std::uint64_t most =
-      std::clamp<std::uint64_t>(strips::most_pieces / std::max<std::size_t>(seen.replicas(), 1), 1, 64);
-  seen.for_each_replica([&](replica_id by) {
-    const interval events{seen.next_interval({by, 0})->counters.lo, seen.max(by)};
-    all.add(by, events, std::min(((events.hi - events.lo) >> 17) + 1, most));
-  });
-  return all;
-}
-
-// The pieces that differ, cut into smaller ones: many if few differ, since then most of them are equal.
-strips smaller_strips(const strips& all, const std::vector<std::uint32_t>& unequal) {
-  const std::uint64_t count = unequal.size() <= 4 ? 64 : unequal.size() <= 64 ? 16 : 8;
-  strips next;
-  for (const std::uint32_t index : unequal) {
-    const auto [by, events] = all.piece(index);
-    next.add(by, events, count);
-  }
-  return next;
-}
-
-// The half of the intervals that has the most events.
-causal_context larger_half(const causal_context& seen) {
-  std::vector<causal_context::run> all;
-  seen.for_each_interval([&](replica_id by, interval events) { all.emplace_back(by, events.lo, events.hi); });
-  std::ranges::stable_sort(all, std::greater(),
-                           [](const auto& each) { return each.counters.hi - each.counters.lo; });
-  all.erase(all.begin() + static_cast<std::ptrdiff_t>(all.size() / 2), all.end());
-  std::ranges::sort(all, {}, [](const auto& each) { return dot{each.by, each.counters.lo}; });
-  causal_context half;
-  for (const auto& [by, events] : all) half.insert(by, events);
-  return half;
-}
 
 causal_context only_doubt() {
   causal_context lacks;
@@ -69,19 +34,39 @@ causal_context only_doubt() {
 }  // namespace
 
 void comparison::offer_to(peer& to, instant now) {
-  if (now < to.next_offer) return;
+  const bool held = now < held_until_ && to.id != compared_with_;
+  // This node catches up first. It waits for no offer, since the peer may be holding back, too.
+  if (held && compared_with_ == replica_id{}) begin_all(to, true, now);
+  if (held || now < to.next_offer) return;
   to.next_offer = now + offer_pause;
   const auto mine = shared_.ledger.versions().entries();
   shared_.out.send(to.endpoint, offer{{mine.begin(), mine.end()}});
   ++shared_.stats.offers;
 }
 
+void comparison::hold_back(instant now) {
+  held_until_ = now + hold_time;
+  compared_with_ = {};
+}
+
 void comparison::on_offer(const peer& from, const offer& body, instant now) {
   version_vector::check(body.vector);
+  if (body.turn) {
+    std::erase_if(turns_, [this](replica_id who) { return shared_.peers.find(who) == nullptr; });
+    turns_.insert(from.id);
+    return;
+  }
   const ledger& mine = shared_.ledger;
   const auto ahead = [&](const auto& each) { return each.sequence > mine.reached(each.origin); };
   const bool audit = std::ranges::equal(body.vector, mine.versions().entries());
-  if (audit ? follows_audit(from, now) : std::ranges::any_of(body.vector, ahead)) compare(from, now);
+  if (audit ? follows_audit(from, now) : std::ranges::any_of(body.vector, ahead))
+    begin_all(from, !audit, now);
+}
+
+void comparison::begin_all(const peer& with, bool lagging, instant now) {
+  if (run_ && run_->kind == scope::all) return;
+  begin(with.id, scope::all, now);
+  if (run_) run_->lagging = lagging;
 }
 
 bool comparison::follows_audit(const peer& of, instant now) {
@@ -91,9 +76,11 @@ bool comparison::follows_audit(const peer& of, instant now) {
   return true;
 }
 
-void comparison::begin(replica_id peer, bool all, instant now) {
+void comparison::begin(replica_id peer, scope kind, instant now) {
+  if (run_ && run_->kind == scope::turn) turns_.insert(run_->peer);  // it has to wait
+  if (kind == scope::turn) turns_.erase(peer);
   stop();
-  run_ = run{.peer = peer, .all = all};
+  run_ = run{.peer = peer, .kind = kind};
   pass(now);
 }
 
@@ -125,12 +112,17 @@ void comparison::pass(instant now) {
   run& my = *run_;
   my.first.reset();
   my.last.reset();
-  for (auto& [key, each] : my.about) each.lacks = {}, each.busy_since = instant::max();
-  if (my.all) {
+  for (auto& [key, each] : my.about)
+    each.lacks = {}, each.busy_since = instant::max(), each.has_receipts = false;
+  const auto ask_about = [&](const object_key& key) {
+    my.open.emplace(key, question{.object = key, .tells = question::about::sum});
+  };
+  if (my.kind == scope::all) {
     my.done = object_key();
+  } else if (my.kind == scope::repair) {
+    for (const object_key& key : shared_.ledger.objects().incomplete()) my.about[key], ask_about(key);
   } else {
-    for (const object_key& key : shared_.ledger.objects().incomplete())
-      my.about[key], my.open.emplace(key, question{.object = key, .tells = question::about::sum});
+    for (const std::shared_ptr<object>& each : shared_.ledger.objects().opened()) ask_about(each->key());
   }
   proceed(now);
 }
@@ -221,6 +213,8 @@ void comparison::ask(instant now) {
     return;
   }
   body.number = ++number_;
+  body.receipts = body.others.has_value();
+  if (my.kind == scope::check || my.kind == scope::turn) body.checked = to->strays + 1;
   if (body.claims && my.first) body.strays = my.first->strays + 1;
   my.asked = std::move(body);
   enter(phase::awaiting);
@@ -237,114 +231,6 @@ void comparison::send(instant now) {
                        (std::int64_t{1} << std::min(my.tries, most_tries));
   my.asked.demand = peer_table::demand_for(*to, now);
   shared_.out.send(to->endpoint, my.asked);
-}
-
-// Makes a step for the next fetch. Returns true if it is complete.
-bool comparison::compose(draft& next, instant now) {
-  if (!next.current) {
-    auto asked = next.room == 0 ? std::nullopt : next_question(next);
-    if (!asked) return true;
-    next.last = asked->object;
-    next.current = survey{.asked = std::move(*asked)};
-  }
-  survey& work = *next.current;
-  const ready is = prepare(work, shared_.ledger.expired(next.body.time));
-  if (is == ready::busy && (work.hash.version() || work.at != cursor()) &&
-      work.pauses++ < object::most_pauses) {
-    run_->retry = now + object::step_pause;
-    return false;
-  }
-  work.pauses = 0;
-  if (is == ready::not_yet) return false;
-  question asked = std::move(next.current->asked);
-  next.current.reset();
-  if (is == ready::never) run_->open.erase(next.last);  // the object was erased
-  if (is == ready::busy && next.body.others) {          // without a question, the peer would send all of it
-    run_->busy.insert(next.last);
-    asked = {.object = next.last, .tells = question::about::pieces};
-  } else if (is != ready::yes) {
-    if (is == ready::busy) skip_if_stuck(next.last, now);
-    return false;
-  }
-  next.room -= std::min(next.room, shorten(asked));
-  next.body.questions.push_back(std::move(asked));
-  return false;
-}
-
-// Makes a question fit into half a frame, or into a quarter if it has events, which each further question
-// repeats. Returns its size.
-std::size_t comparison::shorten(question& asked) {
-  for (;;) {
-    const std::size_t size = wire::encode(asked).size(), count = asked.pieces.pieces();
-    const std::size_t most = shared_.options.wire.frame_bytes / (count < 2 ? 4 : 2);
-    if (size <= most || (count < 2 && asked.seen.empty())) return size;
-    if (count < 2) {  // leaving out events is safe: the peer sends them, although this node has them
-      asked.seen = larger_half(asked.seen);
-      continue;
-    }
-    run_->about[asked.object].unasked.push_back(asked.pieces.slice(count / 2, count));
-    asked.pieces = asked.pieces.slice(0, count / 2);
-    asked.sums.resize(count / 2);
-    run_->open.insert_or_assign(asked.object, asked);  // in case the answer has no room for it
-  }
-}
-
-// First the open questions, and then the next objects. Those that this node has not opened are left out, so
-// the peer sends them as a whole.
-std::optional<question> comparison::next_question(draft& next) {
-  const run& my = *run_;
-  if (const auto open = my.open.upper_bound(next.last); open != my.open.end()) return open->second;
-  if (!my.done) return std::nullopt;
-  const auto& all = shared_.ledger.objects().all();
-  const auto other =
-      std::find_if(all.upper_bound(std::max(*my.done, next.last)), all.end(), [](const auto& each) {
-        if (!each.second.state) return false;
-        const object::turn locked = each.second.state->try_turn();
-        return !locked || !locked->empty();
-      });
-  next.body.others = std::pair(*my.done, other == all.end() ? object_key() : other->first);
-  if (other == all.end()) return std::nullopt;
-  return question{.object = other->first, .tells = question::about::sum};
-}
-
-// Adds to a question a step of what this node has now.
-comparison::ready comparison::prepare(survey& of, const expiry& expired) {
-  using about = question::about;
-  question& asked = of.asked;
-  const object_table::entry* const mine = shared_.ledger.objects().find(asked.object);
-  if (!mine || !mine->state) return asked.tells == about::events ? ready::yes : ready::never;
-  if (asked.tells == about::events && (asked.at != cursor() || asked.open)) return ready::yes;
-  const auto unseen = asked.tells == about::pieces ? copies_.unseen(asked.object) : std::nullopt;
-  if (asked.tells == about::pieces && !unseen) return ready::not_yet;
-  const object::turn state = mine->state->try_turn();
-  if (!state) return ready::busy;
-  if (asked.tells == about::events) {
-    if (of.at == cursor()) asked.seen = {};
-    state->add_events(of.at, asked.seen);
-    return of.at.end ? ready::yes : ready::not_yet;
-  }
-  try {
-    if (asked.tells == about::sum) {
-      state->add_hash(of.hash, expired);
-      asked.sum = of.hash.value().value_or(0);
-      return of.hash.value() ? ready::yes : ready::not_yet;
-    }
-    of.tallies.resize(asked.pieces.pieces());
-    // The sums count the parts that wait, too. Otherwise the peer would find them missing, and send them
-    // again.
-    if (!of.at.end) {
-      state->add_sums(of.at, asked.pieces, of.tallies, expired);
-    } else if (of.parts < unseen->size()) {
-      state->add_sums(*(*unseen)[of.parts++], asked.pieces, of.tallies, expired);
-    }
-    if (!of.at.end || of.parts < unseen->size()) return ready::not_yet;
-  } catch (const std::exception&) {  // from the object's type; a copy needs no sums
-    asked = {.object = asked.object, .open = true};
-    return ready::yes;
-  }
-  asked.sums.clear();
-  for (const strips::tally& each : of.tallies) asked.sums.push_back(each.sum);
-  return ready::yes;
 }
 
 void comparison::on_chunk(peer& from, chunk body, instant now) {
@@ -409,7 +295,7 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
       my.done = asked.others->second;
     }
   }
-  const auto busy = [](const piece& each) { return each.has == piece::extent::none; };
+  const auto busy = [](const piece& each) { return each.has == piece::extent::none && !each.receipts; };
   if (body.pieces.empty() || !std::ranges::all_of(body.pieces, busy)) proceed(now);
 }
 
@@ -418,7 +304,7 @@ void comparison::on_claims(claims told, std::uint64_t calm, instant now) {
   run& my = *run_;
   if (my.first) return copies_.on_claims(*my.first, told, calm, now);
   my.first = std::move(told);
-  if (my.all) shared_.ledger.look_ahead(my.first->vector);
+  if (my.kind == scope::all) shared_.ledger.look_ahead(my.first->vector);
 }
 
 // Takes what the peer says of an object. `asked` is null if this node did not know the object.
@@ -428,69 +314,65 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
   shared_.ledger.name_type(found.object.type, found.type_name);
   notes& known = run_->about[found.object];
   known.lacks.merge(found.lacks);
+  const question first{.object = found.object, .receipts = receipts_request()};
+  if (take_receipts(found, asked ? *asked : first)) return;
   if (found.has != piece::extent::none) known.busy_since = instant::max();
   if (found.has == piece::extent::none && skip_if_stuck(found.object, now)) return;
   copies_.add(found.object, std::move(found.parts), asked && asked->tells == question::about::events);
-  advance(asked ? *asked : question{.object = found.object}, &found);
+  advance(asked ? *asked : first, &found);
 }
 
-// Decides what to ask next about an object: first for what is new, and then for what one side has lost or
-// removed.
-void comparison::advance(const question& asked, const piece* found) {
-  using about = question::about;
-  std::optional<question> next;
-  const question everything{.object = asked.object, .open = true};  // as if this node had seen nothing
-  if (found && found->has == piece::extent::none) {
-    next = asked;
-  } else if (found && !found->next.end) {
-    next = {.object = asked.object, .seen = asked.seen, .at = found->next, .open = found->open};
-  } else if (asked.tells == about::sum) {
-    if (found && found->has == piece::extent::more) next = {.object = asked.object};
-  } else if (found && found->has == piece::extent::more && split(asked)) {
-    // Its halves are asked next.
-  } else if (asked.seen.replicas() > strips::most_pieces || (found && found->has == piece::extent::more) ||
-             (found && found->unequal.size() > strips::most_pieces / 8)) {
-    next = everything;
-    run_->about[asked.object].unasked.clear();
-  } else if (asked.tells == about::events) {
-    strips all = first_strips(asked.seen);
-    if (all.pieces() != 0) next = {.object = asked.object, .tells = about::pieces, .pieces = std::move(all)};
-  } else if (found && !found->unequal.empty() && found->unequal.back() < asked.pieces.pieces()) {
-    next = {.object = asked.object,
-            .tells = about::pieces,
-            .pieces = smaller_strips(asked.pieces, found->unequal)};
+// Takes a page of receipts. Returns true if the piece says nothing else.
+bool comparison::take_receipts(const piece& found, const question& asked) {
+  if (!asked.receipts || !found.receipts) return false;
+  const auto& [receipts, next] = *found.receipts;
+  copies_.add(found.object, receipts);
+  if (const object_table::entry* const mine = shared_.ledger.objects().find(found.object);
+      mine && mine->state) {
+    const object::turn state = mine->state->try_turn();
+    run_->missed |= !state || (!state->empty() && !state->all_receipts().covers(receipts));
   }
-  const auto known = run_->about.find(asked.object);
-  if (!next && known != run_->about.end() && !known->second.unasked.empty()) {
-    next = {
-        .object = asked.object, .tells = about::pieces, .pieces = std::move(known->second.unasked.back())};
-    known->second.unasked.pop_back();
-  }
-  run_->open.erase(asked.object);
-  next ? void(run_->open.emplace(asked.object, std::move(*next))) : copies_.complete(asked.object);
-}
-
-// Replaces a question whose answer does not fit into a frame by its halves. False if that is of no use.
-bool comparison::split(const question& asked) {
-  notes& known = run_->about[asked.object];
-  const std::size_t count = asked.pieces.pieces();
-  if (count < 2 || ++known.splits > most_splits) return false;
-  known.unasked.push_back(asked.pieces.slice(count / 2, count));
-  known.unasked.push_back(asked.pieces.slice(0, count / 2));
+  const bool more = next.counter != 0 && asked.receipts->from < next && !copies_.refused(found.object);
+  run_->about[found.object].has_receipts = !more;
+  if (found.has != piece::extent::none) return false;
+  question again{.object = found.object, .tells = asked.tells};
+  if (more) again.receipts = {0, next};
+  run_->open.insert_or_assign(found.object, std::move(again));
   return true;
+}
+
+void comparison::finish(instant now) {
+  run done = std::move(*run_);
+  run_.reset();
+  if (done.kind == scope::all || done.kind == scope::repair) note_lacks(done, now);
+  copies_.clear(true);
+  if (done.kind == scope::all) ++shared_.stats.transfers;
+  peer* const with = shared_.peers.find(done.peer);
+  if (!with || done.kind == scope::repair) return;
+  with->strays = done.first->strays;
+  if (now < held_until_ && done.kind == scope::all && compared_with_ == replica_id{}) {
+    // The peer's comparison takes about as long as this one. Then the other peers get their offers.
+    const duration took = now - (held_until_ - hold_time);
+    held_until_ = std::min(held_until_, now + std::max(took, least_hold));
+    compared_with_ = done.peer;
+    offer_to(*with, now);
+  }
+  // This node may hold an entry whose tombstone is gone everywhere. Only a peer that sees the entry can tell.
+  if (done.kind == scope::check || (done.kind == scope::all && done.missed))
+    shared_.out.send(with->endpoint, offer{.vector = {}, .turn = true});
 }
 
 // Adopts the version vector that the peer had before its first answer. Batches that the peer lacked stay
 // marked as missing.
-void comparison::finish(instant now) {
-  run done = std::move(*run_);
-  run_.reset();
+void comparison::note_lacks(run& done, instant now) {
   ledger& mine = shared_.ledger;
+  const bool all = done.kind == scope::all;
   const causal_context told = version_vector::batches(done.first->vector);
-  const causal_context fresh = done.all ? told.minus(mine.objects().all_batches()) : causal_context();
+  const causal_context fresh = all ? told.minus(mine.objects().all_batches()) : causal_context();
+  const causal_context meanwhile = done.last->since(*done.first);
   mine.join(now);
   for (const auto& [key, entry] : mine.objects().all()) {
-    if (done.all && !entry.complete()) done.about[key];
+    if (all && !entry.complete()) done.about[key];
   }
   for (auto& [key, found] : done.about) {
     const object_table::entry* const entry = mine.objects().find(key);
@@ -500,7 +382,7 @@ void comparison::finish(instant now) {
     const bool doubted = before.contains(ended_early);
     if (doubted) missing = missing.minus(only_doubt());
     // A later batch that the object lacks may have replaced something that this node was still to read.
-    const bool in_vain = copies_.refused(key) || !told.covers(missing);
+    const bool in_vain = copies_.refused(key) || !meanwhile.intersection(missing).empty();
     const causal_context& theirs = in_vain ? told : found.lacks;
     causal_context lacks = missing.minus(told.minus(theirs));
     lacks.merge(theirs.intersection(fresh));
@@ -512,8 +394,6 @@ void comparison::finish(instant now) {
       lacks.insert(ended_early);
     if (lacks != before) mine.set_lacks(key, std::move(lacks), now);
   }
-  copies_.clear(true);
-  if (done.all) ++shared_.stats.transfers;
 }
 
 void comparison::on_batches(instant now) {
@@ -534,7 +414,7 @@ void comparison::repair(instant now) {
   const peer* const from = shared_.peers.random_peer(shared_.random, now);
   repair_pause_ = std::clamp(2 * repair_pause_, repair_min, repair_max);
   repair_at_ = now + repair_pause_;
-  if (from) return begin(from->id, false, now);
+  if (from) return begin(from->id, scope::repair, now);
   if (!shared_.peers.all().empty()) return;
   for (const object_key& key :
        std::set(shared_.ledger.objects().incomplete()))  // nobody else has the entries
@@ -560,11 +440,13 @@ void comparison::tick(instant now) {
   if (run_ && run_->retry <= now) proceed(now);
   if (run_ && run_->pull <= now) pull(now);
   if (!run_ && incomplete != 0 && repair_at_ <= now) repair(now);
+  if (!run_ && !turns_.empty() && held_until_ <= now) begin(*turns_.begin(), scope::turn, now);
 }
 
 instant comparison::next() const {
   if (run_) return std::min({run_->retry, run_->pull, copies_.next()});
-  return shared_.ledger.objects().incomplete().empty() ? instant::max() : repair_at_;
+  return std::min(turns_.empty() ? instant::max() : held_until_,
+                  shared_.ledger.objects().incomplete().empty() ? instant::max() : repair_at_);
 }
 
 }  // namespace hearsay::gossip

@@ -41,6 +41,14 @@ void copies::add(const object_key& key, std::vector<bytes> parts, bool unseen) {
     refuse(key);
 }
 
+void copies::add(const object_key& key, const causal_context& receipts) {
+  if (receipts.empty() || refused(key)) return;
+  complete_.erase(key);
+  due_.erase(key);
+  causal_context& held = copies_[key].receipts;
+  if (encoded_bytes(held) <= limit()) held.merge(receipts);  // it is safe to leave some out
+}
+
 void copies::refuse(const object_key& key) {
   if (const auto held = copies_.extract(key)) size_ -= held.mapped().size;
   complete_.erase(key);
@@ -61,9 +69,7 @@ void copies::complete(const object_key& key) {
 void copies::on_claims(const claims& before, const claims& after, std::uint64_t calm, instant now) {
   const std::set<object_key> read = std::exchange(complete_, {});
   if (read.empty()) return;
-  causal_context covered = version_vector::batches(before.vector);
-  covered.insert(ended_early);
-  const auto waits_for = std::make_shared<const condition>(condition{after, std::move(covered)});
+  const auto waits_for = std::make_shared<const condition>(condition{after, after.since(before)});
   for (const object_key& key : read) {
     // What the peer has copied itself meanwhile is in no batch that this node could wait for.
     if (before.strays == after.strays || (calm >> stray_group(key.name) & 1) != 0)
@@ -117,7 +123,7 @@ void copies::tick(instant now) {
           waits_for;
     if (waits_for != met || shared_.ledger.objects().waits_for_program(key)) continue;
     const object_table::entry* const mine = shared_.ledger.objects().find(key);
-    if (mine && !waits_for->covered.covers(mine->lacks)) refuse(key);  // it has dropped one of these batches
+    if (mine && !waits_for->meanwhile.intersection(mine->lacks).empty()) refuse(key);  // it has dropped one
     if (!hand_over(key, true, now)) continue;
     due_.erase(key);
     --left;
@@ -134,6 +140,10 @@ bool copies::hand_over(const object_key& key, bool whole, instant now) {
   copy& held = found->second;
   const std::size_t live = held.parts.decoded.size();
   if (whole) std::ranges::copy(held.removals, std::back_inserter(held.parts.decoded));
+  const object_table::entry* const mine = shared_.ledger.objects().find(key);
+  // An object that could not merge its first half is incomplete.
+  const bool all_parts = whole && (!held.halved || (mine != nullptr && mine->complete()));
+  held.parts.receipt = all_parts ? held.receipts : causal_context();
   const object_table::taken result = shared_.ledger.take_parts(key, held.parts, now);
   if (result == object_table::taken::busy) {
     held.parts.decoded.resize(live);
@@ -141,7 +151,7 @@ bool copies::hand_over(const object_key& key, bool whole, instant now) {
   }
   assert(held.size <= size_);
   size_ -= held.size;
-  held = {.removals = std::move(held.removals)};
+  held = {.removals = std::move(held.removals), .receipts = std::move(held.receipts), .halved = true};
   if (result == object_table::taken::refused) refuse(key);
   if (whole) copies_.erase(key);
   assert((!copies_.empty() || size_ == 0) && "or `have_room` would stay false");

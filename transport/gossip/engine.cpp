@@ -26,22 +26,52 @@ options within_limits(options all) {
 
 }  // namespace
 
-engine::engine(gossip::options options, replica self, std::uint64_t seed, instant now)
+engine::engine(gossip::options options, replica self, std::uint64_t seed, instant now, gossip::start how)
     : options_(within_limits(with_current_names(std::move(options)))),
       random_(seed),
       ledger_(
           options_, std::move(self), [this](replica_id who) { return forgotten(who); }, stats_, events_),
       peers_(options_),
       out_(options_, ledger_.self().id(), stats_),
-      answers_({options_, random_, stats_, events_, ledger_, peers_, out_}),
-      comparison_({options_, random_, stats_, events_, ledger_, peers_, out_}),
-      rounds_({options_, random_, stats_, events_, ledger_, peers_, out_}, comparison_, now),
-      presences_({options_, random_, stats_, events_, ledger_, peers_, out_}) {
-  ledger_.load(now);
+      answers_(shared_),
+      comparison_(shared_),
+      rounds_(shared_, comparison_, now),
+      presences_(shared_),
+      contacts_(shared_, load(how, now), now) {
   for (const std::string& seed_endpoint : options_.seeds) {
     if (seed_endpoint != options_.endpoint) peers_.add_seed(seed_endpoint, now);
   }
   join(now);
+}
+
+saved_contacts engine::load(gossip::start how, instant now) {
+  if (how == start::same_writer && !options_.storage)
+    throw std::invalid_argument(
+        "an engine continues an earlier writer only from its storage: set options::storage");
+  saved_contacts found =
+      how == start::same_writer ? ledger_.load(now, [this] { return new_id(); }) : ledger_.load(now);
+  out_.set_sender(self().id());
+  return found;
+}
+
+std::shared_ptr<object> engine::open(const std::shared_ptr<object>& fresh, instant now) {
+  std::shared_ptr<object> state = ledger_.open(fresh, now);
+  if (state == fresh && ledger_.may_reuse_dots(state->key())) {
+    events_.add(
+        event_kind::id_in_use, {}, state->key().name,
+        fmt::format("an earlier process with the id {} may have written to this object, and this node lacks "
+                    "those updates. It takes a new id",
+                    self().id()));
+    ledger_.rename(new_id(), now);
+    introduce(now);
+  }
+  return state;
+}
+
+void engine::retire(instant now) {
+  const peer* const heir = peers_.latest();
+  // Not `new_id`: no frame has this sender, and a node with a key would take the id for its connections.
+  ledger_.retire(replica_id{random_() | 1}, heir != nullptr ? heir->id : replica_id{}, now);
 }
 
 // A known peer without an entry among the members is a node that runs without membership. It is still there.
@@ -50,8 +80,7 @@ bool engine::forgotten(replica_id who) { return group_ && !group_->known().find(
 void engine::join(instant now) {
   group_.reset();
   if (!options_.members) return;
-  group_ = std::make_unique<group>(resources{options_, random_, stats_, events_, ledger_, peers_, out_},
-                                   rounds_, *options_.members, now);
+  group_ = std::make_unique<group>(shared_, rounds_, contacts_, *options_.members, now);
 }
 
 // Takes a new id if another process uses this one. A single peer that knows too many batches may have a bug,
@@ -158,6 +187,7 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
       if (from && frame.kind == static_cast<std::uint8_t>(kind::hello) &&
           !read<hello>(frame.body, options_.wire).endpoint.ends_with(from->endpoint_end))
         throw decode_error("a hello names the endpoint of another node");
+      if (contacts_.heard()) come_back(now);
       dispatch(frame, now);
     } else if (frame.kind == static_cast<std::uint8_t>(kind::hello)) {  // own endpoint among the seeds
       peers_.drop(read<hello>(frame.body, options_.wire).endpoint);
@@ -175,7 +205,17 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
   return fault;
 }
 
+// The other members have folded the origins in this node's version vector, so they seem to lack all their
+// batches. Each peer would fetch the whole log, or every entry that was erased meanwhile. So this node
+// catches up first.
+void engine::come_back(instant now) {
+  ledger_.forget_log();
+  comparison_.hold_back(now);
+}
+
 void engine::dispatch(const wire::frame& frame, instant now) {
+  if (const peer* const silent = peers_.find(frame.sender); silent && silent->unanswered >= silent_seed)
+    contacts_.found({}, silent->endpoint);
   peer* from = peers_.on_frame(frame.sender, now);
   if (!from && group_) from = group_->restore_peer(frame.sender, now);
   const auto kind = static_cast<gossip::kind>(frame.kind);
@@ -222,6 +262,7 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
   }
   if (!body.answer) out_.answer(body.endpoint, hello{options_.endpoint, true});
   rounds_.on_hello(sender);
+  contacts_.found({}, body.endpoint);
   if (!fresh) return;
   events_.add(event_kind::peer_joined, sender, {}, body.endpoint);
   presences_.greet(body.endpoint);
@@ -268,12 +309,14 @@ void engine::tick(instant now) {
   stored(now);
   for (peer* remote : peers_.due_for_hello(random_, now)) {
     out_.send(remote->endpoint, hello{options_.endpoint, false});
-    if (remote->seed && remote->unanswered == silent_seed)
-      events_.add(
-          event_kind::seed_silent, remote->id, {},
-          fmt::format("the seed {} does not answer: it is down, cannot be reached, or is in another cluster",
-                      remote->endpoint));
+    if (!remote->seed || remote->unanswered != silent_seed) continue;
+    if (!group_ && remote->id != replica_id{}) contacts_.lost({}, remote->endpoint);
+    events_.add(
+        event_kind::seed_silent, remote->id, {},
+        fmt::format("the seed {} does not answer: it is down, cannot be reached, or is in another cluster",
+                    remote->endpoint));
   }
+  contacts_.tick(now);
   rounds_.tick(now);
   comparison_.tick(now);
   answers_.tick(now);
@@ -314,7 +357,7 @@ void engine::report_storage() {
 instant engine::next_tick() const {
   return std::min({rounds_.next(), peers_.next_hello(), ledger_.flush_at(), ledger_.next_retry(),
                    comparison_.next(), answers_.next(), presences_.next(), next_expiry_, ledger_.next_end(),
-                   group_ ? group_->next() : instant::max()});
+                   contacts_.next(), group_ ? group_->next() : instant::max()});
 }
 
 void engine::reconnect(instant now) {
@@ -324,6 +367,7 @@ void engine::reconnect(instant now) {
 }
 
 void engine::lost(const std::string& endpoint, instant now) {
+  peers_.on_closed(endpoint);
   if (group_) group_->lost(endpoint, now);
 }
 
@@ -337,6 +381,13 @@ std::vector<problem> engine::health(instant now) const {
     if (!entry.state) continue;  // the program does not use it
     if (!entry.complete())
       tell(subject::object, key.name, "updates are missing, and peers are asked for them");
+    if (entry.wasted != 0 && options_.keep_removals == duration{0}) {
+      tell(subject::object, key.name,
+           fmt::format("its tombstones take {} MiB, more than its live data. They stay for nodes that are "
+                       "away. Set the "
+                       "option keep_removals to the longest absence, or copy the data to a new object",
+                       entry.wasted >> 20));
+    }
     if (const auto& waiting = entry.waiting.all(); !waiting.empty()) {
       tell(subject::object, key.name,
            fmt::format("{} updates are set aside, the first one because {}", waiting.size(),

@@ -52,9 +52,11 @@ membership::options& named(membership::options& own, const std::string& endpoint
 
 }  // namespace
 
-group::group(const resources& shared, gossip::rounds& rounds, membership::options& own, instant now)
+group::group(const resources& shared, gossip::rounds& rounds, gossip::contacts& contacts,
+             membership::options& own, instant now)
     : shared_(shared),
       rounds_(rounds),
+      contacts_(contacts),
       own_(named(own, shared.options.endpoint)),
       members_(shared.ledger.open<membership::members, no_mutex>(object_name, now)),
       detector_(own_, shared.ledger.self().id(), shared.options.endpoint, shared.random(), now),
@@ -63,6 +65,7 @@ group::group(const resources& shared, gossip::rounds& rounds, membership::option
             for (const auto& [who, what] : changes.all()) changed_.push_back(who);
           },
           {.local = true})) {
+  bury_predecessors(now);
   for (const auto& [who, what] : known().all()) changed_.push_back(who);
   const replica_id self = shared_.ledger.self().id();
   const membership::member* const before = known().find(self);
@@ -71,6 +74,19 @@ group::group(const resources& shared, gossip::rounds& rounds, membership::option
   changed_.push_back(self);
   rounds_.introduce_until(now + introduction);
   update([&](auto& all, replica& me) { return all.announce(me, profile()); }, now);
+}
+
+// A member with this node's name or endpoint that is known before any peer has answered is an earlier process
+// or id of this node. If it runs on a copy of the disk instead, it refutes its death, and the dispute is
+// reported.
+void group::bury_predecessors(instant now) {
+  std::vector<replica_id> earlier;
+  for (const auto& [who, member] : known().all()) {
+    const bool same = member.profile.name == own_.name || member.profile.endpoint == shared_.options.endpoint;
+    if (same && member.here() && who != shared_.ledger.self().id()) earlier.push_back(who);
+  }
+  for (const replica_id who : earlier)
+    update([who](auto& all, replica& me) { return all.declare_dead(me, who); }, now);
 }
 
 membership::profile group::profile() const {
@@ -239,17 +255,22 @@ void group::carry_out(const membership::intent& wanted, instant now) {
       rounds_.compare(who, wanted.vector_hash, now);
       break;
     case action::report:
-      if (wanted.change == membership::change::refused) {
-        const membership::member* const member = known().find(who);
-        shared_.events.add(event_kind::member_refused, who, member ? member->profile.name : std::string(),
-                           wanted.text);
-      } else {
-        const bool died = wanted.change == membership::change::died;
-        shared_.events.add(
-            event_of(wanted.change), who, wanted.text,
-            died ? "it does not answer, or a new process took its place: it is believed to be dead" : "");
-      }
+      report(wanted);
   }
+}
+
+void group::report(const membership::intent& wanted) {
+  using membership::change;
+  if (wanted.change == change::refused) {
+    const membership::member* const member = known().find(wanted.who);
+    return shared_.events.add(event_kind::member_refused, wanted.who,
+                              member ? member->profile.name : std::string(), wanted.text);
+  }
+  const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
+  if (lost) contacts_.lost(wanted.text, wanted.endpoint);
+  if (wanted.change == change::joined) contacts_.found(wanted.text, wanted.endpoint);
+  shared_.events.add(event_of(wanted.change), wanted.who, wanted.text,
+                     lost ? "it does not answer: it is believed to be dead" : "");
 }
 
 }  // namespace hearsay::gossip

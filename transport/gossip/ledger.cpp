@@ -19,11 +19,6 @@ constexpr std::uint64_t ending_step = 16'000;  // ms; a hash in steps takes less
 // the objects contain everything from the origins that were forgotten up to this horizon.
 constexpr replica_id folded_origins{};
 
-// Hashes leave out what expires in steps, so that two nodes hardly ever hash with different times.
-std::uint64_t expiry_step(duration keep) {
-  return static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::milliseconds>(keep).count() / 4 + 1);
-}
-
 }  // namespace
 
 ledger::ledger(const gossip::options& options, replica self, writer_test forgotten, counters& stats,
@@ -34,12 +29,14 @@ ledger::ledger(const gossip::options& options, replica self, writer_test forgott
       stats_(stats),
       events_(events),
       log_(options.log_bytes),
-      objects_(options, versions_, stats, events,
-               [this](const auto& of, instant now) { return own_deltas(of, now); }) {
+      objects_(
+          options, versions_, stats, events,
+          [this](const auto& of, instant now) { return own_deltas(of, now); },
+          [this](const auto& of, instant now) { touched(of, now); }) {
   self.time().limit_lead(static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(options.max_clock_lead).count()));
   replicas_.push_back(std::make_unique<replica>(std::move(self)));
-  self_ = replicas_.back().get();
+  self_ = writer_ = replicas_.back().get();
   if (options.storage) recorder_.emplace(options, *options.storage, objects_);
 }
 
@@ -53,8 +50,36 @@ void ledger::become(replica fresh, instant now) {
   flush(now);
   sealed_ = 0;
   replicas_.push_back(std::make_unique<replica>(std::move(fresh)));
-  self_ = replicas_.back().get();
+  self_ = writer_ = replicas_.back().get();
   objects_.announce_again();
+}
+
+void ledger::retire(replica_id next, replica_id heir, instant now) {
+  const std::set<replica_id> ids{self().id(), writer().id()};
+  // First the new writer: an update that comes after the orders must not use one of these ids.
+  replicas_.push_back(std::make_unique<replica>(next, self().time().successor()));
+  writer_ = replicas_.back().get();
+  for (const std::shared_ptr<object>& each : objects_.opened()) {
+    for (const replica_id id : ids) {
+      if (each->retire(id, heir)) touched(each, now);
+    }
+  }
+  flush(now);
+}
+
+std::shared_ptr<object> ledger::open(const std::shared_ptr<object>& fresh, instant now) {
+  std::shared_ptr<object> state = objects_.open(fresh, self().time(), now);
+  // A process that runs for seconds must remove tombstones, too.
+  if (const object::turn locked = state == fresh ? state->try_turn() : nullptr) tidy(state, *locked, now);
+  return state;
+}
+
+bool ledger::may_reuse_dots(const object_key& key) const {
+  if (continued_ != self().id()) return false;
+  const object_table::entry* const entry = objects_.find(key);
+  if (entry == nullptr) return false;
+  const auto stored = [](const set_aside_delta& each) { return each.kept; };
+  return !entry->complete() || std::ranges::any_of(entry->waiting.all(), stored);
 }
 
 void ledger::correct_clock(replica_id id, instant now) {
@@ -120,7 +145,7 @@ causal_context ledger::recall(const object_key& key, const causal_context& batch
           whole &= sequence != first || (contents.train & batch::continues) == 0;
           more = (contents.train & batch::more_follows) != 0;
           for (object_delta& each : contents.deltas) {
-            if (each.object == key) parts.encoded.push_back(std::move(each.delta));
+            if (each.object == key) parts.add(std::move(each));
           }
         } catch (const decode_error&) {
           whole = more = false;
@@ -201,25 +226,19 @@ bool ledger::foldable(replica_id origin) const {
   return origin != folded_origins && origin != self().id() && forgotten_(origin);
 }
 
-duration ledger::keep_removals() const {
-  return options_.members ? options_.members->keep_removals : options_.keep_removals;
-}
-
 expiry ledger::expired(std::uint64_t wall) const {
-  expiry result;
-  const std::uint64_t step = expiry_step(keep_removals());
-  result.tombstones_before = timestamp::from_milliseconds((wall - std::min(wall, 4 * step)) / step * step);
-  // Nodes have different pauses, so that one of them removes the tombstones before the others try.
-  result.endings_before = deadline::from_milliseconds(wall / ending_step * ending_step);
-  result.key = &key_;
-  result.collect_every = keep_removals() / 2048 * (1024 + self().id().value % 256);
-  return result;
+  return {.tombstones_before = tombstones_before(wall, options_.keep_removals),
+          .endings_before = deadline::from_milliseconds(wall / ending_step * ending_step),
+          .key = &key_,
+          .keep = options_.keep_removals,
+          .wall = wall,
+          .writer = writer().id()};
 }
 
 expiry ledger::expired() const {
   const std::uint64_t wall = self().time().wall();
   expiry result = expired(wall);
-  const std::uint64_t step = expiry_step(keep_removals());
+  const std::uint64_t step = expiry_step(options_.keep_removals);
   result.endings_before = deadline::from_milliseconds((wall / step + 2) * step);
   return result;
 }
@@ -255,15 +274,18 @@ void ledger::fold(timestamp horizon, instant now) {
 }
 
 void ledger::expire(std::uint64_t agreed, instant now) {
-  const expiry due = expired();
   // The parts of a checkpoint lack the entries in the notes, so it has to save these notes, too.
   const bool saving = recorder_ && recorder_->running();
   for (const std::shared_ptr<object>& each : objects_.opened()) {
     const object::turn locked = each->try_turn();
     if (!locked) continue;  // nothing of this is urgent
     if (!saving) locked->confirm_endings(agreed);
-    if (locked->fold(due, now)) touched(each, now);
+    tidy(each, *locked, now);
   }
+}
+
+void ledger::tidy(const std::shared_ptr<object>& state, object::content& locked, instant now) {
+  if (objects_.tidy(state, locked, expired(), now) && recorder_) recorder_->copied();
 }
 
 void ledger::undo_endings(const std::function<void()>& new_id, instant now) {

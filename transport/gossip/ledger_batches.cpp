@@ -102,6 +102,13 @@ void ledger::commit_part(train part, const char* why, instant now) {
   commit(std::move(part), now);
 }
 
+void ledger::forget_log() {
+  for (const auto& [origin, sequence] : versions_.entries()) {
+    // If an object was erased during the absence, this process writes its own updates again from the log.
+    if (origin != self().id()) log_.skip_to(origin, sequence);
+  }
+}
+
 void ledger::retry(instant now) {
   objects_.retry(self().time(), now);
   for (unfinished_trains::waiting& each : trains_.take_stalled(now)) {

@@ -4,26 +4,36 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include <hearsay/gossip/detail/ledger.hpp>
 
 namespace hearsay::gossip {
 
-void ledger::load(instant now) {
-  if (!recorder_) return;
+saved_contacts ledger::load(instant now, const std::function<replica_id()>& new_id) {
+  if (!recorder_) return {};
   recorder::content found = recorder_->load();
-  const std::uint64_t started = self().time().wall();
+  // An id can go on only with all its batches, and with a clock that is above all its stamps.
+  if (new_id && (found.damaged != 0 || self().time().is_future(found.last))) {
+    rename(new_id(), now);
+  } else if (new_id) {
+    continued_ = self().id();
+  }
   objects_.accept(found.last);
   if (!self().time().is_future(found.last)) self().time().witness(found.last);
   objects_.keep_all(true);
   for (auto& [object, parts] : found.objects) {
     object_table::entry entry{.lacks = std::move(object.lacks),
                               .lacks_all = object.lacks_all,
-                              .ended = std::move(found.ended[object.key])};
+                              .ended = std::move(found.ended[object.key]),
+                              .ages = std::move(found.ages[object.key])};
     for (auto each = parts.begin(); each != parts.end();) {
       set_aside_delta delta{{}, each->batch};
+      if (!each->receipts.empty()) {
+        delta.parts.receipt = std::move(each++->receipts);
+        entry.waiting.add(std::move(delta));
+        continue;
+      }
       do {  // the parts of a train have the same batch
         delta.parts.encoded.push_back(std::move(each->body));
       } while (++each != parts.end() && each->batch == delta.batch && delta.batch.counter != 0);
@@ -40,29 +50,25 @@ void ledger::load(instant now) {
     raise(origin, sequence, now);
   }
   train saved;
+  std::vector<std::vector<object_delta>> strays;
   for (auto& [name, body] : found.batches) {
     try {
       batch contents = decode_batch(body, name, wire::limits::none());
       if (saved.finished || name != dot{saved.first.by, saved.last() + 1})
-        load(std::exchange(saved, {.first = name}), found.damaged != 0, now);
+        strays.push_back(load(std::exchange(saved, {.first = name}), found.damaged != 0, now));
       saved.add(std::move(body), std::move(contents));
     } catch (const decode_error&) {
       ++found.damaged;
     }
   }
-  load(std::move(saved), found.damaged != 0, now);
+  strays.push_back(load(std::move(saved), found.damaged != 0, now));
+  // New batches come last: a continued id knows only now which numbers it has used.
+  sealed_ = continued_ == self().id() ? versions_.at(continued_) : 0;
+  for (std::vector<object_delta>& each : strays) seal(std::move(each), now);
   objects_.keep_all(false);
+  if (continued_ == self().id()) objects_.continue_writer(self().time().now());
   events_.take();  // the program learns nothing new from its own storage
   if (self().time().is_future(found.last)) tell_correction(found.last);
-  const duration away = std::chrono::milliseconds(started - std::min(started, found.last.milliseconds()));
-  // Members announce themselves again and again. Without that, the storage of an idle node looks old.
-  if (options_.members && found.last != timestamp{} && away >= keep_removals()) {
-    events_.add(
-        event_kind::storage_old, {}, {},
-        fmt::format("this node was away for {} hours. Elements that others removed meanwhile can return with "
-                    "it (option keep_removals)",
-                    std::chrono::floor<std::chrono::hours>(away).count()));
-  }
   if (found.damaged != 0) {
     const std::string what =
         found.unknown ? "a part of this node's storage is damaged"
@@ -73,11 +79,14 @@ void ledger::load(instant now) {
                     "what is missing",
                     what, found.missing == 0 ? "some" : fmt::format("at least {}", found.missing)));
   }
+  // Members announce themselves again and again, so their last stamp stands in for a missing record.
+  if (found.contacts.last == 0 && options_.members) found.contacts.last = found.last.milliseconds();
+  return std::move(found.contacts);
 }
 
-// Takes over a batch or a train from the storage.
-void ledger::load(train saved, bool damaged, instant now) {
-  if (saved.batches.empty()) return;
+// Takes over a batch or a train from the storage. Returns its parts if this node has to send them as its own.
+std::vector<object_delta> ledger::load(train saved, bool damaged, instant now) {
+  if (saved.batches.empty()) return {};
   const auto [origin, first] = saved.first;
   // Damage has torn this train, and a half could remove old values without their replacements. Otherwise, a
   // half is what a node of version 0.2 has merged.
@@ -100,14 +109,16 @@ void ledger::load(train saved, bool damaged, instant now) {
     raise(origin, sequence, now);
   }
   // The batches before it were lost, or came as parts of objects. So nobody may have it, or ask for it.
-  seal(std::move(again), now);
+  return again;
 }
 
 // Begins anew after the storage has lost its records.
 void ledger::save_again() {
   events_.add(event_kind::storage_damaged, {}, {},
               "the data in this node's storage were removed or damaged. The node saves everything again");
+  const saved_contacts contacts = recorder_->contacts();
   recorder_.emplace(options_, *options_.storage, objects_, recorder_->writes());
+  if (contacts != saved_contacts()) recorder_->save(contacts);
   for (const auto& [key, entry] : objects_.all()) objects_.changed(key);
   for (const auto& [origin, sequence] : versions_.entries()) recorder_->skipped(origin, 0);
   recorder_->copied();

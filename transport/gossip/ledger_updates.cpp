@@ -50,7 +50,10 @@ void ledger::import(std::vector<object_delta> parts, instant now) {
 void ledger::take_over(std::vector<object_delta> parts, instant now) {
   flush(now);
   std::vector<whole_delta> deltas;
-  for (const object_delta& each : parts) add_part(deltas, each);
+  for (object_delta& each : parts) {
+    each.receipt.reset();  // the parts that it covers may be in another call, or of another era
+    add_part(deltas, each);
+  }
   if (deltas.empty()) return;
   assert(deltas.size() == 1);
   if (objects_.apply(std::move(deltas.front()), {self().id(), sealed_ + 1}, self().time(), now))
@@ -122,9 +125,10 @@ std::optional<std::vector<std::vector<object_delta>>> ledger::take_updates(
       events_.add(event_kind::too_large, {}, key.name, "an update stays on this node: " + failure);
       unsent_.insert_or_assign(key, std::move(failure));
     }
-    for (std::vector<bytes>& parts : each.taken->deltas) {
+    for (auto& [parts, receipt] : each.taken->deltas) {
       if (updates.empty() || group.size() == 1) updates.emplace_back();
       for (bytes& part : parts) updates.back().push_back({key, objects_.announce(key), std::move(part)});
+      if (!receipt.empty()) updates.back().back().receipt = std::move(receipt);
     }
   }
   return updates;

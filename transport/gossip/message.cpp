@@ -32,6 +32,16 @@ void verify(std::uint32_t check, std::span<const std::byte> body) {
   if (check != checksum_after(body)) throw decode_error("a chunk was damaged by its sender");
 }
 
+causal_context claims::since(const claims& earlier) const {
+  causal_context all = version_vector::batches(vector);
+  all.merge(version_vector::batches(later));
+  return all.minus(version_vector::batches(earlier.vector));
+}
+
+std::uint64_t hash_of(const causal_context& receipts) {
+  return receipts.empty() ? 0 : wire::hash(wire::encode(receipts, wire::limits::none()));
+}
+
 std::size_t stray_group(const std::string& name) { return wire::hash(std::as_bytes(std::span(name))) % 64; }
 
 std::uint32_t type_tag(std::string_view type_name) {

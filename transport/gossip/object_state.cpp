@@ -19,7 +19,8 @@ void add_sums_of(const any_value& state, cursor& at, strips all, std::vector<str
 
 }  // namespace
 
-object_state::object_state(any_value* state) : state_(*state) {}
+object_state::object_state(any_value* state, const any_value::traits& type)
+    : state_(*state), receipts_(type.sums) {}
 object_state::~object_state() = default;
 
 void object_state::gather() {
@@ -28,24 +29,83 @@ void object_state::gather() {
   take_recent(*pending_.joined);
 }
 
-object::merged object_state::merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget) {
-  std::ranges::move(parts, std::back_inserter(arriving_));
+void object_state::gather_with_receipt() {
+  gather();
+  if (pending_.joined) pending_.receipt.merge(receipts_.issue());
+}
+
+void object_state::rename_foreign() {
+  receipts_.add();
+  if (!receipts_.has_foreign() || !has_recent()) return;
+  const std::vector<stamp> foreign = receipts_.take_foreign();
+  const value_ptr recent = state_.blank();
+  take_recent(*recent);
+  pending_.add(*recent);
+  const value_ptr renamed = state_.restamped(*recent, [&](const receipts::rival_writes& pair) {
+    const stamp written = pair.theirs.written;
+    const bool here =
+        pair.mine && pair.mine->written == written && std::ranges::binary_search(foreign, written);
+    return here ? std::optional(receipts_.rename(pair)) : std::nullopt;
+  });
+  if (renamed) update_itself([&](any_value& delta) { state_.absorb(*renamed, delta); });
+}
+
+bool object_state::update_itself(hearsay::detail::function_ref<void(any_value&)> make) {
+  const value_ptr delta = state_.blank();
+  listeners_.observe(state_.address(), true, [&] {
+    make(*delta);
+    return delta->is_bottom() ? nullptr : delta->address();
+  });
+  if (delta->is_bottom()) return false;
+  ++version_;
+  pending_.add(*delta);
+  return true;
+}
+
+object::merged object_state::merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget,
+                                   const causal_context& receipt) {
+  if (parts.empty() && !receipt.empty()) parts.emplace_back();
+  for (auto& each : parts) arriving_.push_back({std::move(each), !receipt.empty()});
+  if (!receipt.empty()) arriving_.back().receipt = receipt;
   wall_ = wall;
   merge_arriving(budget);
+  // Only now, on the engine's thread: a reader that has merged the parts does not keep a flush out.
+  if (erased_again_ && arriving_.empty()) {
+    pending_.add(*erased_again_);
+    erased_again_.reset();
+    outcome_.updated = true;
+  }
   return take_outcome();
+}
+
+// An entry that was erased before never reaches the state. Its tombstone does, and goes to all peers.
+void object_state::merge_part(any_value& part, bool with_receipt) {
+  const value_ptr tombstones =
+      state_.restamped(part, [&, expired = tombstones_before(wall_, keep_removals_)](const auto& pair) {
+        return receipts_.judge(pair, with_receipt, expired);
+      });
+  if (tombstones) {
+    part.merge(*tombstones);
+    erased_again_ ? erased_again_->merge(*tombstones) : void(erased_again_ = tombstones->copy());
+  }
+  ended_.on_delta(part);
+  change([&](any_value& changes) { state_.absorb(part, changes); });
 }
 
 void object_state::merge_arriving(std::size_t budget) {
   if (arriving_.empty()) return;
   while (spent_ < budget && !arriving_.empty()) {
-    const std::shared_ptr<object::decoded> next = std::move(arriving_.front());
+    const arriving_part next = std::move(arriving_.front());
     arriving_.pop_front();
-    spent_ += next->size;
     try {
-      ended_.on_delta(any_value::of(*next));
-      change([&](any_value& changes) { state_.absorb(any_value::of(*next), changes); });
+      if (next.part) {
+        spent_ += next.part->size;
+        merge_part(any_value::of(*next.part), next.with_receipt);
+      }
+      if (!next.receipt.empty() || arriving_.empty()) receipts_.add(next.receipt);
     } catch (const collision_error& error) {
       outcome_.collision = error.what();
+      for (arriving_part& each : arriving_) each.receipt = {};  // some entries of this part are missing
     } catch (...) {
       outcome_.error = describe(std::current_exception());
       arriving_.clear();
@@ -84,13 +144,14 @@ bool object_state::has_pending() const { return has_recent() || !pending_.empty(
 
 void object_state::restart(any_value& fresh) {
   assert(arriving_.empty() && "nobody may see half a delta");
-  gather();
-  pending_.merge_into(fresh);
   const value_ptr before = state_.blank();
   before->move_from(state_);
   state_.move_from(fresh);
   ++version_;
   ended_ = {};
+  receipts_.clear();
+  sweeper_ = {};
+  erased_again_.reset();
   outcome_.changed = true;
   if (!before->is_bottom() || !state_.is_bottom()) listeners_.restart(state_.address(), before->address());
 }
@@ -101,7 +162,7 @@ void object_state::add_all_to_pending() {
   ended_.hide(*all, 0);
   if (all->is_bottom()) return;
   gather();
-  pending_.deltas.clear();
+  for (const auto& each : std::exchange(pending_.deltas, {})) pending_.receipt.merge(each.receipt);
   pending_.joined = std::move(all);
 }
 
@@ -206,22 +267,24 @@ void object_state::restore(const ended_note& note) {
   ++version_;
 }
 
-bool object_state::fold(const expiry& expired, instant now) {
+void object_state::adopt(duration keep_removals) {
+  keep_removals_ = keep_removals;
+  receipts_.keeps_losers = keep_removals == duration{0};
+}
+
+object::tidied object_state::tidy(const expiry& expired, instant now) {
   assert(arriving_.empty() && "nobody may see half a delta");
-  state_.forget_tombstones(expired.tombstones_before);
-  if (now < collect_at_) return false;
-  collect_at_ = now + expired.collect_every;
-  const bool first = !has_pending();
-  const value_ptr removed = state_.blank();
-  listeners_.observe(state_.address(), true, [&] {
-    state_.collect(*removed);
-    return removed->is_bottom() ? nullptr : removed->address();
-  });
-  if (removed->is_bottom()) return false;
-  ++version_;
-  pending_.add(*removed);
-  listeners_.complete();
-  return first;
+  state_.forget_tombstones(state_.expired_tombstones(expired));
+  object::tidied result;
+  if (sweeper_.due(expired, now)) {
+    result.updated = update_itself(
+        [&](any_value& removed) { result.aged = sweeper_.sweep(state_, receipts_, expired, now, removed); });
+    listeners_.complete();
+    const std::size_t kept = sweeper_.kept_bytes(), waste = kept + receipts_.scattered_bytes();
+    wasted_ = waste > object::much_waste && waste + kept > state_.memory() ? waste : 0;
+  }
+  result.wasted = wasted_;
+  return result;
 }
 
 }  // namespace hearsay::gossip

@@ -50,6 +50,14 @@ void object_table::restore(const object_key& key, entry known, const std::string
   set_lacks(key, lacks, now);
 }
 
+void object_table::continue_writer(timestamp start) {
+  // A peer that has read a part from the earlier process must not continue with its cursor.
+  last_strays_.fill(strays_ = start.value);
+  // New updates contain the writer's earlier sums. So they cannot outlive an erasure that this node has
+  // missed.
+  for (auto& [key, slot] : objects_) slot.opened = 1;
+}
+
 std::vector<std::shared_ptr<object>> object_table::opened() const {
   std::vector<std::shared_ptr<object>> found;
   for (const auto& [key, slot] : objects_) {
@@ -96,13 +104,15 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
   }
   slot.state = std::move(fresh);
   slot.state->adopt(limits_);
-  slot.opened = time.wall();
+  const std::uint64_t wall = time.wall();
+  if (slot.opened == 0) slot.opened = wall;
+  if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
   types_.try_emplace(key.type, slot.state->type_name());
   if (std::exchange(slot.lacks_all, false)) slot.lacks = all_batches();
   for (const ended_note& each : std::exchange(slot.ended, {})) {
     try {
       // The saved parts lack these entries. If the clock has gone back, peers have to send them again.
-      if (each.until > slot.opened + wall_clock::tolerance)
+      if (each.until > wall + wall_clock::tolerance)
         slot.lacks.insert(ended_early);
       else
         slot.state->private_turn()->restore(each);
@@ -111,9 +121,13 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
     }
   }
   if (slot.lacks.contains(ended_early)) slot.doubted = all_batches();
+  bool all_merged = true;
   for (set_aside_delta& each : take_waiting(at)) {
-    if (auto refused = merge_or_refuse(at, each.parts, time, now, {.kept = each.kept, .at_once = true}))
-      postpone(key, std::move(each), std::move(*refused), now);
+    // A receipt without parts comes from the storage, where it covers all deltas before it.
+    if (each.parts.encoded.empty() && !all_merged) continue;
+    auto refused = merge_or_refuse(at, each.parts, time, now, {.kept = each.kept, .at_once = true});
+    all_merged &= !refused;
+    if (refused && !each.parts.encoded.empty()) postpone(key, std::move(each), std::move(*refused), now);
   }
   endings_.note(slot.state);
   if (!slot.lacks.empty()) {
@@ -136,9 +150,19 @@ void object_table::announce_again() {
 bool object_table::make_room() {
   if (objects_.size() < limits_.max_objects) return true;
   if (erased_.empty()) return false;
+  report_forgotten(erased_.begin()->second.name);
   remove(objects_.find(erased_.begin()->second));
   erased_.erase(erased_.begin());
   return true;
+}
+
+void object_table::report_forgotten(const std::string& name) {
+  if (std::exchange(forgot_erased_, true)) return;
+  events_.add(
+      event_kind::no_room, {}, name,
+      fmt::format("this node begins to forget which objects were erased, so a node that was away can bring "
+                  "them back: it knows {} names already. Raise the option max_objects on all nodes",
+                  objects_.size()));
 }
 
 // All objects with the same name are in the same era.
@@ -183,6 +207,8 @@ void object_table::begin_era(const object_key& key, instant now) {
     objects_.emplace(key, entry{.since = now});
     erased_.emplace(now, key);
     changed(key);
+  } else if (held.empty()) {
+    report_forgotten(key.name);
   }
   forget_missing();
   for (const entry& slot : held) {  // last, because this calls listeners
@@ -286,7 +312,9 @@ std::optional<object_table::refusal> object_table::merge_or_refuse(map::iterator
     const std::size_t budget = how.at_once          ? object::all_at_once
                                : to->second.merging ? std::min(delta.size_bytes(), merge_budget())
                                                     : merge_budget();
-    object::merged result = locked->merge(std::exchange(delta.decoded, {}), time.wall(), budget);
+    static const causal_context none;  // the receipt waits with the rest
+    object::merged result =
+        locked->merge(std::exchange(delta.decoded, {}), time.wall(), budget, waits ? none : delta.receipt);
     if (how.stray && result.changed) strayed(state->key());
     if (!result.error.empty()) waits = failed(result.error);
     after_merge(state, *locked, std::move(result), now);
@@ -348,6 +376,7 @@ void object_table::after_merge(const std::shared_ptr<object>& state, const objec
   const auto tell = [&](event_kind kind, std::string text) {
     if (!text.empty()) events_.add(kind, {}, key.name, std::move(text));
   };
+  if (result.updated) touched_(state, now);
   news_ |= result.changed;
   stats_.changes += result.changed ? 1 : 0;
   if (!result.collision.empty()) ++stats_.collisions;
@@ -376,7 +405,8 @@ void object_table::retry_at(const object_key& key, instant when) {
 void object_table::postpone(const object_key& key, set_aside_delta delta, refusal why, instant now) {
   const auto to = objects_.find(key);
   if (to == objects_.end()) return;  // a listener has erased the object
-  if (why.rest) delta = {{std::move(*why.rest)}, delta.batch, {}, {}, delta.kept};
+  if (why.rest)
+    delta = {{std::move(*why.rest), {}, std::move(delta.parts.receipt)}, delta.batch, {}, {}, delta.kept};
   if (why.reason != obstacle::busy) delta.parts.decoded.clear();
   delta.reason = why.reason;
   delta.retry = why.retry;
@@ -501,6 +531,17 @@ object_table::taken object_table::take_parts(const object_key& key, delta_parts&
   }
   const auto refused = merge_or_refuse(at, parts, time, now, {.stray = true});
   return !refused ? taken::merged : refused->reason == obstacle::busy ? taken::busy : taken::refused;
+}
+
+bool object_table::tidy(const std::shared_ptr<object>& state, object::content& locked, const expiry& expired,
+                        instant now) {
+  const object::tidied result = locked.tidy(expired, now);
+  if (result.updated) touched_(state, now);
+  const auto at = objects_.find(state->key());
+  if (at == objects_.end()) return false;  // a listener has erased the object
+  at->second.wasted = result.wasted;
+  if (result.aged) changed(at->first);
+  return result.aged;
 }
 
 void object_table::doubt(const object_key& key, instant now) {

@@ -1,7 +1,33 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <stdexcept>
+
 #include <hearsay/gossip/options.hpp>
 
 namespace hearsay::gossip {
+namespace {
+
+duration keep_removals_of(const options& all) {
+  const duration own = all.keep_removals, other = all.members ? all.members->keep_removals : duration{0};
+  const auto seconds = [](duration time) { return std::chrono::duration_cast<std::chrono::seconds>(time); };
+  if (own != duration{0} && other != duration{0} && own != other) {
+    throw std::invalid_argument(fmt::format(
+        "the option keep_removals is {}, but members->keep_removals is {}: set only the first of them",
+        seconds(own), seconds(other)));
+  }
+  const duration kept = own != duration{0} ? own : other;
+  if (kept < duration{0}) {
+    throw std::invalid_argument(
+        fmt::format("the option keep_removals is {}: set it to the longest absence of a node, or to 0 if "
+                    "there is no limit",
+                    seconds(kept)));
+  }
+  return kept;
+}
+
+}  // namespace
 
 options options::lan() {
   options all;
@@ -30,6 +56,7 @@ options with_current_names(options all) {
   all.demotion.move_to(all.demotion_time);
   all.audit.move_to(all.audit_interval);
   all.unopened_bytes.move_to(all.set_aside_bytes);
+  all.keep_removals = keep_removals_of(all);
   if (!all.members) return all;
   membership::options& own = *all.members;
   own.strangers.move_to(own.random_probe_every);

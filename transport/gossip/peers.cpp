@@ -56,7 +56,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.rtt = {};
     remote.shortest_trip = duration::max();
     remote.sent = {};
-    remote.agreed = remote.clock = 0;
+    remote.agreed = remote.clock = remote.strays = 0;
     remote.demoted_until = {};
     by_id_[id] = &remote;
     deck_.clear();
@@ -70,9 +70,14 @@ peer* peer_table::on_frame(replica_id id, instant now) {
   remote->last_heard = now;
   remote->hello_pause = options_.hello_min;
   remote->unanswered = 0;
+  remote->closed = false;
   remote->next_hello = remote->member ? instant::max() : now + max_silence();
   hello_at_ = std::min(hello_at_, remote->next_hello);
   return remote;
+}
+
+void peer_table::on_closed(const std::string& endpoint) {
+  if (const auto at = by_endpoint_.find(endpoint); at != by_endpoint_.end()) at->second.closed = true;
 }
 
 peer* peer_table::find(replica_id id) {
@@ -165,6 +170,15 @@ const peer* peer_table::random_peer(generator& random, instant now) const {
     if (remote->unanswered == 0 && remote->demoted_until <= now) fit.push_back(remote);
   }
   return fit.empty() ? nullptr : fit[random() % fit.size()];
+}
+
+const peer* peer_table::latest() const {
+  const peer* found = nullptr;
+  for (const auto& [id, remote] : by_id_) {
+    if (remote->unanswered == 0 && !remote->closed && (!found || found->last_heard < remote->last_heard))
+      found = remote;
+  }
+  return found;
 }
 
 std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {

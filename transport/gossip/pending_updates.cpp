@@ -14,8 +14,8 @@ void pending_updates::add(const any_value& delta) {
 }
 
 void pending_updates::merge_into(any_value& state) const {
-  for (const auto& parts : deltas) {
-    for (const bytes& each : parts) state.merge(*state.parse(each, wire::limits::none()));
+  for (const encoded& delta : deltas) {
+    for (const bytes& each : delta.parts) state.merge(*state.parse(each, wire::limits::none()));
   }
   if (joined) state.merge(*joined);
 }
@@ -36,6 +36,7 @@ void pending_updates::encode(std::size_t max_bytes, const wire::limits& limits) 
       // Something in this part cannot be encoded. Encode the remaining elements one by one.
       if (std::exchange(max_bytes, 1) > 1) return;
       failure = error.what();
+      receipt = {};  // it would cover the element that is left out
       if (next == at) next.end = true;
     }
     at = next;
@@ -52,7 +53,8 @@ void pending_updates::encode(std::size_t max_bytes, const wire::limits& limits) 
       for (cursor at{.end = each->is_bottom()}; !at.end;) add_part(*each, at);
     }
   }
-  if (!parts.empty()) deltas.push_back(std::move(parts));
+  if (!parts.empty()) deltas.push_back({std::move(parts), std::move(receipt)});
+  receipt = {};
   joined.reset();
   written = 0;
 }

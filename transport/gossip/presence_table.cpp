@@ -28,7 +28,9 @@ void presence_table::publish(topic about, std::optional<bytes> content, instant 
   const auto found = own_.find(about);
   if (found == own_.end() ? !content : found->second.content == content) return;
   value& mine = own_[about];
-  mine = {mine.version + 1, std::move(content), now + shared_.options.presence_ttl};
+  // An earlier process may have had the same id, and peers may still have its value.
+  mine = {std::max(mine.version + 1, shared_.ledger.self().time().wall()), std::move(content),
+          now + shared_.options.presence_ttl};
   unsent_[{about, shared_.ledger.self().id()}] = {};
   schedule(now);
   repeat_at_ = std::min(repeat_at_, now + shared_.options.presence_ttl / 4);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
+#include <array>
 #include <cassert>
+#include <iterator>
 
 #include <hearsay/gossip/detail/recorder.hpp>
 #include <hearsay/wire/codec.hpp>
@@ -28,7 +30,23 @@ std::optional<bytes> next_part(const object& type, const object::content& state,
 }
 
 // The first byte of a key says what the record is. The order is that in which they are read.
-enum class record_kind : char { head = '1', object = '2', part = '3', batch = '4', ended = '5' };
+enum class record_kind : char {
+  head = '1',
+  object = '2',
+  part = '3',
+  batch = '4',
+  ended = '5',
+  receipts = '6',
+  ages = '7',
+  contacts = '8'
+};
+
+// These records belong to the object whose number is first in their key.
+constexpr std::array of_objects{record_kind::part, record_kind::ended, record_kind::receipts,
+                                record_kind::ages};
+
+// The parts of a state are numbered from 0. Then come its receipts, and then the deltas that are set aside.
+constexpr std::uint64_t after_state = std::uint64_t{1} << 32;
 
 template <class... Numbers>
 std::string key(record_kind kind, Numbers... numbers) {
@@ -40,8 +58,13 @@ std::string key(record_kind kind, Numbers... numbers) {
   return made;
 }
 
-storage_write::range records_of(record_kind kind, std::uint64_t object) {
-  return {key(kind, object), key(kind, object + 1)};
+void erase_object(std::uint64_t number, storage_write& changes) {
+  if (number == 0) return;
+  const auto erase = [&](record_kind kind) {
+    changes.erased.push_back({key(kind, number), key(kind, number + 1)});
+  };
+  erase(record_kind::object);
+  std::ranges::for_each(of_objects, erase);
 }
 
 std::uint64_t number_in(std::string_view key, std::size_t index) {
@@ -82,9 +105,10 @@ T decoded(std::span<const std::byte> value) {
 
 recorder::content recorder::load() {
   content found;
-  std::map<std::uint64_t, std::size_t> index;  // of the objects, by their numbers
-  std::uint64_t expected = 0;                  // objects
-  storage_write useless;                       // damaged records, and parts of a checkpoint that did not end
+  std::map<std::uint64_t, std::size_t> index;               // of the objects, by their numbers
+  std::map<std::size_t, std::vector<saved_part>> receipts;  // by the index of their object
+  std::uint64_t expected = 0;                               // objects
+  storage_write useless;  // damaged records, and parts of a checkpoint that did not end
   const auto drop = [&](std::string_view key) {
     useless.erased.push_back({std::string(key), std::string(key) + '\0'});
   };
@@ -92,7 +116,13 @@ recorder::content recorder::load() {
     try {
       if (!value) throw decode_error("damaged");
       const std::uint64_t number = key.size() > 1 ? number_in(key, 0) : 0;
-      switch (static_cast<record_kind>(key.at(0))) {
+      const auto kind = static_cast<record_kind>(key.at(0));
+      const auto of = index.find(number);
+      if (std::ranges::count(of_objects, kind) != 0 && of == index.end()) {
+        next_number_ = std::max(next_number_, number + 1);
+        return drop(key);
+      }
+      switch (kind) {
         case record_kind::head: {
           head read = decoded<head>(*value);
           found.vector = std::move(read.vector);
@@ -102,22 +132,19 @@ recorder::content recorder::load() {
           break;
         }
         case record_kind::object:
-          index.emplace(number, found.objects.size());
           found.objects.emplace_back(decoded<saved_object>(*value), std::vector<saved_part>());
+          index.emplace(number, found.objects.size() - 1);
           places_[found.objects.back().first.key] = {number, 0};
           next_number_ = std::max(next_number_, number + 1);
           break;
-        case record_kind::part:
-          if (const auto of = index.find(number); of != index.end()) {
-            auto& [object, parts] = found.objects[of->second];
-            parts.push_back(decoded<saved_part>(*value));
-            places_[object.key].bytes += value->size();
-            object_bytes_ += value->size();
-          } else {
-            drop(key);
-            next_number_ = std::max(next_number_, number + 1);
-          }
+        case record_kind::part: {
+          auto& [object, parts] = found.objects[of->second];
+          parts.push_back(decoded<saved_part>(*value));
+          parts.back().place = number_in(key, 1);
+          places_[object.key].bytes += value->size();
+          object_bytes_ += value->size();
           break;
+        }
         case record_kind::batch: {
           logged_batch read = decoded<logged_batch>(*value);
           found.last = std::max(found.last, read.last);
@@ -126,11 +153,16 @@ recorder::content recorder::load() {
           break;
         }
         case record_kind::ended:
-          if (const auto of = index.find(number); of != index.end()) {
-            found.ended[found.objects[of->second].first.key] = decoded<std::vector<ended_note>>(*value);
-          } else {
-            drop(key);
-          }
+          found.ended[found.objects[of->second].first.key] = decoded<std::vector<ended_note>>(*value);
+          break;
+        case record_kind::receipts:
+          receipts[of->second].push_back({{}, {}, decoded<causal_context>(*value), number_in(key, 1)});
+          break;
+        case record_kind::ages:
+          found.ages[found.objects[of->second].first.key].assign(value->begin(), value->end());
+          break;
+        case record_kind::contacts:
+          found.contacts = contacts_ = decoded<saved_contacts>(*value);
           break;
         default:  // of a later version, which may be back soon
           break;
@@ -149,6 +181,14 @@ recorder::content recorder::load() {
     drop(key(record_kind::head));
     ++copies_;  // a checkpoint soon writes what is left
     for (const auto& [object, parts] : found.objects) objects_.changed(object.key);
+    // Receipts would cover the entries of a part that is lost, and this node would erase these everywhere.
+    useless.erased.push_back({key(record_kind::receipts), key(record_kind::ages)});
+    receipts.clear();
+  }
+  for (auto& [object, more] : receipts) {
+    std::vector<saved_part>& parts = found.objects[object].second;
+    std::ranges::move(more, std::back_inserter(parts));
+    std::ranges::stable_sort(parts, {}, &saved_part::place);
   }
   if (!useless.erased.empty()) write(std::move(useless));
   return found;
@@ -170,6 +210,11 @@ std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp
   }
   unconfirmed_.emplace_back(first, write(std::move(changes)));
   return writes_;
+}
+
+void recorder::save(const saved_contacts& all) {
+  contacts_ = all;
+  write({{}, {{key(record_kind::contacts), wire::encode(all)}}});
 }
 
 bool recorder::due() const {
@@ -197,6 +242,36 @@ bool recorder::proceed(const locker& lock) {
   return run_->left.empty();
 }
 
+// Adds a part of the current object to a write. Returns its size.
+std::size_t recorder::write_part(std::uint64_t at, bytes body, dot batch, storage_write& changes) {
+  changes.records.push_back(
+      {key(record_kind::part, run_->current.number, at), wire::encode(saved_part{std::move(body), batch})});
+  run_->current.bytes += changes.records.back().value.size();
+  return changes.records.back().value.size();
+}
+
+// Adds to a write what has to be read before the first part of a state, and merged after the last one. The
+// object may merge a delta that is set aside between two parts, which would have half of it. Later receipts
+// would cover entries that an earlier part lacks. Returns the size.
+std::size_t recorder::write_start(const object_table::entry& entry, object::content* state,
+                                  storage_write& changes) {
+  std::size_t size = 0;
+  std::uint64_t at = after_state;
+  const auto add_receipts = [&](const causal_context& receipts) {
+    if (receipts.empty()) return;
+    changes.records.push_back({key(record_kind::receipts, run_->current.number, at++),
+                               wire::encode(receipts, wire::limits::none())});
+    size += changes.records.back().value.size();
+  };
+  if (state != nullptr) add_receipts(state->all_receipts());
+  for (const set_aside_delta& each : entry.waiting.all()) {
+    for (const bytes& part : each.parts.encoded) size += write_part(at++, part, each.batch, changes);
+    run_->waiting += static_cast<std::uint32_t>(each.parts.encoded.size());
+    add_receipts(each.parts.receipt);
+  }
+  return size;
+}
+
 // Writes about `chunk_bytes`, which can be a part of an object or several objects.
 void recorder::write_parts(const locker& lock) {
   checkpoint& run = *run_;
@@ -205,12 +280,6 @@ void recorder::write_parts(const locker& lock) {
   while (!run.left.empty() && size < limits_.chunk_bytes) {
     const object_key& which = *run.left.begin();
     const object_table::entry* const entry = objects_.find(which);
-    const auto save = [&](bytes body, dot batch) {
-      changes.records.push_back({key(record_kind::part, run.current.number, run.parts++),
-                                 wire::encode(saved_part{std::move(body), batch})});
-      size += changes.records.back().value.size();
-      run.current.bytes += changes.records.back().value.size();
-    };
     if (entry) {
       const object::turn state = entry->state ? lock(entry->state) : nullptr;
       if (entry->state && !state) {  // the program uses it; go on with the others unless it is half written
@@ -222,31 +291,32 @@ void recorder::write_parts(const locker& lock) {
       }
       if (run.current.number == 0) {
         run.current.number = next_number_++;
-        // These come first. The object may merge one of them between two parts, which would have half of it.
-        for (const set_aside_delta& each : entry->waiting.all()) {
-          for (const bytes& part : each.parts.encoded) save(part, each.batch);
-        }
+        size += write_start(*entry, state.get(), changes);
       }
       if (state) {
         if (auto body = next_part(*entry->state, *state, run.at, limits_.chunk_bytes))
-          save(std::move(*body), {});
+          size += write_part(run.parts++, std::move(*body), {}, changes);
         if (!run.at.end) continue;
       }
-      run.headers.push_back(
-          {key(record_kind::object, run.current.number),
-           wire::encode(saved_object{
-               which, objects_.type_name(which.type), entry->lacks, entry->lacks_all, {}, run.parts})});
+      run.headers.push_back({key(record_kind::object, run.current.number),
+                             wire::encode(saved_object{which,
+                                                       objects_.type_name(which.type),
+                                                       entry->lacks,
+                                                       entry->lacks_all,
+                                                       {},
+                                                       run.parts + run.waiting})});
       if (const auto ended = state ? state->endings() : entry->ended; !ended.empty())
         run.headers.push_back({key(record_kind::ended, run.current.number), wire::encode(ended)});
+      if (const bytes& ages = state ? state->ages() : entry->ages; !ages.empty())
+        run.headers.push_back({key(record_kind::ages, run.current.number), ages});
     } else if (const std::uint64_t number = std::exchange(run.current, {}).number; number != 0) {
-      changes.erased.push_back(
-          records_of(record_kind::part, number));  // it was erased when it was half written
+      erase_object(number, changes);  // it was erased when it was half written
     }
     run.written.emplace(which, run.current);
     run.left.erase(run.left.begin());
     if (run.left.empty()) run.left.swap(run.busy);
     run.at = {};
-    run.parts = 0;
+    run.parts = run.waiting = 0;
     run.current = {};
   }
   if (!changes.records.empty() || !changes.erased.empty()) run.last_write = write(std::move(changes));
@@ -257,15 +327,10 @@ void recorder::finish(timestamp last) {
   checkpoint run = std::move(*run_);
   run_.reset();
   storage_write changes{std::move(run.strays), std::move(run.headers)};
-  const auto erase = [&changes](std::uint64_t number) {
-    if (number == 0) return;
-    for (const record_kind kind : {record_kind::object, record_kind::part, record_kind::ended})
-      changes.erased.push_back(records_of(kind, number));
-  };
   if (run.copies != copies_) {
     // A peer has sent parts of objects meanwhile. Parts from before and after that do not fit together.
     for (const auto& [which, at] : run.written) {
-      erase(at.number);
+      erase_object(at.number, changes);
       objects_.changed(which);
     }
     changes.records.clear();
@@ -274,7 +339,7 @@ void recorder::finish(timestamp last) {
   }
   for (const auto& [which, at] : run.written) {
     place& before = places_[which];
-    erase(before.number);
+    erase_object(before.number, changes);
     object_bytes_ += at.bytes - before.bytes;
     before = at;
     if (at.number == 0) places_.erase(which);

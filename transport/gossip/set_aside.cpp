@@ -19,7 +19,9 @@ bool set_aside_deltas::add(set_aside_delta delta) {
       delta.hash = detail::keyed_hash(delta.hash, detail::hash_of_bytes(each.data(), each.size()));
   }
   const auto [known, fresh] = places_.try_emplace(delta.hash, deltas_.size());
-  if (!fresh && deltas_[known->second].parts.encoded == delta.parts.encoded) return false;
+  // A receipt without parts must stay behind the deltas that it covers.
+  if (!fresh && !delta.parts.encoded.empty() && deltas_[known->second].parts.encoded == delta.parts.encoded)
+    return false;
   if (!delta.kept) bytes_ += delta.parts.size_bytes();
   deltas_.push_back(std::move(delta));
   return true;

@@ -1,8 +1,22 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
+#include <chrono>
+
 #include <hearsay/gossip/detail/any_value.hpp>
 #include <hearsay/gossip/detail/state_hash.hpp>
 
 namespace hearsay::gossip {
+
+std::uint64_t expiry_step(duration keep) {
+  constexpr duration by_default = std::chrono::hours(6);
+  const auto time = std::chrono::ceil<std::chrono::milliseconds>(keep == duration{0} ? by_default : keep);
+  return static_cast<std::uint64_t>(time.count() / 4 + 1);
+}
+
+timestamp tombstones_before(std::uint64_t wall, duration keep) {
+  const std::uint64_t step = expiry_step(keep);
+  return timestamp::from_milliseconds((wall - std::min(wall, 4 * step)) / step * step);
+}
 
 void state_hash::step(const any_value& state, std::uint64_t version, const expiry& expired) {
   if (const terms now = terms_of(state, expired); now != terms_) {
@@ -17,7 +31,7 @@ void state_hash::step(const any_value& state, std::uint64_t version, const expir
 
 // A time that does not affect this state is 0, so that its hash stays valid.
 state_hash::terms state_hash::terms_of(const any_value& state, const expiry& expired) {
-  return {expired.key, state.type().tombstones ? expired.tombstones_before : timestamp{},
+  return {expired.key, state.expired_tombstones(expired),
           state.next_deadline() == deadline() ? deadline::from_milliseconds(0) : expired.endings_before};
 }
 

@@ -13,20 +13,25 @@ void train::add(bytes body, batch contents) {
   finished = (contents.train & batch::more_follows) == 0;
   size += body.size();
   batches.push_back(std::move(body));
-  for (object_delta& each : contents.deltas) add_part(deltas, std::move(each));
+  for (object_delta& each : contents.deltas) {
+    if (headless) each.receipt.reset();  // it also covers the parts in the batches before
+    add_part(deltas, std::move(each));
+  }
 }
 
 std::size_t size_in_batch(const object_delta& part) {
-  return part.object.name.size() + part.delta.size() + 16;
+  return part.object.name.size() + part.delta.size() + (part.receipt ? encoded_bytes(*part.receipt) : 0) + 16;
 }
 
 std::vector<batch> make_batches(std::vector<object_delta> parts, const options& limits) {
   std::vector<batch> made;
   std::size_t in_batch = 0, in_train = 0;
+  bool split = false;
   for (object_delta& each : parts) {
     const std::size_t size = size_in_batch(each);
     if (made.empty() || in_batch + size > limits.flush_bytes) {
       const bool same_train = !made.empty() && in_train + size <= train_bytes(limits);
+      split |= !made.empty() && !same_train;
       if (same_train) made.back().train |= batch::more_follows;
       made.emplace_back().train = same_train ? batch::continues : 0;
       in_batch = 0;
@@ -34,6 +39,7 @@ std::vector<batch> make_batches(std::vector<object_delta> parts, const options& 
     }
     in_batch += size;
     in_train += size;
+    if (split) each.receipt.reset();  // a peer can drop the parts in an earlier train
     made.back().deltas.push_back(std::move(each));
   }
   assert((made.empty() || (made.back().train & batch::more_follows) == 0) && "peers would wait for the rest");

@@ -6,10 +6,10 @@
 
 namespace hearsay::gossip {
 
-untyped_object::untyped_object(std::string name, const std::string& type, bool ends, const wire::limits& most,
-                               any_value* state)
-    : object({std::move(name), type_tag(type)}, type, ends),
-      object_state(state),
+untyped_object::untyped_object(std::string name, const std::string& type, const any_value::traits& facts,
+                               const wire::limits& most, any_value* state)
+    : object({std::move(name), type_tag(type)}, type, facts.ends),
+      object_state(state, facts),
       most_(most),
       limits_(hearsay::detail::size_limits::of(most)) {
   limits_.written = &pending_.written;
@@ -38,6 +38,14 @@ void untyped_object::release() noexcept {
   unlock_mutex(state_lock);
 }
 
+void untyped_object::begin_writer(replica& writer) {
+  if (updating_ != 0) return;  // the delta of the outer update has to stay where it is
+  gather();
+  // Without a pending delta, the receipt waits for the next one.
+  pending_.receipt.merge(receipts_.issue());
+  receipts_.begin(writer);
+}
+
 void untyped_object::after_update(std::exception_ptr& failure) {
   constexpr std::size_t most_encoded = 8;  // deltas that wait for a flush
   if (updating_ != 0) return;              // the outer update is not whole yet
@@ -45,7 +53,7 @@ void untyped_object::after_update(std::exception_ptr& failure) {
   // If nobody flushes, because the node has stopped, it goes on joining: a join is never larger than the
   // state.
   if (pending_.written >= pending_bytes_ && pending_.deltas.size() < most_encoded) {
-    gather();
+    gather_with_receipt();
     pending_.encode(part_bytes_, most_);
   }
   if (!listeners_.collect(true)) return;
@@ -65,7 +73,7 @@ const object::tied_objects& untyped_object::ties() const { return ties_; }
 
 std::unique_ptr<object::taken_updates> untyped_object::take() {
   assert(updating_ == 0 && "a flush never takes half an update");
-  gather();
+  gather_with_receipt();
   auto taken = std::make_unique<pending_updates>();
   std::swap(*taken, pending_);
   ties_.clear();
@@ -93,6 +101,22 @@ void untyped_object::erase(std::uint64_t era, std::optional<own_updates> own) {
 
 void untyped_object::resend() {
   order([this] { add_all_to_pending(); });
+}
+
+bool untyped_object::retire(replica_id writer, replica_id heir) {
+  if (const any_value::traits facts = state_.type(); !facts.sums && !facts.rights) return false;
+  order([this, writer, heir] {
+    gather();
+    replica last(writer);
+    if (heir != replica_id{})
+      update_itself([&](any_value& delta) { state_.transfer_all(last, heir, delta); });
+    listeners_.complete();
+    const causal_context receipt = receipts_.finish(writer);
+    if (receipt.empty()) return;
+    pending_.receipt.merge(receipt);
+    pending_.add(*state_.blank());  // a receipt travels with a delta
+  });
+  return true;
 }
 
 void untyped_object::order(std::function<void()> work) {

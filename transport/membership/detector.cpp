@@ -99,6 +99,7 @@ void detector::enter(const members& all, replica_id who, const member& entry, in
   if (joins && now - std::exchange(entered_, now) < join_burst) worsen_health();
   want(action::link, who, seen.endpoint);
   report(change::joined, who, seen.name);
+  intents_.back().endpoint = seen.endpoint;
   claim(all, who, now);
   if (ring_.size() <= first_pings && reached_ == replica_id{}) begin(all, who, false, now);
 }
@@ -118,6 +119,8 @@ void detector::exit(replica_id who, last_report& seen, const member* entry) {
   if (const auto& there = disputes_.at(seen.endpoint); !there.empty() && *there.begin() != self_)
     want(action::link, *there.begin(), seen.endpoint);
   report(entry && entry->status == status::left ? change::left : change::died, who, seen.name);
+  intents_.back().endpoint = seen.endpoint;
+  intents_.back().replaced = !disputes_.named(seen.name).empty() || !disputes_.at(seen.endpoint).empty();
 }
 
 // Nodes that are cut off believe that all others are dead, and say so when they are back. A death without a
@@ -204,6 +207,7 @@ duration detector::timeout(const suspicion& doubt) const {
 // A refutation can take longer than a suspicion: it waits behind all earlier updates of its member.
 void detector::heard(replica_id who, instant now) {
   extend_timers(now);
+  disputes_.heard(who);
   const auto found = suspicions_.find(who);
   if (found == suspicions_.end()) return;
   found->second.since = now;

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
+#include <utility>
 
 #include <hearsay/membership/detail/disputes.hpp>
 
@@ -28,7 +30,8 @@ std::vector<disputes::rival> disputes::claim(const members& all, replica_id who,
     for (const replica_id other : others) {
       if (other == who || !all.find(other)) continue;
       const auto [first, second] = older(all, who, other) ? std::pair(who, other) : std::pair(other, who);
-      open_.try_emplace(second, dispute{all.find(second)->profile.endpoint, now + options_.report_after});
+      open_.try_emplace(second,
+                        dispute{all.find(second)->profile.endpoint, now + options_.report_after, first});
       if (second == self_ && rivals_.insert(first).second) found.push_back({first, same_endpoint});
     }
   };
@@ -49,7 +52,11 @@ void disputes::release(replica_id who, const std::string& name, const std::strin
 
 void disputes::greeted(replica_id who, const std::string& endpoint, instant now) {
   if (!at(endpoint).empty() && !at(endpoint).contains(who) && open_.size() < options_.max_probes)
-    open_.try_emplace(who, dispute{endpoint, now + options_.report_after});
+    open_.try_emplace(who, dispute{endpoint, now + options_.report_after, *at(endpoint).begin()});
+}
+
+void disputes::heard(replica_id who) {
+  for (auto& [younger, each] : open_) each.certain |= each.older == who;
 }
 
 bool disputes::refused(const members& all, replica_id who) const {
@@ -62,9 +69,14 @@ bool disputes::refused(const members& all, replica_id who) const {
 
 std::vector<std::pair<replica_id, std::string>> disputes::take_due(const members& all, instant now) {
   std::vector<std::pair<replica_id, std::string>> messages;
-  for (const auto& [who, over] : open_) {
+  for (auto& [who, over] : open_) {
     const member* entry = all.find(who);
-    if (over.due > now || (entry ? !refused(all, who) : at(over.endpoint).empty())) continue;
+    if (over.due > now || (entry ? !refused(all, who) : !at(over.endpoint).contains(over.older))) continue;
+    if (!std::exchange(over.certain,
+                       true)) {  // a new process begins with the worst health, so its probe is slow
+      over.due = now + options_.probe_timeout * 2 * (std::int64_t{options_.max_health} + 1);
+      continue;
+    }
     messages.emplace_back(
         who,
         fmt::format(

@@ -8,7 +8,7 @@
 
 namespace hearsay::detail {
 
-replica& core_ptr::self() const { return (*this)->self(); }
+replica& core_ptr::self() const { return (*this)->writer(); }
 
 void core_ptr::renew_identity() const {
   (*this)->run([](gossip::engine& engine) { engine.renew_identity(transport::steady_now()); });

@@ -101,6 +101,7 @@ void node::set_tags(const membership::tag_map& tags) {
 bool node::leave() {
   std::chrono::nanoseconds most{};
   core_->run([&](gossip::engine& engine) {
+    if (engine.options().members) core_->retire(steady_now());  // `leave` throws without members
     engine.leave(steady_now());
     most = engine.options().members->leave_limit;
   });

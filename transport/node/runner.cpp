@@ -28,11 +28,30 @@ runner::runner(node_options options)
                                       : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
                                                                    options_.key.has_value())),
       network_(std::in_place, options_, keys_.get(), counters_, out_->log()),
-      engine_(settle(),
-              replica(keys_ ? keys_->new_replica(replica_id::random().value) : replica_id::random(),
-                      clock(options_.time, steady_milliseconds)),
-              replica_id::random().value, steady_now()) {
+      engine_(settle(), replica(first_id_, clock(options_.time, steady_milliseconds)),
+              replica_id::random().value, steady_now(),
+              continues() ? gossip::start::same_writer : gossip::start::new_writer) {
   if (options_.cluster_key) admission_.emplace(engine_, *keys_, options_, steady_now());
+}
+
+// The id in the ticket of the last process, or a new one.
+replica_id runner::first_id() {
+  if (const auto ticket = options_.keep_writer ? disk_->ticket().ticket : std::nullopt) {
+    if (!keys_ || keys_->new_replica(ticket->salt) == ticket->id)
+      return ticket->id;  // else the key has changed
+  }
+  const replica_id random = replica_id::random();
+  if (keys_) return keys_->new_replica(random.value);
+  return options_.gossip.make_id ? options_.gossip.make_id(random.value) : random;
+}
+
+bool runner::continues() const {
+  const auto ticket = options_.keep_writer ? disk_->ticket().ticket : std::nullopt;
+  return ticket && ticket->id == first_id_;
+}
+
+void runner::retire(instant now) {
+  if (!options_.keep_writer) engine_.retire(now);
 }
 
 // Now that the port is known, completes the options, and returns those of the engine.
@@ -46,7 +65,7 @@ gossip::options runner::settle() {
   made.cluster = options_.cluster;
   made.endpoint = options_.advertise;
   made.seeds = options_.seeds;
-  made.storage = disk_;
+  if (disk_) made.storage = disk_;
   if (keys_) made.make_id = [this](std::uint64_t random) { return keys_->new_replica(random); };
   return made;
 }
@@ -205,11 +224,23 @@ void runner::main() {
   }
   const std::lock_guard alone(engine_mutex_);
   mail_->close(engine_, failure);
-  if (disk_) disk_->close();
+  const writer_ticket ticket{self().id(), keys_ ? keys_->salt() : 0};
+  if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
   go_offline(linger);
 }
 
 void runner::warn() {
+  if (const found_ticket* const found = options_.keep_writer ? &disk_->ticket() : nullptr) {
+    const bool changed = found->ticket && found->ticket->id != self().id();
+    const std::string why = !changed
+                                ? found->fault
+                                : fmt::format("{} since it had the id {}",
+                                              continues() ? "its clock went back or its data were damaged"
+                                                          : "its key has changed",
+                                              found->ticket->id);
+    if (!why.empty())
+      out_->log().write(fmt::format("this node takes a new id despite keep_writer, because {}", why));
+  }
   if (options_.allow_insecure_network) {
     out_->log().write(fmt::format(
         "allow_insecure_network is set: nothing is encrypted, and anyone who reaches {} can read, "
@@ -235,6 +266,7 @@ gossip::duration runner::loop() {
     busy |= found.updates;
     if (found.stop && !end) {
       end = now + options_.stop_timeout;
+      retire(now);
       engine_.flush(now);
       engine_.presences().withdraw(now);
       note_versions();
@@ -247,8 +279,8 @@ gossip::duration runner::loop() {
       busy |= engine_.detector() && engine_.detector()->leaving();  // `node::leave` waits for times, too
     }
     const std::uint64_t saved = disk_ ? disk_->confirmed() : 0;
+    if (options().storage) engine_.stored(now);
     if (disk_) {
-      engine_.stored(now);
       if (const std::uint64_t losses = disk_->losses(); std::exchange(losses_, losses) != losses)
         taker_->post();
     }
@@ -264,7 +296,7 @@ gossip::duration runner::loop() {
     if (end && (delivered || now >= *end)) return *end - now;
     const instant links_due = network_ ? network_->next_tick() : instant::max();
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
-    const bool saving = disk_ && disk_->written() > saved && !disk_->failing();
+    const bool saving = disk_ ? disk_->written() > saved && !disk_->failing() : !engine_.published();
     const instant saved_soon = saving ? now + options_.gossip.flush_delay : instant::max();
     busy = sleep(
         std::min({engine_.next_tick(), links_due, invitations_end, saved_soon, end.value_or(instant::max())}),

@@ -34,6 +34,7 @@ class runner {
   void start();
 
   replica& self() const noexcept { return engine_.self(); }
+  replica& writer() const noexcept { return engine_.writer(); }
   const gossip::options& options() const noexcept { return engine_.options(); }
   mailbox& mail() const noexcept { return *mail_; }
   publisher& out() const noexcept { return *out_; }
@@ -58,12 +59,17 @@ class runner {
   bool online();
   void set_trusted(std::set<public_key> keys);
   std::shared_ptr<admission::list_object> keys() const;
+  /// Prepares the end of this process, unless the next one continues its id; see `engine::retire`. For the
+  /// node's thread.
+  void retire(gossip::instant now);
   void stop() noexcept;
 
  private:
   using instant = gossip::instant;
 
   gossip::options settle();
+  replica_id first_id();
+  bool continues() const;
   std::optional<std::uint64_t> flush(instant end);
   void take_found();
   void main();
@@ -90,6 +96,7 @@ class runner {
   const std::shared_ptr<database> disk_;  // null without `node_options::data_dir`
   std::optional<network> network_;        // exists while the node is online
   std::mutex engine_mutex_;  // guards the engine. The node's thread holds it except while it sleeps.
+  const replica_id first_id_ = first_id();
   gossip::engine engine_;
   std::optional<admission> admission_;  // exists with `node_options::cluster_key`
 

@@ -62,7 +62,8 @@ saved_copies node::sync(std::size_t copies, std::chrono::nanoseconds timeout) co
     }
     const std::size_t wanted = copies == node::majority ? 1 + stayed.size() / 2 : copies;
     found.members = 1 + engine.copies(last);
-    found.enough = found.members >= wanted;
+    // A storage of the program, which `save` has not waited for, may still lack the batches.
+    found.enough = found.members >= wanted && (core_->disk() != nullptr || engine.versions().at(own) >= last);
   };
   wait_for(end - transport::steady_now(), [&] {
     core_->run(look);

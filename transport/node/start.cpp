@@ -23,6 +23,28 @@ void require(bool holds, std::string_view rule) {
   if (!holds) throw std::invalid_argument(fmt::format("node_options: {}", rule));
 }
 
+// Two options that mean the same: takes the one that is set.
+void unite(std::string& own, const std::string& other, std::string_view own_name, std::string_view other_name,
+           std::string_view unset = {}) {
+  if (other == unset) return;
+  require(own == unset || own == other, fmt::format("{} is '{}', but {} is '{}': set only the first of them",
+                                                    own_name, own, other_name, other));
+  own = other;
+}
+
+// Some options exist for the node and for its engine. Both take effect.
+void unite_with_engine(node_options& o) {
+  gossip::options& g = o.gossip;
+  unite(o.cluster, g.cluster, "cluster", "gossip.cluster", gossip::options().cluster);
+  unite(o.advertise, g.endpoint, "advertise", "gossip.endpoint");
+  if (g.members) unite(o.name, g.members->name, "name", "gossip.members->name");
+  if (!o.name.empty()) g.members->name = o.name;
+  o.seeds.insert(o.seeds.end(), g.seeds.begin(), g.seeds.end());
+  require(o.data_dir.empty() || !g.storage, "data_dir and gossip.storage are both set: choose one of them");
+  require(!o.key || !g.make_id,
+          "key and gossip.make_id are both set, but ids come from the key: remove make_id");
+}
+
 void check(const node_options& o) {
   constexpr auto longest = std::chrono::hours(24);
   const gossip::options& g = o.gossip;
@@ -38,6 +60,7 @@ void check(const node_options& o) {
   require(o.stop_timeout >= o.stop_timeout.zero() && o.stop_timeout <= longest,
           "stop_timeout must be from 0 to a day");
   require(o.callback_queue >= 1, "callback_queue must be at least 1");
+  require(!o.keep_writer || !o.data_dir.empty(), "keep_writer needs data_dir, where the node keeps its id");
   require(o.time != nullptr, "time must not be empty");
   require(g.wire.frame_bytes >= 4096, "gossip.wire.frame_bytes must be at least 4096");
   require(2 * g.flush_bytes <= g.wire.frame_bytes && 2 * g.chunk_bytes <= g.wire.frame_bytes,
@@ -52,6 +75,7 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
   options.pool.move_to(options.max_connections);
   options.farewell.move_to(options.stop_timeout);
   options.gossip = with_current_names(std::move(options.gossip));
+  unite_with_engine(options);
   check_library();
   check(options);
   require(!options.key || !options.allow_insecure_network,
@@ -71,10 +95,6 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
     options.advertise = parse_option("advertise", options.advertise, purpose::connect, allowed).text;
   }
   for (std::string& seed : options.seeds) seed = parse_option("seeds", seed, purpose::connect, allowed).text;
-  if (!options.name.empty()) {
-    if (!options.gossip.members) options.gossip.members.emplace();
-    options.gossip.members->name = options.name;
-  }
   // A child process has no threads that could be stopped, and must not touch the parent's sockets and disk.
   const std::shared_ptr<runner> started(new runner(std::move(options)),
                                         [here = process_mark()](runner* ended) {

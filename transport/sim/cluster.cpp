@@ -62,7 +62,10 @@ void cluster::add(const topology& nodes, const gossip::options& options) {
 }
 
 void cluster::crash(std::size_t i) {
-  if (const auto ends = std::move(nodes_[i].engine)) ended_ = sum(ended_, ends->stats());
+  const auto ends = std::move(nodes_[i].engine);
+  if (!ends) return;
+  ended_ = sum(ended_, ends->stats());
+  nodes_[i].last_id = ends->self().id();
 }
 
 std::shared_ptr<disk> cluster::new_disk(std::size_t i) {
@@ -85,13 +88,19 @@ gossip::engine& cluster::restart_with_data(std::size_t i, gossip::options option
   return start(i, std::move(options));
 }
 
-gossip::engine& cluster::start(std::size_t i, gossip::options options) {
+gossip::engine& cluster::restart_as_same_writer(std::size_t i, gossip::options options) {
+  if (!nodes_[i].data) throw std::logic_error("sim::cluster::restart_as_same_writer: this node has no disk");
+  return start(i, std::move(options), gossip::start::same_writer);
+}
+
+gossip::engine& cluster::start(std::size_t i, gossip::options options, gossip::start how) {
   crash(i);
   node& process = nodes_[i];
   options.endpoint = name(i);
   options.storage = process.data;
-  replica self(replica_id{random_() | 1}, new_clock(i));
-  process.engine = std::make_unique<gossip::engine>(std::move(options), std::move(self), random_(), now_);
+  replica self(how == gossip::start::same_writer ? process.last_id : replica_id{random_() | 1}, new_clock(i));
+  process.engine =
+      std::make_unique<gossip::engine>(std::move(options), std::move(self), random_(), now_, how);
   process.paused = false;
   process.waiting.clear();
   drain(i);
@@ -105,6 +114,16 @@ void cluster::resume(std::size_t i) {
     push(now_ + std::chrono::milliseconds(1), what::frame, from, i, std::move(frame));
   nodes_[i].tick = instant{-1};
   drain(i);
+}
+
+void cluster::sleep_for(duration span) {
+  std::vector<std::size_t> awake;
+  for (std::size_t i = 0; i < size(); ++i) {
+    if (alive(i) && !paused(i)) awake.push_back(i);
+  }
+  for (const std::size_t i : awake) pause(i);
+  run_for(span);
+  for (const std::size_t i : awake) resume(i);
 }
 
 void cluster::cut_to_majorities(std::size_t reach) {

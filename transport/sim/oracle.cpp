@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -60,7 +61,8 @@ class judged_storm {
       begin_process(i, false);
     }
     for (std::size_t left = plan_.actions; left > 0; --left) {
-      act(below(plan_.nodes), below(twin_));
+      plan_.absences&& one_in(6) ? act_in_the_long_run(below(plan_.nodes), below(twin_))
+                                 : act(below(plan_.nodes), below(twin_));
       all_.run_for(up_to(one_in(2) ? 20ms : 400ms));
     }
     calm_down();
@@ -108,6 +110,71 @@ class judged_storm {
     } else {
       check_progress(i);
     }
+  }
+
+  void act_in_the_long_run(std::size_t i, std::size_t o) {
+    const std::uint64_t which = below(100);
+    if (which < 40) {
+      stay_away(i, o);
+    } else if (which < 65) {
+      if (all_.alive(i)) stop_and_start(i);
+    } else if (which < 85 && plan_.disks) {
+      note(i, "makes a backup");
+      backup_.emplace(all_.disk_of(i).records(), judge_.notes_of(i));
+    } else if (backup_ && plan_.crashes) {
+      restore(i);
+    }
+  }
+
+  // A node is off or cut off, while all others and perhaps the node itself change an object. Then time
+  // passes.
+  void stay_away(std::size_t i, std::size_t o) {
+    release_all();
+    if (all_.alive(i)) plan_.crashes&& one_in(2) ? crash(i) : cut(i);
+    for (std::uint64_t left = below(8); left > 0; --left) {
+      if (const std::size_t writer = below(plan_.nodes); all_.alive(writer)) update(writer, o);
+      all_.run_for(up_to(100ms));
+    }
+    release_all();
+    if (const std::size_t other = below(plan_.nodes); all_.alive(other) && one_in(2)) stop_and_start(other);
+    std::vector<std::function<void()>> saved;
+    for (std::size_t each = 0; each < plan_.nodes; ++each) saved.push_back(judge_.when_saved(each));
+    const duration span = one_in(2) ? 5h + up_to(7h) : one_in(2) ? up_to(96h) : up_to(90 * 24h);
+    faults_.push_back(
+        fmt::format("{} all sleep for {}", detail::seconds_of(all_.now()), detail::seconds_of(span)));
+    counts_.storms_with_absences += std::exchange(slept_, true) ? 0 : 1;
+    judge_.sleep_until(all_.now() + span);
+    all_.sleep_for(span);
+    // Nodes remove tombstones at once. They forget members, and fold their origins, within three minutes.
+    all_.run_for(plan_.options.members && one_in(3) ? 190s : 20s);
+    for (const auto& each : saved) each();
+  }
+
+  // The next process is a new writer, or continues the last one.
+  void stop_and_start(std::size_t i) {
+    if (!plan_.crashes) return;
+    release_all();
+    const bool same_writer = plan_.disks && one_in(2);
+    note(i, same_writer ? "stops, and starts as the same writer" : "retires");
+    ++counts_.stops;
+    if (!same_writer) all_[i].retire(all_.now());
+    all_.run_until(all_.now() + 10s, [&] { return !all_[i].pending(); });
+    all_.run_for(up_to(200ms));
+    all_.crash(i);
+    judge_.crashed(i);
+    if (!same_writer) return restart(i, plan_.disks);
+    all_.restart_as_same_writer(i, plan_.options);
+    begin_process(i, true);
+  }
+
+  // The backup may be of another node, which goes on running.
+  void restore(std::size_t i) {
+    if (all_.alive(i)) crash(i);
+    note(i, "gets the backup");
+    ++counts_.restores;
+    all_.disk_of(i).restore(backup_->first);
+    judge_.restored(i, backup_->second);
+    restart(i, true);
   }
 
   void begin_process(std::size_t i, bool with_data) {
@@ -312,6 +379,8 @@ class judged_storm {
   bool broken_ = false;  // a link is cut
   std::optional<std::size_t> wrong_clock_;
   bool clock_was_wrong_ = false;
+  bool slept_ = false;
+  std::optional<std::pair<std::map<std::string, bytes>, detail::judge::disk_notes>> backup_;
   bool long_frame_ = false;  // a frame was too long for its receiver
 };
 

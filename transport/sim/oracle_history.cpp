@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include <hearsay/sim/invariants.hpp>
@@ -20,10 +21,27 @@ bool is_news(any_state& state, const any_state& delta) {
   }
 }
 
+state_ptr tombstones_before(const any_state& state, timestamp time) {
+  return state.select([time](const hearsay::detail::rival_writes& pair) {
+    return !pair.theirs.live && pair.theirs.written.time < time ? std::optional(pair.theirs) : std::nullopt;
+  });
+}
+
 }  // namespace
+
+std::set<stamp> live_stamps(const any_state& state) {
+  std::set<stamp> all;
+  state.select(
+      [&](const hearsay::detail::rival_writes& pair) -> std::optional<hearsay::detail::stamped_write> {
+        if (pair.theirs.live) all.insert(pair.theirs.written);
+        return std::nullopt;
+      });
+  return all;
+}
 
 std::size_t history::add(past_update made, std::optional<deadline> asked) {
   made.newest = made.delta->newest();
+  made.tombstones = tombstones_before(*made.delta, {std::numeric_limits<std::uint64_t>::max()});
   if (made.delta->next_deadline() != deadline()) {
     const state_ptr rest = made.delta->copy();
     for (deadline next; (next = rest->next_deadline()) != deadline() && !made.endings.contains(next);)
@@ -38,7 +56,36 @@ std::size_t history::add(past_update made, std::optional<deadline> asked) {
                                 asked->milliseconds(), until.milliseconds()));
   }
   updates.push_back(std::move(made));
+  if (const auto tidied = tidied_.find(updates.back().era); tidied != tidied_.end()) {
+    const state_ptr all = all_updates(tidied->first);
+    const auto with = joined(all, tidied->second);
+    if (with->print() != all->print())
+      throw violation(fmt::format(
+          "check 6 (forgetting): what a node has removed changes the effect of {}{}\n  object '{}'",
+          describe(updates.size() - 1), difference(*with, *all), object.name));
+  }
   return updates.size() - 1;
+}
+
+// The state of a node that has received everything, and never forgets.
+state_ptr history::all_updates(std::uint64_t era) const {
+  state_ptr all = object.bottom->copy();
+  for (const past_update& each : updates) {
+    if (each.era == era && !each.erased) is_news(*all, *each.delta);
+  }
+  return all;
+}
+
+bool history::accept_tidying(const any_state& state, std::uint64_t era, std::uint64_t ended) {
+  if (!object.tidied) return false;
+  const state_ptr all = all_updates(era);
+  all->expire(ended);
+  const auto tidied = tidied_.find(era);
+  if (tidied != tidied_.end()) all->merge(*tidied->second);
+  const state_ptr with = all->copy(), beyond = with->absorb(state);
+  if (!beyond || with->print() != all->print()) return false;  // the other checks find what is wrong
+  tidied == tidied_.end() ? void(tidied_.emplace(era, beyond)) : tidied->second->merge(*beyond);
+  return true;
 }
 
 std::size_t history::carry(std::size_t index, std::uint64_t era) {
@@ -53,8 +100,11 @@ std::size_t history::carry(std::size_t index, std::uint64_t era) {
 state_ptr history::delta_of(const leeway& allowed, std::uint64_t era) const {
   state_ptr all;
   const auto take = [&](const any_state& delta) { all ? all->merge(delta) : void(all = delta.copy()); };
+  if (const auto tidied = tidied_.find(era); tidied != tidied_.end()) take(*tidied->second);
   for (const past_update& each : updates) {
     if (each.era != era || each.erased) continue;
+    if (const state_ptr old = each.tombstones ? tombstones_before(*each.tombstones, expired) : nullptr)
+      take(*old);
     if (each.early && allowed.early_after && each.newest.milliseconds() > *allowed.early_after)
       take(*each.delta);
     for (const auto& [until, ending] : each.endings) {

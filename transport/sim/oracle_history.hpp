@@ -28,6 +28,7 @@ struct past_update {
   state_ptr delta;
   timestamp newest{};
   std::map<deadline, state_ptr> endings{};  // the deltas that end its entries
+  state_ptr tombstones{};                   // of its lww_maps, or null
   bool early = false;      // its stamps were too far ahead of a node's clock, so its entries may wait
   bool forfeited = false;  // a fast clock may have ended the only copy of its entries
   bool carried = false;    // it was made in an earlier era, and may have outlived the erasure
@@ -52,7 +53,13 @@ class history {
   /// Adds a copy of an update to a later era, and returns the index of the copy.
   std::size_t carry(std::size_t index, std::uint64_t era);
 
-  /// The join of the deltas that `allowed` names. Null if there are none.
+  /// Accepts what a state has beyond all updates, if that changes nothing for a reader of their join: removed
+  /// sums, for example. Every later update is checked against it. Entries may have ended up to `ended`.
+  /// Returns true if it has accepted something.
+  bool accept_tidying(const any_state& state, std::uint64_t era, std::uint64_t ended);
+
+  /// The join of the deltas that `allowed` names, the expired tombstones and the accepted tidying. Null if
+  /// there are none.
   state_ptr delta_of(const leeway& allowed, std::uint64_t era) const;
   /// The updates of an era that `state` contains, apart from those in `known`.
   update_set contained(const any_state& state, std::uint64_t era, const update_set& known = {}) const;
@@ -62,12 +69,18 @@ class history {
   const subject& object;
   std::vector<past_update> updates;
   bool excused = false;  // an event has announced that nodes may show half an update
+  timestamp expired{};   // some node may have removed the tombstones before this time
 
  private:
+  state_ptr all_updates(std::uint64_t era) const;
+
   std::set<deadline> asked_;
   std::map<std::uint64_t, state_ptr> endings_;  // the join of all endings, by era
+  std::map<std::uint64_t, state_ptr> tidied_;   // see `accept_tidying`, by era
 };
 
+/// The stamps of the live lww_map entries of a state.
+std::set<stamp> live_stamps(const any_state& state);
 /// The join of a state and a delta, which may be null.
 std::shared_ptr<const any_state> joined(std::shared_ptr<const any_state> state, const state_ptr& delta);
 /// Shows the sizes of two states, and the first place where they differ.

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace hearsay::sim::detail {
@@ -58,9 +59,11 @@ void judge::started(std::size_t i, bool with_data) {
   if (wall_start_ == 0) wall_start_ = all_[i].self().time().wall() - milliseconds_in(all_.now());
   if (!with_data) {
     it.saved.assign(histories_.size(), {});
+    it.beaten.assign(histories_.size(), {});
     it.latest_wall = 0;
   }
   it.running = true;
+  ++it.process;
   it.objects.resize(histories_.size());
   it.trains = 0;
   follow(i);
@@ -71,9 +74,29 @@ void judge::crashed(std::size_t i) {
   node& it = nodes_[i];
   it.running = false;
   it.objects.clear();
-  for (auto& each : it.saved)
-    std::erase_if(each, [&](const auto& one) { return one.second.at > all_.now(); });
+  restored(i, notes_of(i));
   mark_forfeited();
+}
+
+judge::disk_notes judge::notes_of(std::size_t i) const {
+  disk_notes notes = nodes_[i];
+  for (auto& each : notes.saved)
+    std::erase_if(each, [&](const auto& one) { return one.second.at > all_.now(); });
+  return notes;
+}
+
+void judge::restored(std::size_t i, const disk_notes& backup) {
+  static_cast<disk_notes&>(nodes_[i]) = backup;
+}
+
+std::function<void()> judge::when_saved(std::size_t i) {
+  std::vector<stamps> beaten;
+  for (const opened& each : nodes_[i].objects) beaten.push_back(each.beaten);
+  return [this, i, beaten, process = nodes_[i].process] {
+    node& it = nodes_[i];
+    if (!it.running || it.process != process || all_[i].transferring()) return;
+    for (std::size_t o = 0; o < beaten.size(); ++o) it.beaten[o].insert(beaten[o].begin(), beaten[o].end());
+  };
 }
 
 void judge::step(std::size_t i, bool read_all) {
@@ -117,6 +140,8 @@ void judge::follow_clock(std::size_t i) {
   const std::uint64_t wall = all_[i].self().time().wall();
   it.latest_wall = std::max(it.latest_wall, wall);
   latest_wall_ = std::max(latest_wall_, wall);
+  for (history& each : histories_)
+    each.expired = gossip::tombstones_before(latest_wall_, plan_.options.keep_removals);
   const auto lead = static_cast<std::int64_t>(wall - true_wall());
   if (std::exchange(it.lead, lead) == lead) return;
   if (lead == 0) ++counts_.corrected_clocks;
@@ -196,7 +221,8 @@ void judge::open(std::size_t i, std::size_t o) {
   if (it.object) return;
   const history& past = histories_[o];
   it.object = past.object.open(all_[i], all_.now(), plan_.listeners);
-  it.opened_at = all_[i].self().time().wall();
+  it.opened_at = all_[i].objects().find(it.object->object()->key())->opened;
+  it.beaten = nodes_[i].beaten[o];
   it.opened_by = all_[i].self().id();
   const std::uint64_t era = all_[i].objects().era(past.object.name);
   update_set owed;
@@ -228,9 +254,12 @@ void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice dra
     check(i, o, next);
     // New updates can use the dots of carried updates that the state lacks by now. After the check, such
     // an update is only owed if its entries have ended anyway.
-    for (const std::size_t each : it.own) {
-      past_update& own = past.updates[each];
-      if (own.carried && !own.erased) own.erased = next.state->copy()->absorb(*own.delta) != nullptr;
+    for (std::size_t index = 0; index < past.updates.size(); ++index) {
+      past_update& own = past.updates[index];
+      if (!own.carried || own.erased || own.era != it.shown->era()) continue;
+      // An earlier process may have made it under the same id.
+      if (own.writer == all_[i].self().id() || it.own.contains(index))
+        own.erased = joined(next.state, past.delta_of({}, own.era))->copy()->absorb(*own.delta) != nullptr;
     }
   };
   const auto made = [&](state_ptr delta) {
@@ -285,11 +314,30 @@ void judge::check(std::size_t i, std::size_t o, const reading& next) {
   ++counts_.states;
   it.overdue.reset();
   try {
-    it.unsaved.merge(it.shown->check(next, std::max(latest_wall_, true_wall()),
-                                     std::max(nodes_[i].latest_wall, common_end())));
+    const std::uint64_t loses_until = std::max(nodes_[i].latest_wall, common_end());
+    counts_.tidyings += histories_[o].accept_tidying(*next.state, it.shown->era(), loses_until) ? 1 : 0;
+    it.unsaved.merge(it.shown->check(next, std::max(latest_wall_, true_wall()), loses_until));
+    check_beaten(i, o, *next.state);
   } catch (const std::exception& failure) {
     throw violation(fmt::format("{}\n  {}", failure.what(), place(i, o)));
   }
+}
+
+// The other checks cannot see this, because they add the expired tombstones to each state.
+void judge::check_beaten(std::size_t i, std::size_t o, const any_state& state) {
+  opened& it = nodes_[i].objects[o];
+  stamps live;
+  for (const stamp each : live_stamps(state)) {
+    if (it.beaten.contains(*live.emplace(it.shown->era(), each).first))
+      throw violation(
+          fmt::format("check 6 (removed stays removed): the entry with the stamp {} is back", each));
+  }
+  std::ranges::set_difference(it.live, live, std::inserter(it.beaten, it.beaten.end()));
+  it.live = std::move(live);
+}
+
+void judge::sleep_until(instant end) {
+  for (node& each : nodes_) each.disturbed = end;
 }
 
 // A node ends entries by its own clock. A busy object may delay the others.
@@ -329,6 +377,7 @@ std::string judge::lacking() {
   for (std::size_t i = 0; i < nodes_.size(); ++i) step(i, true);
   for (std::size_t o = 0; o < histories_.size(); ++o) {
     if (std::string found = lacking(o); !found.empty()) return found;
+    if (std::string found = disagreement(o); !found.empty()) return found;
   }
   // A comparison copies one object after the other, and its peer can die in between.
   if (all_.totals().frames_in[static_cast<std::size_t>(gossip::kind::chunk)] != 0) return {};
@@ -338,9 +387,22 @@ std::string judge::lacking() {
     if (past.excused || shown.era() != 0 || past.updates[update].early || latest_wall_ > common_end())
       continue;
     if (nodes_[0].objects[twin].shown->owed().contains(twin_update) &&
-        !past.contained(*shown.state(), 0).contains(update))
+        !past.contained(*joined(shown.state(), past.delta_of({}, 0)), 0).contains(update))
       return fmt::format("{} is missing, but has changed another object\n  {}", past.describe(update),
                          place(0, o));
+  }
+  return {};
+}
+
+// Nodes may have forgotten different things, but they show the same. A fast clock leaves differences that
+// `lacking` allows.
+std::string judge::disagreement(std::size_t o) const {
+  const opened& first = nodes_[0].objects[o];
+  for (std::size_t i = 1; i < nodes_.size() && !stamps_wait(); ++i) {
+    const opened& it = nodes_[i].objects[o];
+    const any_state &state = *it.shown->state(), &other = *first.shown->state();
+    if (it.live != first.live || (latest_wall_ <= common_end() && state.print() != other.print()))
+      return fmt::format("it differs from that on n0{}\n  {}", difference(state, other), place(i, o));
   }
   return {};
 }

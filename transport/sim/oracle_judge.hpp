@@ -8,7 +8,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "oracle_history.hpp"
@@ -21,12 +23,33 @@ namespace hearsay::sim::detail {
 /// objects `o`, by their index in the plan. All functions throw `violation` if a check fails.
 class judge {
  public:
+  struct saved_update {
+    instant at;  // when the disk has confirmed it at the latest
+    bool own;
+  };
+  /// The stamps of lww_map entries, with their eras.
+  using stamps = std::set<std::pair<std::uint64_t, stamp>>;
+  /// What the oracle knows about the disk of a node.
+  struct disk_notes {
+    std::vector<std::map<std::size_t, saved_update>> saved;  // for each object
+    std::vector<stamps> beaten;     // for each object: entries that the node has seen erased or overwritten
+    std::uint64_t latest_wall = 0;  // the latest time that the node has believed since its data began
+  };
+
   judge(cluster& all, const plan& settings, oracle_counts& counts);
 
   /// Call this after a process has started.
   void started(std::size_t i, bool with_data);
   /// Call this after a process has crashed.
   void crashed(std::size_t i);
+  /// The notes about the disk of node i, for a backup.
+  disk_notes notes_of(std::size_t i) const;
+  /// Call this after the disk of a node that has crashed was restored.
+  void restored(std::size_t i, const disk_notes& backup);
+  /// Returns a function to call later, when node i has had the time to save all that it has seen so far.
+  std::function<void()> when_saved(std::size_t i);
+  /// Call this before all nodes stand still. Meanwhile, they cannot end entries.
+  void sleep_until(instant end);
   /// Call this after each step of a node. With `read_all`, it reads the objects that are open and not busy.
   void step(std::size_t i, bool read_all);
 
@@ -61,22 +84,19 @@ class judge {
     std::optional<view> shown;
     std::uint64_t opened_at = 0;  // by the node's wall clock
     replica_id opened_by{};
-    update_set own;                  // updates of this process in the current era
-    update_set unsaved;              // updates that the node has, but may not have passed to its disk yet
+    update_set own;      // updates of this process in the current era
+    update_set unsaved;  // updates that the node has, but may not have passed to its disk yet
+    stamps live,
+        beaten;  // entries in the last state, and those that have left a state of this process or disk
     std::optional<instant> overdue;  // since when this state has had an entry whose deadline has passed
   };
-  struct saved_update {
-    instant at;  // when the disk has confirmed it at the latest
-    bool own;
-  };
-  struct node {
+  struct node : disk_notes {
     bool running = false;
     std::deque<opened> objects;
-    std::vector<std::map<std::size_t, saved_update>> saved;  // for each object
-    std::int64_t lead = 0;          // of the wall clock that the node follows, in milliseconds
-    std::uint64_t latest_wall = 0;  // the latest time that the node has believed since its data began
-    instant disturbed{0};           // when an object was last busy, or the clock last jumped
-    std::uint64_t trains = 0;       // that the process has made
+    std::uint64_t process = 0;  // counts the starts
+    std::int64_t lead = 0;      // of the wall clock that the node follows, in milliseconds
+    instant disturbed{0};       // when an object was last busy, the clock last jumped, or a sleep ends
+    std::uint64_t trains = 0;   // that the process has made
   };
   struct pair {  // an update of two objects, by its indexes in their histories
     std::size_t object, update, twin, twin_update;
@@ -96,8 +116,10 @@ class judge {
   void mark_early();
   void mark_forfeited();
   void check(std::size_t i, std::size_t o, const reading& next);
+  void check_beaten(std::size_t i, std::size_t o, const any_state& state);
   void check_endings(std::size_t i, std::size_t o);
   std::string lacking(std::size_t o);
+  std::string disagreement(std::size_t o) const;
 
   cluster& all_;
   const plan& plan_;

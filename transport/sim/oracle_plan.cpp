@@ -79,12 +79,7 @@ plan::plan(std::mt19937_64& random, const oracle_options& allowed, const std::ve
   if (!std::ranges::all_of(objects, &subject::divisible)) small.wire = options.wire;
   if (below(8) != 0 && allowed.small_limits) options = small;
   if (below(3) == 0 && allowed.members) options.members.emplace().probe_interval = 3s;
-
-  // A clock that is wrong by more than `keep_removals` acts on tombstones like an absence of that length.
-  if (clock_error > options.keep_removals && std::ranges::any_of(objects, &subject::has_tombstones)) {
-    options.keep_removals = 3 * year;
-    if (options.members) options.members->keep_removals = options.keep_removals;
-  }
+  absences = actions % 3 != 0 && allowed.absences;
 }
 
 std::string plan::describe() const {
@@ -95,12 +90,12 @@ std::string plan::describe() const {
   for (const subject* each : objects) names += " '" + each->name + "'";
   return fmt::format(
       "{} nodes, members {}, disks {} ({} ms), objects{}\n"
-      "  most_changes {}, keys {}, text_bytes {}, read_every {}, listeners {}\n"
+      "  most_changes {}, keys {}, text_bytes {}, read_every {}, listeners {}, absences {}\n"
       "  frame_bytes {}, flush_bytes {}, chunk_bytes {}, log_bytes {}, checkpoint_bytes {}, set_aside_bytes "
       "{}, update_bytes {}\n"
       "  latency {} ms, loss {}, bytes_per_second {}, round_max {} ms, audit_interval {} ms",
       nodes, options.members.has_value(), disks, ms(disk_latency), names, most_changes, keys, text_bytes,
-      read_every, listeners, options.wire.frame_bytes, options.flush_bytes, options.chunk_bytes,
+      read_every, listeners, absences, options.wire.frame_bytes, options.flush_bytes, options.chunk_bytes,
       options.log_bytes, options.checkpoint_bytes, options.set_aside_bytes, options.update_bytes,
       ms(links.latency_max), links.loss, links.bytes_per_second, ms(options.round_max),
       ms(options.audit_interval));

@@ -37,6 +37,7 @@ struct plan {
   bool crashes = false;
   bool busy_objects = false;
   bool erases = false;
+  bool absences = false;
   std::chrono::milliseconds clock_error{0};  // the largest one
 };
 

@@ -257,14 +257,16 @@ void database::notify(std::function<void()> changed) {
   changed_ = std::move(changed);
 }
 
-void database::close() {
+void database::close(const std::optional<writer_ticket>& ticket) {
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
     work_.notify_one();
   }
   if (thread_.joinable()) thread_.join();
+  const bool whole = file_ && file_->untouched() && !failing_ && saved(written_);
   file_.reset();
+  if (ticket && whole) leave_ticket(path_, *ticket);
   folder_.leave();
 }
 

@@ -19,6 +19,7 @@
 
 #include "transport/sqlite/data_folder.hpp"
 #include "transport/sqlite/record_file.hpp"
+#include "transport/sqlite/writer_ticket.hpp"
 
 namespace hearsay::transport {
 
@@ -44,8 +45,11 @@ class database final : public gossip::storage {
 
   /// From now on, `changed` is called on another thread when writes begin or cease to fail, and after a loss.
   void notify(std::function<void()> changed);
-  /// Writes what waits, unless that fails, and releases the folder. Later writes are ignored.
-  void close();
+  /// Writes what waits, unless that fails, and releases the folder. Later writes are ignored. Leaves the
+  /// `ticket` for the next process if everything was written.
+  void close(const std::optional<writer_ticket>& ticket = {});
+  /// The ticket that was in the folder. It is gone from there.
+  const found_ticket& ticket() const { return ticket_; }
 
   /// Returns when the first `last` writes are confirmed, and after a loss, everything else is saved again.
   /// The calling thread writes itself, unless another one does so at the moment. Throws
@@ -86,6 +90,7 @@ class database final : public gossip::storage {
   data_folder folder_;
   const std::string path_;
   const std::size_t most_waiting_;
+  const found_ticket ticket_ = take_ticket(path_);
   std::optional<record_file> file_;  // nothing while there is none that can be used
 
   std::atomic<std::uint64_t> written_ = 0, confirmed_ = 0, losses_ = 0;

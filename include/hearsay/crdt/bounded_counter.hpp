@@ -7,6 +7,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -45,9 +46,10 @@ namespace hearsay {
 /// lost. The only exception is a state that is sent in parts. While parts are missing, the decrements can
 /// exceed the increments, and the value is then 0.
 ///
-/// A process that starts again is a new replica, also if its node has a disk. Nobody can use the rights of
-/// the earlier one any more. Otherwise a copy of the disk would use them a second time. So transfer them
-/// before a process ends, or write off the rest with a new counter.
+/// A process that starts again is a new replica, also if its node has a disk. Otherwise a copy of the disk
+/// would use the same rights a second time. So a node that stops transfers its rights to a peer, or keeps
+/// them for its next process with `node_options::keep_writer`. docs/operating/absence.md shows how to recover
+/// the rights of a process that has crashed.
 ///
 /// Below, n is the number of replicas with increments or decrements, and t the number of pairs with
 /// transfers.
@@ -72,10 +74,14 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   /// the delta. Returns the delta, which is bottom if `amount` is 0 or `to` is the replica itself. Throws and
   /// costs the same as `decrement`.
   bounded_counter transfer(replica& by, replica_id to, detail::amount amount);
+  /// Transfers all rights of the replica. Otherwise the same as `transfer`.
+  bounded_counter transfer_all(replica& by, replica_id to) { return transfer(by, to, rights(by.id())); }
 
   /// The amount that a replica may still subtract, at most 2^64 - 1. For a remote replica, this reflects only
   /// what has been merged here. O(t + log n).
   std::uint64_t rights(replica_id of) const noexcept;
+  /// The replicas that have rights, including those of processes that have ended. O((n + t)(t + log n)).
+  std::set<replica_id> holders() const;
 
   /// The sum of all increments minus the sum of all decrements; never negative. Throws std::overflow_error if
   /// concurrent increments took it above 2^64 - 1. O(1).

@@ -20,6 +20,7 @@
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/deadline.hpp>
+#include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/crdt/detail/deadlines.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/function_ref.hpp>
@@ -81,13 +82,10 @@ concept lasting = requires(S& store, const S& other, causal_context& seen) {
   store.cancel(seen, store);  // erases everything; `seen` and the other store are those of the delta
 };
 
-/// How often `collect` must be called until a tombstone is removed.
-inline constexpr std::uint8_t calls_to_stay = 6;
-
 /// A store with tombstones that can be removed; see hearsay::collect.
 template <class S>
-concept collecting = requires(S& store, causal_context& removed) {
-  store.collect(removed);  // adds their dots to `removed`
+concept collecting = requires(S& store, causal_context& removed, collection& how) {
+  store.collect(removed, how);  // adds their dots to `removed`
 };
 
 /// Calls `f(writer, interval)` for the dots of a context within a range, in dot order, until it returns
@@ -121,6 +119,8 @@ class causal : public detail::assignable<Self>, public Contents {
  public:
   /// The part of the state that can be read without a context.
   using contents = Contents;
+  /// Whether an erase leaves the sums of a counter in the state.
+  static constexpr bool has_sums = detail::contains_sums<store>;
 
   /// A default-constructed state is bottom.
   causal() = default;
@@ -354,8 +354,13 @@ class causal : public detail::assignable<Self>, public Contents {
 
   /// See hearsay::collect.
   Self collect() {
+    detail::collection by_age;
+    return collect(by_age);
+  }
+  /// The same, as a node does it.
+  Self collect([[maybe_unused]] detail::collection& how) {
     Self delta;
-    if constexpr (detail::collecting<store>) store_.collect(delta.context_);
+    if constexpr (detail::collecting<store>) store_.collect(delta.context_, how);
     report_merge(self(), delta);
     return delta;
   }

@@ -12,6 +12,7 @@
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/metrics.hpp>
 #include <hearsay/crdt/range.hpp>
+#include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/strips.hpp>
 
 namespace hearsay {
@@ -278,6 +279,23 @@ T collect(T& x) {
                   { x.collect() } -> std::same_as<T>;
                 }) {
     return x.collect();
+  } else {
+    return T{};
+  }
+}
+
+/// A type in which replicas hold rights, such as a bounded_counter or a product that contains one.
+template <class T>
+concept holds_rights = requires(T& x, replica& by, replica_id to) {
+  { x.transfer_all(by, to) } -> std::same_as<T>;
+};
+
+/// Transfers all rights that a replica holds in `x` to another one. Returns the delta. A node does this when
+/// it stops. Other types stay as they are.
+template <crdt T>
+T transfer_all(T& x, replica& by, replica_id to) {
+  if constexpr (holds_rights<T>) {
+    return x.transfer_all(by, to);
   } else {
     return T{};
   }

@@ -110,8 +110,9 @@ class counter_map_contents {
 /// size does not depend on the number of increments. Every process is a new replica, so a key that is counted
 /// by each of 1,000 processes takes 80 kB.
 ///
-/// An erased key keeps its sums for some time, so that the erase reaches everybody first. A node removes them
-/// after some hours (`collect`). What a replica that was cut off for longer has counted there is lost then.
+/// An erased key keeps a sum until its replica can no longer count on it unnoticed. A node removes its own
+/// erased sums within about an hour, and those of processes that have stopped in good order. Those of a
+/// process that has crashed stay, unless `gossip::options::keep_removals` is set.
 ///
 /// **Deadlines.** The first increment under a key can give it a deadline, which later ones do not change.
 /// When it has passed, the key ends, and the next increment begins anew: a window of a rate limit.

@@ -234,10 +234,30 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
     hearsay::forget_tombstones(first_, before);
     hearsay::forget_tombstones(second_, before);
   }
+  /// See hearsay::detail::restamped. The entries of a delta with another first component meet no others.
+  lexicographic restamped(const lexicographic& delta, detail::restamp_rule rule, std::uint64_t field) const
+      requires(!keeps_tombstones<A> && detail::restampable<B>) {
+    if (first_ == delta.first_) return with_first(second_.restamped(delta.second_, rule, field + 1));
+    A top = first_;
+    top.merge(delta.first_);
+    return top == first_ ? lexicographic() : delta.with_first(B().restamped(delta.second_, rule, field + 1));
+  }
 
+  /// See hearsay::transfer_all.
+  lexicographic transfer_all(replica& by, replica_id to) requires holds_rights<B> {
+    return report(*this, with_first(second_.transfer_all(by, to)));
+  }
+
+  /// Whether an erase leaves the sums of a counter in the second component.
+  static constexpr bool has_sums = detail::contains_sums<B>;
   /// See hearsay::collect.
   lexicographic collect() {
-    lexicographic delta = with_first(hearsay::collect(second_));
+    detail::collection by_age;
+    return collect(by_age);
+  }
+  /// The same, as a node does it.
+  lexicographic collect(detail::collection& how) {
+    lexicographic delta = with_first(detail::collect(second_, how, component().shift));
     report_merge(*this, delta);
     return delta;
   }

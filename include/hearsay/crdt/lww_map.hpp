@@ -25,6 +25,7 @@
 #include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/restamping.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/errors.hpp>
@@ -50,7 +51,8 @@ namespace hearsay {
 ///
 /// An erase is also a write. It leaves a tombstone, which is the key with a stamp, so that older writes
 /// cannot bring the key back (the LWW-element-set of Shapiro et al., 2011, per key; hybrid clocks: Kulkarni
-/// et al., 2014). A node removes tombstones after some hours (`forget_tombstones`).
+/// et al., 2014). A node removes tombstones after some hours (`forget_tombstones`). It still recognizes the
+/// entries that they have erased, however late these arrive.
 ///
 /// `K` must have a total_order, and `V` must be a register_value (total_order.hpp). Both must be serializable
 /// with cereal and move without throwing. Mutators give the strong exception guarantee. Below, n is the
@@ -228,6 +230,18 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
       }
     }
     ++writes_;
+  }
+
+  /// See hearsay::detail::restamped. O(m) for m entries of `delta`.
+  lww_map restamped(const lww_map& delta, detail::restamp_rule rule, std::uint64_t field) const {
+    lww_map out;
+    delta.entries_.for_each([&](const entry& theirs) {
+      const auto next = rule({{theirs.written, theirs.live()}, write_in(entries_.find(theirs.key)), field});
+      if (next)
+        out.set(detail::no_slot, K(theirs.key), std::optional<V>(next->live ? theirs.value : std::nullopt),
+                next->written);
+    });
+    return out;
   }
 
   /// Returns the next part, in the order of their places in memory; see hearsay::part. An entry keeps its
@@ -439,6 +453,11 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
     return slot != detail::no_slot && entries_[slot].value ? &*entries_[slot].value : nullptr;
   }
 
+  std::optional<detail::stamped_write> write_in(slot_number slot) const noexcept {
+    if (slot == detail::no_slot) return std::nullopt;
+    return detail::stamped_write{entries_[slot].written, entries_[slot].live()};
+  }
+
   static void require(bool canonical) {
     if (!canonical) throw decode_error("lww_map: the encoding is not canonical");
   }
@@ -491,6 +510,8 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
     const stamp written{by.time().now(known ? entries_[old].written.time : timestamp{}), by.id()};
     lww_map delta;
     delta.set(detail::no_slot, known ? std::move(key) : K(key), std::optional<V>(value), written);
+    if (const auto* const observer = detail::write_observer::of(this))
+      observer->tell({{written, value.has_value()}, write_in(old)});
     set(old, std::move(key), std::move(value), written);
     return report(*this, std::move(delta));
   }
@@ -518,6 +539,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
   // Moves keys and values out of `other` unless it is const.
   template <class Other>
   void join(Other& other, lww_map* changes) {
+    const auto* const observer = detail::write_observer::of(this);
     other.entries_.for_each([&](const entry& theirs) {
       const auto slot = entries_.find(theirs.key);
       const entry* const mine = slot == detail::no_slot ? nullptr : &entries_[slot];
@@ -528,6 +550,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
                         "one of them a new id",
                         mine->written));
       }
+      if (observer != nullptr) observer->tell({{theirs.written, theirs.live()}, write_in(slot)});
       if (changes != nullptr)
         changes->set(detail::no_slot, K(theirs.key), std::optional<V>(theirs.value), theirs.written);
       std::conditional_t<std::is_const_v<Other>, entry, entry&> from = const_cast<entry&>(theirs);

@@ -60,10 +60,10 @@ struct mark_write {
 /// The store of marks.
 struct dot_marks : dot_values<mark_write> {
   /// Keeps the tombstones at which marks begin or end, and removes the writes that have long had no effect.
-  void collect(text& in, causal_context& removed);
+  void collect(text& in, causal_context& removed, collection& how);
   /// A text that does not know of its marks would forget where they are.
   template <class Never = void>
-  void collect(causal_context&) {
+  void collect(causal_context&, collection&) {
     static_assert(
         !std::is_void_v<Never>,
         "hearsay: marks need their text: make them the field directly after it, in a record or a product");
@@ -132,8 +132,13 @@ class marks : public causal<marks, marks_contents> {
   using causal::collect;
   /// See hearsay::collect. Has to come before each `collect` of the text.
   marks collect(text& in) {
+    detail::collection by_age;
+    return collect(in, by_age);
+  }
+  /// The same, as a node does it.
+  marks collect(text& in, detail::collection& how) {
     marks delta;
-    store_.collect(in, delta.context_);
+    store_.collect(in, delta.context_, how);
     report_merge(*this, delta);
     return delta;
   }

@@ -288,16 +288,45 @@ class product : public detail::assignable<product<Fields>> {
     fields::for_each(
         [&]<std::size_t I>(index<I>) { hearsay::forget_tombstones(detail::field<I>(fields_), before); });
   }
+  /// See hearsay::detail::restamped.
+  product restamped(const product& delta, detail::restamp_rule rule,
+                    std::uint64_t field) const requires fields::restampable {
+    product out;
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      detail::field<I>(out.fields_) =
+          detail::restamped(get<I>(), delta.get<I>(), rule, field + fields::first_place(I));
+    });
+    return out;
+  }
 
+  /// See hearsay::transfer_all.
+  product transfer_all(replica& by, replica_id to) requires fields::rights {
+    product delta;
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      detail::field<I>(delta.fields_) = hearsay::transfer_all(detail::field<I>(fields_), by, to);
+    });
+    return report(*this, std::move(delta));
+  }
+
+  /// Whether an erase leaves the sums of a counter in a field.
+  static constexpr bool has_sums = fields::sums;
   /// See hearsay::collect.
   product collect() {
+    detail::collection by_age;
+    return collect(by_age);
+  }
+  /// The same, as a node does it.
+  product collect(detail::collection& how) {
     product delta;
     fields::for_each([&]<std::size_t I>(index<I>) {
       constexpr std::size_t J = fields::count - 1 - I;  // marks come before their text
+      auto& mine = detail::field<J>(fields_);
       if constexpr (detail::tied_field<J, Fields>) {
-        detail::field<J>(delta.fields_) = detail::field<J>(fields_).collect(detail::field<J - 1>(fields_));
+        how.shift += component<J>().shift;
+        detail::field<J>(delta.fields_) = mine.collect(detail::field<J - 1>(fields_), how);
+        how.shift -= component<J>().shift;
       } else {
-        detail::field<J>(delta.fields_) = hearsay::collect(detail::field<J>(fields_));
+        detail::field<J>(delta.fields_) = detail::collect(mine, how, component<J>().shift);
       }
     });
     report_merge(*this, delta);

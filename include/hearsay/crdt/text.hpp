@@ -93,8 +93,9 @@ class text_contents {
 /// Strings are in UTF-8. Positions count characters, which are Unicode code points (see text_unit).
 ///
 /// Each character has a dot and a parent, one of the two characters between which it was typed (Fugue, by
-/// Weidner and Kleppmann, 2023). An erased character leaves a tombstone. Nodes with membership remove it
-/// after some hours, and other programs with `collect` (concepts.hpp).
+/// Weidner and Kleppmann, 2023). An erased character leaves a tombstone. Nodes keep it, so that what was
+/// typed beside it stays in place, unless `gossip::options::keep_removals` is set. Other programs remove it
+/// with `collect` (concepts.hpp).
 class text : public causal<text, text_contents> {
  public:
   /// See hearsay::reports_changes.

@@ -13,6 +13,7 @@
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/gossip/detail/answers.hpp>
 #include <hearsay/gossip/detail/comparison.hpp>
+#include <hearsay/gossip/detail/contacts.hpp>
 #include <hearsay/gossip/detail/group.hpp>
 #include <hearsay/gossip/detail/ledger.hpp>
 #include <hearsay/gossip/detail/outbox.hpp>
@@ -33,6 +34,15 @@ struct verified_peer {
   std::string endpoint_end;  ///< the end of every endpoint of this peer, such as its key
 };
 
+/// Whose id the replica of a new engine has.
+enum class start : std::uint8_t {
+  new_writer,  ///< one that was never used
+  /// That of the last engine on `options::storage`, which did not `retire`. No other engine may ever continue
+  /// from this storage or a copy of it. The engine takes a new id if the storage is damaged, or its clock
+  /// went back.
+  same_writer,
+};
+
 /// The gossip protocol as a state machine: bytes and time in, bytes and events out.
 ///
 /// The engine does no I/O, reads no clock and starts no thread. After each call, send the frames that
@@ -46,39 +56,41 @@ class engine {
   /// Creates an engine for a new node. Its batches carry the id of `self`. All randomness comes from `seed`.
   /// With `options::members`, throws `std::invalid_argument` if the endpoint is empty, or if the endpoint,
   /// the name or the tags of this node are too long.
-  engine(gossip::options options, replica self, std::uint64_t seed, instant now);
+  engine(gossip::options options, replica self, std::uint64_t seed, instant now,
+         gossip::start how = start::new_writer);
   engine(const engine&) = delete;
   engine& operator=(const engine&) = delete;
 
   /// The replica that writes for this node. After the event `id_in_use`, it is another one with a new
   /// id.
   replica& self() const { return ledger_.self(); }
+  /// The replica for updates. It is `self()` until `retire`.
+  replica& writer() const { return ledger_.writer(); }
   /// The settings of this engine.
   const gossip::options& options() const { return options_; }
 
   /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`.
   /// Throws `std::invalid_argument` if the name is empty or too long, or if the object is open with another
   /// type of mutex. Throws `std::length_error` if the program has `max_objects` open objects.
-  std::shared_ptr<object> open(std::shared_ptr<object> fresh, instant now) {
-    return ledger_.open(std::move(fresh), now);
-  }
+  std::shared_ptr<object> open(const std::shared_ptr<object>& fresh, instant now);
   /// Opens the object with this name and type. Creates it if there is none. Throws like the other `open`.
   template <crdt T, class Mutex = no_mutex>
   std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, instant now = {}) {
-    return ledger_.open<T, Mutex>(name, now);
+    return std::static_pointer_cast<replicated<T, Mutex>>(
+        open(std::make_shared<replicated<T, Mutex>>(name, options_.wire), now));
   }
 
-  /// Updates an object. `change(state, self())` must return the delta. This is for programs with one thread.
-  /// Others call `replicated::update` and then `touched`.
+  /// Updates an object. `change(state, writer())` must return the delta. This is for programs with one
+  /// thread. Others call `replicated::update` and then `touched`.
   template <class T, class Mutex, class Change>
   void update(const std::shared_ptr<replicated<T, Mutex>>& object, Change&& change, instant now) {
-    with_id([&] { object->update(self(), change, [&] { touched(object, now); }); }, now);
+    with_id([&] { object->update(writer(), change, [&] { touched(object, now); }); }, now);
   }
-  /// Updates two objects; see `node::update`. Calls `change(state of a, state of b, self())`.
+  /// Updates two objects; see `node::update`. Calls `change(state of a, state of b, writer())`.
   template <class A, class B, class Mutex, class Change>
   void update(const std::shared_ptr<replicated<A, Mutex>>& a, const std::shared_ptr<replicated<B, Mutex>>& b,
               Change&& change, instant now) {
-    with_id([&] { update_together(a, b, self(), change, [&](const auto& each) { touched(each, now); }); },
+    with_id([&] { update_together(a, b, writer(), change, [&](const auto& each) { touched(each, now); }); },
             now);
   }
   /// Erases all objects with this name on every node. See `node::erase`. Throws `std::invalid_argument` if
@@ -88,6 +100,10 @@ class engine {
   void import(std::vector<object_delta> parts, instant now) { ledger_.import(std::move(parts), now); }
   /// Like `import`, but the parts have no effect if their object was erased after they were saved.
   void take_over(std::vector<object_delta> parts, instant now) { ledger_.take_over(std::move(parts), now); }
+  /// Like `import`, for a single part.
+  void import(object_delta part, instant now) { import(std::vector{std::move(part)}, now); }
+  /// Like `take_over`, for a single part.
+  void take_over(object_delta part, instant now) { take_over(std::vector{std::move(part)}, now); }
   /// Schedules the flush of an updated object, within `options::flush_delay`.
   void touched(std::shared_ptr<object> object, instant now) { ledger_.touched(std::move(object), now); }
 
@@ -113,6 +129,12 @@ class engine {
   /// Continues under a new replica id and sends all objects again. Needed after an
   /// `exhausted_error`. `update` does it by itself.
   void renew_identity(instant now);
+
+  /// Prepares the end of this process. Transfers this node's rights in all open objects to the peer that has
+  /// answered last, and tells the peers that its sums are final, so that they can remove the erased ones.
+  /// Keep the engine running until a peer or the storage has its batches. Later updates must use `writer()`,
+  /// which has a new id and no rights.
+  void retire(instant now);
 
   /// Adds a seed.
   void add_peer(const std::string& endpoint, instant now) { peers_.add_seed(endpoint, now); }
@@ -206,6 +228,8 @@ class engine {
       update();
     }
   }
+  saved_contacts load(gossip::start how, instant now);
+  void come_back(instant now);
   void dispatch(const wire::frame& frame, instant now);
   bool forgotten(replica_id who);
   void join(instant now);
@@ -231,10 +255,12 @@ class engine {
   ledger ledger_;
   peer_table peers_;
   outbox out_;
+  const resources shared_{options_, random_, stats_, events_, ledger_, peers_, out_};
   answers answers_;
   comparison comparison_;
   rounds rounds_;
   presence_table presences_;
+  contacts contacts_;
   std::unique_ptr<group> group_;
   std::string storage_failure_;                   // as last reported
   instant next_other_cluster_{0};                 // earliest next report of another cluster

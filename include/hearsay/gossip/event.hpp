@@ -37,13 +37,14 @@ enum class event_kind : std::uint8_t {
   updates_lost,
   /// Another node erased the objects with this name.
   erased,
-  /// An object, an origin or a peer was rejected because a limit is reached.
+  /// An object, an origin or a peer was rejected because a limit is reached. Or the node begins to forget
+  /// which objects were erased.
   no_room,
   /// Most peers set this node's updates aside because their stamps are far ahead of the peers' clocks.
   stamps_refused,
   /// An update stays on this node because it exceeds the wire limits or cannot be encoded.
   too_large,
-  /// Another process writes under this node's id, so this node has taken a new id.
+  /// Another process writes or has written under this node's id, so this node has taken a new id.
   id_in_use,
   /// A listener threw an exception. `text` is its message.
   listener_failed,
@@ -64,8 +65,9 @@ enum class event_kind : std::uint8_t {
   storage_recovered,
   /// Some records of this node's storage are damaged. `text` says how many. Peers send what is missing.
   storage_damaged,
-  /// The data in this node's storage is older than `keep_removals`. Elements that others have removed since
-  /// can return with it. Only nodes with members report this.
+  /// This node, or one that is back, was away for longer than `keep_removals` has promised. Counts under
+  /// erased keys can be lost, text that was typed within erased text can move, and a late put can undo an
+  /// erase. Never reported without that option.
   storage_old,
   /// A member joined or came back. In this event and those below, `object` is the name of the member.
   member_joined,

@@ -40,24 +40,67 @@ struct outgoing {
   bool answer = false;   ///< whether the peer has just said hello, so that it can be reached now
 };
 
-/// Saves or loads a number at the end of a message, which version 0.2 does not know. It is left out if it is
-/// 0.
-template <class Archive, class Number>
-void appended(Archive& archive, Number& number) {
+/// Saves or loads fields at the end of a message, which version 0.2 does not know. The last ones are left out
+/// if they are 0 or empty.
+template <class Archive, class Field, class... Later>
+void appended(Archive& archive, Field& field, Later&... later) {
+  const auto unset = []<class T>(const T& each) {
+    if constexpr (requires { each.empty(); }) {
+      return each.empty();
+    } else {
+      return each == T{};
+    }
+  };
   if constexpr (requires { archive.remaining(); }) {
     if (archive.remaining() == 0) return;
-    archive(number);
-    if (number == 0 && archive.remaining() == 0) throw decode_error("the last field of a message is 0");
-  } else if (number != 0) {
-    archive(number);
+    archive(field);
+    if (unset(field) && archive.remaining() == 0) throw decode_error("the last field of a message is 0");
+  } else {
+    if (unset(field) && (unset(later) && ...)) return;
+    archive(field);
   }
+  if constexpr (sizeof...(later) != 0) appended(archive, later...);
 }
+
+/// A field that version 0.2 does not know in the items of a list. It is appended to the message, as the
+/// indexes of the items that have a value, each with this value.
+template <class Item, class Value>
+class appended_column {
+ public:
+  /// Copies the values out of the items.
+  appended_column(std::vector<Item>& items, std::optional<Value> Item::*field)
+      : items_(items), field_(field) {
+    for (std::uint32_t i = 0; i < items.size(); ++i) {
+      if (items[i].*field) values.emplace_back(i, *(items[i].*field));
+    }
+  }
+  /// Moves the values into the items, if the archive has loaded them. Throws `decode_error`.
+  template <class Archive>
+  void store(Archive& archive) {
+    if constexpr (requires { archive.remaining(); }) {
+      for (std::size_t least = 0; auto& [index, value] : values) {
+        if (index < least || index >= items_.size())
+          throw decode_error("an appended field belongs to no item");
+        items_[index].*field_ = std::move(value);
+        least = index + std::size_t{1};
+      }
+    }
+  }
+
+  std::vector<std::pair<std::uint32_t, Value>> values;  ///< in ascending order of indexes
+
+ private:
+  std::vector<Item>& items_;
+  std::optional<Value> Item::*field_;
+};
 
 /// The delta of one object in a batch.
 struct object_delta {
   object_key object;      ///< the object
   std::string type_name;  ///< in the first batch of an origin that names the object; else empty
   bytes delta;            ///< the encoded delta
+  /// In the last part of a delta: what the object may add to its `receipts`. Appended to the batch.
+  std::optional<causal_context> receipt{};
 
   /// For cereal.
   template <class Archive>
@@ -79,7 +122,9 @@ struct batch {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(deltas);
-    appended(archive, train);
+    appended_column receipts(deltas, &object_delta::receipt);
+    appended(archive, train, receipts.values);
+    receipts.store(archive);
   }
 };
 
@@ -205,11 +250,39 @@ struct offer {
   static constexpr gossip::kind id = kind::offer;  ///< the kind of frame
 
   std::vector<version_vector::entry> vector;  ///< the version vector of the sender
+  /// True if the sender has just compared its objects with those of the reader, which should now check its
+  /// open objects in turn. `vector` is empty then, so version 0.2 ignores the offer.
+  bool turn = false;
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(vector);
+    appended(archive, turn);
+  }
+};
+
+/// Asks for the `receipts` of an object.
+struct receipts_request {
+  std::uint64_t hash = 0;  ///< of the sender's receipts; if the reader has the same, it sends none
+  dot from{};              ///< where the last page ended; the counter is 0 for the first page
+
+  /// For cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(hash, from.by, from.counter);
+  }
+};
+
+/// Some `receipts` of an object, read before anything that the sender says about its state.
+struct receipts_page {
+  causal_context receipts{};  ///< the next ones in dot order
+  dot next{};                 ///< where the next page begins; the counter is 0 after the last one
+
+  /// For cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(receipts, next.by, next.counter);
   }
 };
 
@@ -230,6 +303,8 @@ struct question {
   bool open = false;                  ///< copied from that answer: `at` refers to a state
   strips pieces{};                    ///< see `object::add_sums`
   std::vector<std::uint64_t> sums{};  ///< of the pieces
+  /// In the first question about an object, and in those for further pages. Appended to the fetch.
+  std::optional<receipts_request> receipts{};
 
   /// For cereal.
   template <class Archive>
@@ -252,12 +327,18 @@ struct fetch {
       0;  ///< the wall clock of the sender in milliseconds: what has expired by then does not count
   gossip::demand demand{};   ///< for the answer
   std::uint64_t strays = 0;  ///< 1 more than `claims::strays` in the first answer, to ask for `chunk::calm`
+  bool receipts = false;     ///< asks for the receipts of the objects that are in no question, too
+  /// In a check: 1 more than `claims::strays` in the last comparison with the reader. The reader has no hash
+  /// of an object that it has not opened, so it leaves the object out if that has been calm since.
+  std::uint64_t checked = 0;
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number, claims, questions, others, time, demand);
-    appended(archive, strays);
+    appended_column requests(questions, &question::receipts);
+    appended(archive, strays, receipts, checked, requests.values);
+    requests.store(archive);
   }
 };
 
@@ -267,6 +348,9 @@ struct claims {
   /// The batches that its objects contain beyond that, or may contain soon.
   std::vector<version_vector::entry> later;
   std::uint64_t strays = 0;  ///< counts the changes of objects that the version vector does not show
+
+  /// The batches in `vector` and `later` that are not in the vector of earlier claims.
+  causal_context since(const claims& earlier) const;
 
   /// For cereal.
   template <class Archive>
@@ -294,6 +378,8 @@ struct piece {
   std::vector<std::uint32_t> unequal{};  ///< the pieces in the question that differ in too much
   causal_context lacks{};                ///< the batches that the sender lacks of the object
   std::vector<departure> departed{};     ///< empty, except from version 0.2
+  /// Unless this is the only page, the piece says nothing else. Appended to the chunk.
+  std::optional<receipts_page> receipts{};
 
   /// For cereal.
   template <class Archive>
@@ -319,9 +405,14 @@ struct chunk {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(check, number, answers, claims, pieces, until);
-    appended(archive, calm);
+    appended_column pages(pieces, &piece::receipts);
+    appended(archive, calm, pages.values);
+    pages.store(archive);
   }
 };
+
+/// See `receipts_request::hash`. O(writers).
+std::uint64_t hash_of(const causal_context& receipts);
 
 /// Divides the names of objects into 64 groups.
 std::size_t stray_group(const std::string& name);

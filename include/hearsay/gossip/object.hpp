@@ -47,15 +47,15 @@ class replicated final : public untyped_object {
 
   /// Creates an object without content. `most` are the limits of the nodes that receive its updates.
   explicit replicated(std::string name, const wire::limits& most = wire::limits::none())
-      : untyped_object(std::move(name), hearsay::type_name<T>(), value_of<T>::ends, most, &typed_) {}
+      : untyped_object(std::move(name), hearsay::type_name<T>(), value_of<T>::facts, most, &typed_) {}
 
   /// Calls `change(state, me)`, which changes the state through its mutators, and joins all changes into the
   /// pending delta. `change` may return the delta, and has to if the mutators of `T` do not report their
   /// changes (hearsay::report). Then calls `notify()` if this was the first update since the last flush. It
   /// still holds the lock then, so the `sync` of a later update cannot miss the object.
   ///
-  /// `writer` is the replica, or a function that returns it. Pass a function if another thread runs the
-  /// engine: the node can take a new id until the object is locked.
+  /// `writer` is the node's replica, or a function that returns it. Pass a function if another thread runs
+  /// the engine: the node can take a new id until the object is locked.
   ///
   /// Returns true if it is time for a flush: 100 entries are pending, after as many updates.
   ///
@@ -195,12 +195,16 @@ class replicated final : public untyped_object {
     const program_turn mine(*this);
     const std::lock_guard writing(mutexes_[writing_lock]);
     replica& me = writer();
+    if constexpr (value_of<T>::facts.restampable || value_of<T>::facts.sums) {
+      if (!receipts_.writes_as(me.id())) begin_writer(me);
+    }
     ++version_;
     const bool waiting = recent_.has_value();
     const bool observed = !listeners_.empty() && listeners_.collect(true);
     std::exception_ptr failure = observed ? observe(change, me) : record(change, me, recent_);
     ++pending_.updates;
     if (!waiting && recent_) notify();
+    if (value_of<T>::facts.restampable && updating_ == 0) rename_foreign();
     if (pending_.written >= pending_bytes_ || !listeners_.empty()) after_update(failure);
     if (failure) std::rethrow_exception(failure);
     return time_for_flush();
@@ -213,7 +217,13 @@ class replicated final : public untyped_object {
     const auto call = [&](T& state) {
       change(&state, me, [&](const void* delta) { journal.take(*static_cast<const T*>(delta)); });
     };
-    return journal.run(call);
+    if constexpr (value_of<T>::facts.restampable) {
+      const auto tell = [&](const receipts::rival_writes& pair) { receipts_.observe(pair, me); };
+      const hearsay::detail::write_observer observer(typed_.value, tell);
+      return journal.run(call);
+    } else {
+      return journal.run(call);
+    }
   }
   // The same if a listener collects the updates of this node.
   [[gnu::noinline]] std::exception_ptr observe(const any_change& change, replica& me) {

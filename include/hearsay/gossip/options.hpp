@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include <hearsay/crdt/detail/engaging_optional.hpp>
 #include <hearsay/crdt/detail/renamed.hpp>
 #include <hearsay/crdt/replica_id.hpp>
 #include <hearsay/gossip/storage.hpp>
@@ -86,10 +87,11 @@ struct options {
   duration max_clock_lead = std::chrono::seconds(60);
   /// @}
 
-  /// How long objects remember erased keys and characters, on a node without `members`. The others have
-  /// `members->keep_removals`. A node that was away for longer can bring back erased keys; see
-  /// docs/internals/gossip.md. Set the same time on all nodes. `duration::max()` means for ever.
-  duration keep_removals = std::chrono::hours(6);
+  /// The program's promise that no node is away for longer. Nodes then remove old tombstones of texts and
+  /// counters, and report `storage_old` if the promise is broken. The default 0 promises nothing: a node can
+  /// be away for any time. `duration::max()` also keeps the erased keys of an lww_map for ever. Set the same
+  /// time on all nodes; see docs/operating/absence.md.
+  duration keep_removals{0};
 
   /// @name Limits; see docs/reference/limits.md
   /// @{
@@ -137,8 +139,9 @@ struct options {
   std::function<replica_id(std::uint64_t random)> make_id{};
 
   /// Turns on membership. Each node then learns of all others from any seed, and the nodes monitor each
-  /// other. Set it on all nodes of a cluster or on none. See membership/options.hpp.
-  std::optional<membership::options> members{};
+  /// other. Set it on all nodes of a cluster or on none. See membership/options.hpp. This is a std::optional,
+  /// except that setting an option through `->` turns membership on.
+  hearsay::detail::engaging_optional<membership::options> members{};
 
   /// The size up to which an update arrives as a whole, in encoded bytes. A larger one travels in pieces, and
   /// causes the event `update_split`. Set the same size on all nodes.
@@ -146,6 +149,7 @@ struct options {
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.
+/// Throws `std::invalid_argument` if `keep_removals` is negative, or has two different values.
 options with_current_names(options all);
 
 /// Selects the changes that a listener receives.

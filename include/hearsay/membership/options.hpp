@@ -15,7 +15,7 @@ using instant = std::chrono::nanoseconds;
 /// A span of time.
 using duration = std::chrono::nanoseconds;
 
-/// The settings of a member. Programs set `name`, `tags` and perhaps `keep_removals`. The presets
+/// The settings of a member. Programs set `name` and `tags`. The presets
 /// `gossip::options::lan()` and `wan()` cover the rest.
 struct options {
   /// The name of this node, which stays the same after a restart. If it is empty, the endpoint is used.
@@ -68,9 +68,8 @@ struct options {
   HEARSAY_RENAMED(duration, fold_interval, std::chrono::minutes(1), fold);
   /// @}
 
-  /// How long an object remembers removals: the tombstones of an lww_map, and a forgotten member whose last
-  /// element was removed. A node that was offline for longer can bring back removed elements.
-  duration keep_removals = std::chrono::hours(6);
+  /// Another name of `gossip::options::keep_removals`. Set one of the two, or both to the same time.
+  duration keep_removals{0};
 
   /// @name Limits
   /// @{

@@ -31,7 +31,7 @@ namespace hearsay {
 /// One thread owns the sockets and runs the protocol. Listeners and callbacks run on other threads. Any
 /// thread may call any member function, and so may listeners, callbacks, and the functions that are passed to
 /// `shared::update` and `read`. Only `sync` and `export_to` throw there. Each start creates a new replica
-/// with a new id.
+/// with a new id, unless `node_options::keep_writer` is set.
 ///
 /// After a `fork`, the node runs in the parent only. In the child, handles still read their copies, and
 /// destructors and `stop` do nothing. Everything else throws `std::logic_error`. The child can create a node
@@ -141,12 +141,12 @@ class node {
   /// Replaces the tags that this node shows to the other members. Throws `std::invalid_argument` if they are
   /// too long or one begins with `hearsay.`, and `std::logic_error` without the option.
   void set_tags(const membership::tag_map& tags);
-  /// Hands over this node's last updates, announces that it has left, and stops it. Returns true if
-  /// `membership::options::handover_members` members have these updates, or if every member that answers has
-  /// them and there is at least one. The last member of a cluster returns true, unless another member seems
-  /// to have died just before. Members that leave at the same time wait up to a second for each other. Gives
-  /// up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case. Throws
-  /// `std::logic_error` without the option.
+  /// Hands over this node's last updates and its rights, as `stop` does, announces that it has left, and
+  /// stops it. Returns true if `membership::options::handover_members` members have these updates, or if
+  /// every member that answers has them and there is at least one. The last member of a cluster returns true,
+  /// unless another member seems to have died just before. Members that leave at the same time wait up to a
+  /// second for each other. Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit`
+  /// (10 min) in any case. Throws `std::logic_error` without the option.
   bool leave();
   /// @}
 
@@ -215,7 +215,8 @@ class node {
 
   /// Stops the node. Offers the last updates to other nodes, waits at most `node_options::stop_timeout` until
   /// one has requested them, closes the sockets and ends the thread. Reads, updates and `open` still work on
-  /// the local copies.
+  /// the local copies. Without `node_options::keep_writer`, these last updates transfer the node's rights in
+  /// each open `bounded_counter` to the peer that has answered last.
   ///
   /// Then waits at most `stop_timeout` again for listeners and callbacks to process what is left for them,
   /// and destroys them. None of them is called after `stop`. A call that blocks may still be running; its

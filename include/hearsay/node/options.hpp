@@ -69,10 +69,10 @@ struct node_options {
   /// as any node and fill the memory.
   bool allow_insecure_network = false;
 
-  /// Mode, fanout, times and limits of the protocol. Its `endpoint`, `seeds` and `cluster` are ignored;
-  /// `advertise`, `seeds` and `cluster` above replace them, and `data_dir` replaces its `storage`.
-  /// `gossip.wire.frame_bytes` also limits the size of a ZeroMQ message. It must be at least 4096, twice
-  /// `gossip.flush_bytes` and twice `gossip.chunk_bytes`.
+  /// Mode, fanout, times and limits of the protocol. Its `seeds` are added to those above. Its `endpoint`,
+  /// `cluster` and `storage` stand for `advertise`, `cluster` and `data_dir`; two different values are an
+  /// error. `gossip.wire.frame_bytes` also limits the size of a ZeroMQ message. It must be at least 4096,
+  /// twice `gossip.flush_bytes` and twice `gossip.chunk_bytes`.
   hearsay::gossip::options gossip{};
 
   /// @name Tuning of connections
@@ -129,6 +129,15 @@ struct node_options {
   /// The wall clock of the replica, in milliseconds since the Unix epoch. Sudden jumps are ignored at first;
   /// see `wall_clock`.
   time_source time = system_milliseconds;
+
+  /// After a clean stop, the next process on this `data_dir` continues under the same id. Counters then keep
+  /// one sum for all these processes, and rights stay with the node. After a crash, and from a copy of the
+  /// files, the node takes a new id and logs why.
+  ///
+  /// **Never start a snapshot of a stopped node's disk or virtual machine without removing the file `writer`
+  /// from this folder.** No process can tell it from the original. Two processes with one id lose counts, and
+  /// spend rights twice. See docs/operating/absence.md.
+  bool keep_writer = false;
 };
 
 }  // namespace hearsay

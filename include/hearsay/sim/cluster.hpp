@@ -60,6 +60,9 @@ class cluster {
   /// Starts a new process at the endpoint of node i, with a new replica id and the data on its disk. Needs
   /// `use_disks`.
   gossip::engine& restart_with_data(std::size_t i, gossip::options options);
+  /// The same under the id of the last process, as `node_options::keep_writer` does after a clean stop. That
+  /// process must not have retired, and the disk must not have been restored.
+  gossip::engine& restart_as_same_writer(std::size_t i, gossip::options options);
   /// Suspends node i like a stopped process. Up to 1024 frames wait for it. They arrive a millisecond after
   /// `resume`, when its timers have run.
   void pause(std::size_t i) { nodes_[i].paused = true; }
@@ -124,6 +127,8 @@ class cluster {
   void run_for(duration span) {
     run_until(now_ + span, [] { return false; });
   }
+  /// Lets `span` pass while all nodes are suspended. That takes no real time, even for months.
+  void sleep_for(duration span);
   /// Runs the cluster until `done()` returns true, or until the virtual time `limit`. Calls `done()` after
   /// every step, and returns its last result.
   bool run_until(instant limit, const std::function<bool()>& done);
@@ -160,7 +165,8 @@ class cluster {
   struct node {
     std::unique_ptr<gossip::engine> engine;
     std::shared_ptr<clock_error> clock = std::make_shared<clock_error>();
-    instant tick{-1};  // when the next tick is scheduled
+    replica_id last_id{};  // of the process that has ended last
+    instant tick{-1};      // when the next tick is scheduled
     bool paused = false;
     double nonsense = 0;
     std::shared_ptr<disk> data{};
@@ -181,7 +187,8 @@ class cluster {
 
   clock new_clock(std::size_t i) const;
   std::shared_ptr<disk> new_disk(std::size_t i);
-  gossip::engine& start(std::size_t i, gossip::options options);
+  gossip::engine& start(std::size_t i, gossip::options options,
+                        gossip::start how = gossip::start::new_writer);
   bool apart(std::size_t a, std::size_t b) const {
     return !group_.empty() && group_.contains(a) != group_.contains(b);
   }

@@ -37,6 +37,11 @@ class disk final : public gossip::storage {
     records_.clear();
     ++losses_;
   }
+  /// Puts the `records()` of a disk in the place of these, as if from a backup. The node must not be running.
+  void restore(std::map<std::string, bytes> backup) {
+    records_ = std::move(backup);
+    waiting_.clear();
+  }
   /// Damages a record: `load` reports it.
   void damage(const std::string& key) { records_.at(key).clear(); }
 

@@ -24,20 +24,25 @@ struct oracle_options {
   bool wrong_clocks = true;         ///< one clock at a time that is wrong by seconds, hours or a year
   bool mixed_deadlines = true;      ///< updates of one object with different times to live
   bool listeners = true;            ///< listeners on all objects
+  bool absences = true;  ///< absences of hours to months, stops in good order, restored and copied disks
 };
 
 /// What happened in the storms of an `oracle`. A run that met no fault proves nothing.
 struct oracle_counts {
-  std::uint64_t storms = 0;            ///< calls of `run`
-  std::uint64_t updates = 0;           ///< updates that changed an object
-  std::uint64_t cut_updates = 0;       ///< updates that took several batches
-  std::uint64_t pairs = 0;             ///< updates of two objects at once
-  std::uint64_t crashes = 0;           ///< crashed processes
-  std::uint64_t busy_objects = 0;      ///< long reads and updates
-  std::uint64_t erases = 0;            ///< calls of `engine::erase`
-  std::uint64_t corrected_clocks = 0;  ///< nodes that followed a wrong clock, and then the right one
-  std::uint64_t states = 0;            ///< states that were compared with the updates
-  std::uint64_t excused = 0;           ///< storms in which an event excused half an update
+  std::uint64_t storms = 0;                ///< calls of `run`
+  std::uint64_t updates = 0;               ///< updates that changed an object
+  std::uint64_t cut_updates = 0;           ///< updates that took several batches
+  std::uint64_t pairs = 0;                 ///< updates of two objects at once
+  std::uint64_t crashes = 0;               ///< crashed processes
+  std::uint64_t busy_objects = 0;          ///< long reads and updates
+  std::uint64_t erases = 0;                ///< calls of `engine::erase`
+  std::uint64_t corrected_clocks = 0;      ///< nodes that followed a wrong clock, and then the right one
+  std::uint64_t states = 0;                ///< states that were compared with the updates
+  std::uint64_t excused = 0;               ///< storms in which an event excused half an update
+  std::uint64_t storms_with_absences = 0;  ///< storms in which hours or months have passed
+  std::uint64_t stops = 0;                 ///< processes that have stopped in good order
+  std::uint64_t restores = 0;              ///< processes that have started from a backup of some node
+  std::uint64_t tidyings = 0;              ///< states in which a node had removed sums, or changed stamps
 };
 
 /// Runs storms in which an oracle keeps every update, and checks the states of all nodes against them:
@@ -48,6 +53,7 @@ struct oracle_counts {
 /// 4. In the end, all nodes have all updates that any remaining node or disk had, and fall silent. An update
 ///    of two objects has changed both or neither.
 /// 5. An update of a small object arrives in bounded time, whatever the other objects do.
+/// 6. What a node has seen erased or overwritten never comes back, and what nodes forget changes no value.
 ///
 ///     using tags = hearsay::or_set<std::uint64_t>;
 ///     hearsay::sim::oracle oracle;

@@ -61,7 +61,6 @@ struct dropping_network : network {
     if (members) {
       options.members.emplace();
       options.members->forget_after = 20min;
-      options.members->keep_removals = 10min;
     }
     for (std::size_t i = 0; i < nodes; ++i) {
       add(options);
@@ -171,7 +170,7 @@ TEST_CASE("an update that was lost with its last holder is reported, and the obj
   for (const std::size_t i : {0u, 1u}) CHECK(net.complete(i));
 }
 
-TEST_CASE("an object that was incomplete for long is replaced, so that removed elements do not return") {
+TEST_CASE("an object that was incomplete for long brings no removed element back") {
   dropping_network net(4, true);
   net.change(3, 1, true, 10);
   net.run_for(2s);
@@ -184,7 +183,7 @@ TEST_CASE("an object that was incomplete for long is replaced, so that removed e
   net.change(0, 0, true, 30);
   REQUIRE(net.has(0, 10));
   REQUIRE_FALSE(net.complete(0));
-  net.run_for(60min);  // by now the others have forgotten the element and its removal
+  net.run_for(60min);  // by now the others have forgotten the member that added the element
   fragile::broken.clear();
   REQUIRE(net.run_until(net.now() + 10min, [&] { return net.complete(0); }));
   net.run_for(1min);
@@ -218,22 +217,6 @@ TEST_CASE("a batch in the log that cannot be decoded stays missing") {
   lacks.insert(dot{replica_id{1}, 1});
   after.set_lacks(set->key(), lacks, 0s);
   CHECK(after.objects().incomplete().contains(set->key()));
-}
-
-TEST_CASE("an object can be erased while its content is being replaced") {
-  const gossip::options options;
-  gossip::counters stats;
-  gossip::event_list events;
-  gossip::ledger one(
-      options, replica(replica_id{1}), [](replica_id) { return false; }, stats, events);
-  const gossip::object_key before = one.open<g_counter, gossip::no_mutex>("n", 0s)->key();
-  gossip::replicated<g_counter> fresh("n");
-  replica other(replica_id{2});
-  fresh.update(
-      other, [](auto& all, auto& me) { return all.increment(me, 10); }, [] {});
-  one.erase("n", 0s);
-  CHECK(one.replace(before, fresh, {}, 0s));
-  CHECK(one.open<g_counter, gossip::no_mutex>("n", 0s)->try_turn()->empty());
 }
 
 TEST_CASE("an unopened object takes no room from the others, and is complete soon after it is opened") {

@@ -238,7 +238,7 @@ TEST_CASE("records of a later version stay, so that one can return to it") {
   CHECK(net.counted(0) == 5);
 }
 
-TEST_CASE("a node that returns after a very long time reports that removed elements can return with it") {
+TEST_CASE("a node reports that it was away for longer than keep_removals has promised") {
   gossip::options options;
   options.members.emplace();
   options.members->forget_after = 20min;
@@ -304,8 +304,8 @@ TEST_CASE("a node remembers after a restart which origins it has folded") {
   CHECK(after.add(replica_id{7}, 1, body, {}, 0s) == gossip::ledger::outcome::known);
 }
 
-// Each restart leaves a former process behind. Checkpoints must forget it, too.
-TEST_CASE("disks do not grow while nodes restart again and again", "[long]") {
+// Each restart leaves a former process behind. Checkpoints keep only its entry as a writer.
+TEST_CASE("disks grow by a few bytes for each restart", "[long]") {
   gossip::options options;
   options.members.emplace();
   options.members->forget_after = 20min;
@@ -334,7 +334,7 @@ TEST_CASE("disks do not grow while nodes restart again and again", "[long]") {
   net.run_for(1min);
   CHECK(net.run_until(net.now() + 1min, [&] { return net.equal(); }));  // each node folds at its own time
   CAPTURE(early, disk_size());
-  CHECK(disk_size() < early + early / 2);
+  CHECK(disk_size() < early + 200 * net.size() * 25);
   CHECK(net[0].versions().entries().size() < 50);
 }
 

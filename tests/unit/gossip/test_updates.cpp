@@ -22,8 +22,8 @@ namespace {
 void send(gossip::object& from, gossip::object& to) {
   const auto taken = from.try_flush()->take();
   taken->encode(1 << 16, {});
-  for (const auto& parts : taken->deltas) {
-    for (const bytes& each : parts) to.try_turn()->merge({to.decode(each, {})}, 0);
+  for (const auto& delta : taken->deltas) {
+    for (const bytes& each : delta.parts) to.try_turn()->merge({to.decode(each, {})}, 0);
   }
 }
 

@@ -25,10 +25,31 @@ namespace {
 constexpr std::uint8_t unknown_kind = 200;
 const bytes appended = {std::byte{1}, std::byte{0xff}, std::byte{7}};
 
+/// How many fields at the end of a frame were left out because they are 0. A later version writes them.
+std::size_t left_out(const wire::frame& frame) {
+  const auto any_has_receipts = [](const auto& items) {
+    return std::ranges::any_of(items, [](const auto& each) { return each.receipts.has_value(); });
+  };
+  if (frame.kind == static_cast<std::uint8_t>(kind::offer))
+    return wire::decode<gossip::offer>(frame.body).turn ? 0 : 1;
+  if (frame.kind == static_cast<std::uint8_t>(kind::chunk)) {
+    const auto body = wire::decode<gossip::chunk>(frame.body);
+    return any_has_receipts(body.pieces) ? 0 : body.calm != 0 ? 1 : 2;
+  }
+  if (frame.kind != static_cast<std::uint8_t>(kind::fetch)) return 0;
+  const auto body = wire::decode<gossip::fetch>(frame.body);
+  return any_has_receipts(body.questions) ? 0
+         : body.checked != 0              ? 1
+         : body.receipts                  ? 2
+         : body.strays != 0               ? 3
+                                          : 4;
+}
+
 /// The same frame from a later version, which has appended fields to the body.
 bytes as_later(const bytes& frame, std::uint32_t cluster) {
   const auto opened = wire::open(frame, cluster).first;
   bytes body(opened.body.begin(), opened.body.end());
+  body.resize(body.size() + left_out(opened));
   body.insert(body.end(), appended.begin(), appended.end());
   if (opened.kind == static_cast<std::uint8_t>(kind::chunk)) {
     // It begins with a checksum of everything behind it.

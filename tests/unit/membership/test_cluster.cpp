@@ -235,6 +235,8 @@ TEST_CASE("a name that is in use is refused, and every node reports it", "[membe
   all.add(named);
   all.run_for(5s);
   CHECK(all.all_see(rightful));
+  CHECK(all.count[event_kind::member_refused] > 0);
+  all.run_for(10s);  // a member that has not heard from the owner waits to see whether that is dead
   CHECK(all.count[event_kind::member_refused] == 10);
   CHECK(all.count[event_kind::member_died] == 0);
   // The name is free once its owner is dead.

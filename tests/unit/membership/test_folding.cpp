@@ -110,12 +110,13 @@ TEST_CASE("the tombstones of a text are removed by one update, while others type
   CHECK(all.equal());
 }
 
-TEST_CASE("objects remove departed writers that have no live events left", "[membership]") {
+TEST_CASE("objects keep every writer, and audits find no difference while members are forgotten",
+          "[membership]") {
   const auto restarts = static_cast<int>(hearsay::sim::seeds(300, 10'000).size());
   auto options = folding_options();
   group all(1, 4, {.latency_max = 5ms, .loss = 0.02}, options);
   REQUIRE(all.settle_and_rest());
-  std::size_t most = 0, unequal = 0;
+  std::size_t unequal = 0;
   for (int restart = 0; restart < restarts; ++restart) {
     const auto which = static_cast<std::size_t>(restart) % 4;
     add(all, which, std::to_string(restart));
@@ -128,11 +129,7 @@ TEST_CASE("objects remove departed writers that have no live events left", "[mem
     all.restart(which, options).open<names>("names");
     all.run_for(2s);
     unequal += before;
-    for (std::size_t i = 0; i < 4; ++i) most = std::max(most, writers(all, i));
   }
-  // There is a new process every 4 s, whose element exists for 40 s. The process is forgotten after 60 to 75
-  // s, and then its removal is kept for 40 s. Audits ignore how much of this a node has already forgotten.
-  CHECK(most < 4 + (75 + 40 + 4) / 4 + 10);
   CHECK(unequal == 0);
   all.run_for(5s);
   std::set<std::string> last;
@@ -142,7 +139,7 @@ TEST_CASE("objects remove departed writers that have no live events left", "[mem
   all.run_for(5min);
   for (std::size_t i = 0; i < 4; ++i) {
     CHECK(elements(all, i).empty());
-    CHECK(writers(all, i) <= 4);  // those that are present
+    CHECK(writers(all, i) == static_cast<std::size_t>(restarts));
   }
   CHECK(all.run_until(all.now() + 5s, [&] { return all.equal(); }));
 }
@@ -177,9 +174,8 @@ TEST_CASE("the tombstones of sessions that came and went expire", "[membership]"
   }
 }
 
-TEST_CASE("a removal reaches nodes that were away for less than keep_removals, even if no log contains it",
-          "[membership]") {
-  for (const auto& [away, comes_back] : {std::pair(30s, false), std::pair(100s, true)}) {
+TEST_CASE("a removal reaches nodes that were away, even if no log contains it", "[membership]") {
+  for (const auto away : {30s, 100s}) {
     INFO(away.count() << " s");
     auto options = folding_options();
     options.log_bytes = 4096;
@@ -208,9 +204,9 @@ TEST_CASE("a removal reaches nodes that were away for less than keep_removals, e
     all.run_for(3min);
     CHECK(all.equal());
     for (std::size_t i = 0; i < 3; ++i) {
-      CHECK(size(all, i) == 200 + (comes_back ? 1 : 0));
-      CHECK(elements(all, i).contains("x") == comes_back);
-      CHECK(writers(all, i) == (comes_back ? 2 : 1));
+      CHECK(size(all, i) == 200);
+      CHECK_FALSE(elements(all, i).contains("x"));
+      CHECK(writers(all, i) == 2);
     }
   }
 }
@@ -274,7 +270,7 @@ TEST_CASE("no update is lost after a partition in which both sides forget each o
     const auto equal = [&] { return all.equal() && all.all_see(all.running()); };
     CHECK(all.run_until(all.now() + 2min, equal));
     all.run_for(4min);
-    CHECK(equal());
+    CHECK(all.run_until(all.now() + 5s, equal));  // a member may just have announced itself
     for (std::size_t i = 0; i < 8; ++i) {
       if (all.alive(i)) CHECK(elements(all, i) == written);
     }

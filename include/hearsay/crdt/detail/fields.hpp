@@ -16,7 +16,9 @@
 
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/crdt/detail/journal.hpp>
+#include <hearsay/crdt/detail/restamping.hpp>
 #include <hearsay/crdt/type_name.hpp>
 
 namespace hearsay::detail {
@@ -75,6 +77,10 @@ struct fields<T, std::index_sequence<I...>> {
   static constexpr std::size_t count = sizeof...(I);
   static constexpr bool crdts = (crdt<field_type<I, T>> && ...);
   static constexpr bool tombstones = (keeps_tombstones<field_type<I, T>> || ...);
+  static constexpr bool restampable =
+      tombstones && ((!keeps_tombstones<field_type<I, T>> || detail::restampable<field_type<I, T>>)&&...);
+  static constexpr bool sums = (contains_sums<field_type<I, T>> || ...);
+  static constexpr bool rights = (holds_rights<field_type<I, T>> || ...);
   static constexpr bool printable = (fmt::is_formattable<field_type<I, T>>::value && ...);
   static constexpr bool named = (detail::has_name<field_type<I, T>> && ...);
   static constexpr std::size_t stamps = (std::size_t{stamped<field_type<I, T>>} + ... + 0);

@@ -13,6 +13,7 @@ struct hash_secret;
 class journal;
 class key_collector;
 class listing_scope;
+class write_observer;
 
 /// What all modules of a program know about one thread.
 struct thread_state {
@@ -20,6 +21,7 @@ struct thread_state {
   const listing_scope* innermost_listing = nullptr;
   key_collector* top_collector = nullptr;
   std::size_t locks_held = 0;  ///< see `lock_count`
+  write_observer* top_observer = nullptr;
 };
 
 /// What all modules of a program share.

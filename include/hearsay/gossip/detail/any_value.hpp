@@ -10,7 +10,8 @@
 
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/concepts.hpp>
-#include <hearsay/crdt/detail/function_ref.hpp>
+#include <hearsay/crdt/detail/collection.hpp>
+#include <hearsay/crdt/detail/restamping.hpp>
 #include <hearsay/gossip/detail/object_interface.hpp>
 #include <hearsay/wire/codec.hpp>
 
@@ -29,7 +30,11 @@ class any_value : public object::decoded {
  public:
   /// The facts about a type that the engine needs.
   struct traits {
-    bool tombstones;  ///< see `keeps_tombstones`
+    bool ends;         ///< its entries can have deadlines
+    bool tombstones;   ///< see `keeps_tombstones`
+    bool restampable;  ///< see `detail::restampable`
+    bool sums;         ///< see `detail::contains_sums`
+    bool rights;       ///< see `holds_rights`
   };
 
   /// The value behind a handle of the engine.
@@ -42,6 +47,9 @@ class any_value : public object::decoded {
   value_ptr copy() const;
   /// Returns a decoded value of this type. Needs no lock either. Throws `decode_error`.
   value_ptr parse(std::span<const std::byte> from, const wire::limits& limits) const;
+  /// The time before which the tombstones of this type have expired. A node cannot recognize what the
+  /// tombstones in a type of the program have erased, so these stay unless the program has promised a time.
+  timestamp expired_tombstones(const expiry& expired) const;
 
   virtual traits type() const = 0;
   /// The address of the value with its real type.
@@ -71,13 +79,16 @@ class any_value : public object::decoded {
   virtual deadline next_deadline() const = 0;
   virtual void expire(std::uint64_t now, any_value& result) = 0;
   virtual void forget_removals(const any_value& removals) = 0;
-  /// The size in memory, for a type with deadlines. It is 0 for other types.
+  /// The size in memory. O(state).
   virtual std::size_t memory() const = 0;
 
   /// Keeps only the events of one writer.
   virtual void keep_written_by(replica_id writer) = 0;
   virtual void forget_tombstones(timestamp before) = 0;
-  virtual void collect(any_value& result) = 0;
+  virtual void collect(hearsay::detail::collection& how, any_value& result) = 0;
+  /// Returns the result of `detail::restamped`, or null if that is bottom.
+  virtual value_ptr restamped(const any_value& delta, hearsay::detail::restamp_rule rule) const = 0;
+  virtual void transfer_all(replica& by, replica_id to, any_value& result) = 0;
 };
 
 /// A value of type `T` behind that interface.
@@ -85,12 +96,14 @@ template <crdt T>
 class value_of final : public any_value {
  public:
   static constexpr bool ends = requires(T & x) { x.expire(std::uint64_t{0}); };
+  static constexpr traits facts{ends, keeps_tombstones<T>, hearsay::detail::restampable<T>,
+                                hearsay::detail::contains_sums<T>, holds_rights<T>};
 
   /// Moves a `T` into a value of this type.
   [[gnu::noinline]] static void set(any_value& to, T&& from) { typed(to) = std::move(from); }
 
   value_ptr blank() const override { return value_ptr(new value_of); }
-  traits type() const override { return {keeps_tombstones<T>}; }
+  traits type() const override { return facts; }
   const void* address() const override { return &value; }
   void assign(const any_value& other) override { set(*this, T(typed(other))); }
   void move_from(any_value& other) override { set(*this, std::move(typed(other))); }
@@ -124,13 +137,13 @@ class value_of final : public any_value {
   void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to,
                 const expiry& expired) const override {
     at.end = !comparable<T>;
-    if constexpr (comparable<T>) value.add_sums(at, all, to, expired.tombstones_before, *expired.key);
+    if constexpr (comparable<T>) value.add_sums(at, all, to, expired_tombstones(expired), *expired.key);
   }
   void difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal, const expiry& expired,
                   any_value& result) const override {
     at.end = !comparable<T>;
     if constexpr (comparable<T>)
-      set(result, value.difference(at, all, unequal, expired.tombstones_before, *expired.key));
+      set(result, value.difference(at, all, unequal, expired_tombstones(expired), *expired.key));
   }
   void overlap(const any_value& other, any_value& result) const override {
     set(result, hearsay::overlap(value, typed(other)));
@@ -143,14 +156,28 @@ class value_of final : public any_value {
   void forget_removals(const any_value& removals) override {
     hearsay::forget_removals(value, typed(removals));
   }
-  std::size_t memory() const override {
-    if constexpr (ends) return metrics_of(value).bytes;
-    return 0;
-  }
+  std::size_t memory() const override { return metrics_of(value).bytes; }
 
   void keep_written_by(replica_id writer) override { set(*this, hearsay::written_by(value, writer)); }
   void forget_tombstones(timestamp before) override { hearsay::forget_tombstones(value, before); }
-  void collect(any_value& result) override { set(result, hearsay::collect(value)); }
+  void collect(hearsay::detail::collection& how, any_value& result) override {
+    set(result, hearsay::detail::collect(value, how));
+  }
+  value_ptr restamped([[maybe_unused]] const any_value& delta,
+                      [[maybe_unused]] hearsay::detail::restamp_rule rule) const override {
+    if constexpr (facts.restampable) {
+      if (T found = value.restamped(typed(delta), rule, 0); !found.is_bottom()) {
+        value_ptr made = blank();
+        set(*made, std::move(found));
+        return made;
+      }
+    }
+    return nullptr;
+  }
+  void transfer_all([[maybe_unused]] replica& by, [[maybe_unused]] replica_id to,
+                    [[maybe_unused]] any_value& result) override {
+    if constexpr (facts.rights) set(result, value.transfer_all(by, to));
+  }
 
   T value{};
 

@@ -14,16 +14,21 @@ namespace hearsay::gossip {
 ///
 /// The hash of all states takes long if much has changed. So it is made in small steps, and everything else
 /// goes on meanwhile. If an object changes before its hash is complete, the audit is left out.
+///
+/// A node that is always busy, or has not opened all objects, never has such a hash. After ten minutes
+/// without one, it checks its open objects with a random peer; see `comparison::check`.
 class auditor {
  public:
   /// Begins the first audit after `options::audit_interval`.
   auditor(const resources& shared, comparison& compared, instant now)
-      : shared_(shared), comparison_(compared), next_(now + shared.options.audit_interval) {}
+      : shared_(shared), comparison_(compared), next_(now + shared.options.audit_interval) {
+    postpone_check(now);
+  }
 
   /// Continues the work, if there is any.
   void tick(instant now);
-  /// When `tick` must be called next. `instant::max()` without unfinished work.
-  instant next() const { return working_ ? instant{0} : instant::max(); }
+  /// When `tick` must be called next.
+  instant next() const { return working_ ? instant{0} : next_check_; }
 
   /// True if a digest should carry the hash of all states.
   bool due() const { return ready_; }
@@ -42,6 +47,8 @@ class auditor {
     std::uint64_t states;
   };
 
+  void postpone_check(instant now);
+
   resources shared_;
   comparison& comparison_;
   instant next_;
@@ -49,6 +56,7 @@ class auditor {
   bool ready_ = false;
   std::optional<question> asked_;
   instant next_comparison_{0};
+  instant next_check_ = instant::max();
 };
 
 }  // namespace hearsay::gossip

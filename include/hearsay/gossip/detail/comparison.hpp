@@ -33,15 +33,21 @@ class comparison {
 
   /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
   void offer_to(peer& to, instant now);
+  /// For ten seconds, this node takes no turns, and makes offers only to a peer whose objects it has
+  /// compared. So a single peer fetches the entries that were erased while this node was away.
+  void hold_back(instant now);
   /// Begins a comparison with a peer that has more batches, or the same ones. Throws `decode_error` if the
   /// offer is malformed.
   void on_offer(const peer& from, const offer& body, instant now);
   /// True if different hashes of this peer are a reason for a comparison now. With a peer that
   /// `hashes_differently`, that is so once a minute.
   bool follows_audit(const peer& of, instant now);
-  /// Begins a comparison with a peer, unless there is one.
-  void compare(const peer& with, instant now) {
-    if (!run_ || !run_->all) begin(with.id, true, now);
+  /// Begins a comparison with a peer that has the same batches, unless there is one.
+  void compare(const peer& with, instant now) { begin_all(with, false, now); }
+  /// Compares the open objects with those of a peer, which then does the same in turn. Does nothing during
+  /// another comparison.
+  void check(const peer& with, instant now) {
+    if (!run_) begin(with.id, scope::check, now);
   }
   /// Ends the comparison, and drops what has not been merged.
   void stop();
@@ -64,12 +70,20 @@ class comparison {
     catching_up,  // the peer has answered everything; this node waits for the peer's last batches
     pausing,      // the peer has copied objects itself meanwhile, so this node will ask everything again
   };
+  enum class scope : std::uint8_t {
+    all,     // all objects of the peer; this node then claims to have the peer's batches
+    repair,  // the incomplete objects
+    check,   // the open objects
+    turn,    // the same, after the peer has compared its objects with this node's
+  };
   // What this node has learned about an object, apart from its parts.
   struct notes {
     causal_context lacks{};               // the batches that the peer lacks
     std::vector<strips> unasked{};        // halves of questions whose answers were too large
     unsigned splits = 0;                  // of such questions
     instant busy_since = instant::max();  // at this node or at the peer
+    bool has_receipts = false;            // all pages have arrived in this pass
+    causal_context covered{};             // events whose sums this node does not ask about
   };
   // A question while this node adds what it has of the object, in steps.
   struct survey {
@@ -89,7 +103,9 @@ class comparison {
   };
   struct run {
     replica_id peer;
-    bool all = true;  // false: a repair of incomplete objects, which claims nothing
+    scope kind = scope::all;
+    bool lagging = false;  // this node lacks batches of the peer; else the reason is an audit or a check
+    bool missed = false;   // the peer has receipts that an object with content lacks here
     phase now_in = phase::asking;
     std::optional<claims> first{}, last{};  // of the peer, before its first answer and after the last one
     std::optional<object_key> done{};  // up to here, all objects were asked about; nothing: no more are left
@@ -106,7 +122,8 @@ class comparison {
     std::uint64_t behind = 0;          // how many of them were missing at the last look
   };
 
-  void begin(replica_id peer, bool all, instant now);
+  void begin_all(const peer& with, bool lagging, instant now);
+  void begin(replica_id peer, scope kind, instant now);
   void enter(phase next);
   void cut_off(instant now);
   void pass(instant now);
@@ -119,6 +136,7 @@ class comparison {
   enum class ready : std::uint8_t { yes, not_yet, busy, never };
   ready prepare(survey& of, const expiry& expired);
   void take(piece& found, const question* asked, replica_id from, instant now);
+  bool take_receipts(const piece& found, const question& asked);
   void advance(const question& asked, const piece* found);
   bool split(const question& asked);
   void on_claims(claims told, std::uint64_t calm, instant now);
@@ -126,6 +144,7 @@ class comparison {
   void skip(const object_key& key);
   void catch_up(instant now);
   void finish(instant now);
+  void note_lacks(run& done, instant now);
   void pull(instant now);
   void repair(instant now);
 
@@ -133,11 +152,14 @@ class comparison {
   std::optional<run> run_;
   copies copies_;
   std::set<object_key> skipped_;
+  std::set<replica_id> turns_;  // peers that wait for a turn; at most one entry for each peer
   std::uint32_t number_ = 0;    // of the last question
   std::size_t incomplete_ = 0;  // number of incomplete objects at the last tick
   duration repair_pause_{0};
   instant repair_at_{0};
-  instant next_old_audit_{0};  // see `follows_audit`
+  instant held_until_{0};       // see `hold_back`
+  replica_id compared_with_{};  // the peer in the last comparison of all objects
+  instant next_old_audit_{0};   // see `follows_audit`
 };
 
 }  // namespace hearsay::gossip

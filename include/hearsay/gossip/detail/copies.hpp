@@ -30,6 +30,8 @@ class copies {
 
   /// Adds parts of an object. `unseen` is true if they have events that this node had not seen.
   void add(const object_key& key, std::vector<bytes> parts, bool unseen);
+  /// Adds receipts of an object, which the peer has read before the parts that follow.
+  void add(const object_key& key, const causal_context& receipts);
   /// Notes that the last part of an object has arrived.
   void complete(const object_key& key);
   /// True if a complete object waits for the peer's claims.
@@ -69,12 +71,14 @@ class copies {
   struct copy {
     delta_parts parts{};               // the decoded ones are without their removals
     object::decoded_parts removals{};  // of the decoded parts
+    causal_context receipts{};         // count only with the last part
+    bool halved = false;               // the object has taken some parts already
     std::size_t size = 0;              // of the encoded parts
     std::size_t unseen = 0;            // how many of the first parts have unseen events
   };
   struct condition {  // for handing over
     claims needed;
-    causal_context covered;  // the batches that the peer had before its first answer
+    causal_context meanwhile;  // the batches that the peer has had since its first answer
   };
 
   bool decode_next(const object_key& key);

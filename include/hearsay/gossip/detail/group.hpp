@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/gossip/detail/contacts.hpp>
 #include <hearsay/gossip/detail/resources.hpp>
 #include <hearsay/gossip/detail/rounds.hpp>
 #include <hearsay/membership/detail/detector.hpp>
@@ -24,7 +25,8 @@ class group {
 
   /// Joins the cluster. `own` describes this node. Throws `std::invalid_argument` if the endpoint is empty,
   /// or if the endpoint, the name or the tags are too long.
-  group(const resources& shared, gossip::rounds& rounds, membership::options& own, instant now);
+  group(const resources& shared, gossip::rounds& rounds, gossip::contacts& contacts, membership::options& own,
+        instant now);
   group(const group&) = delete;
   group& operator=(const group&) = delete;
   /// Removes the listener from the list of members.
@@ -75,12 +77,15 @@ class group {
   template <class Change>
   void update(Change change, instant now);
   membership::profile profile() const;
+  void bury_predecessors(instant now);
+  void report(const membership::intent& wanted);
   bool may_leave() const;
   bool announce_leave(instant now);
   void carry_out(const membership::intent& wanted, instant now);
 
   resources shared_;
   gossip::rounds& rounds_;
+  gossip::contacts& contacts_;
   membership::options& own_;
   std::shared_ptr<replicated<membership::members>> members_;
   membership::detector detector_;

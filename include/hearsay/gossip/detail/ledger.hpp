@@ -46,15 +46,28 @@ class ledger {
   ledger& operator=(const ledger&) = delete;
 
   /// Reads the state that an earlier process has left in `options::storage`. Its batches are relayed like
-  /// those of other origins. Does nothing without a storage.
-  void load(instant now);
+  /// those of other origins. Does nothing without a storage. If `self()` has the id of that process, pass
+  /// `new_id`: the ledger continues under this id if it can, and otherwise takes a new one. Returns what
+  /// `save_contacts` has saved.
+  saved_contacts load(instant now, const std::function<replica_id()>& new_id = {});
+  /// Saves the contacts of this node, if there is a storage.
+  void save_contacts(const saved_contacts& all) {
+    if (recorder_) recorder_->save(all);
+  }
   /// Publishes the batches of this node that the storage has confirmed.
   void publish(instant now);
   /// Continues a checkpoint, or begins one that is due; see `recorder`. Must not be called during a transfer.
   void checkpoint(instant now);
 
-  /// The replica that writes for this node. Any thread may call this.
+  /// The replica of this node. Its id is the origin of the node's batches. Any thread may call this.
   replica& self() const { return *self_.load(); }
+  /// The replica for the program's updates. It is `self()` until `retire`. Any thread may call this.
+  replica& writer() const { return *writer_.load(); }
+  /// See `engine::retire`. Later updates are written under the id `next`.
+  void retire(replica_id next, replica_id heir, instant now);
+  /// True if this process continues the id of an earlier one, although this open object may lack events of
+  /// it.
+  bool may_reuse_dots(const object_key& key) const;
   /// Continues under a new id, because another process writes under the old one. Sends all objects to the
   /// peers again. Earlier batches are relayed like those of any other origin.
   void renew(replica_id id, instant now);
@@ -66,13 +79,12 @@ class ledger {
   void rename(replica_id id, instant now) { become(replica(id, self().time().successor()), now); }
 
   /// See `object_table::open`.
-  std::shared_ptr<object> open(std::shared_ptr<object> fresh, instant now) {
-    return objects_.open(std::move(fresh), self().time(), now);
-  }
+  std::shared_ptr<object> open(const std::shared_ptr<object>& fresh, instant now);
   /// Opens the object with this name and type.
   template <crdt T, class Mutex>
   std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, instant now) {
-    return objects_.open<T, Mutex>(name, self().time(), now);
+    return std::static_pointer_cast<replicated<T, Mutex>>(
+        open(std::make_shared<replicated<T, Mutex>>(name, options_.wire), now));
   }
 
   /// @name This node's updates
@@ -119,6 +131,8 @@ class ledger {
   /// cannot be decoded counts as empty if its origin sent it. Another sender may have damaged it, so this
   /// node waits for a copy from elsewhere.
   outcome add(replica_id origin, std::uint64_t sequence, bytes body, replica_id sender, instant now);
+  /// Drops the batches of other origins from the log. Peers that lack them then compare their objects.
+  void forget_log();
   /// Continues merges, and gives up trains, when that is due.
   void retry(instant now);
   /// When `retry` must be called next.
@@ -190,7 +204,7 @@ class ledger {
   /// The same for hashes that other nodes compare by their own clocks. These also leave out the entries that
   /// will end soon, since some clocks are ahead.
   expiry expired() const;
-  /// Removes it; see `object::content::fold`. `agreed` is a time that most clocks have passed.
+  /// Removes it; see `object::content::tidy`. `agreed` is a time that most clocks have passed.
   void expire(std::uint64_t agreed, instant now);
   /// Removes the entries whose deadline has passed.
   void end(instant now) { objects_.ending().expire(self().time().wall(), now); }
@@ -230,8 +244,7 @@ class ledger {
 
   /// True if the version vector has an entry of `origin`, or room for it.
   bool has_room(replica_id origin) const;
-  /// How long objects remember removals.
-  duration keep_removals() const;
+  void tidy(const std::shared_ptr<object>& state, object::content& locked, instant now);
   /// Puts parts into a batch or a train, or into several if they exceed `update_bytes`.
   void seal(std::vector<object_delta> parts, instant now);
   /// Takes the updates of an object and of those that are tied to it. Each element of the result has to
@@ -242,7 +255,7 @@ class ledger {
   /// Merges, saves and logs the next batches of an origin.
   void commit(train whole, instant now);
   void commit_part(train part, const char* why, instant now);
-  void load(train saved, bool damaged, instant now);
+  std::vector<object_delta> load(train saved, bool damaged, instant now);
   void confirm(instant now);
   void save_again();
   void become(replica fresh, instant now);
@@ -262,8 +275,9 @@ class ledger {
   counters& stats_;
   event_list& events_;
 
-  std::vector<std::unique_ptr<replica>> replicas_;  // the last one writes; updates may still use the others
-  std::atomic<replica*> self_;
+  std::vector<std::unique_ptr<replica>> replicas_;  // updates may still use the earlier ones
+  std::atomic<replica*> self_, writer_;
+  replica_id continued_{};  // the id of an earlier process that this one has begun with
   version_vector versions_;
   recent_changes recent_;
   batch_log log_;

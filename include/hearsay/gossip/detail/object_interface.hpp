@@ -59,10 +59,17 @@ class object {
   /// Describes how merges have changed the state since the object last returned a `merged`.
   struct merged {
     bool changed = false;     ///< true if the state has changed, or probably will
+    bool updated = false;     ///< true if the object has erased entries again, so that it needs a flush
     bool unfinished = false;  ///< true if parts are left for further calls of `content::merge`
     std::string failure;      ///< the message of an exception that a listener threw
     std::string collision;    ///< why a delta was not fully merged: two replicas use the same id
     std::string error;        ///< the message of an exception that ended a merge; its other parts are dropped
+  };
+  /// The result of `content::tidy`.
+  struct tidied {
+    bool updated = false;    ///< true if the object needs a flush
+    bool aged = false;       ///< true if `content::ages` has changed
+    std::size_t wasted = 0;  ///< the memory of its tombstones, if that exceeds `much_waste` and its live data
   };
   /// The result of `content::prepare_hash`.
   enum class progress : std::uint8_t {
@@ -74,6 +81,8 @@ class object {
   /// The hash of an object without content. An object that is open but empty thus equals one that another
   /// node does not know.
   static constexpr std::uint64_t no_content = state_hash::no_content;
+  /// Tombstones that take less memory are no problem to report.
+  static constexpr std::size_t much_waste = std::size_t{16} << 20;
   /// How many steps the engine makes before it turns to other work. A step merges or hashes one part.
   static constexpr std::size_t steps_at_once = 8;
   /// A budget for `content::merge` that leaves nothing.
@@ -89,8 +98,11 @@ class object {
     /// Takes over the parts of a delta, and merges about `budget` bytes of all parts that are left. Neither
     /// the program nor a listener sees the state before all are merged: a thread of the program that locks
     /// the object earlier merges the rest itself. After the last part, the entries end whose deadline has
-    /// passed at `wall`.
-    virtual merged merge(decoded_parts parts, std::uint64_t wall, std::size_t budget = all_at_once) = 0;
+    /// passed at `wall`, and the object adds the `receipt`.
+    virtual merged merge(decoded_parts parts, std::uint64_t wall, std::size_t budget = all_at_once,
+                         const causal_context& receipt = {}) = 0;
+    /// All receipts of the object; see `gossip::receipts`.
+    virtual const causal_context& all_receipts() = 0;
     /// True if merging the delta would change nothing. O(state).
     virtual bool knows(const decoded& delta) const = 0;
     /// True if the state is bottom.
@@ -145,9 +157,14 @@ class object {
     virtual void restore(const ended_note& note) = 0;
     /// @}
 
-    /// Removes expired tombstones. O(state) if there are any. Returns true if this has made the first update
-    /// since the last flush.
-    virtual bool fold(const expiry& expired, instant now) = 0;
+    /// Takes over `options::keep_removals`.
+    virtual void adopt(duration keep_removals) = 0;
+    /// Removes the tombstones that are due; see `sweeper`. O(state) if there are tombstones.
+    virtual tidied tidy(const expiry& expired, instant now) = 0;
+    /// The ages of the tombstones, for the storage.
+    virtual const bytes& ages() const = 0;
+    /// Takes them over from the storage, before the first call of `tidy`.
+    virtual void restore_ages(bytes saved) = 0;
 
     /// Ends the turn. The guard calls this.
     virtual void release() noexcept = 0;
@@ -163,8 +180,12 @@ class object {
     /// Encodes the updates that are not in `deltas` yet.
     virtual void encode(std::size_t part_bytes, const wire::limits& limits) = 0;
 
-    /// The encoded deltas. Each has one or more parts, and those with removals come last.
-    std::vector<std::vector<bytes>> deltas;
+    /// An encoded delta.
+    struct encoded {
+      std::vector<bytes> parts;  ///< one or more; those with removals come last
+      causal_context receipt;    ///< see `gossip::receipts`
+    };
+    std::vector<encoded> deltas;  ///< the encoded deltas
     /// Why an element could not be encoded. It is left out, and stays on this node.
     std::string failure;
   };
@@ -213,10 +234,11 @@ class object {
   const std::string& type_name() const { return type_name_; }
   /// True if entries of this type can have deadlines.
   bool ends() const { return ends_; }
-  /// Takes over the sizes for updates from the options of a node, before the program gets the object.
+  /// Takes over the options of a node, before the program gets the object.
   void adopt(const options& sizes) {
     part_bytes_ = sizes.flush_bytes;
     pending_bytes_ = sizes.update_bytes / 16;
+    private_turn()->adopt(sizes.keep_removals);
   }
 
   /// Locks the state. Returns null while the program uses the object, or while a merge is unfinished.
@@ -235,6 +257,9 @@ class object {
   virtual void erase(std::uint64_t era, std::optional<own_updates> own = {}) = 0;
   /// Schedules the whole state for the next flush.
   virtual void resend() = 0;
+  /// Transfers the rights of a writer to `heir`, unless that is 0, and issues the writer's last receipt. The
+  /// writer must never update the object again. Returns false if the type has neither rights nor sums.
+  virtual bool retire(replica_id writer, replica_id heir) = 0;
   /// @}
 
   /// @name Functions of the type, which need no lock

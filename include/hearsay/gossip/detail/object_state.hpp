@@ -13,6 +13,8 @@
 #include <hearsay/gossip/detail/listeners.hpp>
 #include <hearsay/gossip/detail/object_interface.hpp>
 #include <hearsay/gossip/detail/pending_updates.hpp>
+#include <hearsay/gossip/detail/receipts.hpp>
+#include <hearsay/gossip/detail/sweeper.hpp>
 
 namespace hearsay::gossip {
 
@@ -23,7 +25,7 @@ class object_state : public object::content {
   using merged = object::merged;
 
   /// The derived class owns the state, and may construct it later.
-  explicit object_state(any_value* state);
+  object_state(any_value* state, const any_value::traits& type);
   ~object_state();
 
   /// True if the program has made updates that are not in `pending_` yet. They keep their type until then, so
@@ -33,10 +35,17 @@ class object_state : public object::content {
   virtual void take_recent(any_value& into) = 0;
   /// Moves these updates to `pending_`, if there are any.
   void gather();
+  /// The same, and adds their receipt. Call it before `pending_` is encoded.
+  void gather_with_receipt();
+  /// Ends an update of a type with lww_map entries; see `receipts::rename`.
+  void rename_foreign();
+  /// Calls `make(delta)`, which changes the state as this node, outside of the program's updates. Returns
+  /// false if the delta is bottom.
+  bool update_itself(hearsay::detail::function_ref<void(any_value&)> make);
 
   /// Merges parts of deltas. After the last one, the state is whole again.
   void merge_arriving(std::size_t budget);
-  /// Continues with another state, and with the updates that wait for a flush.
+  /// Begins a new era with another state.
   void restart(any_value& fresh);
   /// Schedules the whole state for the next flush.
   void add_all_to_pending();
@@ -44,12 +53,20 @@ class object_state : public object::content {
   any_value& state_;
   std::uint64_t version_ = 0;  // rises with each change of the state
   pending_updates pending_;
-  std::list<std::shared_ptr<object::decoded>> arriving_;  // parts of deltas that are not merged yet
-  merged outcome_;                                        // since the engine last asked
+  struct arriving_part {
+    std::shared_ptr<object::decoded> part;  // null if a delta has only a receipt
+    bool with_receipt = false;              // true if its delta has one
+    causal_context receipt{};               // in the last part of that delta
+  };
+  std::list<arriving_part> arriving_;  // parts of deltas that are not merged yet
+  merged outcome_;                     // since the engine last asked
   inboxes listeners_;
+  receipts receipts_;
 
  private:
-  merged merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget) override;
+  merged merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget,
+               const causal_context& receipt) override;
+  const causal_context& all_receipts() override { return receipts_.all(); }
   bool knows(const object::decoded& delta) const override;
   bool empty() const override;
   bool has_pending() const override;
@@ -76,10 +93,14 @@ class object_state : public object::content {
   std::vector<ended_note> endings() const override;
   void restore(const ended_note& note) override;
 
-  bool fold(const expiry& expired, instant now) override;
+  void adopt(duration keep_removals) override;
+  object::tidied tidy(const expiry& expired, instant now) override;
+  const bytes& ages() const override { return sweeper_.saved(); }
+  void restore_ages(bytes saved) override { sweeper_.restore(std::move(saved)); }
 
   // Calls `make(changes)`, which changes the state for another node or for a deadline.
   void change(hearsay::detail::function_ref<void(any_value&)> make);
+  void merge_part(any_value& part, bool with_receipt);
   void end_entries(std::uint64_t wall);
   merged take_outcome();
 
@@ -87,7 +108,10 @@ class object_state : public object::content {
   std::size_t spent_ = 0;   // bytes that were merged beyond the last budget
   state_hash hash_;         // of the state, or of an earlier one
   ended_entries ended_;
-  instant collect_at_{0};  // when to call `collect` next
+  sweeper sweeper_;
+  duration keep_removals_{0};
+  std::size_t wasted_ = 0;  // see `tidied`
+  value_ptr erased_again_;  // tombstones that are not pending yet, or null
 };
 
 }  // namespace hearsay::gossip

@@ -41,9 +41,12 @@ class object_table {
     /// True if the deltas of this unopened object found no room. Nothing of it is kept, so it lacks all
     /// batches.
     bool lacks_all = false;
-    std::uint64_t opened = 0;  ///< when the program opened the object, by the wall clock in milliseconds
-    bool announced = false;    ///< true if this node has sent the name of the type to its peers
+    std::uint64_t opened =
+        0;                   ///< when the program opened the object, by the wall clock in milliseconds; or 0
+    bool announced = false;  ///< true if this node has sent the name of the type to its peers
     std::vector<ended_note> ended{};  ///< from the storage, until the program opens the object
+    bytes ages{};                     ///< likewise; see `sweeper::saved`
+    std::size_t wasted = 0;           ///< see `object::tidied`
     /// With `ended_early` in `lacks`: the batches that a peer must have to repair the object.
     causal_context doubted{};
     bool merging = false;  ///< true while the object has parts that it has not merged yet
@@ -56,24 +59,25 @@ class object_table {
 
   /// Returns this node's own deltas of an object, which an erasure that this node learns of does not erase.
   using own_deltas = std::function<own_updates(const std::shared_ptr<object>& of, instant now)>;
+  /// Schedules the flush of an object.
+  using flusher = std::function<void(const std::shared_ptr<object>& of, instant now)>;
 
   /// Creates an empty table. `versions` is the version vector of the node. The table calls `own` for the
   /// objects that this node has opened after their erasure, and before it learned of it.
   object_table(const options& limits, const version_vector& versions, counters& stats, event_list& events,
-               own_deltas own = {})
-      : limits_(limits), versions_(versions), stats_(stats), events_(events), own_(std::move(own)) {}
+               own_deltas own = {}, flusher touched = {})
+      : limits_(limits),
+        versions_(versions),
+        stats_(stats),
+        events_(events),
+        own_(std::move(own)),
+        touched_(std::move(touched)) {}
 
   /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`,
   /// after it has merged the deltas that were set aside for it. Throws `std::invalid_argument` if the name is
   /// empty or too long, or if the object is open with another type of mutex. Throws `std::length_error` if
   /// the program has `max_objects` open objects.
   std::shared_ptr<object> open(std::shared_ptr<object> fresh, clock& time, instant now);
-  /// Opens the object with this name and type.
-  template <crdt T, class Mutex>
-  std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, clock& time, instant now) {
-    return std::static_pointer_cast<replicated<T, Mutex>>(
-        open(std::make_shared<replicated<T, Mutex>>(name, limits_.wire), time, now));
-  }
 
   /// Adds an unopened object from the storage, before anything else happens.
   void restore(const object_key& key, entry known, const std::string& type_name, instant now);
@@ -131,6 +135,10 @@ class object_table {
   taken take_parts(const object_key& key, delta_parts& parts, clock& time, instant now);
   /// Notes that an object may lack entries which a wrong clock has ended; see `ended_early`.
   void doubt(const object_key& key, instant now);
+  /// Removes the tombstones of an open object that are due. Returns true if a checkpoint has to save their
+  /// ages.
+  bool tidy(const std::shared_ptr<object>& state, object::content& locked, const expiry& expired,
+            instant now);
   /// The objects whose entries have deadlines.
   endings& ending() { return endings_; }
   /// The same, to read when something ends.
@@ -142,6 +150,8 @@ class object_table {
   void strayed(const object_key& key) { last_strays_[stray_group(key.name)] = ++strays_; }
   /// The same for all objects.
   void strayed() { last_strays_.fill(++strays_); }
+  /// Notes that this process has the id of the one that saved the objects. `start` is the time now.
+  void continue_writer(timestamp start);
   /// See `chunk::calm`.
   std::uint64_t calm_since(std::uint64_t strays) const;
   /// True if a delta waits because its stamps are too far in the future. O(such deltas).
@@ -208,6 +218,7 @@ class object_table {
   bool can_hash() const;
   /// Makes room for one more object by forgetting the oldest erased name. False if there is no room.
   bool make_room();
+  void report_forgotten(const std::string& name);
   void begin_era(const object_key& key, instant now);
   void release_erased();
   map::iterator make(const object_key& key);
@@ -239,6 +250,7 @@ class object_table {
   counters& stats_;
   event_list& events_;
   own_deltas own_;
+  flusher touched_;
   endings endings_{stats_, events_};
 
   map objects_;
@@ -262,6 +274,7 @@ class object_table {
 
   std::set<object_key> incomplete_;
   bool overflowed_ = false;
+  bool forgot_erased_ = false;                   // reported already
   std::map<replica_id, std::uint64_t> missing_;  // the first batch of each origin that some object lacks
 };
 

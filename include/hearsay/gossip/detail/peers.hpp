@@ -29,6 +29,7 @@ struct peer {
   replica_id id;             ///< the replica id, 0 until the peer has said hello
   bool seed = false;         ///< a seed is never forgotten
   bool member = false;       ///< the failure detector monitors it, so it gets no regular hellos
+  bool closed = false;       ///< its connection has closed since its last frame
   instant last_heard{0};     ///< when its last frame arrived
   instant next_hello{0};     ///< when the next hello is due
   duration hello_pause{0};   ///< the pause after the next hello
@@ -45,7 +46,8 @@ struct peer {
   replica_id served_first{};    ///< the first origin in the last answer to this peer
   std::uint64_t requested = 0;  ///< the sequence of this node after which it last requested batches
   std::optional<instant> last_digest{};  ///< when its last digest arrived
-  std::uint64_t clock = 0;  ///< a time in milliseconds that its clock and this node's had both passed
+  std::uint64_t clock = 0;   ///< a time in milliseconds that its clock and this node's had both passed
+  std::uint64_t strays = 0;  ///< see `fetch::checked`
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
   /// it has forgotten out of its hashes, so these can differ although a comparison finds nothing.
@@ -72,6 +74,8 @@ class peer_table {
   peer* on_frame(replica_id id, instant now);
   /// The peer with this id, or null.
   peer* find(replica_id id);
+  /// Notes that the connection to this endpoint has closed.
+  void on_closed(const std::string& endpoint);
   /// Removes the peer at this endpoint.
   void drop(const std::string& endpoint);
   /// Marks the peer `id` at `endpoint` as a member. Does not add a peer if there are `most` members already.
@@ -92,6 +96,9 @@ class peer_table {
 
   /// A random peer that has answered its last hello, or null if there is none. O(n).
   const peer* random_peer(generator& random, instant now) const;
+
+  /// The peer that has sent a frame last, or null if none answers. O(n).
+  const peer* latest() const;
 
   /// The latest time that most clocks have passed: `own`, and those of the peers that have sent a digest in
   /// the last ten minutes. 0 if there is no such peer. O(n log n).

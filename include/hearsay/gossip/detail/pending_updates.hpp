@@ -11,6 +11,7 @@ namespace hearsay::gossip {
 /// `object_state::gather` moves them here.
 struct pending_updates final : object::taken_updates {
   value_ptr joined;         ///< the join of the deltas that are not encoded yet, or null
+  causal_context receipt;   ///< for `joined`
   std::size_t written = 0;  ///< about how many bytes the mutators have written since the last `encode`
   std::size_t updates = 0;  ///< how many updates there were
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/gossip/detail/contacts.hpp>
 #include <hearsay/gossip/detail/object_table.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/message.hpp>
@@ -61,10 +62,12 @@ class recorder {
       archive(key, type_name, lacks, lacks_all, departed, parts);
     }
   };
-  /// A part of an object, or a delta that was set aside for it.
+  /// A part of an object, a delta that was set aside for it, or the receipts that count after those before.
   struct saved_part {
-    bytes body;  ///< the encoded part or delta
-    dot batch;   ///< see `set_aside_delta`
+    bytes body;                 ///< the encoded part or delta
+    dot batch;                  ///< see `set_aside_delta`
+    causal_context receipts{};  ///< in place of a body, from a record of their own
+    std::uint64_t place = 0;    ///< the number in the key of its record
 
     /// For cereal.
     template <class Archive>
@@ -78,6 +81,8 @@ class recorder {
     timestamp last;                                                         ///< no later stamp was in use
     std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
     std::map<object_key, std::vector<ended_note>> ended;  ///< entries that the parts of these objects lack
+    std::map<object_key, bytes> ages;                     ///< of their tombstones; see `sweeper::saved`
+    saved_contacts contacts;                              ///< see `save`
     std::vector<std::pair<dot, bytes>> batches;           ///< in ascending order
     std::size_t damaged = 0;    ///< the number of damaged records; if it is not 0, `vector` is empty
     std::uint64_t missing = 0;  ///< the number of objects that are gone or lack a part
@@ -100,6 +105,10 @@ class recorder {
   /// Saves consecutive batches in one write, so that a crash leaves all of them or none. Returns the number
   /// of the write; see `storage::confirmed`.
   std::uint64_t add(dot first, std::span<const bytes> batches, timestamp last);
+  /// Replaces the contacts of this node.
+  void save(const saved_contacts& all);
+  /// The contacts that were loaded or saved last.
+  const saved_contacts& contacts() const { return contacts_; }
   /// Notes that objects have changed without a batch on the disk, for example because a peer has sent them as
   /// a whole. A checkpoint writes them soon.
   void copied() { ++copies_; }
@@ -149,12 +158,15 @@ class recorder {
     std::set<object_key> busy{};  // those of them that the program was using
     cursor at{};                  // in the first one of them
     std::uint32_t parts = 0;      // of it that are written
+    std::uint32_t waiting = 0;    // and parts of the deltas that are set aside for it
     place current{};
     std::map<object_key, place> written{};
     std::vector<storage_write::record> headers{};
     std::uint64_t last_write = 0;
   };
 
+  std::size_t write_start(const object_table::entry& entry, object::content* state, storage_write& changes);
+  std::size_t write_part(std::uint64_t at, bytes body, dot batch, storage_write& changes);
   void write_parts(const locker& lock);
   std::uint64_t write(storage_write changes);
 
@@ -173,6 +185,7 @@ class recorder {
   std::deque<std::pair<dot, std::uint64_t>> unconfirmed_;  // batches, and the writes that contain them
   std::map<replica_id, std::uint64_t> skipped_;
   std::optional<checkpoint> run_;
+  saved_contacts contacts_;
 };
 
 }  // namespace hearsay::gossip

@@ -21,9 +21,17 @@ inline const summary_key& plain_key() {
 struct expiry {
   timestamp tombstones_before{};                             ///< tombstones that were written earlier
   deadline endings_before = deadline::from_milliseconds(0);  ///< entries with an earlier deadline
-  duration collect_every{0};                                 ///< the pause between calls of hearsay::collect
   const summary_key* key = &plain_key();                     ///< the secret of the cluster, for hashes
+  duration keep{0};                                          ///< see `options::keep_removals`
+  std::uint64_t wall = 0;                                    ///< the time in milliseconds
+  replica_id writer{};                                       ///< the id under which the node writes
 };
+
+/// Tombstones of an lww_map before this time have expired at `wall`. It rises in steps, so that two nodes
+/// hardly ever hash with different times. `keep` is `options::keep_removals`.
+timestamp tombstones_before(std::uint64_t wall, duration keep);
+/// The size of these steps, in milliseconds.
+std::uint64_t expiry_step(duration keep);
 
 /// The hash of a state without what has expired, made in steps. Equal states have equal hashes.
 class state_hash {

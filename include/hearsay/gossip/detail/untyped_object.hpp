@@ -24,6 +24,7 @@ namespace hearsay::gossip {
 class untyped_object : public object, protected object_state, private object::updates {
  public:
   ~untyped_object() override;
+  using object::adopt;
 
   /// The next flush takes the updates of this object only together with those of another one. Call it within
   /// an update of both; see `update_together`.
@@ -35,6 +36,7 @@ class untyped_object : public object, protected object_state, private object::up
 
   void erase(std::uint64_t era, std::optional<own_updates> own) override;
   void resend() override;
+  bool retire(replica_id writer, replica_id heir) override;
 
   std::unique_ptr<decoded> decode(std::span<const std::byte> delta,
                                   const wire::limits& limits) const override;
@@ -56,8 +58,8 @@ class untyped_object : public object, protected object_state, private object::up
   /// The program's function in an update. If it returns a delta, that goes to the receiver.
   using any_change = hearsay::detail::function_ref<void(void* state, replica& me, delta_receiver)>;
 
-  untyped_object(std::string name, const std::string& type, bool ends, const wire::limits& most,
-                 any_value* state);
+  untyped_object(std::string name, const std::string& type, const any_value::traits& facts,
+                 const wire::limits& most, any_value* state);
 
   /// See `replicated::update`. The call is virtual so that only the code that creates an object of a type
   /// compiles the journal of this type, and not every caller of `update`.
@@ -76,6 +78,8 @@ class untyped_object : public object, protected object_state, private object::up
   void begin_use() {
     if (holders_ == 1 && (ordered_ || !arriving_.empty())) catch_up();
   }
+  /// Begins the receipts of another writer, before its first update.
+  void begin_writer(replica& writer);
   /// Encodes a large delta, and wakes the listeners. Sets `failure` if it is null and a listener has thrown.
   void after_update(std::exception_ptr& failure);
 

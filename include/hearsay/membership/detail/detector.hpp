@@ -56,6 +56,8 @@ struct intent {
   bytes body{};                   ///< the body of the frame
   membership::change change{};    ///< the change to report
   std::uint32_t vector_hash = 0;  ///< a short hash of a version vector
+  std::string endpoint{};         ///< in a report, that of the member
+  bool replaced = false;          ///< in a report of a death: a live member has the same name or endpoint
 };
 
 /// What this node knows about batches. An ack contains it.

@@ -32,6 +32,9 @@ class disputes {
   /// Notes a hello of `who`. It begins a dispute if another member is at this endpoint.
   void greeted(replica_id who, const std::string& endpoint, instant now);
 
+  /// Notes a frame of a member. If it is the older one in a dispute, it was not replaced by a restart.
+  void heard(replica_id who);
+
   /// The members with a name.
   const std::set<replica_id>& named(const std::string& name) const { return claimants(names_, name); }
   /// The members at an endpoint.
@@ -42,7 +45,7 @@ class disputes {
   bool refused(const members& all, replica_id who) const;
 
   /// Removes the disputes that have lasted for `options::report_after`. Returns a message for each refused
-  /// node.
+  /// node. A dispute with a member that has been silent gets the time that it takes to find that member dead.
   std::vector<std::pair<replica_id, std::string>> take_due(const members& all, instant now);
   /// When that must be called next.
   instant next() const;
@@ -52,6 +55,8 @@ class disputes {
   struct dispute {
     std::string endpoint;
     instant due;
+    replica_id older;
+    bool certain = false;  // the older member has sent a frame since, or has had its time
   };
 
   static const std::set<replica_id>& claimants(const claims& all, const std::string& key);

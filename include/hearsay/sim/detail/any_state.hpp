@@ -10,6 +10,7 @@
 
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/detail/print.hpp>
+#include <hearsay/crdt/detail/restamping.hpp>
 
 namespace hearsay::sim::detail {
 
@@ -33,6 +34,8 @@ class any_state {
   virtual deadline next_deadline() const = 0;
   /// Removes the entries that have ended at `wall`. Returns the delta.
   virtual state_ptr expire(std::uint64_t wall) = 0;
+  /// The lww_map entries that `rule` asks for, or null if there are none.
+  virtual state_ptr select(hearsay::detail::restamp_rule rule) const = 0;
   virtual hearsay::metrics size() const = 0;
   /// What a reader sees. Empty if the type cannot be printed.
   virtual std::string print() const = 0;
@@ -56,6 +59,10 @@ class state_of final : public any_state {
   timestamp newest() const override { return hearsay::newest_deciding(value); }
   deadline next_deadline() const override { return hearsay::next_deadline(value); }
   state_ptr expire(std::uint64_t wall) override { return make(hearsay::expire(value, wall)); }
+  state_ptr select(hearsay::detail::restamp_rule rule) const override {
+    T found = hearsay::detail::restamped(value, value, rule);
+    return hearsay::is_bottom(found) ? nullptr : make(std::move(found));
+  }
   hearsay::metrics size() const override { return hearsay::metrics_of(value); }
   std::string print() const override {
     if constexpr (hearsay::detail::printable<T>) {

@@ -66,7 +66,11 @@ class mirror {
 
   template <class Value>
   static bool same(const Value& a, const Value& b) {
-    if constexpr (std::equality_comparable<Value>) {
+    if constexpr (keeps_tombstones<Value>) {  // a node removes tombstones without a call of its listeners
+      Value first = a, second = b;
+      for (Value* const each : {&first, &second}) each->forget_tombstones({UINT64_MAX});
+      return first == second;
+    } else if constexpr (std::equality_comparable<Value>) {
       return a == b;
     } else if constexpr (fmt::is_formattable<Value>::value) {  // the contents of a nested value
       return fmt::to_string(a) == fmt::to_string(b);

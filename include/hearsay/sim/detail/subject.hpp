@@ -43,8 +43,8 @@ struct subject {
   std::string name;
   std::shared_ptr<const any_state> bottom;
   bool waits_for_stamps = false;  ///< true if entries with stamps in the future are set aside
-  bool has_tombstones = false;    ///< true if a node removes tombstones by its wall clock
-  bool divisible = true;          ///< false if a state always travels in one frame
+  bool tidied = false;    ///< true if nodes change the state by themselves; see `history::accept_tidying`
+  bool divisible = true;  ///< false if a state always travels in one frame
   std::function<std::unique_ptr<handle>(gossip::engine& node, gossip::instant now, bool listen)> open;
 };
 
@@ -100,15 +100,24 @@ class handle_of final : public handle {
   std::pair<std::uint64_t, decltype(hearsay::fingerprint_of(std::declval<const T&>()))> mark_{};
 };
 
+template <class T>
+concept divisible = requires(const T& state, cursor& at) {
+  state.part(at, std::size_t{1});
+};
+
 template <crdt T>
 subject subject_of(const std::string& name, change_of<T> change) {
-  return {name, state_of<T>::make({}), hearsay::detail::stamped<T> && !hearsay::detail::causal_type<T>,
-          keeps_tombstones<T>, requires(const T& state, cursor& at){state.part(at, std::size_t{1});
-}
-, [name, change](gossip::engine& node, gossip::instant now, bool listen) -> std::unique_ptr<handle> {
-  return std::make_unique<handle_of<T>>(node.open<T, mutex>(name, now), change, listen);
-}
-};  // namespace hearsay::sim::detail
+  constexpr gossip::any_value::traits facts = gossip::value_of<T>::facts;
+  const auto open = [name, change](gossip::engine& node, gossip::instant now,
+                                   bool listen) -> std::unique_ptr<handle> {
+    return std::make_unique<handle_of<T>>(node.open<T, mutex>(name, now), change, listen);
+  };
+  return {name,
+          state_of<T>::make({}),
+          hearsay::detail::stamped<T> && !hearsay::detail::causal_type<T>,
+          facts.restampable || facts.sums || facts.rights,
+          divisible<T>,
+          open};
 }
 
 }  // namespace hearsay::sim::detail

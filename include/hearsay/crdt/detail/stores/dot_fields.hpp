@@ -164,8 +164,9 @@ class dot_fields<Fields, std::index_sequence<I...>> {
       if (!same(mine, theirs)) throw_collision({by, run.lo});
     });
   }
-  void collect(causal_context& removed) requires((collecting<inner<I>> || ...)) {
-    (collect_field<fields::count - 1 - I>(removed), ...);  // marks come before their text
+  static constexpr bool has_sums = (contains_sums<inner<I>> || ...);
+  void collect(causal_context& removed, collection& how) requires((collecting<inner<I>> || ...)) {
+    (collect_field<fields::count - 1 - I>(removed, how), ...);  // marks come before their text
   }
 
   bool live() const noexcept requires((lasting<inner<I>> || ...)) {
@@ -292,13 +293,13 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   }
 
   template <std::size_t J>
-  void collect_field(causal_context& removed) {
+  void collect_field(causal_context& removed, collection& how) {
     if (!get<J>()) return;
     if constexpr (tied_field<J, Fields>) {
       if (auto& text = std::get<J - 1>(all_))
-        edit<J>([&](auto& field) { causal_access::store(field).collect(*text, removed); });
+        edit<J>([&](auto& field) { causal_access::store(field).collect(*text, removed, how); });
     } else if constexpr (collecting<inner<J>>) {
-      edit<J>([&](auto& field) { causal_access::store(field).collect(removed); });
+      edit<J>([&](auto& field) { causal_access::store(field).collect(removed, how); });
     }
   }
 

@@ -320,11 +320,12 @@ class dot_map {
     if (cell.dots() != before) ++weakened_;
   }
 
-  void collect(causal_context& removed) requires collecting<store> {
+  static constexpr bool has_sums = contains_sums<store>;
+  void collect(causal_context& removed, collection& how) requires collecting<store> {
     for (auto slot = entries_.next(0); slot != no_slot; slot = entries_.next(slot + 1)) {
       auto& cell = store_of(entries_[slot].cell);
       causal_context from_cell;
-      cell.collect(from_cell);
+      cell.collect(from_cell, how);
       if (!from_cell.empty()) touch(slot);  // only tombstones have gone, so `live` has not changed
       from_cell.for_each_interval([&](replica_id by, interval run) { unindex(by, run); });
       removed.merge(from_cell);

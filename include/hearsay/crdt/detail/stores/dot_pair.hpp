@@ -100,7 +100,10 @@ class dot_pair {
       throw_collision({by, run.lo});
     }
   }
-  void collect(causal_context& removed) requires collecting<inner> { content().collect(removed); }
+  static constexpr bool has_sums = contains_sums<inner>;
+  void collect(causal_context& removed, collection& how) requires collecting<inner> {
+    content().collect(removed, how);
+  }
   void cancel(causal_context& seen, dot_pair& delta) requires lasting<inner> {
     content().cancel(seen, delta.content());
     first.clear(seen);

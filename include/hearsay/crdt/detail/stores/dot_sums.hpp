@@ -54,8 +54,9 @@ struct tally {
 /// has changed the same sum. (An erase that removed the dot would lose it, and a sum that moved to a new dot
 /// with each increment would bring back what was erased.)
 ///
-/// A sum that is erased as a whole is a tombstone, which `collect` removes after some time. Its replica does
-/// not continue it then, but begins another one.
+/// A sum that is erased as a whole is a tombstone. Whoever removes it also removes what its replica has
+/// counted meanwhile. So `collect` waits until that replica is finished, or else for some time, in which the
+/// replica begins another sum.
 class dot_sums : public dot_values<tally> {
  public:
   __extension__ using total = __int128;
@@ -96,7 +97,8 @@ class dot_sums : public dot_values<tally> {
   std::uint64_t dots() const noexcept;
   hearsay::summary summary(replica_id by, interval within, const summary_key& key) const;
   void weaken(replica_id by, interval run, leaf, leaf theirs, causal_context* changes);
-  void collect(causal_context& removed);
+  static constexpr bool has_sums = true;
+  void collect(causal_context& removed, collection& how);
   /// @}
 };
 

@@ -200,8 +200,8 @@ class dot_text {
   void erase(replica_id by, interval run, const leaf&);
   void weaken(replica_id by, interval run, const leaf& mine, const leaf& theirs, causal_context* changes);
 
-  void collect(causal_context& removed) {
-    if (!empty()) tree().collect(removed);
+  void collect(causal_context& removed, collection& how) {
+    if (!empty()) tree().collect(removed, how);
   }
 
   // A leaf has the lengths of its runs, which are text and tombstones by turns. The places of all leaves

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/detail/stores/order_tree.hpp>
 #include <hearsay/crdt/dot.hpp>
@@ -137,7 +138,7 @@ class text_tree {
 
   /// Removes the tombstones that have no children and have survived five calls. Adds their dots to `removed`.
   /// The marks of restored characters stay as long as these (see dot_text::restore). O(n log n).
-  void collect(causal_context& removed);
+  void collect(causal_context& removed, collection& how);
   /// Lets a tombstone survive the next call of `collect`. O(log n).
   void keep(dot which);
 
