@@ -95,6 +95,18 @@ void add_agent(CLI::App& app, arguments& given) {
       ->take_all();
   command.add_option("--data-dir", node.data_dir,
                      "Folder in which the node keeps its state; default: only in memory");
+  command
+      .add_flag(
+          "--keep-writer", node.keep_writer,
+          "Keep the id across clean restarts, so that counters do not grow; never use it if snapshots of "
+          "the stopped machine or its disk are started")
+      ->needs("--data-dir");
+  command
+      .add_option_function<int>(
+          "--keep-removals", [&node](int days) { node.gossip.keep_removals = std::chrono::days(days); },
+          "Promise that no node is away for more days than this, so that tombstones can go; default: any "
+          "absence is allowed")
+      ->check(CLI::Range(1, 36500));
   command.add_option("--name", node.name,
                      "Name of this node, the same after a restart; default: its endpoint, or with keys, the "
                      "name of this machine");

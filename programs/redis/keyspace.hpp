@@ -59,7 +59,7 @@ class keyspace
   struct watcher {
     /// The node is about to merge a delta into this slot.
     virtual void before_merge(const keyspace& state, const std::string& key, const slot& at) = 0;
-    /// The node has replaced the whole state, as it does with one that has lacked updates for hours.
+    /// The whole state was replaced by an assignment.
     virtual void replaced() noexcept = 0;
 
    protected:

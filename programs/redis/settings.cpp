@@ -69,12 +69,17 @@ settings::settings(const std::vector<std::string>& words) : node{.data_dir = "he
     } else if (name == "delay") {
       delay = std::chrono::milliseconds(to_integer(value).value_or(0));
       require(delay.count() >= 1 && delay.count() <= 1000, "1 to 1000 milliseconds");
+    } else if (name == "keep-removals") {
+      const auto days = to_integer(value).value_or(0);
+      require(days >= 1 && days <= 36500, "1 to 36500 days");
+      node.gossip.keep_removals = std::chrono::days(days);
     } else if (name == "flush") {
       require(value == "yes" || value == "no", "yes or no");
       may_flush = value == "yes";
     } else {
       require(name == "existing",
-              "seed, listen, advertise, name, data-dir, keys, join, prefix, delay, flush or existing");
+              "seed, listen, advertise, name, data-dir, keys, join, prefix, delay, keep-removals, flush or "
+              "existing");
       require(value == "adopt" || value == "discard", "adopt or discard");
       existing = value == "adopt" ? adopt : discard;
     }

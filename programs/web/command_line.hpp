@@ -19,6 +19,11 @@ inline void add_options(CLI::App& app, hearsay::node_options& node, server_optio
       ->capture_default_str();
   app.add_option("--data-dir", node.data_dir,
                  "Folder in which the node keeps its data; default: only in memory");
+  app.add_option_function<int>(
+         "--keep-removals", [&node](int days) { node.gossip.keep_removals = std::chrono::days(days); },
+         "Promise that no node is away for more days than this, so that tombstones can go; default: any "
+         "absence is allowed")
+      ->check(CLI::Range(1, 36500));
   app.add_option("--http", server.port, "Port of the page; 0 for any free port")
       ->check(CLI::Range(0, 65535))
       ->capture_default_str();

@@ -568,7 +568,7 @@ TEST_CASE("key files must be private, and errors name options of the program") {
 TEST_CASE("an agent serves its counters to Prometheus") {
   const testing::folder home;
   const int port = testing::free_port();
-  const agent one(home.path("a"), words{"--metrics", std::to_string(port)});
+  const agent one(home.path("a"), words{"--metrics", std::to_string(port), "--keep-removals", "30"});
   httplib::Client client("127.0.0.1", port);
   const auto found = client.Get("/metrics");
   REQUIRE(found);

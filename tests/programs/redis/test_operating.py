@@ -25,7 +25,7 @@ class Operating(Case):
             self.assertEqual(a("KEYS *"), ["n"])
 
     def test_a_server_that_shuts_down_keeps_its_last_write(self):
-        a = self.server("delay", "1000")
+        a = self.server("delay", "1000", "keep-removals", "30")
         a("SET k 1")
         a.process.terminate()
         self.assertEqual(a.process.wait(), 0)
@@ -75,7 +75,7 @@ class Operating(Case):
 
     def test_wrong_arguments_are_named(self):
         for words in (["sead", "x"], ["prefix"], ["prefix", "s:*"], ["delay", "0"], ["seed", "nowhere"], ["join", "x"],
-                      ["keys", "missing"]):
+                      ["keep-removals", "0"], ["keys", "missing"]):
             self.assertRaisesRegex(RuntimeError, f"<hearsay>.*({'|'.join(words)})", self.server, *words)
 
     def test_a_replica_gets_all_writes(self):
