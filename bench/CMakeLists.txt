@@ -25,6 +25,10 @@ add_executable(bench_spread spread.cpp)
 hearsay_program(bench_spread)
 target_link_libraries(bench_spread PRIVATE hearsay::sim)
 
+add_executable(bench_absence absence.cpp)
+hearsay_program(bench_absence)
+target_link_libraries(bench_absence PRIVATE hearsay::sim)
+
 # For bench/peers/run only.
 add_executable(bench_peers EXCLUDE_FROM_ALL peers/hearsay.cpp)
 hearsay_program(bench_peers)
