@@ -108,15 +108,17 @@ TEST_CASE("members that were all off for days agree within three seconds") {
   options.members.emplace();
   const std::size_t size = GENERATE(2U, 3U);
   nodes<sales> all(size, options);
-  all.change(0, count("apples", 1));
+  all.cut({0});  // so each side lacks a batch of an earlier process
+  for (const std::size_t i : {0U, 1U}) all.change(i, count("apples", 1));
   for (std::size_t i = 0; i < size; ++i) all.crash(i);
+  all.heal();
   all.sleep_for(72h);
   for (std::size_t i = 0; i < size; ++i) {
     all.restart_with_data(i, all.options);
     all[i].update(all.open(i), count("apples", 1), all.now());
   }
   all.run_for(3s);
-  CHECK(all.shown() == fmt::format("{{apples: {}}}", size + 1));
+  CHECK(all.shown() == fmt::format("{{apples: {}}}", size + 2));
   for (std::size_t i = 0; i < size; ++i) CHECK(all[i].members().size() == size);
 }
 
