@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// What was removed stays removed, and what was written offline arrives, however long a node was away.
+// After any absence, a node delivers its offline writes and does not bring back deleted data.
 #include <string>
 #include <tuple>
 
