@@ -33,8 +33,8 @@ class comparison {
 
   /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
   void offer_to(peer& to, instant now);
-  /// For ten seconds, this node takes no turns, and makes offers only to a peer whose objects it has
-  /// compared. So a single peer fetches the entries that were erased while this node was away.
+  /// For up to ten seconds, this node takes no turns, and makes offers only to the first peer that it has
+  /// compared with. So a single peer fetches the entries that were erased while this node was away.
   void hold_back(instant now);
   /// Begins a comparison with a peer that has more batches, or the same ones. Throws `decode_error` if the
   /// offer is malformed.
