@@ -10,7 +10,6 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr unsigned silent_seed = 6;  // unanswered hellos until a seed counts as silent: about three seconds
 constexpr duration warning_pause = std::chrono::minutes(1);  // between two reports of the same problem
 constexpr duration first_identity_pause = std::chrono::seconds(1);
 constexpr duration expiry_pause = std::chrono::minutes(1);  // without members, which have `fold_interval`
@@ -38,9 +37,7 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
       rounds_(shared_, comparison_, now),
       presences_(shared_),
       contacts_(shared_, load(how, now), now) {
-  for (const std::string& seed_endpoint : options_.seeds) {
-    if (seed_endpoint != options_.endpoint) peers_.add_seed(seed_endpoint, now);
-  }
+  for (const std::string& each : options_.seeds) add_peer(each, now);
   join(now);
 }
 
@@ -157,7 +154,7 @@ void engine::report_clock_leads(instant now) {
 }
 
 wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
-                            const std::optional<verified_peer>& from) {
+                            const std::optional<verified_peer>& from, arrival how) {
   auto [frame, fault] = wire::open(bytes, wire::cluster_tag(options_.cluster), options_.wire);
   if (fault == wire::fault::none && from && frame.sender != from->id) fault = wire::fault::sender;
   if (fault != wire::fault::none) {
@@ -189,6 +186,7 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
         throw decode_error("a hello names the endpoint of another node");
       if (contacts_.heard()) come_back(now);
       dispatch(frame, now);
+      note_arrival(frame.sender, how, now);
     } else if (frame.kind == static_cast<std::uint8_t>(kind::hello)) {  // own endpoint among the seeds
       peers_.drop(read<hello>(frame.body, options_.wire).endpoint);
     }
@@ -205,6 +203,11 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
   return fault;
 }
 
+void engine::note_arrival(replica_id sender, arrival how, instant now) {
+  if (const peer* const remote = peers_.find(sender)) peers_.set_one_way(*remote, how == arrival::one_way);
+  if (group_) group_->arrived(sender, how == arrival::dialled, now);
+}
+
 // The other members have folded the origins in this node's version vector, so they seem to lack all their
 // batches. Each peer would fetch the whole log, or every entry that was erased meanwhile. So this node
 // catches up first.
@@ -214,7 +217,8 @@ void engine::come_back(instant now) {
 }
 
 void engine::dispatch(const wire::frame& frame, instant now) {
-  if (const peer* const silent = peers_.find(frame.sender); silent && silent->unanswered >= silent_seed)
+  if (const peer* const silent = peers_.find(frame.sender);
+      silent && silent->unanswered >= seed_list::silent_after)
     contacts_.found({}, silent->endpoint);
   peer* from = peers_.on_frame(frame.sender, now);
   if (!from && group_) from = group_->restore_peer(frame.sender, now);
@@ -262,6 +266,7 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
   }
   if (!body.answer) out_.answer(body.endpoint, hello{options_.endpoint, true});
   rounds_.on_hello(sender);
+  seeds_.on_hello(sender, now);
   contacts_.found({}, body.endpoint);
   if (!fresh) return;
   events_.add(event_kind::peer_joined, sender, {}, body.endpoint);
@@ -309,15 +314,13 @@ void engine::tick(instant now) {
   stored(now);
   for (peer* remote : peers_.due_for_hello(random_, now)) {
     out_.send(remote->endpoint, hello{options_.endpoint, false});
-    if (!remote->seed || remote->unanswered != silent_seed) continue;
+    if (!remote->seed || remote->unanswered != seed_list::silent_after) continue;
     if (!group_ && remote->id != replica_id{}) contacts_.lost({}, remote->endpoint);
-    events_.add(
-        event_kind::seed_silent, remote->id, {},
-        fmt::format("the seed {} does not answer: it is down, cannot be reached, or is in another cluster",
-                    remote->endpoint));
+    seeds_.on_silent(*remote, now);
   }
   contacts_.tick(now);
   rounds_.tick(now);
+  pushes_.tick(now);
   comparison_.tick(now);
   answers_.tick(now);
   if (group_) {
@@ -355,9 +358,9 @@ void engine::report_storage() {
 }
 
 instant engine::next_tick() const {
-  return std::min({rounds_.next(), peers_.next_hello(), ledger_.flush_at(), ledger_.next_retry(),
-                   comparison_.next(), answers_.next(), presences_.next(), next_expiry_, ledger_.next_end(),
-                   contacts_.next(), group_ ? group_->next() : instant::max()});
+  return std::min({rounds_.next(), pushes_.next(), peers_.next_hello(), ledger_.flush_at(),
+                   ledger_.next_retry(), comparison_.next(), answers_.next(), presences_.next(), next_expiry_,
+                   ledger_.next_end(), contacts_.next(), group_ ? group_->next() : instant::max()});
 }
 
 void engine::reconnect(instant now) {
@@ -367,60 +370,24 @@ void engine::reconnect(instant now) {
 }
 
 void engine::lost(const std::string& endpoint, instant now) {
-  peers_.on_closed(endpoint);
+  if (peer* const remote = peers_.at(endpoint)) remote->closed = true;
+  seeds_.lost(endpoint, now);
   if (group_) group_->lost(endpoint, now);
 }
 
-std::vector<problem> engine::health(instant now) const {
-  using subject = problem::subject;
-  std::vector<problem> all;
-  const auto tell = [&](subject about, std::string name, std::string text) {
-    all.push_back({about, std::move(name), std::move(text)});
-  };
-  for (const auto& [key, entry] : objects().all()) {
-    if (!entry.state) continue;  // the program does not use it
-    if (!entry.complete())
-      tell(subject::object, key.name, "updates are missing, and peers are asked for them");
-    if (entry.wasted != 0 && options_.keep_removals == duration{0}) {
-      tell(subject::object, key.name,
-           fmt::format("its tombstones take {} MiB, more than its live data. They stay for nodes that are "
-                       "away. Set the "
-                       "option keep_removals to the longest absence, or copy the data to a new object",
-                       entry.wasted >> 20));
-    }
-    if (const auto& waiting = entry.waiting.all(); !waiting.empty()) {
-      tell(subject::object, key.name,
-           fmt::format("{} updates are set aside, the first one because {}", waiting.size(),
-                       to_string(waiting.front().reason)));
-    }
-  }
-  if (objects().overflowed()) {
-    tell(subject::object, {},
-         fmt::format("there are more objects than the {} that the option max_objects allows",
-                     options_.max_objects));
-  }
-  for (const auto& [endpoint, remote] : peers_.all()) {
-    if (remote.demoted_until > now) tell(subject::peer, endpoint, "it has sent a frame that cannot be read");
-    if (remote.seed && remote.unanswered >= silent_seed)
-      tell(subject::peer, endpoint, "this seed does not answer");
-  }
-  for (const auto& [who, member] : known_members().all()) {
-    if (!member.here()) continue;
-    if (member.status == membership::status::suspect)
-      tell(subject::member, member.profile.name, "it does not answer");
-    if (group_->detector().refused(known_members(), who))
-      tell(subject::member, member.profile.name, "its name or address belongs to an older member");
-  }
-  for (const auto& [key, reason] : ledger_.unsent())
-    tell(subject::object, key.name, "an update can be neither saved nor sent: " + reason);
-  if (!storage_failure_.empty()) tell(subject::storage, {}, "updates cannot be saved: " + storage_failure_);
-  if (const std::int64_t ms = self().time().ignored_jump(); ms != 0)
-    tell(subject::clock, {}, fmt::format("a jump of the wall clock by {} ms is ignored for now", ms));
-  if (behind_until_ > now)
-    tell(subject::clock, {}, "it is behind those of other nodes, so their updates have to wait");
-  if (refused_until_ > now)
-    tell(subject::clock, {}, "peers set updates of this node aside because its clock is ahead");
-  return all;
+void engine::unreachable(const std::string& endpoint, const std::string& why) {
+  if (peer* const remote = peers_.at(endpoint)) remote->failure = why;
+  seeds_.unreachable(endpoint, why);
+}
+
+void engine::set_endpoint(const std::string& endpoint, instant now) {
+  const std::size_t most = std::min(options_.max_name_bytes, membership::max_name_bytes);
+  if (endpoint.empty() || endpoint.size() > most)
+    throw std::invalid_argument(fmt::format("the endpoint '{}' must have 1 to {} bytes", endpoint, most));
+  options_.endpoint = endpoint;
+  peers_.drop(endpoint);
+  if (group_) group_->moved(now);
+  reconnect(now);
 }
 
 void engine::require_sent() const {

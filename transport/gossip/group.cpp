@@ -90,7 +90,15 @@ void group::bury_predecessors(instant now) {
 }
 
 membership::profile group::profile() const {
-  return {own_.name, shared_.options.endpoint, since_, own_.tags};
+  return {own_.name, shared_.options.endpoint, since_, with_hubs(own_.tags)};
+}
+
+// If the tags of the program leave no room, others take this node for an ordinary member.
+membership::tag_map group::with_hubs(membership::tag_map tags) const {
+  if (detector_.via().empty()) return tags;
+  membership::profile longer{own_.name, shared_.options.endpoint, since_, tags};
+  longer.tags[membership::hubs_tag] = detector_.via();
+  return longer.fault().empty() ? std::move(longer.tags) : std::move(tags);
 }
 
 const membership::members& group::known() const {
@@ -104,6 +112,7 @@ std::vector<std::pair<replica_id, membership::member>> group::members() const {
       here.emplace_back(who, member).second.status = membership::status::suspect;
     } else if (member.here() && !detector_.refused(known(), who)) {
       here.emplace_back(who, member);
+      if (detector_.unwatched(who)) here.back().second.status = membership::status::suspect;
     }
   }
   return here;
@@ -116,7 +125,7 @@ void group::update(Change change, instant now) {
 
 void group::set_tags(membership::tag_map tags, instant now) {
   check_names(tags);
-  update([&](auto& all, replica& me) { return all.retag(me, tags); }, now);
+  update([&](auto& all, replica& me) { return all.retag(me, with_hubs(tags)); }, now);
   own_.tags = std::move(tags);
 }
 
@@ -150,8 +159,11 @@ std::map<replica_id, std::uint64_t> group::unacknowledged() const {
   return found;
 }
 
-std::size_t group::copies(std::uint64_t sequence) const {
-  const auto has_them = [&](replica_id who) { return detector_.known_by(who) >= sequence; };
+std::size_t group::copies(std::uint64_t sequence, bool with_leaves) const {
+  const auto has_them = [&](replica_id who) {
+    const membership::member* const member = known().find(who);
+    return detector_.known_by(who) >= sequence && (with_leaves || (member != nullptr && !member->is_leaf()));
+  };
   return static_cast<std::size_t>(std::ranges::count_if(detector_.others(), has_them));
 }
 
@@ -163,6 +175,16 @@ void group::receive(const wire::frame& frame, instant now) {
 
 void group::on_hello(replica_id peer, const std::string& endpoint, instant now) {
   detector_.greeted(peer, endpoint, now);
+}
+
+void group::arrived(replica_id peer, bool dialled, instant now) {
+  if (dialled) run_intents(now);  // this very frame may have told that its sender is a member
+  detector_.arrived(known(), peer, dialled, now);
+}
+
+void group::moved(instant now) {
+  rounds_.introduce_until(now + introduction);
+  detector_.moved(shared_.options.endpoint, now);
 }
 
 void group::lost(const std::string& endpoint, instant now) { detector_.lost(known(), endpoint, now); }
@@ -248,9 +270,12 @@ void group::carry_out(const membership::intent& wanted, instant now) {
     case action::link:
       shared_.peers.link(who, wanted.text, own_.max_peers, now);
       break;
-    case action::unlink:
+    case action::unlink: {
+      const peer* const remote = shared_.peers.find(who);
+      failure_ = remote != nullptr ? remote->failure : std::string();
       shared_.peers.unlink(who, now);
       break;
+    }
     case action::compare:
       rounds_.compare(who, wanted.vector_hash, now);
       break;
@@ -267,10 +292,13 @@ void group::report(const membership::intent& wanted) {
                               member ? member->profile.name : std::string(), wanted.text);
   }
   const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
-  if (lost) contacts_.lost(wanted.text, wanted.endpoint);
+  const membership::member* const member = known().find(wanted.who);
+  // Hellos cannot reach a member that only dials out.
+  if (lost && (member == nullptr || !member->is_leaf())) contacts_.lost(wanted.text, wanted.endpoint);
   if (wanted.change == change::joined) contacts_.found(wanted.text, wanted.endpoint);
-  shared_.events.add(event_of(wanted.change), wanted.who, wanted.text,
-                     lost ? "it does not answer: it is believed to be dead" : "");
+  std::string text = lost ? "it does not answer: it is believed to be dead" : "";
+  if (lost && !failure_.empty()) text += fmt::format(". Tried {}: {}", wanted.endpoint, failure_);
+  shared_.events.add(event_of(wanted.change), wanted.who, wanted.text, std::move(text));
 }
 
 }  // namespace hearsay::gossip

@@ -28,6 +28,18 @@ void peer_table::add_seed(const std::string& endpoint, instant now) {
   hello_at_ = std::min(hello_at_, remote.next_hello);
 }
 
+void peer_table::remove_seed(const std::string& endpoint) {
+  peer* const remote = at(endpoint);
+  if (!remote) return;
+  remote->seed = false;
+  if (remote->id == replica_id{}) drop(endpoint);
+}
+
+void peer_table::forget(replica_id id) {
+  by_id_.erase(id);
+  one_way_.erase(id);
+}
+
 peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant now, bool& fresh) {
   fresh = false;
   auto at = by_endpoint_.find(endpoint);
@@ -48,7 +60,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
   peer& remote = at->second;
   if (remote.id != id) {
     fresh = true;
-    if (remote.id != replica_id{}) by_id_.erase(remote.id);
+    if (remote.id != replica_id{}) forget(remote.id);
     // A process that has moved to another endpoint keeps only the new one.
     if (peer* const before = find(id)) detach(*before, now);
     remote.id = id;
@@ -65,19 +77,32 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
 }
 
 peer* peer_table::on_frame(replica_id id, instant now) {
-  peer* remote = find(id);
-  if (!remote) return nullptr;
-  remote->last_heard = now;
-  remote->hello_pause = options_.hello_min;
-  remote->unanswered = 0;
-  remote->closed = false;
-  remote->next_hello = remote->member ? instant::max() : now + max_silence();
-  hello_at_ = std::min(hello_at_, remote->next_hello);
+  peer* const remote = find(id);
+  if (remote) on_reached(*remote, now);
   return remote;
 }
 
-void peer_table::on_closed(const std::string& endpoint) {
-  if (const auto at = by_endpoint_.find(endpoint); at != by_endpoint_.end()) at->second.closed = true;
+void peer_table::on_reached(peer& remote, instant now) {
+  remote.last_heard = now;
+  remote.hello_pause = options_.hello_min;
+  remote.unanswered = 0;
+  remote.closed = false;
+  remote.failure.clear();
+  remote.next_hello = remote.member ? instant::max() : now + max_silence();
+  hello_at_ = std::min(hello_at_, remote.next_hello);
+}
+
+void peer_table::set_one_way(const peer& remote, bool one_way) {
+  if (one_way) {
+    one_way_.insert(remote.id);
+  } else {
+    one_way_.erase(remote.id);
+  }
+}
+
+peer* peer_table::at(const std::string& endpoint) {
+  const auto found = by_endpoint_.find(endpoint);
+  return found == by_endpoint_.end() ? nullptr : &found->second;
 }
 
 peer* peer_table::find(replica_id id) {
@@ -88,7 +113,7 @@ peer* peer_table::find(replica_id id) {
 void peer_table::drop(const std::string& endpoint) {
   const auto found = by_endpoint_.find(endpoint);
   if (found == by_endpoint_.end()) return;
-  by_id_.erase(found->second.id);
+  forget(found->second.id);
   if (found->second.member) --members_;
   by_endpoint_.erase(found);
 }
@@ -114,7 +139,7 @@ void peer_table::unlink(replica_id id, instant now) {
 }
 
 void peer_table::detach(peer& remote, instant now) {
-  by_id_.erase(remote.id);
+  forget(remote.id);
   remote.id = {};
   if (std::exchange(remote.member, false)) {
     --members_;
@@ -148,12 +173,18 @@ peer* peer_table::draw(generator& random, std::uint64_t hash, instant now) {
 }
 
 void peer_table::shuffle(generator& random, const std::function<bool(const peer*)>& fit) {
-  const auto leaves = [&](replica_id id) { return !fit(find(id)) || random() % neighbour_decks == 0; };
+  // Among a thousand peers that only dial out, rounds would rarely draw the few that pass updates on.
+  const auto two_way = [&](const auto& each) { return fit(each.second) && !one_way_.contains(each.first); };
+  const bool all = one_way_.empty() || std::ranges::none_of(by_id_, two_way);
+  const auto wanted = [&](replica_id id, const peer* remote) {
+    return fit(remote) && (all || !one_way_.contains(id));
+  };
+  const auto leaves = [&](replica_id id) { return !wanted(id, find(id)) || random() % neighbour_decks == 0; };
   std::vector<replica_id> others;
   std::erase_if(neighbours_, leaves);
   std::ranges::sort(neighbours_);
   for (const auto& [id, remote] : by_id_) {
-    if (fit(remote) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
+    if (wanted(id, remote) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
   }
   while (neighbours_.size() < most_neighbours && !others.empty()) {
     std::swap(others[random() % others.size()], others.back());
@@ -231,7 +262,7 @@ std::vector<peer*> peer_table::due_for_hello(generator& random, instant now) {
   std::erase_if(by_endpoint_, [&](const auto& each) {
     const peer& remote = each.second;
     const bool gone = !remote.seed && !remote.member && remote.last_heard + options_.forget_peer <= now;
-    if (gone) by_id_.erase(remote.id);
+    if (gone) forget(remote.id);
     return gone;
   });
   std::vector<peer*> due;
@@ -254,6 +285,11 @@ void peer_table::hello_sent(peer& remote, generator& random, instant now) {
   const auto jitter = static_cast<std::int64_t>(random() % 1024);
   remote.next_hello = now + remote.hello_pause + remote.hello_pause * jitter / 4096;
   remote.hello_pause = std::min(remote.hello_pause * 2, options_.hello_max);
+  hello_at_ = std::min(hello_at_, remote.next_hello);
+}
+
+void peer_table::schedule_hello(peer& remote, instant now) {
+  remote.next_hello = std::min(remote.next_hello, now + options_.hello_min);
   hello_at_ = std::min(hello_at_, remote.next_hello);
 }
 

@@ -151,7 +151,9 @@ void presence_table::send(instant now) {
 
   std::vector<const peer*> peers, chosen;
   for (const auto& [endpoint, remote] : shared_.peers.all()) {
-    if (remote.id != replica_id{} && remote.unanswered == 0) peers.push_back(&remote);
+    if (remote.id == replica_id{} || remote.unanswered != 0) continue;
+    // A peer that only dials out may have no other source.
+    (shared_.peers.one_way().contains(remote.id) ? chosen : peers).push_back(&remote);
   }
   std::ranges::sample(peers, std::back_inserter(chosen), fanout, shared_.random);
   for (const peer* to : chosen) {

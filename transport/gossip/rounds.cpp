@@ -136,7 +136,11 @@ digest rounds::digest_for(const peer& to, std::uint8_t wishes, instant now) {
 // A node begins no contact while it receives a backlog. So it offers its own updates to the sender.
 void rounds::offer_own(const peer& to, instant now) {
   const std::uint64_t own = shared_.ledger.versions().at(shared_.ledger.self().id());
-  if (std::exchange(offered_, own) != own && shared_.options.mode != mode::pull)
+  if (std::exchange(offered_, own) != own) offer_to(to, now);
+}
+
+void rounds::offer_to(const peer& to, instant now) {
+  if (shared_.options.mode != mode::pull)
     shared_.out.send(to.endpoint, digest_for(to, wishes_of(mode::push), now));
 }
 

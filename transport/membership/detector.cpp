@@ -16,7 +16,8 @@ constexpr duration handover_pause = std::chrono::milliseconds(25);
 constexpr std::size_t reconnect_greetings = 16;
 constexpr std::int64_t retry_growth = 64;
 constexpr std::size_t retry_crowd = 16;
-constexpr std::int64_t refutation_timeouts = 2;           // in units of probe_timeout
+constexpr std::int64_t refutation_timeouts = 2;  // in units of probe_timeout
+constexpr std::int64_t reconnect_timeouts = 8;   // the same: until a leaf has replaced a dead connection
 constexpr duration join_burst = std::chrono::seconds(1);  // members that join within this time join together
 
 }  // namespace
@@ -46,15 +47,12 @@ void detector::observe(const members& all, replica_id who, instant now) {
   if (here && !seen.here) enter(all, who, *entry, now);
   if (!here && seen.here && !await_refutation(all, who, entry, now)) on_gone(who, entry, now);
   if (here && seen.profile_time != entry->profile_time) {
-    const bool changed = seen.tags != entry->profile.tags;
-    if (seen.name != entry->profile.name || seen.endpoint != entry->profile.endpoint) {
+    if (seen.name != entry->profile.name) {
       exit(who, seen, entry);
       enter(all, who, *entry, now);
-    } else if (changed) {
-      report(change::retagged, who, entry->profile.name);
+    } else {
+      follow(all, who, *entry, now);
     }
-    seen.profile_time = entry->profile_time;
-    seen.tags = entry->profile.tags;
   }
   if (here && entry->status == status::suspect) {
     suspect(all, who, *entry, now);
@@ -87,37 +85,66 @@ void detector::observe_self(const members& all, const member* entry, instant now
 }
 
 void detector::enter(const members& all, replica_id who, const member& entry, instant now) {
-  assert(who != self_ && !std::ranges::binary_search(ring_, who) &&
-         "each other member is probed once a round");
   last_report& seen = seen_[who];
-  seen = {true, entry.profile_time, entry.profile.name, entry.profile.endpoint, entry.profile.tags};
-  ring_.insert(std::ranges::upper_bound(ring_, who), who);
-  deck_.insert(deck_.begin() + static_cast<std::ptrdiff_t>(random_() % (deck_.size() + 1)), who);
+  assert(who != self_ && seen.role == role::none && "each other member is probed once a round");
+  const profile& told = entry.profile;
+  seen = {true, entry.profile_time, told.name, told.endpoint, told.tags, hubs_in(told.tags)};
+  place(who, seen, now);
   // When many members join at the same time, all of them are slow. A new node also learns of older members.
   const member* const self = all.find(self_);
   const bool joins = self && self->profile.since < entry.profile.since;
   if (joins && now - std::exchange(entered_, now) < join_burst) worsen_health();
-  want(action::link, who, seen.endpoint);
   report(change::joined, who, seen.name);
   intents_.back().endpoint = seen.endpoint;
   claim(all, who, now);
-  if (ring_.size() <= first_pings && reached_ == replica_id{}) begin(all, who, false, now);
+  if (seen.role != role::none && ring_.size() <= first_pings && reached_ == replica_id{})
+    begin(all, who, false, now);
+}
+
+// Takes over a later profile with the same name. A member that moves stays the same member.
+void detector::follow(const members& all, replica_id who, const member& entry, instant now) {
+  last_report& seen = seen_[who];
+  const bool moves = seen.endpoint != entry.profile.endpoint;
+  if (moves || seen.tags != entry.profile.tags) report(change::retagged, who, seen.name);
+  seen.profile_time = entry.profile_time;
+  seen.tags = entry.profile.tags;
+  seen.hubs = hubs_in(seen.tags);
+  place(who, seen, now);
+  if (!moves) return;
+  // Their pings went to the old endpoint.
+  std::erase_if(probes_, [who](const probe& each) { return each.who == who; });
+  if (seen.role != role::none) want(action::link, who, entry.profile.endpoint);
+  release(who, seen);
+  seen.endpoint = entry.profile.endpoint;
+  claim(all, who, now);
+}
+
+void detector::release(replica_id who, const last_report& seen) {
+  disputes_.release(who, seen.name, seen.endpoint);
+  // After a restart, the new process may be at the endpoint already.
+  if (const auto& there = disputes_.at(seen.endpoint);
+      !there.empty() && role_of(*there.begin()) != role::none)
+    want(action::link, *there.begin(), seen.endpoint);
+}
+
+void detector::moved(std::string endpoint, instant now) {
+  endpoint_ = std::move(endpoint);
+  accepted_ = false;
+  dialled_since_.reset();
+  // Answers went to the old endpoint, so their absence says nothing about other members.
+  probes_.clear();
+  for (auto& [who, each] : suspicions_) each.since = now, each.pings = 0;
+  worsen_health();
+  if (!leaving()) want(action::announce, self_);
 }
 
 void detector::exit(replica_id who, last_report& seen, const member* entry) {
   seen.here = false;
-  ring_.erase(std::ranges::lower_bound(ring_, who));
-  std::erase(deck_, who);
-  disputes_.release(who, seen.name, seen.endpoint);
+  set_role(who, seen, role::none);
   suspicions_.erase(who);
   refute_until_.erase(who);
-  helped_.erase(who);
-  handover_.forget(who);
-  std::erase_if(probes_, [who](const probe& each) { return each.who == who; });
   want(action::unlink, who);
-  // After a restart, the new process may be at the endpoint already.
-  if (const auto& there = disputes_.at(seen.endpoint); !there.empty() && *there.begin() != self_)
-    want(action::link, *there.begin(), seen.endpoint);
+  release(who, seen);
   report(entry && entry->status == status::left ? change::left : change::died, who, seen.name);
   intents_.back().endpoint = seen.endpoint;
   intents_.back().replaced = !disputes_.named(seen.name).empty() || !disputes_.at(seen.endpoint).empty();
@@ -130,8 +157,8 @@ bool detector::await_refutation(const members& all, replica_id who, const member
   const last_report& seen = seen_[who];
   if (disputes_.named(seen.name).size() > 1 || disputes_.at(seen.endpoint).size() > 1)
     return false;  // after a restart
-  if (!refute_until_.try_emplace(who, now + slowed(refutation_timeouts * options_.probe_timeout)).second)
-    return true;
+  const duration wait = slowed(refutation_timeouts * options_.probe_timeout) * patience(who);
+  if (!refute_until_.try_emplace(who, now + wait).second) return true;
   report(change::suspected, who, seen.name);
   if (is_confirmer(who)) send_ping(all, who, static_cast<std::uint32_t>(random_()), false);
   return true;
@@ -156,12 +183,15 @@ void detector::suspect(const members& all, replica_id who, const member& entry, 
     held = {entry.incarnation, now, 0, false, options_.probe_timeout + options_.probe_timeout * jitter / 512};
     report(change::suspected, who, entry.profile.name);
   }
+  held.judged = role_of(who) != role::none;
+  held.patient = patience(who) > 1;
   held.accusers = entry.accusers.size();
   held.own = std::ranges::binary_search(entry.accusers, self_);
   if (fresh && !held.own && options_.lifeguard && is_confirmer(who)) begin(all, who, false, now);
 }
 
 bool detector::is_confirmer(replica_id who) const {
+  if (const role its = role_of(who); its != role::ring) return its == role::leaf;
   const auto index = [&](replica_id id) {
     return static_cast<std::size_t>(std::ranges::lower_bound(ring_, id) - ring_.begin());
   };
@@ -200,8 +230,9 @@ duration detector::timeout(const suspicion& doubt) const {
     const auto confirmed = static_cast<double>(std::min(most, others));
     span = longest - (longest - shortest) * std::log(confirmed + 1) / std::log(static_cast<double>(most) + 1);
   }
-  const auto rounded = duration(static_cast<std::int64_t>(span));
-  return doubt.own ? slowed(rounded) : 2 * slowed(rounded) + doubt.extra_wait;
+  const duration own = std::max(slowed(duration(static_cast<std::int64_t>(span))),
+                                doubt.patient ? reconnect_timeouts * options_.probe_timeout : duration{0});
+  return doubt.own ? own : 2 * own + doubt.extra_wait;
 }
 
 // A refutation can take longer than a suspicion: it waits behind all earlier updates of its member.
@@ -219,6 +250,7 @@ void detector::heard(replica_id who, instant now) {
 // shortest timeout, since confirmations may arrive. The others ping in the second half, which few of them
 // reach. A timeout that shrinks skips no ping.
 instant detector::due(const suspicion& doubt) const {
+  if (!doubt.judged) return instant::max();
   const duration whole = timeout(doubt);
   const duration pause = (doubt.own ? slowed(options_.suspicion_min) : whole / 2) / (last_pings + 1);
   const duration first_ping = doubt.own ? pause : whole / 2;
@@ -231,7 +263,7 @@ bool detector::pings_left(const suspicion& doubt) const {
 
 // The earliest deadline of a probe, a suspicion or the like.
 instant detector::next_judgement() const {
-  instant first = next_probe_;
+  instant first = std::min(next_probe_, next_leaf_);
   for (const probe& each : probes_) first = std::min(first, each.due);
   for (const relayed& each : relayed_) first = std::min(first, each.due);
   for (const auto& [who, each] : suspicions_) first = std::min(first, due(each));
@@ -258,7 +290,8 @@ void detector::extend_timers(instant now) {
 }
 
 instant detector::next() const {
-  return std::min({next_judgement(), next_retry_, next_renewal_, next_forget_, disputes_.next()});
+  return std::min(
+      {next_judgement(), next_retry_, next_renewal_, next_forget_, name_hubs_at_, disputes_.next()});
 }
 
 void detector::tick(const members& all, instant now) {
@@ -297,6 +330,8 @@ void detector::tick(const members& all, instant now) {
     if (until <= now) on_gone(who, all.find(who), now);
   }
   if (next_probe_ <= now) probe_next(all, now);
+  if (next_leaf_ <= now) probe_leaves(all, now);
+  if (name_hubs_at_ <= now) name_hubs();
   if (next_retry_ <= now) {
     next_retry_ = now + retry_pause(now);
     greet_dead(all, 1);
@@ -307,7 +342,7 @@ void detector::tick(const members& all, instant now) {
   }
   if (next_forget_ <= now) {
     next_forget_ = now + options_.forget_after / 16;
-    if (ring_.empty() || self_ < ring_.front()) want(action::forget, self_);
+    if (ring_.empty() || (!is_leaf() && self_ < ring_.front())) want(action::forget, self_);
   }
   for (auto& [who, why] : disputes_.take_due(all, now)) report(change::refused, who, std::move(why));
 }
@@ -325,7 +360,7 @@ void detector::greet_dead(const members& all, std::size_t most) {
   std::vector<std::string> dead;
   for (const auto& [who, seen] : seen_) {
     const member* entry = all.find(who);
-    if (entry && entry->status == status::dead && entry->profile_time.value != 0 &&
+    if (entry && entry->status == status::dead && entry->profile_time.value != 0 && !entry->is_leaf() &&
         disputes_.at(entry->profile.endpoint).empty())
       dead.push_back(entry->profile.endpoint);
   }
@@ -349,10 +384,12 @@ void detector::leave(std::uint64_t sequence, instant now) {
 }
 
 void detector::probe_next(const members& all, instant now) {
-  const bool hurried = leaving() || hurry_until_ > now;
-  next_probe_ = now + (hurried ? handover_pause : slowed(options_.probe_interval));
+  next_probe_ = now + (hurried(now) ? handover_pause : slowed(options_.probe_interval));
+  if (is_leaf()) return probe_hubs(all, now);
+  if (hurried(now) && !leaves_.empty()) next_leaf_ = now;
+  bury_orphans(now);
   if (ring_.empty()) return;
-  if (!hurried) {
+  if (!hurried(now)) {
     const auto next = std::ranges::upper_bound(ring_, self_);
     begin(all, next == ring_.end() ? ring_.front() : *next, false, now);
     if (turn_-- != 0) return;

@@ -20,7 +20,7 @@ void detector::send_ping(const members& all, replica_id who, std::uint32_t numbe
 }
 
 void detector::begin(const members& all, replica_id who, bool challenge, instant now) {
-  if (probes_.size() >= options_.max_probes) return;
+  if (probes_.size() >= options_.max_probes + leaves_.size()) return;
   for (probe& each : probes_) {
     if (each.who != who) continue;
     each.challenge = each.challenge || challenge;
@@ -31,8 +31,8 @@ void detector::begin(const members& all, replica_id who, bool challenge, instant
                      .who = who,
                      .sent = now,
                      .challenge = challenge,
-                     .due = now + slowed(options_.direct_timeout),
-                     .end = now + slowed(options_.probe_timeout)});
+                     .due = now + slowed(options_.direct_timeout) * patience(who),
+                     .end = now + slowed(options_.probe_timeout) * patience(who)});
   send_ping(all, who, number, reached_ == replica_id{});  // a new node's address may be unknown
 }
 
@@ -45,12 +45,16 @@ void detector::ask_others(const members& all, probe& running) {
         std::ranges::find(running.helpers, helper) == running.helpers.end())
       running.helpers.push_back(helper);
   };
-  if (const auto found = helped_.find(running.who); found != helped_.end()) ask(found->second);
-  ask(reached_);  // if this node reaches only few members, it should ask at least one of them
-  const std::size_t most = running.helpers.size() + options_.indirect;
-  for (unsigned tries = 0; tries < 4 * most && running.helpers.size() < most; ++tries) {
-    const replica_id helper = ring_[random_() % ring_.size()];
-    if (!suspicions_.contains(helper)) ask(helper);
+  if (role_of(running.who) == role::leaf) {
+    for (const replica_id hub : seen_.at(running.who).hubs) ask(hub);  // nobody else reaches it
+  } else {
+    if (const auto found = helped_.find(running.who); found != helped_.end()) ask(found->second);
+    ask(reached_);  // if this node reaches only few members, it should ask at least one of them
+    const std::size_t most = running.helpers.size() + options_.indirect;
+    for (unsigned tries = 0; !ring_.empty() && tries < 4 * most && running.helpers.size() < most; ++tries) {
+      const replica_id helper = ring_[random_() % ring_.size()];
+      if (!suspicions_.contains(helper)) ask(helper);
+    }
   }
   for (const replica_id helper : running.helpers) {
     send(all.find(helper)->profile.endpoint, kind::relay,
@@ -62,7 +66,9 @@ void detector::ask_others(const members& all, probe& running) {
 void detector::fail(const probe& running) {
   if (leaving()) return handover_.unanswered(running.who);
   // If all helpers have sent a nack, this node receives frames, so the failure is not its own.
-  if (running.nacks < running.helpers.size() || running.helpers.empty()) worsen_health();
+  // And a leaf may be switched off at any time.
+  const bool own_fault = running.nacks < running.helpers.size() || running.helpers.empty();
+  if (own_fault && patience(running.who) == 1) worsen_health();
   helped_.erase(running.who);
   want(running.challenge ? action::declare_dead : action::accuse, running.who);
 }
@@ -84,8 +90,8 @@ void detector::answered(replica_id sender, std::uint32_t number, instant now) {
   const bool first = std::exchange(reached_, sender) == replica_id{};
   const unsigned better = first || health_ == 0 ? 0 : health_ - 1;
   // If answers are slow, a missing answer means little. The network or either node may be the reason.
-  const auto slow = static_cast<unsigned>(
-      std::min<std::int64_t>((now - found->sent) / options_.direct_timeout, options_.max_health));
+  const auto slow = static_cast<unsigned>(std::min<std::int64_t>(
+      (now - found->sent) / (options_.direct_timeout * patience(found->who)), options_.max_health));
   health_ = options_.lifeguard ? std::max(better, slow) : 0;
   next_probe_ = std::min(next_probe_, now + slowed(options_.probe_interval));
   probes_.erase(found);
@@ -118,7 +124,7 @@ void detector::receive(const members& all, kind kind, replica_id sender, std::sp
     case kind::ack: {
       const auto answer = read.operator()<ack>();
       check(answer.doubted);
-      if (std::ranges::binary_search(ring_, sender)) {
+      if (role_of(sender) != role::none) {
         handover_.acknowledged(sender, answer.known, now);
         if (answer.vector_hash != 0)  // it is 0 in an answer to a relay
           intents_.push_back({.action = action::compare, .who = sender, .vector_hash = answer.vector_hash});

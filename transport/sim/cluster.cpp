@@ -21,7 +21,8 @@ std::optional<std::size_t> number_of(const std::string& endpoint) {
   std::size_t number = 0;
   const auto* const end = endpoint.data() + endpoint.size();
   const auto read = std::from_chars(endpoint.data() + 1, end, number);
-  return read.ec == std::errc{} && read.ptr == end ? std::optional(number) : std::nullopt;
+  return read.ec == std::errc{} && (read.ptr == end || *read.ptr == '.') ? std::optional(number)
+                                                                         : std::nullopt;
 }
 
 // Adds all counters. Each of them is a 64-bit number.
@@ -66,6 +67,25 @@ void cluster::crash(std::size_t i) {
   if (!ends) return;
   ended_ = sum(ended_, ends->stats());
   nodes_[i].last_id = ends->self().id();
+  nodes_[i].connections.clear();
+  for (node& each : nodes_) each.connections.erase(i);
+}
+
+void cluster::set_behind_nat(std::size_t i, bool behind) {
+  nodes_[i].behind_nat = behind;
+  nodes_[i].connections.clear();
+}
+
+void cluster::move(std::size_t i) {
+  nodes_[i].connections.clear();
+  nodes_[i].engine->set_endpoint(name(i) + '.' + std::to_string(++number_), now_);
+}
+
+// Returns whether the first node has a connection to the second one, or can make one.
+bool cluster::connect(std::size_t from, std::size_t to) {
+  if (nodes_[to].behind_nat) return nodes_[to].connections.contains(from);
+  if (nodes_[from].behind_nat && alive(to)) nodes_[from].connections.insert(to);
+  return true;
 }
 
 std::shared_ptr<disk> cluster::new_disk(std::size_t i) {
@@ -211,14 +231,16 @@ void cluster::deliver(std::size_t from, std::size_t to, const bytes& frame) {
   }
   ++frames_.delivered;
   if (on_frame) on_frame(from, to, frame);
-  target.engine->receive(frame, now_);
+  using gossip::arrival;
+  const arrival accepted = nodes_[from].behind_nat ? arrival::one_way : arrival::accepted;
+  target.engine->receive(frame, now_, {}, target.behind_nat ? arrival::dialled : accepted);
   drain(to);
 }
 
 void cluster::send(std::size_t from, std::size_t to, bytes frame) {
   ++frames_.sent;
   frames_.sent_bytes += frame.size();
-  if (apart(from, to)) {
+  if (apart(from, to) || !connect(from, to)) {
     ++frames_.cut;
     return;
   }
@@ -266,7 +288,9 @@ void cluster::drain(std::size_t i) {
       out->frame = nonsense(out->frame, wire::cluster_tag(process.engine->options().cluster), ids, random_);
     }
     const auto to = number_of(out->endpoint);
-    if (to && *to < size()) send(i, *to, std::move(out->frame));
+    if (!to || *to >= size()) continue;
+    if (!alive(*to) || out->endpoint == nodes_[*to].engine->options().endpoint)
+      send(i, *to, std::move(out->frame));
   }
   if (const instant next = std::max(process.engine->next_tick(), now_); next != process.tick) {
     process.tick = next;

@@ -19,7 +19,9 @@
 #include <hearsay/gossip/detail/outbox.hpp>
 #include <hearsay/gossip/detail/peers.hpp>
 #include <hearsay/gossip/detail/presence_table.hpp>
+#include <hearsay/gossip/detail/pushes.hpp>
 #include <hearsay/gossip/detail/rounds.hpp>
+#include <hearsay/gossip/detail/seed_list.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -32,6 +34,14 @@ namespace hearsay::gossip {
 struct verified_peer {
   replica_id id;             ///< the sender that the frame has to name
   std::string endpoint_end;  ///< the end of every endpoint of this peer, such as its key
+};
+
+/// On which kind of connection a frame has arrived. It matters only if some nodes cannot be dialled, for
+/// example behind a NAT. A transport without connections uses `accepted`.
+enum class arrival : std::uint8_t {
+  accepted,  ///< the sender has made the connection
+  one_way,   ///< the sender has made it, and this node cannot dial the sender
+  dialled,   ///< this node has made it
 };
 
 /// Whose id the replica of a new engine has.
@@ -111,7 +121,7 @@ class engine {
   /// body that cannot be read causes the event `refused`. If the transport knows who sent the frame, it
   /// passes `from`, and the frame has to agree.
   wire::fault receive(std::span<const std::byte> frame, instant now,
-                      const std::optional<verified_peer>& from = {});
+                      const std::optional<verified_peer>& from = {}, arrival how = arrival::accepted);
   /// Reports that `options::storage` has confirmed writes.
   void stored(instant now);
   /// Does all work that is due: flushes, rounds, hellos and retries.
@@ -137,7 +147,22 @@ class engine {
   void retire(instant now);
 
   /// Adds a seed.
-  void add_peer(const std::string& endpoint, instant now) { peers_.add_seed(endpoint, now); }
+  void add_peer(const std::string& endpoint, instant now) { seeds_.set(endpoint, {endpoint}, now); }
+  /// Adds a seed that stands for several endpoints, such as a host name, or replaces its endpoints. Of those
+  /// that have not answered, the engine tries 8 at a time. Each call replaces the ones that are silent.
+  void set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now) {
+    seeds_.set(seed, std::move(endpoints), now);
+  }
+  /// Reports that the node `who` has answered at the endpoint of a seed, but announces another endpoint.
+  void reached(const std::string& endpoint, replica_id who, instant now) {
+    seeds_.reached(endpoint, who, now);
+  }
+  /// Reports why the transport cannot connect to an endpoint, or has no endpoints for a seed. The messages
+  /// about silent seeds and dead members end with this text.
+  void unreachable(const std::string& endpoint, const std::string& why);
+  /// Continues at another endpoint under the same id, and tells the peers. Throws `std::invalid_argument` if
+  /// the endpoint is empty or too long.
+  void set_endpoint(const std::string& endpoint, instant now);
   /// Reports that the network is back. Contacts peers and some members that are believed to be dead, and
   /// starts a round.
   void reconnect(instant now);
@@ -176,8 +201,10 @@ class engine {
   /// The number of batches that this node has made under its id.
   std::uint64_t sealed() const { return ledger_.sealed(); }
   /// How many other members keep the first `sequence` batches of this node: on their disks, if they have a
-  /// storage.
-  std::size_t copies(std::uint64_t sequence) const { return group_ ? group_->copies(sequence) : 0; }
+  /// storage. Members that only dial out count if `with_leaves` is true.
+  std::size_t copies(std::uint64_t sequence, bool with_leaves = true) const {
+    return group_ ? group_->copies(sequence, with_leaves) : 0;
+  }
   /// Asks other members for their acks more often until then. Throws `std::logic_error` without
   /// `options::members`.
   void seek_copies(instant until, instant now) { joined().seek_copies(until, now); }
@@ -242,6 +269,7 @@ class engine {
   bool most_disagree(std::map<replica_id, instant>& peers, replica_id by, instant now);
   replica_id new_id();
   void introduce(instant now);
+  void note_arrival(replica_id sender, arrival how, instant now);
   void on_hello(replica_id sender, const hello& body, instant now);
   void on_digest(peer& from, const digest& body, instant now);
   void on_exchange(peer& from, exchange body, instant now);
@@ -259,6 +287,8 @@ class engine {
   answers answers_;
   comparison comparison_;
   rounds rounds_;
+  pushes pushes_{shared_, rounds_};
+  seed_list seeds_{shared_};
   presence_table presences_;
   contacts contacts_;
   std::unique_ptr<group> group_;

@@ -53,7 +53,8 @@ enum class event_kind : std::uint8_t {
   /// A frame from a cluster with another name arrived. Reported at most once a minute, and only with
   /// `options::members`.
   other_cluster,
-  /// A seed has not answered several hellos. This node keeps trying.
+  /// A seed has not answered several hellos, or its name cannot be resolved. `text` says what this node has
+  /// tried and what to check. It keeps trying.
   seed_silent,
   /// Another node refuses the key of this node. Reported at most once a minute. `text` names the endpoint.
   key_refused,
@@ -75,7 +76,7 @@ enum class event_kind : std::uint8_t {
   member_suspected,
   /// A suspected member is alive.
   member_cleared,
-  /// A member changed its tags.
+  /// A member changed its tags or its endpoint.
   member_changed,
   /// A member is believed to be dead.
   member_died,

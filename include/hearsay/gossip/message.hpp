@@ -140,15 +140,24 @@ batch decode_batch(std::span<const std::byte> data, dot name, const wire::limits
 struct hello {
   static constexpr gossip::kind id = kind::hello;  ///< the kind of frame
 
+  /// @name Bits of `abilities`. A transport sets them in the first frame on a connection, its *greeting*.
+  /// @{
+  static constexpr std::uint64_t reads_connection = 1;  ///< the sender takes frames on this connection
+  static constexpr std::uint64_t can_move = 2;          ///< the sender can do without its endpoint
+  static constexpr std::uint64_t endpoint_taken = 4;    ///< another node has the endpoint of the reader
+  /// @}
+
   std::string endpoint;                       ///< the address of the sender
   bool answer = false;                        ///< true in the answer to a hello
   std::uint8_t version = wire::wire_version;  ///< the latest wire version that the sender speaks
-  std::uint64_t abilities = 0;                ///< what else it can do, as bits; none is defined yet
+  std::uint64_t abilities = 0;                ///< what else it can do, as bits
+  std::uint64_t salt = 0;  ///< in the greeting of a node with a key: its id is the hash of the key and this
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(endpoint, answer, version, abilities);
+    appended(archive, salt);
   }
 };
 

@@ -38,6 +38,12 @@ inline constexpr std::size_t max_tags_bytes = 4096;
 /// The most accusers that are remembered of one incarnation.
 inline constexpr std::size_t max_accusers = 8;
 
+/// The tag of a member that only dials out, a *leaf*. Its value has the ids of the members to which the leaf
+/// is connected, its *hubs*, separated by commas.
+inline constexpr const char* hubs_tag = "hearsay.via";
+/// The most hubs of one leaf.
+inline constexpr std::size_t max_hubs = 3;
+
 /// Metadata of a member, as keys and values.
 using tag_map = std::map<std::string, std::string>;
 
@@ -81,6 +87,9 @@ struct member {
 
   /// True if the member is alive or suspected, and its profile is known.
   bool here() const { return incarnation.value != 0 && status < status::dead && profile_time.value != 0; }
+
+  /// True if no member can dial this one, for example because it is behind a NAT. It counts in no majority.
+  bool is_leaf() const { return profile.tags.contains(hubs_tag); }
 
   /// Appends a description to `out`.
   fmt::appender print(fmt::appender out) const;

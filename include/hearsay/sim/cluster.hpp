@@ -104,6 +104,12 @@ class cluster {
   void release(std::size_t from, std::size_t to);
   /// Ends all cuts and clogs.
   void heal();
+  /// Puts node i behind a NAT, or with false, in front of it. Behind a NAT, a node receives frames only from
+  /// the processes to which its own process has sent one.
+  void set_behind_nat(std::size_t i, bool behind = true);
+  /// Gives the running process of node i a new endpoint. It loses its connections, and the frames that are
+  /// sent to its earlier endpoint. Its next process has the endpoint `name(i)` again.
+  void move(std::size_t i);
   /// @}
 
   /// @name Time
@@ -170,6 +176,8 @@ class cluster {
     bool paused = false;
     double nonsense = 0;
     std::shared_ptr<disk> data{};
+    bool behind_nat = false;
+    std::set<std::size_t> connections{};                   // behind a NAT: the nodes that can answer
     std::vector<std::pair<std::size_t, bytes>> waiting{};  // frames received while paused, with their senders
   };
   enum class what : std::uint8_t { frame, tick, action };
@@ -193,6 +201,7 @@ class cluster {
     return !group_.empty() && group_.contains(a) != group_.contains(b);
   }
   bool chance(double p) { return p > 0 && static_cast<double>(random_() % 1'000'000) < p * 1e6; }
+  bool connect(std::size_t from, std::size_t to);
   void send(std::size_t from, std::size_t to, bytes frame);
   void deliver(std::size_t from, std::size_t to, const bytes& frame);
   void drain(std::size_t i);

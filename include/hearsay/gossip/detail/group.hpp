@@ -39,7 +39,7 @@ class group {
   /// See `engine::unacknowledged`.
   std::map<replica_id, std::uint64_t> unacknowledged() const;
   /// See `engine::copies`.
-  std::size_t copies(std::uint64_t sequence) const;
+  std::size_t copies(std::uint64_t sequence, bool with_leaves) const;
   /// See `engine::seek_copies`.
   void seek_copies(instant until, instant now) { detector_.hurry(until, now); }
   /// Changes the tags of this node. Throws `std::invalid_argument` if they are too long.
@@ -53,6 +53,10 @@ class group {
   void receive(const wire::frame& frame, instant now);
   /// Reports any frame of a peer but a hello.
   void heard(replica_id peer, instant now) { detector_.heard(peer, now); }
+  /// Reports who has made the connection on which a frame has arrived: this node if `dialled`.
+  void arrived(replica_id peer, bool dialled, instant now);
+  /// Announces the endpoint in the options, which has changed.
+  void moved(instant now);
   /// Reports that a peer said hello.
   void on_hello(replica_id peer, const std::string& endpoint, instant now);
   /// Makes a member a peer again that was believed to be dead and has sent a frame. Returns null if it is
@@ -77,6 +81,7 @@ class group {
   template <class Change>
   void update(Change change, instant now);
   membership::profile profile() const;
+  membership::tag_map with_hubs(membership::tag_map tags) const;
   void bury_predecessors(instant now);
   void report(const membership::intent& wanted);
   bool may_leave() const;
@@ -91,8 +96,9 @@ class group {
   membership::detector detector_;
   std::vector<replica_id> changed_;  // members that changed since the last `run_intents`
   decltype(members_->on_change({})) listener_;
-  timestamp horizon_;  // of the members, at the last `run_intents`
-  timestamp since_;    // when this process first announced itself
+  std::string failure_;  // of the peer that was unlinked last, for the report of its death
+  timestamp horizon_;    // of the members, at the last `run_intents`
+  timestamp since_;      // when this process first announced itself
 };
 
 }  // namespace hearsay::gossip

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <random>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,8 @@ struct peer {
   std::optional<instant> last_digest{};  ///< when its last digest arrived
   std::uint64_t clock = 0;   ///< a time in milliseconds that its clock and this node's had both passed
   std::uint64_t strays = 0;  ///< see `fetch::checked`
+  std::uint64_t pushed = 0;  ///< the hash of the version vector in the last digest of `pushes`
+  std::string failure{};     ///< why the transport has failed to connect to it since its last frame
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
   /// it has forgotten out of its hashes, so these can differ although a comparison finds nothing.
@@ -66,6 +69,10 @@ class peer_table {
 
   /// Adds a seed that gets hellos until it answers. A known peer at this endpoint becomes a seed.
   void add_seed(const std::string& endpoint, instant now);
+  /// Makes a seed an ordinary peer, or removes it if it has not said hello.
+  void remove_seed(const std::string& endpoint);
+  /// Notes that a peer has answered, which may be a seed whose node has another endpoint.
+  void on_reached(peer& remote, instant now);
   /// Notes that a hello came from the peer `id`, which is now at `endpoint`. Returns null if the table is
   /// full and no peer in it has been silent for long. `fresh` becomes true if the peer is new, or is a new
   /// process at a known endpoint.
@@ -74,8 +81,12 @@ class peer_table {
   peer* on_frame(replica_id id, instant now);
   /// The peer with this id, or null.
   peer* find(replica_id id);
-  /// Notes that the connection to this endpoint has closed.
-  void on_closed(const std::string& endpoint);
+  /// The peer at this endpoint, or null.
+  peer* at(const std::string& endpoint);
+  /// Notes whether this node can reach a peer only over a connection that the peer has made.
+  void set_one_way(const peer& remote, bool one_way);
+  /// These peers. Rounds draw them only if there are no others, since `pushes` serves them.
+  const std::set<replica_id>& one_way() const { return one_way_; }
   /// Removes the peer at this endpoint.
   void drop(const std::string& endpoint);
   /// Marks the peer `id` at `endpoint` as a member. Does not add a peer if there are `most` members already.
@@ -122,6 +133,8 @@ class peer_table {
   std::vector<peer*> due_for_hello(generator& random, instant now);
   /// Notes that a hello is sent to this peer now, and schedules the next one.
   void hello_sent(peer& remote, generator& random, instant now);
+  /// Makes a hello to this peer due after the shortest pause.
+  void schedule_hello(peer& remote, instant now);
   /// Makes a hello due now to every peer that is not a member.
   void schedule_hellos(instant now);
   /// When the next hello is due. `instant::max()` if none is.
@@ -136,6 +149,8 @@ class peer_table {
   // Separates a peer from its process, which is at another endpoint now, or gone. Keeps only seeds.
   void detach(peer& remote, instant now);
 
+  void forget(replica_id id);
+
   // Chooses the neighbours among the `fit` peers, and fills the deck.
   void shuffle(generator& random, const std::function<bool(const peer*)>& fit);
 
@@ -145,6 +160,7 @@ class peer_table {
   const options& options_;
   std::map<std::string, peer> by_endpoint_;
   std::map<replica_id, peer*> by_id_;
+  std::set<replica_id> one_way_;
   std::vector<replica_id> deck_;
   std::vector<replica_id> neighbours_;
   std::size_t members_ = 0;

@@ -21,9 +21,9 @@ namespace hearsay::gossip {
 /// Ephemeral state: each node publishes values about itself, such as the position of its cursor. Only the
 /// latest value of a node counts. It travels at once and is never stored.
 ///
-/// A node sends its values, and new ones of others, to a few random peers. A new peer gets all of them. A
-/// node repeats its own values several times in `options::presence_ttl`. A value that is not repeated for
-/// that long disappears.
+/// A node sends its values, and new ones of others, to a few random peers, and to all that only dial out. A
+/// new peer gets all of them. A node repeats its own values several times in `options::presence_ttl`. A value
+/// that is not repeated for that long disappears.
 class presence_table {
  public:
   /// Identifies values of one kind.

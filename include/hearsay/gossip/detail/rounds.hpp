@@ -32,6 +32,8 @@ class rounds {
   /// is malformed.
   void on_exchange(peer& from, exchange body, instant now);
 
+  /// Sends a digest outside of a round, so that the peer can request what it lacks.
+  void offer_to(const peer& to, instant now);
   /// Makes rounds follow each other quickly, because there are changes to spread.
   void wake(instant now);
   /// Calls `wake` if the version vector has changed since the last call. `tick` does this by itself.

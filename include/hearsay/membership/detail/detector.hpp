@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <random>
 #include <span>
 #include <string>
@@ -26,7 +27,7 @@ enum class change : std::uint8_t {
   joined,     ///< joined, or came back after it was dead
   suspected,  ///< did not answer a probe
   cleared,    ///< refuted a suspicion
-  retagged,   ///< changed its tags
+  retagged,   ///< changed its tags or its endpoint
   died,       ///< is believed to be dead
   left,       ///< left the cluster on its own
   refused,    ///< has the name or address of an older member that is alive
@@ -76,6 +77,9 @@ struct known_batches {
 /// has the members just before this node on the ring, and those that lack batches of this node. When a member
 /// is suspected, its neighbours on the ring probe it at once.
 ///
+/// A member that only dials out, a *leaf*, is on no ring. It names up to three members as its *hubs*, and
+/// only a leaf and its hubs probe each other.
+///
 /// The class `disputes` decides which member keeps a name or an endpoint. The class `handover` decides when
 /// this node may leave.
 class detector {
@@ -95,6 +99,11 @@ class detector {
   /// Restarts the timeout of `who` if it is suspect. Must be called for each frame but a hello, which even a
   /// node that receives nothing sends for ever.
   void heard(replica_id who, instant now);
+  /// Notes who has made the connection on which a frame of `who` has arrived: this node if `dialled`. This
+  /// decides whether this node is a leaf.
+  void arrived(const members& all, replica_id who, bool dialled, instant now);
+  /// Continues at another endpoint.
+  void moved(std::string endpoint, instant now);
   /// Processes the loss of a connection to `endpoint`. If a member there is a neighbour on the ring, this
   /// node probes it at once.
   void lost(const members& all, const std::string& endpoint, instant now);
@@ -128,18 +137,23 @@ class detector {
   /// Notes that a member has received more of this node's data. Restarts `options::leave_timeout`.
   void progressed(instant now) { handover_.progressed(now); }
   /// True if this node is leaving and enough members have all its batches.
-  bool handed_over() const { return handover_.complete(ring_.size()); }
+  bool handed_over() const { return handover_.complete(ring_.size() + leaves_.size()); }
   /// True if `handed_over()` is and no member needs this node to leave itself, or if the time to leave is
   /// over.
-  bool left(instant now) const { return handover_.over(ring_.size(), now); }
+  bool left(instant now) const { return handover_.over(ring_.size() + leaves_.size(), now); }
   /// True after `leave`.
   bool leaving() const { return handover_.leaving(); }
 
   /// True if other nodes declared `who` dead without a suspicion before. It then has some time to refute
   /// that.
   bool may_refute(replica_id who) const { return refute_until_.contains(who); }
-  /// The other members that are alive or suspected, in ascending order.
-  std::span<const replica_id> others() const { return ring_; }
+  /// The other members that are alive or suspected, and that this node probes: all but the leaves of other
+  /// hubs, and on a leaf only its hubs.
+  std::vector<replica_id> others() const;
+  /// The value of this node's `hubs_tag`. Empty unless it is a leaf.
+  const std::string& via() const { return via_; }
+  /// True if this node cannot learn whether `who` is alive: one of the two is a leaf whose hubs are all gone.
+  bool unwatched(replica_id who) const;
   /// The number of this node's batches that `who` has acknowledged.
   std::uint64_t known_by(replica_id who) const { return handover_.known_by(who); }
   /// True if an older member that is alive or suspected has the same name or address. O(log n).
@@ -148,6 +162,11 @@ class detector {
   unsigned health() const { return health_; }
 
  private:
+  enum class role : std::uint8_t {  // of another member
+    none,                           // other members probe it
+    ring,                           // in `ring_`
+    leaf,                           // in `leaves_`
+  };
   struct probe {
     std::uint32_t number;
     replica_id who;
@@ -176,16 +195,23 @@ class detector {
     std::int64_t pings = 0;  // to the suspect, since `since`
     instant pinged{};        // the time of the last one
     bool heard = false;      // the suspect has sent a frame, which outweighs all confirmations
+    bool judged = true;      // false: this node does not probe the suspect, and leaves the decision to others
+    bool patient = false;    // see `patience`
   };
   struct last_report {  // another member, as last reported
     bool here = false;
     timestamp profile_time;
     std::string name, endpoint;
     tag_map tags;
+    std::vector<replica_id> hubs{};  // empty unless it is a leaf
+    detector::role role = role::none;
+    std::optional<instant> orphaned{};  // since when all its hubs are gone
   };
 
   void extend_timers(instant now);  // if this process was suspended
   void enter(const members& all, replica_id who, const member& entry, instant now);
+  void follow(const members& all, replica_id who, const member& entry, instant now);
+  void release(replica_id who, const last_report& seen);
   bool await_refutation(const members& all, replica_id who, const member* entry, instant now);
   void exit(replica_id who, last_report& seen, const member* entry);
   // Processes the death or departure of a member.
@@ -195,6 +221,22 @@ class detector {
   void claim(const members& all, replica_id who, instant now);
   bool is_confirmer(replica_id who) const;
 
+  // These are in leaves.cpp.
+  static std::vector<replica_id> hubs_in(const tag_map& tags);
+  bool is_leaf() const { return !hubs_.empty(); }
+  bool is_here(replica_id who) const;
+  bool is_orphan(const last_report& seen) const;
+  role role_of(replica_id who) const;
+  std::int64_t patience(replica_id who) const;
+  void place(replica_id who, last_report& seen, instant now);
+  void set_role(replica_id who, last_report& seen, role next);
+  void set_hubs(std::vector<replica_id> hubs, instant now);
+  void name_hubs();
+  void probe_hubs(const members& all, instant now);
+  void probe_leaves(const members& all, instant now);
+  void bury_orphans(instant now);
+
+  bool hurried(instant now) const { return leaving() || hurry_until_ > now; }
   void probe_next(const members& all, instant now);
   void shuffle();  // refills the deck
   void begin(const members& all, replica_id who, bool challenge, instant now);
@@ -231,12 +273,24 @@ class detector {
   disputes disputes_{options_, self_};
   handover handover_{options_};
 
-  std::vector<replica_id> ring_;  // members that are alive or suspected, ascending
+  // These two have members that are alive or suspected, in ascending order.
+  std::vector<replica_id> ring_;    // those that are no leaves; on a leaf, its hubs
+  std::vector<replica_id> leaves_;  // the leaves whose hub this node is
   std::vector<replica_id> deck_;
   unsigned turn_;  // probes on the ring until the next one from the deck
   std::map<replica_id, last_report> seen_;
   std::map<replica_id, replica_id> helped_;  // which helper reached a member when this node did not
   replica_id reached_{};                     // the last member that answered
+
+  std::vector<replica_id> hubs_;  // of this node, gone ones included; empty unless it is a leaf
+  std::string via_;               // the hubs as announced
+  instant name_hubs_at_ = instant::max();
+  bool accepted_ = false;                 // a peer has connected to the present endpoint
+  std::optional<instant> dialled_since_;  // all frames since then have come over this node's connections
+  instant next_hub_{0};                   // when to try another member as a hub
+  instant next_leaf_ = instant::max();    // when to probe the leaves after `last_leaf_`
+  replica_id last_leaf_{};
+  bool any_leaves_ = false;  // some member is a leaf, or was one
 
   std::vector<probe> probes_;
   std::vector<relayed> relayed_;

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <hearsay/gossip/engine.hpp>
+
+namespace hearsay::gossip {
+
+std::vector<problem> engine::health(instant now) const {
+  using subject = problem::subject;
+  std::vector<problem> all;
+  const auto tell = [&](subject about, std::string name, std::string text) {
+    all.push_back({about, std::move(name), std::move(text)});
+  };
+  for (const auto& [key, entry] : objects().all()) {
+    if (!entry.state) continue;  // the program does not use it
+    if (!entry.complete())
+      tell(subject::object, key.name, "updates are missing, and peers are asked for them");
+    if (entry.wasted != 0 && options_.keep_removals == duration{0}) {
+      tell(subject::object, key.name,
+           fmt::format("its tombstones take {} MiB, more than its live data. They stay for nodes that are "
+                       "away. Set the "
+                       "option keep_removals to the longest absence, or copy the data to a new object",
+                       entry.wasted >> 20));
+    }
+    if (const auto& waiting = entry.waiting.all(); !waiting.empty()) {
+      tell(subject::object, key.name,
+           fmt::format("{} updates are set aside, the first one because {}", waiting.size(),
+                       to_string(waiting.front().reason)));
+    }
+  }
+  if (objects().overflowed()) {
+    tell(subject::object, {},
+         fmt::format("there are more objects than the {} that the option max_objects allows",
+                     options_.max_objects));
+  }
+  for (const auto& [endpoint, remote] : peers_.all()) {
+    if (remote.demoted_until > now) tell(subject::peer, endpoint, "it has sent a frame that cannot be read");
+  }
+  for (const auto& [seed, why] : seeds_.silent())
+    tell(subject::peer, seed, "this seed does not answer: " + why);
+  for (const auto& [who, member] : known_members().all()) {
+    if (!member.here()) continue;
+    if (member.status == membership::status::suspect)
+      tell(subject::member, member.profile.name, "it does not answer");
+    if (group_->detector().refused(known_members(), who))
+      tell(subject::member, member.profile.name, "its name or address belongs to an older member");
+  }
+  for (const auto& [key, reason] : ledger_.unsent())
+    tell(subject::object, key.name, "an update can be neither saved nor sent: " + reason);
+  if (!storage_failure_.empty()) tell(subject::storage, {}, "updates cannot be saved: " + storage_failure_);
+  if (const std::int64_t ms = self().time().ignored_jump(); ms != 0)
+    tell(subject::clock, {}, fmt::format("a jump of the wall clock by {} ms is ignored for now", ms));
+  if (behind_until_ > now)
+    tell(subject::clock, {}, "it is behind those of other nodes, so their updates have to wait");
+  if (refused_until_ > now)
+    tell(subject::clock, {}, "peers set updates of this node aside because its clock is ahead");
+  return all;
+}
+
+}  // namespace hearsay::gossip
