@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sodium.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 
 #include <hearsay/node/keys.hpp>
 
+#include "transport/keys/secret.hpp"
 #include "transport/keys/sodium.hpp"
 
 namespace hearsay {
@@ -75,6 +77,39 @@ struct file {
   }
 };
 
+// The beginning of a file that other users cannot have read.
+class private_file {
+ public:
+  explicit private_file(const std::string& path) {
+    const file from{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
+    if (from.number < 0) failed("open", path);
+    struct stat about {};
+    struct statvfs mount {};
+    if (::fstat(from.number, &about) != 0) failed("read the mode of", path);
+    // Docker and Kubernetes mount secrets read-only, with an owner and a mode that the program cannot change.
+    const bool mounted = ::fstatvfs(from.number, &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
+    if (!S_ISREG(about.st_mode) ||
+        (!mounted && (about.st_uid != ::geteuid() || (about.st_mode & 077) != 0))) {
+      throw std::runtime_error(fmt::format(
+          "others may have read the key file {}: it must be a file of your own with mode 0600, or be on a "
+          "read-only mount. Replace the key, or run chmod 600 if you are sure that nobody has read it",
+          path));
+    }
+    const auto got = ::read(from.number, text_.data(), text_.size());
+    if (got < 0) failed("read", path);
+    size_ = static_cast<std::size_t>(got);
+  }
+  private_file(const private_file&) = delete;
+  private_file& operator=(const private_file&) = delete;
+  ~private_file() { sodium_memzero(text_.data(), text_.size()); }
+
+  std::string_view text() const { return {text_.data(), size_}; }
+
+ private:
+  std::array<char, 1024> text_{};
+  std::size_t size_ = 0;
+};
+
 }  // namespace
 
 public_key::public_key(std::string_view text) : public_key(from_text(text, "public")) {}
@@ -99,26 +134,22 @@ key_pair::~key_pair() { sodium_memzero(seed_.data(), seed_.size()); }
 std::string key_pair::secret() const { return transport::to_base64(seed_); }
 
 key_pair key_pair::load(const std::string& path) {
-  const file from{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)};
-  if (from.number < 0) failed("open", path);
-  struct stat about {};
-  if (::fstat(from.number, &about) != 0) failed("read the mode of", path);
-  if (!S_ISREG(about.st_mode) || about.st_uid != ::geteuid() || (about.st_mode & 077) != 0) {
-    throw std::runtime_error(fmt::format(
-        "others may have read the key file {}: it must be a file of your own with mode 0600. Replace "
-        "the key, or run chmod 600 if you are sure that nobody has read it",
-        path));
-  }
-  std::array<char, text_size + 1> text{};
-  const auto got = ::read(from.number, text.data(), text.size());
-  if (got < 0) failed("read", path);
+  const private_file content(path);
   try {
-    const key_pair loaded(std::string_view(text.data(), std::min(static_cast<std::size_t>(got), text_size)));
-    sodium_memzero(text.data(), text.size());
-    return loaded;
+    return key_pair(content.text().substr(0, text_size));
   } catch (const std::invalid_argument& error) {
     throw std::runtime_error(fmt::format("{}: {}", path, error.what()));
   }
+}
+
+std::string load_secret(const std::string& path) {
+  const private_file content(path);
+  try {
+    transport::keys_in_secret(content.text());
+  } catch (const std::invalid_argument& error) {
+    throw std::runtime_error(fmt::format("{}: {}", path, error.what()));
+  }
+  return std::string(content.text());
 }
 
 void key_pair::save(const std::string& path) const {

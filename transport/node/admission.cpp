@@ -6,6 +6,7 @@
 
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/node/seed_sources.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
@@ -16,8 +17,9 @@ constexpr std::size_t longest_registration = 1024;  // so that no frame takes lo
 
 std::set<public_key> keys_of(const std::vector<std::string>& endpoints) {
   std::set<public_key> keys;
-  for (const std::string& each : endpoints)
-    keys.insert(*parse_endpoint(each, purpose::connect, reach::encrypted).key);
+  for (const std::string& each : endpoints) {
+    if (each != lan_seed) keys.insert(*parse_endpoint(each, purpose::resolve, reach::encrypted).key);
+  }
   return keys;
 }
 

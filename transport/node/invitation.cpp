@@ -87,20 +87,28 @@ std::string invitation::text() const {
 invitation invite(node& inviting, const key_pair& cluster, std::chrono::seconds valid) {
   const std::string own = inviting.endpoint();
   auto list = inviting.keys();
+  // Another machine can dial a member that only dials out, too, if it is behind the same NAT.
+  std::vector<std::string> seeds{own}, leaves;
+  for (const auto& [id, member] : inviting.members()) {
+    if (id == inviting.id()) std::erase(seeds, own);
+    auto& to = member.is_leaf() ? leaves : seeds;
+    to.insert(id == inviting.id() ? to.begin() : to.end(), member.profile.endpoint);
+  }
+  if (seeds.empty()) seeds = std::move(leaves);
+  std::erase_if(seeds, [](const std::string& each) { return each.starts_with(transport::undialable); });
+  if (seeds.empty())
+    throw std::runtime_error(
+        "no member has an address that a new node could dial: connect this node to its cluster first");
+  seeds.resize(std::min(seeds.size(), most_seeds));
   const key_pair guest;
   list.update([&](key_list& keys, replica& by) {
     const auto known = keys.keys(cluster.id(), by.time().wall());
-    if (std::ranges::none_of(known, [&](const listed_key& each) {
-          return each.accepted() && own.ends_with('/' + each.key.text());
-        }))
+    if (std::ranges::none_of(
+            known, [&](const listed_key& each) { return each.accepted() && own.ends_with(each.key.text()); }))
       throw std::invalid_argument(
           "this is not the cluster key, or it does not trust this node yet: see hearsay::key_list::trust");
     return keys.invite(by, cluster, guest.id(), valid);
   });
-  std::vector<std::string> seeds{own};
-  for (const auto& [id, member] : inviting.members()) {
-    if (seeds.size() < most_seeds && id != inviting.id()) seeds.push_back(member.profile.endpoint);
-  }
   return {cluster.id(), guest, std::move(seeds)};
 }
 
@@ -144,7 +152,10 @@ void join_cluster(const invitation& invited, const key_pair& own, const std::str
                 ? fmt::format(
                       "{} refuses it, since it was used, has expired or was revoked, or a clock is wrong",
                       where.address)
-                : fmt::format("{} does not answer", where.address);
+                : fmt::format(
+                      "{} does not answer. Check that its node runs, and that firewalls and routers let this "
+                      "port pass",
+                      where.address);
     }
   }
   throw std::runtime_error(fmt::format("the invitation does not work: {}", why));

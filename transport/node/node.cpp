@@ -47,7 +47,7 @@ void node::erase(const std::string& name) {
 }
 
 replica_id node::id() const { return core_->self().id(); }
-const std::string& node::endpoint() const { return core_->options().endpoint; }
+const std::string& node::endpoint() const { return core_->endpoint(); }
 node_stats node::stats() const { return core_->stats(); }
 
 std::vector<gossip::problem> node::health() const {

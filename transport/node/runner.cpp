@@ -13,13 +13,6 @@
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
-namespace {
-
-constexpr std::size_t frames_per_turn = 256;
-constexpr gossip::duration receive_per_turn = std::chrono::milliseconds(10);
-constexpr gossip::duration backlog_time = std::chrono::milliseconds(10);  // see `pace_writer`
-
-}  // namespace
 
 runner::runner(node_options options)
     : options_(std::move(options)),
@@ -54,17 +47,26 @@ void runner::retire(instant now) {
   if (!options_.keep_writer) engine_.retire(now);
 }
 
-// Now that the port is known, completes the options, and returns those of the engine.
-gossip::options runner::settle() {
+// Completes the options, now that the port is known.
+const node_options& runner::bound() {
   options_.listen = network_->endpoint();
-  if (options_.advertise.empty())
-    options_.advertise = options_.listen + (keys_ ? '/' + keys_->id().text() : std::string());
-  if (options_.advertise.size() > options_.gossip.max_name_bytes)
+  return options_;
+}
+
+std::function<void()> runner::waker() const {
+  return [mail = std::weak_ptr(mail_)] {
+    if (const auto there = mail.lock()) there->wake();
+  };
+}
+
+// Returns the options of the engine.
+gossip::options runner::settle() {
+  if (endpoint().size() > options_.gossip.max_name_bytes)
     throw std::invalid_argument("node_options: the endpoint must not be longer than gossip.max_name_bytes");
   gossip::options made = options_.gossip;
   made.cluster = options_.cluster;
-  made.endpoint = options_.advertise;
-  made.seeds = options_.seeds;
+  made.endpoint = endpoint();
+  made.seeds.clear();  // `seeds_` passes them on
   if (disk_) made.storage = disk_;
   if (keys_) made.make_id = [this](std::uint64_t random) { return keys_->new_replica(random); };
   return made;
@@ -171,9 +173,9 @@ node_stats runner::stats() {
 }
 
 void runner::add_peer(const std::string& endpoint) {
-  const std::string text = parse_endpoint(endpoint, purpose::connect, reach_of(options_)).text;
   run([&](gossip::engine& engine) {
-    if (text != engine.options().endpoint) engine.add_peer(text, steady_now());
+    seeds_.add(endpoint);
+    if (!mail_->closed()) seeds_.tick(engine, steady_now());
   });
 }
 
@@ -182,7 +184,13 @@ void runner::set_online(bool online) {
     if (online == network_.has_value()) return;
     if (!online) return go_offline(gossip::duration::zero());
     if (mail_->closed()) throw std::logic_error("hearsay::node::set_online: the node has stopped");
-    network_.emplace(options_, keys_.get(), counters_, out_->log());
+    try {
+      network_.emplace(options_, keys_.get(), counters_, out_->log());
+      seeds_.set_online(true);
+    } catch (...) {
+      go_offline(gossip::duration::zero());
+      throw;
+    }
     engine.reconnect(steady_now());
   });
 }
@@ -247,6 +255,12 @@ void runner::warn() {
         "write and join",
         options_.listen));
   }
+  if (parse_endpoint(options_.listen, purpose::bind, reach_of(options_)).any_address &&
+      options_.advertise.empty()) {
+    out_->log().write(endpoint().starts_with(undialable)
+                          ? "this machine has no address yet, so the node waits for a network"
+                          : "this node announces the endpoint " + endpoint());
+  }
   const std::size_t files = 5 * options_.max_connections + options_.gossip.max_peers + 32;
   if (open_file_limit() < files) {
     out_->log().write(
@@ -261,6 +275,7 @@ gossip::duration runner::loop() {
   bool busy = false;
   for (;;) {
     const instant now = steady_now();
+    busy |= follow_network(now);  // first, so that work for other threads finds the seeds in the engine
     // Work for other threads does not count, since most of it only reads, often for a `wait_for`.
     const mailbox::letters found = mail_->take(engine_);
     busy |= found.updates;
@@ -272,6 +287,7 @@ gossip::duration runner::loop() {
       note_versions();
     }
     busy |= receive();
+    take_news(now);
     if (engine_.next_tick() <= now) {
       const std::uint64_t changes = engine_.stats().changes;
       engine_.tick(now);
@@ -294,7 +310,8 @@ gossip::duration runner::loop() {
     const bool delivered = engine_.published() && (versions_hash_ == 0 || exchanges() > exchanges_before_ ||
                                                    engine_.peers().known() == 0);
     if (end && (delivered || now >= *end)) return *end - now;
-    const instant links_due = network_ ? network_->next_tick() : instant::max();
+    const instant links_due =
+        network_ ? std::min({network_->next_tick(), seeds_.next(), address_.next()}) : instant::max();
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
     const bool saving = disk_ ? disk_->written() > saved && !disk_->failing() : !engine_.published();
     const instant saved_soon = saving ? now + options_.gossip.flush_delay : instant::max();
@@ -304,75 +321,11 @@ gossip::duration runner::loop() {
   }
 }
 
-void runner::go_offline(gossip::duration linger) {
-  if (network_) network_->close(linger);
-  network_.reset();
-}
-
-bool runner::receive() {
-  const instant start = steady_now();
-  instant now = start;
-  std::size_t received = 0;
-  const std::uint64_t partial = engine_.stats().partial_answers;
-  while (network_ && received < frames_per_turn && now - start < receive_per_turn &&
-         network_->receive(now, [&](const inbox::message& each) { on_frame(each, now); })) {
-    ++received;
-    send(now);
-    now = steady_now();
-  }
-  if (engine_.stats().partial_answers != partial) {
-    backlog_until_ = now + backlog_time;
-    exchanges_before_ =
-        exchanges();  // `stop` must not end in the middle of a train, which the peer would drop
-  }
-  return received > 0;
-}
-
-void runner::on_frame(const inbox::message& received, instant now) {
-  const auto& [frame, from, sender, invited] = received;
-  reporter& log = out_->log();
-  if (invited) {
-    if (admission_ && admission_->enrol(frame, *invited, now)) return apply_keys(now);  // it works only once
-    ++counters_.untrusted;
-    return log.write("invited " + from,
-                     fmt::format("refused a frame from {}: an invited node can only register its key", from),
-                     now);
-  }
-  wire::fault fault = wire::fault::none;
-  try {
-    fault = engine_.receive(frame, now, sender);
-  } catch (...) {
-    // For example, memory ran out. The objects may now be ahead of the version vector, but never behind it,
-    // and the batch will be received again.
-    ++counters_.failed;
-    log.write(
-        "failed",
-        fmt::format("a frame from {} was not processed: {}", from, message_of(std::current_exception())),
-        now);
-  }
-  if (fault == wire::fault::none) return;
-  ++counters_.refused[static_cast<std::size_t>(fault)];
-  const std::string_view why = to_string(fault);
-  log.write(fmt::format("refused {} {}", why, from),
-            fmt::format("refused a frame of {} bytes from {}: {}", frame.size(), from, why), now);
-}
-
-void runner::apply_keys(instant now) {
-  if (admission_ && admission_->update(now) && network_) network_->close_untrusted();
-}
-
-bool runner::send(instant now) {
-  bool any = false;
-  for (; auto next = engine_.poll(); any = true) {
-    if (network_) network_->send(std::move(*next), now);
-  }
-  return any;
-}
-
 bool runner::publish_events(instant now) {
   const auto events = engine_.take_events();
   for (const gossip::event& each : events) {
-    if (keys_ && each.kind == gossip::event_kind::member_joined) report_shared_key(each.peer, now);
+    if (keys_ && options_.secret.empty() && each.kind == gossip::event_kind::member_joined)
+      report_shared_key(each.peer, now);
     out_->publish(each, now);
   }
   return !events.empty();
@@ -394,29 +347,6 @@ void runner::report_shared_key(replica_id member, instant now) {
                                  mine, endpoint)},
                     now);
   }
-}
-
-bool runner::sleep(instant until, std::unique_lock<std::mutex>& engine) {
-  items_.assign(1, {mail_->handle(), 0, ZMQ_POLLIN, 0});
-  if (network_) until = std::min(until, network_->add_to(items_, steady_now()));
-  until = mail_->sleep(until);
-  const auto left =
-      std::clamp<gossip::duration>(until - std::min(steady_now(), until), {}, std::chrono::hours(1));
-  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(left).count();
-  engine.unlock();
-  const int ready = zmq_poll(items_.data(), static_cast<int>(items_.size()), static_cast<long>(timeout));
-  mail_->wake_up();
-  engine.lock();
-  if (ready < 0 && zmq_errno() != EINTR) throw zmq::error_t();
-  if (ready <= 0 || !network_) return false;
-  const instant now = steady_now();
-  const bool any = network_->on_poll(items_, now);
-  for (const std::string& endpoint : network_->take_lost()) engine_.lost(endpoint, now);
-  if (const std::string refusing = network_->take_refusing(); !refusing.empty() && next_refusal_ <= now) {
-    next_refusal_ = now + std::chrono::minutes(1);
-    out_->publish({gossip::event_kind::key_refused, {}, {}, refusing + " refuses the key of this node"}, now);
-  }
-  return any;
 }
 
 std::uint64_t runner::exchanges() const {

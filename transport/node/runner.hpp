@@ -17,7 +17,9 @@
 
 #include "transport/node/admission.hpp"
 #include "transport/node/mailbox.hpp"
+#include "transport/node/own_address.hpp"
 #include "transport/node/publisher.hpp"
+#include "transport/node/seed_sources.hpp"
 #include "transport/node/shared_runs.hpp"
 #include "transport/sqlite/database.hpp"
 #include "transport/zmq/network.hpp"
@@ -36,6 +38,8 @@ class runner {
   replica& self() const noexcept { return engine_.self(); }
   replica& writer() const noexcept { return engine_.writer(); }
   const gossip::options& options() const noexcept { return engine_.options(); }
+  /// See `node::endpoint`.
+  const std::string& endpoint() const noexcept { return *endpoint_; }
   mailbox& mail() const noexcept { return *mail_; }
   publisher& out() const noexcept { return *out_; }
   /// Null without `node_options::data_dir`.
@@ -67,6 +71,8 @@ class runner {
  private:
   using instant = gossip::instant;
 
+  const node_options& bound();
+  std::function<void()> waker() const;
   gossip::options settle();
   replica_id first_id();
   bool continues() const;
@@ -76,15 +82,18 @@ class runner {
   /// Runs until the node stops. Returns how long sent frames may still linger.
   gossip::duration loop();
   void warn();
+  // These are in traffic.cpp. Those that return a `bool` return whether they did anything.
   void go_offline(gossip::duration linger);
-  // The functions that return a `bool` return whether they did anything.
+  bool follow_network(instant now);
+  void take_news(instant now);
   bool receive();
   void on_frame(const inbox::message& received, instant now);
   void apply_keys(instant now);
   bool send(instant now);
+  bool sleep(instant until, std::unique_lock<std::mutex>& engine);
+
   bool publish_events(instant now);
   void report_shared_key(replica_id member, instant now);
-  bool sleep(instant until, std::unique_lock<std::mutex>& engine);
   std::uint64_t exchanges() const;
   void note_versions();
 
@@ -95,6 +104,11 @@ class runner {
   const std::unique_ptr<security> keys_;  // null without `node_options::key`
   const std::shared_ptr<database> disk_;  // null without `node_options::data_dir`
   std::optional<network> network_;        // exists while the node is online
+  seed_sources seeds_{bound(), keys_.get(), waker()};
+  own_address address_{options_, seeds_, out_->log(), waker()};
+  std::set<std::string> endpoints_{
+      address_.endpoint()};  // all that the node has had; programs keep references
+  std::atomic<const std::string*> endpoint_{&*endpoints_.begin()};
   std::mutex engine_mutex_;  // guards the engine. The node's thread holds it except while it sleeps.
   const replica_id first_id_ = first_id();
   gossip::engine engine_;

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
-#include <set>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -33,6 +32,19 @@ void require_no_lock() {
   }
 }
 
+// The number of members that count in a majority: those that have not left, and do not only dial out. Counts
+// names, since a member that was restarted has several ids. The latest of them says whether it is a leaf.
+std::size_t voters(const membership::members& all) {
+  std::map<std::string, const membership::member*> stayed;
+  for (const auto& [who, member] : all.all()) {
+    if (member.status == membership::status::left) continue;
+    const membership::member*& latest = stayed[member.profile.name];
+    if (latest == nullptr || latest->profile.since < member.profile.since) latest = &member;
+  }
+  return static_cast<std::size_t>(
+      std::ranges::count_if(stayed, [](const auto& each) { return !each.second->is_leaf(); }));
+}
+
 }  // namespace
 
 void node::sync() const {
@@ -50,24 +62,26 @@ saved_copies node::sync(std::size_t copies, std::chrono::nanoseconds timeout) co
   saved_copies found;
   replica_id own{};
   std::uint64_t last = 0;
+  bool hopeless = false;
   const auto look = [&](gossip::engine& engine) {
     if (std::exchange(own, engine.self().id()) != engine.self().id()) {  // it can take a new one
       const gossip::instant now = transport::steady_now();
       last = engine.sealed();
       engine.seek_copies(end, now);
     }
-    std::set<std::string> stayed;  // by name, since a member that was restarted has several ids
-    for (const auto& [who, member] : engine.known_members().all()) {
-      if (member.status != membership::status::left) stayed.insert(member.profile.name);
-    }
-    const std::size_t wanted = copies == node::majority ? 1 + stayed.size() / 2 : copies;
-    found.members = 1 + engine.copies(last);
+    const bool majority_wanted = copies == node::majority;
+    const std::size_t wanted = majority_wanted ? 1 + voters(engine.known_members()) / 2 : copies;
+    const membership::member* const self = engine.known_members().find(own);
+    const bool leaf = self != nullptr && self->is_leaf();
+    found.members = (majority_wanted && leaf ? 0 : 1) + engine.copies(last, !majority_wanted);
+    hopeless =
+        leaf && wanted > membership::max_hubs + (majority_wanted ? 0 : 1);  // only its hubs acknowledge
     // A storage of the program, which `save` has not waited for, may still lack the batches.
     found.enough = found.members >= wanted && (core_->disk() != nullptr || engine.versions().at(own) >= last);
   };
   wait_for(end - transport::steady_now(), [&] {
     core_->run(look);
-    return found.enough;
+    return found.enough || hopeless;
   });
   return found;
 }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <stdexcept>
+#include <vector>
 
+#include "transport/keys/secret.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/sockets.hpp"
@@ -11,9 +14,10 @@ namespace hearsay {
 namespace transport {
 namespace {
 
-parsed_endpoint parse_option(std::string_view option, std::string_view text, purpose what, reach allowed) {
+// Calls `parse`, and names the option in what it throws.
+auto parse_option(std::string_view option, const auto& parse) {
   try {
-    return parse_endpoint(text, what, allowed);
+    return parse();
   } catch (const std::invalid_argument& error) {
     throw std::invalid_argument(fmt::format("node_options::{}: {}", option, error.what()));
   }
@@ -43,6 +47,33 @@ void unite_with_engine(node_options& o) {
   require(o.data_dir.empty() || !g.storage, "data_dir and gossip.storage are both set: choose one of them");
   require(!o.key || !g.make_id,
           "key and gossip.make_id are both set, but ids come from the key: remove make_id");
+}
+
+// All nodes with one secret have the same key pair.
+void apply_secret(node_options& o) {
+  if (o.secret.empty()) return;
+  require(!o.key && o.trusted.empty() && !o.cluster_key && !o.allow_insecure_network,
+          "node_options::secret replaces key, trusted, cluster_key and allow_insecure_network: set only the "
+          "secret");
+  const std::vector<key_pair> all = parse_option("secret", [&] { return keys_in_secret(o.secret); });
+  o.key = all.front();
+  for (const key_pair& each : all) o.trusted.insert(each.id());
+}
+
+void check_endpoints(node_options& o) {
+  const reach allowed = reach_of(o);
+  o.listen = parse_option("listen", [&] { return parse_endpoint(o.listen, purpose::bind, allowed); }).text;
+  if (!o.advertise.empty() && o.advertise != no_address) {
+    const auto where =
+        parse_option("advertise", [&] { return parse_endpoint(o.advertise, purpose::resolve, allowed); });
+    require(!where.key, "node_options::advertise must not name a key: this node has its own");
+    o.advertise = where.text;
+  }
+  for (std::string& seed : o.seeds) seed = parse_option("seeds", [&] { return check_seed(seed, o); });
+  const auto is_tcp = [](const std::string& each) { return each.starts_with("tcp:") || each == lan_seed; };
+  require(
+      o.advertise != no_address || std::ranges::all_of(o.seeds, is_tcp),
+      "node_options::advertise is none, but only tcp connections carry frames back: use seeds with tcp://");
 }
 
 void check(const node_options& o) {
@@ -75,6 +106,7 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
   options.pool.move_to(options.max_connections);
   options.farewell.move_to(options.stop_timeout);
   options.gossip = with_current_names(std::move(options.gossip));
+  apply_secret(options);
   unite_with_engine(options);
   check_library();
   check(options);
@@ -84,17 +116,7 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
           "node_options::trusted has no effect without node_options::key");
   require(!options.cluster_key || (options.key && options.trusted.empty()),
           "node_options::cluster_key needs node_options::key, and replaces node_options::trusted");
-  const reach allowed = reach_of(options);
-  const parsed_endpoint listen = parse_option("listen", options.listen, purpose::bind, allowed);
-  require(!listen.any_address || !options.advertise.empty(),
-          "listen stands for all addresses of this machine: set node_options::advertise to the one that "
-          "other nodes reach");
-  options.listen = listen.text;
-  if (!options.advertise.empty()) {
-    if (options.key) options.advertise += '/' + options.key->id().text();
-    options.advertise = parse_option("advertise", options.advertise, purpose::connect, allowed).text;
-  }
-  for (std::string& seed : options.seeds) seed = parse_option("seeds", seed, purpose::connect, allowed).text;
+  check_endpoints(options);
   // A child process has no threads that could be stopped, and must not touch the parent's sockets and disk.
   const std::shared_ptr<runner> started(new runner(std::move(options)),
                                         [here = process_mark()](runner* ended) {

@@ -47,19 +47,28 @@ duplicate::~duplicate() {
   if (descriptor_ >= 0) ::close(descriptor_);
 }
 
-std::string ends_of(int socket, std::uint16_t port) {
+udp_socket::udp_socket(int family) : descriptor_(::socket(family, SOCK_DGRAM, 0)) {
+  if (descriptor_ >= 0) ::fcntl(descriptor_, F_SETFD, FD_CLOEXEC);
+}
+
+udp_socket::~udp_socket() {
+  if (descriptor_ >= 0) ::close(descriptor_);
+}
+
+std::string ends_of(int socket, server_port port) {
   sockaddr_in6 here{}, there{};  // has room for IPv4, too, and the port at the same place
   socklen_t here_size = sizeof here, there_size = sizeof there;
   if (::getsockname(socket, reinterpret_cast<sockaddr*>(&here), &here_size) != 0 ||
       ::getpeername(socket, reinterpret_cast<sockaddr*>(&there), &there_size) != 0)
     return {};
-  if ((here.sin6_family != AF_INET && here.sin6_family != AF_INET6) || ntohs(here.sin6_port) != port)
+  if ((here.sin6_family != AF_INET && here.sin6_family != AF_INET6) ||
+      ntohs((port.remote ? there : here).sin6_port) != port.number)
     return {};
   return std::string(reinterpret_cast<const char*>(&here), here_size) +
          std::string(reinterpret_cast<const char*>(&there), there_size);
 }
 
-void shut_down(int socket, std::uint16_t port, const std::string& ends) {
+void shut_down(int socket, server_port port, const std::string& ends) {
   const duplicate same(socket);
   if (ends_of(same.get(), port) == ends) ::shutdown(same.get(), SHUT_RDWR);
 }

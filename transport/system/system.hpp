@@ -34,11 +34,31 @@ class duplicate {
   int descriptor_;
 };
 
+/// Owns a new UDP socket.
+class udp_socket {
+ public:
+  explicit udp_socket(int family);
+  udp_socket(const udp_socket&) = delete;
+  udp_socket& operator=(const udp_socket&) = delete;
+  ~udp_socket();
+
+  /// The descriptor, or -1 if the system has refused the socket.
+  int get() const { return descriptor_; }
+
+ private:
+  int descriptor_;
+};
+
+/// The port at which a TCP connection was accepted.
+struct server_port {
+  std::uint16_t number = 0;
+  bool remote = false;  ///< true if this machine has dialled
+};
 /// The addresses of both ends of a TCP connection, as raw bytes. Empty if the socket is anything else, or
-/// this end does not have the port `port`.
-std::string ends_of(int socket, std::uint16_t port);
+/// was not accepted at `port`.
+std::string ends_of(int socket, server_port port);
 /// Ends the TCP connection of a socket that belongs to libzmq, if it still has these ends.
-void shut_down(int socket, std::uint16_t port, const std::string& ends);
+void shut_down(int socket, server_port port, const std::string& ends);
 /// Bytes since a TCP socket was opened. 0 if the system does not tell.
 struct traffic {
   std::uint64_t received = 0;

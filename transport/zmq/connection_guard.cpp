@@ -27,17 +27,33 @@ std::uint64_t most_bytes(const node_options& options) {
 
 }  // namespace
 
-connection_guard::connection_guard(const node_options& options)
+connection_guard::connection_guard(const node_options& options, std::size_t most_connections)
     : encrypted_(options.key.has_value()),
-      most_connections_(std::min(options.max_incoming, open_file_limit() / 2)),
+      most_connections_(most_connections),
       most_bytes_(most_bytes(options)) {}
 
-void connection_guard::opened(int socket) {
+std::uint64_t connection_guard::opened(int socket, server_port port) {
   const duplicate same(socket);
-  std::string ends = ends_of(same.get(), port_);
-  if (ends.empty()) return;  // closed already, or not a tcp connection
+  std::string ends = ends_of(same.get(), port);
+  ++opened_;
+  if (ends.empty()) return opened_;  // closed already, or not a tcp connection
   activity_.add(same.get(), socket);
-  connections_.insert_or_assign(socket, connection{.ends = std::move(ends), .number = ++opened_});
+  connections_.insert_or_assign(socket, connection{.port = port, .ends = std::move(ends), .number = opened_});
+  return opened_;
+}
+
+void connection_guard::closed(int socket, std::uint64_t number) {
+  const auto found = connections_.find(socket);
+  if (found != connections_.end() && (number == 0 || found->second.number == number))
+    connections_.erase(found);
+}
+
+gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items, instant now) const {
+  if (connections_.empty()) return instant::max();
+  if (next_ > now) return next_;
+  // Readable while a connection has bytes that libzmq has not read yet.
+  if (activity_.get() >= 0) items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
+  return instant::max();
 }
 
 void connection_guard::delivered(int socket, const std::string& owner) {
@@ -74,7 +90,7 @@ void connection_guard::measure(int socket, connection& each) const {
   const traffic total = traffic_of(socket);
   each.bytes = total.received;
   if (std::exchange(each.delivered, false)) each.before = each.bytes;
-  each.ready = !encrypted_ || total.acknowledged > sent_before_ready;
+  each.ready = each.port.remote ? !each.owner.empty() : !encrypted_ || total.acknowledged > sent_before_ready;
 }
 
 std::pair<std::string, std::uint64_t> connection_guard::worst(const cost_function& cost) const {
@@ -96,7 +112,7 @@ void connection_guard::close_oldest(const std::string& owner, const cost_functio
   for (const auto& [number, socket] : sockets) {
     const auto found = connections_.find(socket);
     const std::uint64_t saved = cost(found->second);
-    shut_down(socket, port_, found->second.ends);
+    shut_down(socket, found->second.port, found->second.ends);
     connections_.erase(found);
     if (saved >= excess) return;
     excess -= saved;
@@ -110,7 +126,7 @@ void connection_guard::keep(const std::function<bool(const std::string& owner)>&
 void connection_guard::close_if(const std::function<bool(const connection&)>& holds) {
   std::erase_if(connections_, [&](const auto& each) {
     if (!holds(each.second)) return false;
-    shut_down(each.first, port_, each.second.ends);
+    shut_down(each.first, each.second.port, each.second.ends);
     return true;
   });
 }

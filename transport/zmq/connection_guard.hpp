@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <zmq.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/node/options.hpp>
@@ -15,7 +18,7 @@
 
 namespace hearsay::transport {
 
-/// Closes incoming tcp connections that take too much of this node.
+/// Closes tcp connections that take too much of this node. The inbox has one guard, and the links another.
 ///
 /// libzmq limits neither the number of connections nor the size of a message that has many parts or is not
 /// complete yet. The guard counts what the system has received on each connection since its last complete
@@ -27,30 +30,29 @@ class connection_guard {
  public:
   using instant = gossip::instant;
 
-  explicit connection_guard(const node_options& options);
+  /// Allows `most_connections` at a time.
+  connection_guard(const node_options& options, std::size_t most_connections);
 
-  /// Sets the port on which connections arrive.
-  void listen_on(std::uint16_t port) { port_ = port; }
   /// Takes over a new connection. `socket` is the descriptor that belongs to libzmq. If libzmq has closed it
   /// already, the program may use the number for a connection of its own, which the guard does not touch.
-  void opened(int socket);
-  void closed(int socket) { connections_.erase(socket); }
-  /// Reports a complete message.
+  /// Returns a number for `closed`.
+  std::uint64_t opened(int socket, server_port port);
+  /// Forgets a connection. With a `number`, only if no later connection has got its descriptor.
+  void closed(int socket, std::uint64_t number = 0);
+  /// Reports a complete message, or the end of the handshake of a connection that this node has dialled.
   void delivered(int socket, const std::string& owner);
 
-  /// Readable while a connection has bytes that libzmq has not read yet; -1 if there is nothing to watch.
-  int handle() const { return activity_.get(); }
+  /// Adds what `zmq_poll` has to watch. Returns when it has to end at the latest.
+  instant add_to(std::vector<zmq_pollitem_t>& items, instant now) const;
   /// Closes connections if there are too many, if those of one owner have too many bytes, or if a handshake
-  /// does. Returns how many were closed. Has to be called now and then, and after `next` if `handle` is
-  /// readable.
+  /// does. Returns how many were closed. Has to be called after each `zmq_poll` that has found something.
   std::size_t check(instant now);
-  /// When `check` will look at the connections again.
-  instant next() const { return next_; }
   /// Closes the connections without an owner, and those whose owner does not match.
   void keep(const std::function<bool(const std::string& owner)>& matches);
 
  private:
   struct connection {
+    server_port port;
     std::string ends{}, owner{};
     std::uint64_t number = 0;  // grows from connection to connection
     std::uint64_t bytes = 0;   // received when last measured
@@ -72,7 +74,6 @@ class connection_guard {
   const bool encrypted_;
   const std::uint64_t most_connections_;
   const std::uint64_t most_bytes_;
-  std::uint16_t port_ = 0;
   socket_activity activity_;
   std::unordered_map<int, connection> connections_;
   std::uint64_t opened_ = 0;

@@ -52,6 +52,19 @@ host read_host(std::string_view text) {
   return {fmt::format("[{}]", shortest.data()), true, all_zero(15) && address[15] == 1, all_zero(16)};
 }
 
+// Docker allows underscores, too. A name that ends in a number would be an abbreviated address, as 127.1 is.
+bool is_host_name(std::string_view text) {
+  if (text.ends_with('.')) text.remove_suffix(1);
+  const auto allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '_' || c == '.';
+  };
+  const std::string_view last = text.substr(text.rfind('.') + 1);
+  return text.size() <= 253 && std::ranges::all_of(text, allowed) && !text.starts_with('.') &&
+         text.find("..") == std::string_view::npos &&
+         last.find_first_not_of("0123456789") != std::string_view::npos;
+}
+
 parsed_endpoint parse_tcp(std::string_view text, std::string_view rest, purpose what, reach allowed) {
   std::optional<public_key> key;
   if (const std::size_t slash = rest.find('/'); slash != std::string_view::npos) {
@@ -69,18 +82,23 @@ parsed_endpoint parse_tcp(std::string_view text, std::string_view rest, purpose 
   }
   const std::size_t colon = rest.rfind(':');
   if (colon == std::string_view::npos) refuse(text, "has no port: it should look like tcp://127.0.0.1:7400");
-  const host where = read_host(rest.substr(0, colon));
+  host where = read_host(rest.substr(0, colon));
+  const bool named = what == purpose::resolve && where.text.empty() && is_host_name(rest.substr(0, colon));
+  if (named) where.text = rest.substr(0, colon);
   if (allowed == reach::machine && !where.loopback) {
     refuse(text,
-           "is not on the loopback interface, so this node needs a key: set node_options::key. On a network "
-           "where "
-           "everyone may read and join, set node_options::allow_insecure_network instead");
+           "is not on the loopback interface, so this node needs a key: set node_options::key or "
+           "node_options::secret. On a network where everyone may read and join, set "
+           "node_options::allow_insecure_network instead");
   }
   if (where.text.empty()) {
-    refuse(text,
-           "has no numeric address: it should look like tcp://192.0.2.1:7400 or tcp://[2001:db8::1]:7400");
+    refuse(
+        text,
+        fmt::format(
+            "has no numeric address{}: it should look like tcp://192.0.2.1:7400 or tcp://[2001:db8::1]:7400",
+            what == purpose::resolve ? ", and no host name" : ""));
   }
-  if (where.any_address && what == purpose::connect)
+  if (where.any_address && what != purpose::bind)
     refuse(text, "names no machine to connect to: use the address of one");
   const std::string_view port = rest.substr(colon + 1);
   std::uint32_t number = 0;
@@ -90,18 +108,28 @@ parsed_endpoint parse_tcp(std::string_view text, std::string_view rest, purpose 
       refuse(text, "has an invalid port: use a number from 1 to 65535");
     }
   }
-  if (number == 0 && what == purpose::connect)
+  if (number == 0 && what != purpose::bind)
     refuse(text, "names no port to connect to: use a number from 1 to 65535");
-  const std::string address =
-      fmt::format("tcp://{}:{}", where.text, number == 0 ? "*" : fmt::to_string(number));
-  return {.text = key ? address + '/' + key->text() : address,
-          .address = address,
+  const auto port_number = static_cast<std::uint16_t>(number);
+  return {.text = tcp_endpoint(where.text, port_number, key),
+          .address = tcp_endpoint(where.text, port_number, {}),
           .key = key,
           .ipv6 = where.ipv6,
-          .any_address = where.any_address};
+          .any_address = where.any_address,
+          .host = where.text,
+          .port = port_number,
+          .named = named,
+          .loopback = where.loopback};
 }
 
 }  // namespace
+
+std::string tcp_endpoint(std::string_view host, std::uint16_t port, const std::optional<public_key>& key) {
+  return fmt::format("tcp://{}:{}{}", host, port == 0 ? "*" : fmt::to_string(port),
+                     key ? '/' + key->text() : "");
+}
+
+bool is_loopback(std::string_view address) { return read_host(address).loopback; }
 
 reach reach_of(const node_options& options) {
   if (options.key) return reach::encrypted;
@@ -110,6 +138,9 @@ reach reach_of(const node_options& options) {
 
 parsed_endpoint parse_endpoint(std::string_view text, purpose what, reach allowed) {
   if (const auto rest = after("tcp://", text)) return parse_tcp(text, *rest, what, allowed);
+  if (text.starts_with(undialable)) refuse(text, "belongs to a node that only dials out: use another node");
+  if (allowed != reach::machine && text.find("://") == std::string_view::npos)
+    refuse(text, "has an unknown form: it should look like tcp://HOST:7400");
   if (allowed == reach::encrypted) refuse(text, "cannot be encrypted: a node with a key uses tcp only");
   if (std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 127; })) {
     refuse(text, "contains control characters");

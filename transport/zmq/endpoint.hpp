@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +19,10 @@ struct parsed_endpoint {
   kind scheme = kind::tcp;
   bool ipv6 = false;
   bool any_address = false;  ///< all addresses of this machine; valid for `purpose::bind` only
+  std::string host{};        ///< of a tcp endpoint: an address, or with `purpose::resolve` a name
+  std::uint16_t port = 0;    ///< 0 stands for any
+  bool named = false;        ///< whether `host` is a name
+  bool loopback = false;
 
   /// The address after the scheme.
   std::string rest() const { return address.substr(address.find("://") + 3); }
@@ -26,6 +31,7 @@ struct parsed_endpoint {
 enum class purpose {
   bind,     ///< the port may be `*`
   connect,  ///< the port has to be a number
+  resolve,  ///< the same, but the host may be a name, and the key may be missing
 };
 
 /// Which endpoints a node can use.
@@ -40,6 +46,15 @@ reach reach_of(const node_options& options);
 
 /// The prefix of the inproc names that the transport itself uses.
 inline constexpr std::string_view reserved_name = "hearsay-internal-";
+
+/// The prefix of an endpoint that nobody can dial. A random number and the key follow, without a slash:
+/// agents of version 0.2 save each endpoint that ends in `/KEY` as a seed, and cannot start with this one.
+inline constexpr std::string_view undialable = "out:";
+
+/// The canonical text of a tcp endpoint.
+std::string tcp_endpoint(std::string_view host, std::uint16_t port, const std::optional<public_key>& key);
+/// Whether this is a numeric address of the loopback interface.
+bool is_loopback(std::string_view address);
 
 /// Parses an endpoint. Throws `std::invalid_argument` if it cannot be used for `what`, or exceeds `allowed`.
 /// The message says what is wrong and what to do.

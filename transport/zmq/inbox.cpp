@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cerrno>
 #include <new>
 #include <stdexcept>
 
@@ -23,14 +25,19 @@ std::string property_of(zmq::message_t& part, const char* name) {
 
 std::string address_of(zmq::message_t& part) {
   const std::string address = property_of(part, "Peer-Address");
-  return address.empty() ? "this process" : address;  // inproc has no addresses
+  if (address.empty()) return "this process";   // inproc has no addresses
+  constexpr std::string_view ipv4 = "::ffff:";  // as a socket for both families shows it
+  return address.starts_with(ipv4) ? address.substr(ipv4.size()) : address;
 }
 
 }  // namespace
 
 inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_options& options,
              const security* keys)
-    : keys_(keys), socket_(make_socket(context, role::inbox, options, where.ipv6)), guard_(options) {
+    : keys_(keys),
+      one_key_(!options.secret.empty()),
+      socket_(make_socket(context, role::inbox, options, where.ipv6)),
+      guard_(options, std::min(options.max_incoming, open_file_limit() / 2)) {
   const bool is_ipc = where.scheme == parsed_endpoint::kind::ipc;
   // libzmq would take the path from a process that still listens there.
   if (is_ipc && ipc_in_use(where.rest())) {
@@ -51,7 +58,7 @@ inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_o
   if (where.scheme != parsed_endpoint::kind::inproc)
     noted_[detail::unknown_socket] = detail::note_socket(detail::unknown_socket);
   if (where.scheme == parsed_endpoint::kind::tcp)
-    guard_.listen_on(static_cast<std::uint16_t>(std::stoul(endpoint_.substr(endpoint_.rfind(':') + 1))));
+    port_ = static_cast<std::uint16_t>(std::stoul(endpoint_.substr(endpoint_.rfind(':') + 1)));
   if (is_ipc) {
     file_.~ipc_file();
     new (&file_) ipc_file(where.rest());
@@ -59,27 +66,33 @@ inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_o
 }
 
 inbox::~inbox() {
-  // Unbinding frees an inproc name. A port becomes free when the context has ended.
-  zmq_unbind(socket_.handle(), endpoint_.c_str());
+  // Unbinding frees an inproc name. It would also discard the frames that wait in tcp connections, and a port
+  // becomes free only when the context has ended.
+  if (port_ == 0) zmq_unbind(socket_.handle(), endpoint_.c_str());
 }
 
 bool inbox::receive(transport_counters& counters, reporter& log, gossip::instant now,
                     const std::function<void(const message&)>& take) {
   zmq::message_t part;
   if (!socket_.recv(part, zmq::recv_flags::dontwait)) return false;
-  const std::string routing_id = part.to_string();  // the first part; matters only with keys
+  const std::string routing_id = part.to_string();  // the first part
   std::string user_id;
+  int connection = -1;
   std::size_t payloads = 0;
   while (part.more()) {
     if (!socket_.recv(part, zmq::recv_flags::dontwait)) break;  // cannot happen: messages arrive whole
     if (++payloads == 1) {
-      const int connection = zmq_msg_get(part.handle(), ZMQ_SRCFD);
+      connection = zmq_msg_get(part.handle(), ZMQ_SRCFD);
       user_id = keys_ ? property_of(part, "User-Id") : std::to_string(connection);
-      guard_.delivered(connection, user_id);
+      // One budget for each key would be one for the whole cluster if all nodes have the same.
+      guard_.delivered(
+          connection,
+          one_key_ ? fmt::format("{} {}", user_id, security::salt_in(routing_id).value_or(0)) : user_id);
     }
     counters.bytes_received += part.size();
     if (payloads == 1 && !part.more()) {
-      message received{{part.data<std::byte>(), part.size()}, address_of(part), {}, {}};
+      message received{
+          {part.data<std::byte>(), part.size()}, address_of(part), {}, {}, routing_id, connection};
       if (keys_) {
         received.sender = keys_->sender(routing_id, user_id);
         if (!received.sender) received.invited = keys_->invited(user_id);
@@ -101,6 +114,19 @@ bool inbox::receive(transport_counters& counters, reporter& log, gossip::instant
   return true;
 }
 
+inbox::outcome inbox::send(const std::string& routing_id, const bytes& frame) {
+  const auto addressed = [&] {
+    return zmq_send(socket_.handle(), routing_id.data(), routing_id.size(), ZMQ_SNDMORE | ZMQ_DONTWAIT) >= 0;
+  };
+  if (!addressed()) {
+    if (zmq_errno() == EHOSTUNREACH) return outcome::closed;
+    // `send` notices only now and then that a queue has room again. Asking for the events always does.
+    if ((socket_.get(zmq::sockopt::events) & ZMQ_POLLOUT) == 0 || !addressed()) return outcome::full;
+  }
+  socket_.send(zmq::buffer(frame), zmq::send_flags::dontwait);  // the rest of a message always has room
+  return outcome::sent;
+}
+
 void inbox::on_events(transport_counters& counters, reporter& log, gossip::instant now) {
   if (const std::size_t refused = doorman_ ? doorman_->answer() : 0; refused != 0) {
     counters.untrusted += refused;
@@ -115,12 +141,13 @@ void inbox::on_events(transport_counters& counters, reporter& log, gossip::insta
       case ZMQ_EVENT_ACCEPTED:
         noted_[event->value] = detail::note_socket(event->value);
         ++counters.accepted;
-        guard_.opened(event->value);
+        guard_.opened(event->value, {port_});
         break;
       case ZMQ_EVENT_DISCONNECTED:
         noted_.erase(event->value);
         ++counters.closed;
         guard_.closed(event->value);
+        closed_.push_back(event->value);
         break;
       default:
         ++counters.handshakes_failed;
@@ -136,7 +163,7 @@ void inbox::on_events(transport_counters& counters, reporter& log, gossip::insta
 }
 
 void inbox::close_untrusted() {
-  guard_.keep([&](const std::string& user_id) { return keys_->admits(user_id); });
+  guard_.keep([&](const std::string& owner) { return keys_->admits(owner.substr(0, owner.find(' '))); });
 }
 
 }  // namespace hearsay::transport

@@ -8,6 +8,8 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <hearsay/gossip/engine.hpp>
 #include <hearsay/node/stats.hpp>
@@ -21,7 +23,7 @@
 
 namespace hearsay::transport {
 
-/// The bound ROUTER socket on which a node receives. It never sends.
+/// The bound ROUTER socket, which has the connections that other nodes have made.
 class inbox {
  public:
   /// Binds the socket. With `keys`, only trusted nodes can connect. Throws `std::runtime_error` if it fails.
@@ -40,11 +42,24 @@ class inbox {
     std::string from;                             ///< the address of the peer
     std::optional<gossip::verified_peer> sender;  ///< empty without keys
     std::optional<public_key> invited;            ///< instead of the sender, if the peer is not a node yet
+    std::string routing_id{};                     ///< identifies the connection
+    int socket = -1;                              ///< its descriptor
+    gossip::arrival how = gossip::arrival::accepted;  ///< set by `network`
   };
   /// Receives the next message. Calls `take` if it has one part and comes from a trusted or invited node.
   /// Returns false if there is no message.
   bool receive(transport_counters& counters, reporter& log, gossip::instant now,
                const std::function<void(const message&)>& take);
+  enum class outcome { sent, full, closed };
+  /// Sends a frame on a connection. Never waits. Its peer must read it: a DEALER that does not misses the end
+  /// of the connection.
+  outcome send(const std::string& routing_id, const bytes& frame);
+  /// Whether a connection with this descriptor was open at the last `on_events`.
+  bool is_open(int socket) const { return socket >= 0 && noted_.contains(socket); }
+  /// The descriptors of the connections that have ended since the last call.
+  std::vector<int> take_closed() { return std::exchange(closed_, {}); }
+  /// Lets frames that wait be sent for this time after the destruction, while the context exists.
+  void set_linger(int milliseconds) { socket_.set(zmq::sockopt::linger, milliseconds); }
   /// Decides on nodes that want to connect, counts the events of the incoming connections, and logs failures.
   void on_events(transport_counters& counters, reporter& log, gossip::instant now);
   /// Closes the connections whose keys may not connect any more.
@@ -58,12 +73,15 @@ class inbox {
 
  private:
   const security* const keys_;
+  const bool one_key_;  // all nodes have the same key
   std::optional<doorman> doorman_;
   ipc_file file_;  // destroyed after the socket has stopped listening
   zmq::socket_t socket_;
   std::optional<socket_monitor> monitor_;
   connection_guard guard_;
   std::string endpoint_;
+  std::uint16_t port_ = 0;  // 0 unless it is a tcp endpoint
+  std::vector<int> closed_;
   std::shared_ptr<void> only_here_;             // no child process keeps the sockets
   std::map<int, std::shared_ptr<void>> noted_;  // their descriptors, for a fork
 };

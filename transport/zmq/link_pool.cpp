@@ -19,14 +19,6 @@ constexpr gossip::duration max_unused = std::chrono::minutes(10);  // idle nodes
 }  // namespace
 
 void link_pool::send(const std::string& endpoint, bytes frame, instant now, bool answer) {
-  if (frame.size() > options_.gossip.wire.frame_bytes) {
-    ++counters_.dropped_oversized;
-    log_.write("oversized",
-               fmt::format("a frame of {} bytes is not sent: the limit gossip.wire.frame_bytes is {}",
-                           frame.size(), options_.gossip.wire.frame_bytes),
-               now);
-    return;
-  }
   link* const to = find(endpoint, now);
   if (!to) return;
   to->used = now;
@@ -37,6 +29,39 @@ void link_pool::send(const std::string& endpoint, bytes frame, instant now, bool
   if (to->next_frame) ++counters_.dropped_waiting;
   to->next_frame = std::move(frame);
   if (to->stage == link::state::waiting && (answer || to->due <= now)) dial(*to, now);
+}
+
+void link_pool::open(const std::string& endpoint, instant now) {
+  link* const to = find(endpoint, now);
+  if (!to || to->stage != link::state::waiting) return;
+  to->used = now;
+  dial(*to, now);
+}
+
+void link_pool::reject(const std::string& endpoint, instant now) {
+  const auto found = links_.find(endpoint);
+  if (found != links_.end() && found->second.connection) fail(found->second, now);
+}
+
+tie* link_pool::tie_of(const std::string& endpoint) {
+  const auto found = links_.find(endpoint);
+  if (found == links_.end()) return nullptr;
+  std::optional<monitored_socket>& connection = found->second.connection;
+  return connection && connection->far ? &*connection->far : nullptr;
+}
+
+const std::string* link_pool::alias_of(const std::string& endpoint) const {
+  for (const auto& [dialled, each] : links_) {
+    const auto& connection = each.connection;
+    if (connection && connection->far && connection->far->peer.endpoint == endpoint && dialled != endpoint)
+      return &dialled;
+  }
+  return nullptr;
+}
+
+bool link_pool::active(const std::string& endpoint) const {
+  const auto found = links_.find(endpoint);
+  return found != links_.end() && found->second.connection;
 }
 
 link_pool::link* link_pool::find(const std::string& endpoint, instant now) {
@@ -63,6 +88,7 @@ link_pool::link* link_pool::find(const std::string& endpoint, instant now) {
 
 void link_pool::dial(link& to, instant now) {
   ++counters_.dials;
+  to.since = now;
   try {
     zmq::socket_t socket = make_socket(context_, role::link, options_, to.where.ipv6);
     if (keys_) keys_->secure_link(socket, *to.where.key);
@@ -79,11 +105,13 @@ void link_pool::dial(link& to, instant now) {
     fail(to, now);
     return;
   }
-  if (const int file = to.connection->file; activity_.add(file, file)) {
-    to.connection->watched = std::shared_ptr<void>(this, [this, file](void*) { activity_.remove(file); });
-  } else {
-    all_watched_ = false;
-  }
+  const int events = to.connection->file, data = to.connection->data_file;
+  all_watched_ = activity_.add(events, events) && activity_.add(data, data) && all_watched_;
+  to.connection->watched = std::shared_ptr<void>(this, [this, events, data](void*) {
+    activity_.remove(events);
+    activity_.remove(data);
+  });
+  expect_frames(to);  // the file reports nothing before a first attempt to read
   to.stage = link::state::dialling;
   // The monitor normally reports the outcome earlier. This time limit is for the case that it does not.
   to.due = now + options_.connect_timeout + options_.handshake_timeout + std::chrono::seconds(1);
@@ -93,14 +121,18 @@ void link_pool::dial(link& to, instant now) {
 
 void link_pool::connected(link& to, instant now) {
   to.stage = link::state::up;
-  to.up_since = now;
+  to.since = now;
   to.full_since.reset();
   ++counters_.connects;
+  outcomes_[to.where.text].clear();
+  guard_.delivered(to.connection->descriptor, to.where.text);
+  if (to.where.scheme == parsed_endpoint::kind::tcp && !greeting_.empty()) push(to, greeting_, now);
   if (const auto frame = std::exchange(to.next_frame, std::nullopt)) push(to, *frame, now);
 }
 
 void link_pool::push(link& to, const bytes& frame, instant now) {
   to.due = now + max_unused;
+  expect_frames(to);  // sending can consume the signal of the file
   zmq::socket_t& socket = to.connection->socket;
   const auto sent = [&] { return socket.send(zmq::buffer(frame), zmq::send_flags::dontwait).has_value(); };
   // `send` notices changes of the connection only now and then. Asking for the events always does, so try
@@ -120,10 +152,28 @@ void link_pool::push(link& to, const bytes& frame, instant now) {
   }
 }
 
+// libzmq does not tell the error of the system, but how far the attempt has come says most of it.
+std::string link_pool::failure_of(const link& to, instant now) const {
+  if (!to.connection) return "this process cannot open a socket. Check its limit of open files";
+  if (to.connection->descriptor >= 0) {
+    return keys_ ? "it accepts the connection, but the handshake fails. Check that a node listens there, and "
+                   "has "
+                   "the same secret, or the key in the endpoint"
+                 : "it accepts the connection, but the handshake fails. Check that a node listens there, and "
+                   "has no key";
+  }
+  if (now - to.since >= options_.connect_timeout * 3 / 4)
+    return "the connection times out. Check the address, and that firewalls and routers let its TCP port "
+           "pass";
+  return "the connection is refused, or there is no route. Check that a node listens at this address and "
+         "port";
+}
+
 void link_pool::fail(link& to, instant now) {
   const bool was_up = to.stage == link::state::up;
+  if (!was_up) outcomes_[to.where.text] = failure_of(to, now);
   ++(was_up ? counters_.disconnects : counters_.dial_failures);
-  if (was_up && now - to.up_since >= options_.backoff_max) to.failures = 0;
+  if (was_up && now - to.since >= options_.backoff_max) to.failures = 0;
   to.connection.reset();
   to.stage = link::state::waiting;
   gossip::duration pause = options_.backoff_min;
@@ -133,38 +183,108 @@ void link_pool::fail(link& to, instant now) {
   ++to.failures;
 }
 
-void link_pool::add_to(std::vector<zmq_pollitem_t>& items) {
-  first_item_ = items.size();
-  if (std::ranges::none_of(links_, [](const auto& each) { return each.second.connection.has_value(); }))
-    return;
-  if (all_watched_) return items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
-  for (const auto& [endpoint, each] : links_) {
-    if (each.connection) items.push_back({nullptr, each.connection->file, ZMQ_POLLIN, 0});
+void link_pool::expect_frames(link& from) {
+  if (!std::exchange(from.connection->listed, true)) readable_.push_back(from.where.text);
+}
+
+// Leaves the first link with a frame at the front of the list. Ends the broken ones that have none left.
+link_pool::link* link_pool::next_readable(instant now) {
+  for (; !readable_.empty(); readable_.pop_front()) {
+    const auto found = links_.find(readable_.front());
+    if (found == links_.end() || !found->second.connection) continue;
+    link& from = found->second;
+    if ((from.connection->socket.get(zmq::sockopt::events) & ZMQ_POLLIN) != 0) return &from;
+    from.connection->listed = false;
+    if (!from.connection->broken) continue;
+    lost_.push_back(from.where.text);
+    if (const auto& far = from.connection->far; far && far->peer.endpoint != from.where.text)
+      lost_.push_back(far->peer.endpoint);
+    fail(from, now);
   }
+  return nullptr;
+}
+
+bool link_pool::receive(instant now, const receiver& take) {
+  link* const from = next_readable(now);
+  if (!from) return false;
+  readable_.push_back(std::move(readable_.front()));  // the links take turns
+  readable_.pop_front();
+  zmq::socket_t& socket = from->connection->socket;
+  zmq::message_t part;
+  std::size_t parts = 0;
+  while ((parts == 0 || part.more()) && socket.recv(part, zmq::recv_flags::dontwait)) {
+    ++parts;
+    counters_.bytes_received += part.size();
+  }
+  guard_.delivered(from->connection->descriptor, from->where.text);
+  if (parts == 1) {
+    take(from->where, from->connection->far, {part.data<std::byte>(), part.size()});
+  } else if (parts > 1) {
+    ++counters_.multipart;
+    log_.write("multipart " + from->where.text,
+               fmt::format("dropped a message of {} parts from {}", parts, from->where.address), now);
+  }
+  return true;
+}
+
+link_pool::instant link_pool::add_to(std::vector<zmq_pollitem_t>& items, instant now) {
+  const bool work_left = next_readable(now) != nullptr || !lost_.empty();
+  first_item_ = items.size();
+  for (const auto& [endpoint, each] : links_) {
+    if (!each.connection) continue;
+    if (all_watched_) {
+      items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
+      break;
+    }
+    for (const int file : {each.connection->file, each.connection->data_file})
+      items.push_back({nullptr, file, ZMQ_POLLIN, 0});
+  }
+  last_item_ = items.size();
+  const instant until = guard_.add_to(items, now);
+  return work_left ? now : until;
 }
 
 void link_pool::on_poll(const std::vector<zmq_pollitem_t>& items, instant now) {
   std::vector<int> ready;
-  for (const zmq_pollitem_t& each : std::span(items).subspan(first_item_)) {
+  for (const zmq_pollitem_t& each : std::span(items).subspan(first_item_, last_item_ - first_item_)) {
     if (each.revents != 0) ready.push_back(each.fd);
   }
-  if (ready.empty()) return;
-  if (all_watched_) ready = activity_.busy();
-  for (auto& [endpoint, each] : links_) {
-    if (!each.connection || std::ranges::find(ready, each.connection->file) == ready.end()) continue;
-    while (each.connection) {
+  if (all_watched_ && !ready.empty()) ready = activity_.busy();
+  const auto is_ready = [&](int file) { return std::ranges::find(ready, file) != ready.end(); };
+  for (auto at = links_.begin(); at != links_.end() && !ready.empty(); ++at) {
+    link& each = at->second;
+    if (each.connection && is_ready(each.connection->data_file)) expect_frames(each);
+    while (each.connection && is_ready(each.connection->file)) {
       const auto event = each.connection->monitor.next();
       if (!event) break;
-      if (event->what == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
-        connected(each, now);
-      } else if (event->what == ZMQ_EVENT_CONNECTED && !connected_to_itself(event->value)) {
-        each.connection->noted = detail::note_socket(event->value);
-      } else {
-        if (each.stage == link::state::up) lost_.push_back(endpoint);
-        if (event->what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) refusing_ = endpoint;
-        fail(each, now);
-      }
+      on_event(each, *event, now);
     }
+  }
+  if (const std::size_t greedy = guard_.check(now); greedy != 0) {
+    counters_.greedy += greedy;
+    log_.write("greedy link", "closed an outgoing connection: its peer sends messages without an end", now);
+  }
+}
+
+void link_pool::on_event(link& to, socket_monitor::event event, instant now) {
+  monitored_socket& connection = *to.connection;
+  if (event.what == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
+    connected(to, now);
+  } else if (event.what == ZMQ_EVENT_CONNECTED && !connected_to_itself(event.value)) {
+    connection.descriptor = event.value;
+    connection.noted = detail::note_socket(event.value);
+    const std::uint64_t number = guard_.opened(event.value, {to.where.port, true});
+    connection.guarded =
+        std::shared_ptr<void>(this, [this, event, number](void*) { guard_.closed(event.value, number); });
+  } else if (to.stage == link::state::up) {
+    connection.broken = true;  // the last frames of a peer that stops may still wait
+    expect_frames(to);
+  } else {
+    fail(to, now);
+    if (event.what != ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) return;
+    refusing_ = to.where.text;
+    outcomes_[refusing_] =
+        "it refuses the key of this node. Check that it trusts this key, or has this secret";
   }
 }
 
@@ -193,12 +313,12 @@ void link_pool::close_untrusted() {
   std::erase_if(links_, [&](const auto& each) { return !keys_->trusts(*each.second.where.key); });
 }
 
-void link_pool::close(gossip::duration linger) {
-  const auto most = std::chrono::ceil<std::chrono::milliseconds>(std::max(linger, gossip::duration{0}));
+void link_pool::close(int linger) {
   for (auto& [endpoint, each] : links_) {
-    if (each.connection) each.connection->socket.set(zmq::sockopt::linger, static_cast<int>(most.count()));
+    if (each.connection) each.connection->socket.set(zmq::sockopt::linger, linger);
   }
   links_.clear();
+  readable_.clear();
 }
 
 }  // namespace hearsay::transport

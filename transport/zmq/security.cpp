@@ -60,7 +60,8 @@ void set_secret(zmq::socket_t& socket, const key_pair& own) {
 security::security(const key_pair& own, std::set<public_key> trusted) : own_(own) {
   if (zmq_has("curve") == 0) {
     throw std::runtime_error(
-        "the installed libzmq cannot encrypt connections, which a node with a key needs: it was built without "
+        "the installed libzmq cannot encrypt connections, which a node with a key needs: it was built "
+        "without "
         "CURVE. Install one that has it, such as Debian's libzmq5, or build it with -DENABLE_CURVE=ON");
   }
   init_sodium();
@@ -85,7 +86,8 @@ bool security::set_trusted(std::set<public_key> trusted, const std::set<public_k
     for (const public_key& each : keys) {
       const std::string text = each.text();
       const auto known = trusted_.find(text);  // computing the CURVE key takes long
-      made.emplace(text, known != trusted_.end() ? known->second : entry{each, curve_id(each)});
+      made.emplace(text,
+                   known != trusted_.end() ? known->second : entry{each, curve_id(each), fingerprint(each)});
     }
     return made;
   };
@@ -115,9 +117,28 @@ std::uint64_t security::salt() const {
 
 std::optional<gossip::verified_peer> security::sender(std::string_view routing_id,
                                                       std::string_view user_id) const {
+  const auto salt = salt_in(routing_id);
+  return salt ? sender(user_id, *salt) : std::nullopt;
+}
+
+std::optional<std::uint64_t> security::salt_in(std::string_view routing_id) {
   if (routing_id.size() != routing_size || routing_id.front() != first_byte) return std::nullopt;
   std::uint64_t salt = 0;
   std::memcpy(&salt, routing_id.data() + 1, sizeof salt);
+  return salt;
+}
+
+std::uint64_t security::fingerprint(const public_key& key) { return id_of(key, 0).value; }
+
+std::optional<public_key> security::trusted_key(std::uint64_t fingerprint) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [text, each] : trusted_) {
+    if (each.fingerprint == fingerprint) return each.key;
+  }
+  return std::nullopt;
+}
+
+std::optional<gossip::verified_peer> security::sender(std::string_view user_id, std::uint64_t salt) const {
   const std::lock_guard lock(mutex_);
   const auto found = trusted_.find(user_id);
   if (found == trusted_.end()) return std::nullopt;

@@ -48,6 +48,14 @@ class security {
   /// Identifies the sender of a frame by the routing id and the user id of its connection. Empty if its key
   /// is not trusted, or the routing id is not one of `secure_link`.
   std::optional<gossip::verified_peer> sender(std::string_view routing_id, std::string_view user_id) const;
+  /// The same for the node with this key and salt.
+  std::optional<gossip::verified_peer> sender(std::string_view user_id, std::uint64_t salt) const;
+  /// The salt in a routing id of `secure_link`. Empty for any other routing id.
+  static std::optional<std::uint64_t> salt_in(std::string_view routing_id);
+  /// A short hash of a key, from which nobody can tell the key.
+  static std::uint64_t fingerprint(const public_key& key);
+  /// The trusted key with this fingerprint, if there is one. O(keys).
+  std::optional<public_key> trusted_key(std::uint64_t fingerprint) const;
   /// The key of an invitation, if that is the user id of a connection.
   std::optional<public_key> invited(std::string_view user_id) const;
 
@@ -65,6 +73,7 @@ class security {
   struct entry {
     public_key key;
     std::string curve_key;
+    std::uint64_t fingerprint;
   };
   using key_map = std::map<std::string, entry, std::less<>>;  // by the texts of the keys
 

@@ -88,15 +88,14 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
   // accept every event, since libzmq's own thread would wait otherwise. At most one signal waits, because a
   // caller sends the next one only when the last one was received. Even so a limit would lose signals,
   // because the sending socket learns late that a message was received.
-  s.set(sndhwm, role == role::link ? options.send_queue : role == role::signal ? 0 : 1);
-  s.set(rcvhwm, role == role::inbox ? options.receive_queue : in_process ? 0 : 1);
+  s.set(sndhwm, !in_process ? options.send_queue : role == role::signal ? 0 : 1);
+  s.set(rcvhwm, in_process ? 0 : options.receive_queue);
   if (in_process) return s;  // the options below do not apply to inproc
 
-  const int largest = options.socket_buffer;
   const std::size_t added = options.key ? 33 : 0;  // by encryption, to each message
   s.set(maxmsgsize, static_cast<std::int64_t>(options.gossip.wire.frame_bytes + added));  // default: no limit
-  s.set(sndbuf, role == role::link ? largest : 4096);  // small, since frames in the system's buffer get stale
-  s.set(rcvbuf, role == role::inbox ? largest : 4096);            // a link never reads
+  s.set(sndbuf, options.socket_buffer);  // small, since frames in the system's buffer get stale
+  s.set(rcvbuf, options.socket_buffer);
   s.set(handshake_ivl, milliseconds(options.handshake_timeout));  // default: 30 s for a silent peer
   s.set(backlog, 1024);                                           // a whole cluster may reconnect at once
   s.set(zmq::sockopt::ipv6, ipv6);  // for IPv6 endpoints only: otherwise 127.0.0.1 reads ::ffff:127.0.0.1
@@ -117,7 +116,7 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
 
   if (role == role::inbox) {
     s.set(router_handover, 0);   // a peer cannot take over a connection by using its routing id
-    s.set(router_mandatory, 0);  // nothing is sent on it
+    s.set(router_mandatory, 1);  // reports a full queue or a closed connection; the default drops silently
     return s;
   }
   s.set(immediate, 1);          // queues nothing without a connection: a later process would receive it

@@ -24,8 +24,8 @@ std::shared_ptr<zmq::context_t> make_context(const node_options& options, bool s
 std::shared_ptr<zmq::context_t> make_signal_context();
 
 enum class role {
-  inbox,    ///< ROUTER: bound, only receives
-  link,     ///< DEALER: connected to one peer, only sends
+  inbox,    ///< ROUTER: bound; sends only on connections whose peer reads them
+  link,     ///< DEALER: connected to one peer
   signal,   ///< PAIR within the process: wakes the node's thread
   monitor,  ///< PAIR within the process: receives the events of another socket
 };

@@ -38,9 +38,9 @@ struct invitation {
 };
 
 /// Invites one node, which has to join within the time `valid`. `cluster` is the key pair whose public half
-/// is `node_options::cluster_key`. The endpoints are those of `inviting` and of up to two other members.
-/// Throws `std::logic_error` without that option, and `std::invalid_argument` if the cluster key does not
-/// trust `inviting`.
+/// is `node_options::cluster_key`. The endpoints are those of up to three members that can be dialled,
+/// `inviting` first. Throws `std::logic_error` without that option, `std::invalid_argument` if the cluster
+/// key does not trust `inviting`, and `std::runtime_error` if no member has an address.
 invitation invite(node& inviting, const key_pair& cluster,
                   std::chrono::seconds valid = std::chrono::hours(1));
 

@@ -47,8 +47,8 @@ class key_pair {
   /// Erases the secret from memory.
   ~key_pair();
 
-  /// Reads a file that `save` wrote. Throws `std::runtime_error` if it cannot be read, belongs to another
-  /// user, or is accessible to others.
+  /// Reads a file that `save` wrote. Throws `std::runtime_error` if it cannot be read. Unless it is on a
+  /// read-only mount, it also has to belong to this user, and be inaccessible to others. Links are followed.
   static key_pair load(const std::string& path);
   /// Writes the secret to a new file with mode 0600. Throws `std::runtime_error` if that fails or the file
   /// exists.
@@ -65,5 +65,9 @@ class key_pair {
   std::array<std::byte, 32> seed_;  // before `id_`, which is computed from it
   public_key id_;
 };
+
+/// Reads a file for `node_options::secret`. Throws `std::runtime_error` like `key_pair::load`, and if the
+/// file has no valid secret.
+std::string load_secret(const std::string& path);
 
 }  // namespace hearsay

@@ -112,7 +112,8 @@ class node {
   /// The id of the replica under which this node writes. It can change; see
   /// `gossip::engine::renew_identity`.
   replica_id id() const;
-  /// The endpoint at which other nodes reach this node.
+  /// The endpoint at which other nodes reach this node. It can change; see `node_options::advertise`. The
+  /// reference stays valid and keeps its value. An endpoint that begins with `out:` cannot be dialled.
   const std::string& endpoint() const;
   /// A snapshot of all counters. Waits for the node's thread.
   node_stats stats() const;
@@ -133,6 +134,7 @@ class node {
   /// acknowledge batches when they answer a probe. This node probes the next member on the ring every
   /// `probe_interval` (1.2 s). After every `random_probe_every` (5) such probes, it also probes a neighbour
   /// or a member that has not acknowledged everything. So all n members are probed within about 6 n seconds.
+  /// A member that only dials out appears only at the members to which it is connected, and lists only them.
   std::map<replica_id, std::uint64_t> unacknowledged() const;
   /// The earlier name of `unacknowledged`.
   [[deprecated("it is called unacknowledged")]] std::map<replica_id, std::uint64_t> behind() const {
@@ -164,10 +166,12 @@ class node {
   /// update or a read, since it waits for those that run.
   void sync() const;
 
-  /// Stands for more than half of the members that have not left, dead ones included.
+  /// Stands for more than half of the members that have not left, dead ones included. Members that only dial
+  /// out do not count, neither among all nor among those that have the updates.
   static constexpr std::size_t majority = 0;
   /// Waits until `copies` members have these updates on their disks, this node included, but at most for the
-  /// time `timeout`. A member without a disk counts when it has them in memory. Throws
+  /// time `timeout`. A member without a disk counts when it has them in memory. A member that only dials out
+  /// hears from at most three others, and returns at once if these are too few. Throws
   /// `gossip::storage_error` like `sync`, and `std::logic_error` without the option `name` or
   /// `gossip.members`.
   saved_copies sync(std::size_t copies, std::chrono::nanoseconds timeout) const;

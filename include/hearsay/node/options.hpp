@@ -23,8 +23,9 @@ namespace hearsay {
 /// contacts nobody. docs/reference/options.md has the presets, and the few fields that most programs set.
 ///
 /// Endpoints have the form of ZeroMQ: `tcp://127.0.0.1:7400`, `tcp://[::1]:7400`, `ipc:///run/app.sock`,
-/// `inproc://name`. Without a `key`, frames are not encrypted, and a node only accepts endpoints that other
-/// machines cannot reach: 127.0.0.0/8, ::1, `localhost` (read as 127.0.0.1), ipc and inproc.
+/// `inproc://name`. Without a `key` or a `secret`, frames are not encrypted, and a node only accepts
+/// endpoints that other machines cannot reach: 127.0.0.0/8, ::1, `localhost` (read as 127.0.0.1), ipc and
+/// inproc.
 struct node_options {
   /// The type of the times below.
   using duration = std::chrono::nanoseconds;
@@ -55,16 +56,22 @@ struct node_options {
   /// connections.
   std::string listen = "tcp://127.0.0.1:*";
   /// The endpoint at which other nodes reach this node, without its key. Empty: `listen` with its port filled
-  /// in. Has to be set if `listen` is `tcp://0.0.0.0:PORT` or `tcp://[::]:PORT`.
+  /// in. If `listen` is `tcp://0.0.0.0:PORT` or `tcp://[::]:PORT`, the node chooses one of the machine's
+  /// addresses, and another one when the machine loses it. The node resolves a host name itself, and
+  /// announces the address. `none`: nobody dials this node, and its own connections carry all frames.
   std::string advertise{};
   /// Nodes to contact at the start, and again as long as they do not answer. Without `gossip.members`, a node
   /// exchanges updates only with its seeds and with the nodes that contacted it. Nodes pass updates on, so
   /// these links have to connect the whole cluster. More links make it faster. The node's own endpoint is
   /// ignored.
+  ///
+  /// A seed may have a host name, as in `tcp://peers:7400`. It stands for all addresses of the name, which is
+  /// resolved again and again in the background, and need not exist yet. The seed `lan` stands for the nodes
+  /// of this cluster on the local networks; see docs/operating/lan.md.
   std::vector<std::string> seeds{};
   /// The name of the cluster. Nodes refuse the frames of clusters with another name.
   std::string cluster = "hearsay";
-  /// Accepts IPv4 and IPv6 addresses of other machines, in numeric form, although this node has no `key`. Use
+  /// Accepts addresses and names of other machines, although this node has no `key`. Use
   /// it on trusted networks only. Nothing is encrypted, and anyone who reaches `listen` can read, write, join
   /// as any node and fill the memory.
   bool allow_insecure_network = false;
@@ -78,8 +85,8 @@ struct node_options {
   /// @name Tuning of connections
   /// @{
 
-  /// The maximum number of connections for sending. When it is reached, a new connection replaces the least
-  /// recently used one.
+  /// The maximum number of connections that this node makes. When it is reached, a new connection replaces
+  /// the least recently used one.
   HEARSAY_RENAMED(std::size_t, max_connections, 64, pool);
   /// The maximum number of incoming connections, and at most half of the files that the process may open.
   /// Beyond it, the oldest connection of the peer with the most connections is closed. Strangers count as one
@@ -89,12 +96,11 @@ struct node_options {
   /// next digest repairs the loss. So a peer that reads nothing costs at most this many frames of
   /// `gossip.wire.frame_bytes`.
   int send_queue = 16;
-  /// The maximum number of received frames that wait in one incoming connection. When it is reached, ZeroMQ
+  /// The maximum number of received frames that wait in one connection. When it is reached, ZeroMQ
   /// stops reading from the connection. A peer that sends endless or unfinished messages is disconnected when
   /// they take more memory than such a queue of the largest frames.
   int receive_queue = 4;
-  /// The size in bytes of the system's send buffer of an outgoing connection, and of the receive buffer of an
-  /// incoming one.
+  /// The size in bytes of the system's send buffer and receive buffer of each connection.
   int socket_buffer = 128 * 1024;
 
   /// The pause after the first failure of a connection. Each further failure doubles it, up to `backoff_max`.
@@ -138,6 +144,15 @@ struct node_options {
   /// from this folder.** No process can tell it from the original. Two processes with one id lose counts, and
   /// spend rights twice. See docs/operating/absence.md.
   bool keep_writer = false;
+
+  /// One secret that all nodes share, instead of `key` and the options after it: 32 random bytes in base64,
+  /// such as `key_pair().secret()`. Passwords are refused. It turns on encryption, admits every node that has
+  /// it, and lets seeds go without a key. See `load_secret` for a file.
+  ///
+  /// **A single machine cannot be revoked**, and each node can pose as any other. To change the secret, list
+  /// up to four, separated by line breaks or commas. The node uses the first, and admits all of them; see
+  /// docs/operating/containers.md.
+  std::string secret{};
 };
 
 }  // namespace hearsay

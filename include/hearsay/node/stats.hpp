@@ -43,7 +43,7 @@ struct transport_counters {
   std::uint64_t closed = 0;             ///< incoming connections that ended, also after an oversized message
   std::uint64_t handshakes_failed = 0;  ///< incoming connections without a ZeroMQ handshake in time
   std::uint64_t untrusted = 0;          ///< connections and frames refused because their key is not trusted
-  std::uint64_t greedy = 0;             ///< incoming connections closed because their peer took too much
+  std::uint64_t greedy = 0;             ///< connections closed because their peer took too much
 
   /// The number of frames refused because of `fault`.
   std::uint64_t refused_for(wire::fault fault) const { return refused[static_cast<std::size_t>(fault)]; }

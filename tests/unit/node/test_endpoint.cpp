@@ -105,7 +105,6 @@ TEST_CASE("an insecure node logs a warning, and nodes without the option do not 
   log_recorder log;
   auto options = quick_options({}, "tcp://0.0.0.0:*");
   options.allow_insecure_network = true;
-  CHECK_THROWS_AS(hearsay::node(options), std::invalid_argument);  // where?
   const auto port = std::to_string(free_port());
   options.listen = "tcp://0.0.0.0:" + port;
   options.advertise = "tcp://192.0.2.1:" + port;

@@ -2,7 +2,7 @@
 #include "tests/catch.hpp"
 #include "tests/unit/node/stranger.hpp"
 #include "transport/system/system.hpp"
-#include "transport/zmq/link_pool.hpp"
+#include "transport/zmq/network.hpp"
 
 namespace link_pool_test {
 
@@ -33,10 +33,11 @@ struct bench {
           std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now()).count();
       if (left <= 0) return false;
       std::vector<zmq_pollitem_t> items;
-      pool->add_to(items);
+      pool->add_to(items, now);
       if (items.empty()) return false;  // no socket is left to wait for
       zmq_poll(items.data(), static_cast<int>(items.size()), static_cast<long>(left));
       pool->on_poll(items, now);
+      pool->receive(now, [](auto&&...) {});
     }
     return true;
   }
@@ -267,7 +268,8 @@ TEST_CASE("frames that are too large or have a forbidden destination are not sen
   bench.send("tcp://192.0.2.1:7400", "hello");
   CHECK(bench.count.dropped_endpoint == 2);
   CHECK(bench.book.count("192.0.2.1") == 1);
-  bench.pool->send("tcp://127.0.0.1:1", hearsay::bytes(bench.options.gossip.wire.frame_bytes + 1), bench.now);
+  network whole(bench.options, nullptr, bench.count, bench.log);
+  whole.send({"tcp://127.0.0.1:1", hearsay::bytes(bench.options.gossip.wire.frame_bytes + 1)}, bench.now);
   CHECK(bench.count.dropped_oversized == 1);
   CHECK(bench.count.dials == 0);
   CHECK(bench.pool->next_tick() == hearsay::gossip::instant::max());

@@ -266,14 +266,10 @@ TEST_CASE("a connection of the program is not taken for one that libzmq has just
   sockaddr_in here{};
   socklen_t size = sizeof here;
   REQUIRE(::getsockname(own, reinterpret_cast<sockaddr*>(&here), &size) == 0);
-  auto options = quick_options();
-  options.max_incoming = 0;
-  hearsay::transport::connection_guard guard(options);
-  guard.listen_on(port_of(peer.endpoint()));
-  guard.opened(own);
+  hearsay::transport::connection_guard guard(quick_options(), 0);
+  guard.opened(own, {port_of(peer.endpoint())});
   CHECK(guard.check(1s) == 0);
-  guard.listen_on(ntohs(here.sin_port));
-  guard.opened(own);
+  guard.opened(own, {ntohs(here.sin_port)});
   CHECK(guard.check(2s) == 1);
   ::close(own);
 }
