@@ -7,7 +7,9 @@ set(CMAKE_DISABLE_PRECOMPILE_HEADERS ${HEARSAY_TEST_ALL})
 set(built ${PROJECT_BINARY_DIR}/examples)
 
 if(HEARSAY_WITH_NODE)
-  hearsay_add_folder(web BUILD_IN ${built}/web NEEDS json httplib) # the examples with pages use it, too
+  # The examples with pages use these two as well.
+  add_subdirectory(common)
+  hearsay_add_folder(web BUILD_IN ${built}/web NEEDS json httplib)
 endif()
 if(NOT with_programs)
   return()
@@ -15,7 +17,6 @@ endif()
 
 hearsay_add_folder(simulate BUILD_IN ${built}/simulate NEEDS cli11)
 if(HEARSAY_WITH_NODE)
-  add_subdirectory(common)
   hearsay_add_folder(agent BUILD_IN ${built}/hearsay NEEDS cli11 json httplib)
   hearsay_add_folder(redis BUILD_IN ${built}/redis)
   hearsay_add_folder(pages BUILD_IN ${built}/pages NEEDS cli11 json httplib)

@@ -46,7 +46,7 @@ class backend {
   std::string text() const;
   std::string stats() const;
 
-  const std::string& endpoint() const { return node_.endpoint(); }
+  hearsay::node& node() { return node_; }
 
   /// Leaves the cluster, and stops the node.
   void close();

@@ -16,6 +16,7 @@
 namespace {
 
 struct arguments {
+  program::node_settings settings;
   board::backend_options backend;
   web::server_options server{.address = "127.0.0.1", .port = 0};
   std::string device;
@@ -23,9 +24,9 @@ struct arguments {
 };
 
 void add_options(CLI::App& app, arguments& given) {
-  web::add_options(app, given.backend.node, given.server);
   app.add_option("--name", given.backend.name, "Name of people who have not entered one")
       ->capture_default_str();
+  web::add_options(app, given.settings, given.server);
   app.add_option("--device", given.device,
                  "Name of this computer, as others see it; by default \"NAME's computer\"");
   app.add_option("--columns", given.backend.columns, "Columns to create if the board has none");
@@ -49,18 +50,19 @@ int run(arguments& given) {
           fmt::format("a name in --columns must have 1 to {} bytes", most.name_bytes));
   }
   given.backend.keep_removed = std::chrono::minutes(given.keep_minutes);
-  given.backend.node.gossip.members = {.name = "", .tags = {{"name", given.device}}};
+  given.settings.read_environment();
+  given.settings.complete();
+  given.backend.node = given.settings.node;
+  given.backend.node.gossip.members->tags["name"] = given.device;
 
-  const web::end_signals signals;
   board::backend backend(given.backend);
+  const auto keys = given.settings.keep_keys(backend.node());
   web::server server(backend.pages(), given.server);
   for (const auto& each : page_files) server.add(each);
   server.add("/board", "application/json", [&] { return backend.text(); });
   server.add("/state", "application/octet-stream", [&] { return backend.encoded(); });
   server.add("/stats", "application/json", [&] { return backend.stats(); });
-  fmt::print("{}\n{}\n", server.address(), backend.endpoint());
-  std::fflush(stdout);
-  signals.serve(server);
+  web::serve(server, backend.node().endpoint());
   backend.close();
   return 0;
 }
@@ -68,14 +70,15 @@ int run(arguments& given) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  program::end_on_signals();
   CLI::App app("A board of notes, edited by several people at once, each at their own node");
   arguments given;
   add_options(app, given);
-  CLI11_PARSE(app, argc, argv);
   try {
+    CLI11_PARSE(app, argc, argv);
     return run(given);
   } catch (const std::exception& error) {
-    fmt::print(stderr, "board: {}\n", error.what());
+    fmt::print(stderr, "board: {}\n", program::with_option_names(error.what()));
     return 1;
   }
 }

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
 
 #include <algorithm>
 #include <array>
@@ -12,6 +11,7 @@
 #include <functional>
 #include <list>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <stdexcept>
@@ -22,6 +22,7 @@
 
 #include "channel.hpp"
 #include "common/cluster_keys.hpp"
+#include "common/end_signals.hpp"
 #include "data.hpp"
 #include "file_transfer.hpp"
 #include "metrics.hpp"
@@ -31,42 +32,40 @@ namespace program {
 namespace {
 
 constexpr std::chrono::milliseconds forever{-1};
-constexpr std::chrono::milliseconds save_every = std::chrono::minutes(1);
+constexpr std::chrono::seconds seed_timeout{10};  // until an agent without a peer is ready
 constexpr std::chrono::seconds majority_timeout{8};
 
 class agent {
  public:
   explicit agent(agent_options options)
       : options_(std::move(options)), listener_(options_.ipc), data_(node_), node_(with_events()) {
-    tags_ = options_.node.gossip.members->tags;
-    if (!options_.keys.empty()) keys_.emplace(node_, key_folder(options_.keys), options_.node);
+    tags_ = options_.settings.node.gossip.members->tags;
+    keys_ = options_.settings.keep_keys(node_);
   }
   agent(const agent&) = delete;
   agent& operator=(const agent&) = delete;
   ~agent() {
     stop_.notify();
     workers_.clear();
-    if (signals_.joinable()) pthread_kill(signals_.native_handle(), SIGTERM);
   }
 
-  /// `ends` are the signals that stop the agent, which every thread has to block.
-  bool run(const sigset_t& ends) {
-    if (options_.metrics_port != 0) metrics_.emplace(options_.metrics_port, [this] { return node_.stats(); });
-    signals_ = std::jthread([this, ends] {
-      int received = 0;
-      sigwait(&ends, &received);
-      stop_.notify();
-    });
-    const auto& name = options_.node.name;
+  bool run() {
+    const int signalled = catch_end_signals();
+    if (options_.metrics)
+      metrics_.emplace(
+          *options_.metrics, [this] { return node_.stats(); }, [this] { return ready(); });
+    const auto& name = options_.settings.node.name;
     const auto& shown = name.empty() ? node_.endpoint() : name;
     print_started({fmt::format("{}", node_.id()), shown, node_.endpoint(), "alive", 0, tags_}, options_.ipc,
                   options_.json);
     for (;;) {
-      std::array<pollfd, 2> ready{pollfd{stop_.get(), POLLIN, 0}, pollfd{listener_.get(), POLLIN, 0}};
-      const int found = poll(ready.data(), ready.size(), static_cast<int>(save_every.count()));
-      if (found == 0 && keys_) keys_->save();  // the endpoints of the members
-      if (found <= 0) continue;
-      if (ready[0].revents != 0) return leave();
+      std::array<pollfd, 3> found{pollfd{stop_.get(), POLLIN, 0}, pollfd{signalled, POLLIN, 0},
+                                  pollfd{listener_.get(), POLLIN, 0}};
+      if (poll(found.data(), found.size(), -1) <= 0) continue;
+      if (found[0].revents != 0 || found[1].revents != 0) {
+        stop_.notify();
+        return leave();
+      }
       accept();
     }
   }
@@ -78,11 +77,24 @@ class agent {
   };
 
   hearsay::node_options with_events() {
-    hearsay::node_options node = options_.node;
+    hearsay::node_options node = options_.settings.node;
     node.on_event = [this](const hearsay::gossip::event& event) {
       if (event.kind == hearsay::gossip::event_kind::erased) data_.dropped(event.object);
     };
     return node;
+  }
+
+  /// Whether clients would see the data of the cluster. The first agent of a cluster finds no peer, and the
+  /// others may find it only once it is ready.
+  bool ready() {
+    if (ending_ || node_.error()) return false;
+    const auto waited = std::chrono::steady_clock::now() - started_;
+    if (!ready_) {
+      ready_ = options_.settings.node.seeds.empty() ||
+               node_.catch_up(std::chrono::milliseconds(1), std::chrono::milliseconds(100)) ||
+               (waited >= seed_timeout && node_.stats().peers == 0);
+    }
+    return ready_;
   }
 
   void accept() {
@@ -155,7 +167,7 @@ class agent {
       const auto wanted = decode_message<request>(*bytes, request_limits);
       version = wanted.version;
       if (node_.error() && wanted.command != operation::leave) std::rethrow_exception(node_.error());
-      if (wanted.wait != copies::none && options_.node.data_dir.empty())
+      if (wanted.wait != copies::none && options_.settings.node.data_dir.empty())
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
       if (wanted.command == operation::send_export) return send_export(client, answer);
       if (wanted.command == operation::take_import) return answer(take_import(client, wanted));
@@ -325,8 +337,11 @@ class agent {
   }
 
   cluster_keys& keys() {
-    if (!keys_) throw std::runtime_error("this agent runs without keys: see hearsay keys init");
-    return *keys_;
+    if (keys_) return *keys_;
+    throw std::runtime_error(options_.settings.node.secret.empty()
+                                 ? "this agent runs without keys: see hearsay keys init"
+                                 : "all nodes of this cluster share one secret, so there is no list of keys: "
+                                   "to shut a machine out, change the secret");
   }
 
   std::vector<member_row> members(bool all) const {
@@ -360,6 +375,7 @@ class agent {
   }
 
   bool leave() {
+    ending_ = true;
     const std::lock_guard lock(leaving_);
     if (!left_) left_ = node_.leave();
     return *left_;
@@ -373,22 +389,16 @@ class agent {
   std::map<std::string, std::string> tags_;
   std::mutex leaving_;
   std::optional<bool> left_;
-  std::optional<cluster_keys> keys_;
+  const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+  std::atomic<bool> ready_ = false, ending_ = false;
+  std::unique_ptr<cluster_keys> keys_;
   wakeup stop_;  // readable once the agent ends
-  std::jthread signals_;
   std::optional<metrics_server> metrics_;
   std::list<worker> workers_;
 };
 
 }  // namespace
 
-bool run_agent(agent_options options) {
-  sigset_t ends;
-  sigemptyset(&ends);
-  sigaddset(&ends, SIGINT);
-  sigaddset(&ends, SIGTERM);
-  pthread_sigmask(SIG_BLOCK, &ends, nullptr);  // threads that start later inherit this
-  return agent(std::move(options)).run(ends);
-}
+bool run_agent(agent_options options) { return agent(std::move(options)).run(); }
 
 }  // namespace program

@@ -3,18 +3,19 @@
 
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <string>
 
-#include <hearsay/node.hpp>
+#include "common/node_settings.hpp"
+#include "metrics.hpp"
 
 namespace program {
 
 struct agent_options {
-  hearsay::node_options node;  ///< with `gossip.members`
-  std::string ipc;             ///< the path of the socket for commands
-  std::string keys;            ///< the folder with the keys; empty without encryption
+  node_settings settings;  ///< completed
+  std::string ipc;         ///< the path of the socket for commands
   bool json = false;
-  int metrics_port = 0;                      ///< of 127.0.0.1, for Prometheus; 0: none
+  std::optional<http_address> metrics;       ///< for Prometheus and for probes
   std::size_t clients = 64;                  ///< connections at a time, watches included; more are refused
   std::chrono::milliseconds patience{2000};  ///< with a client that stops within a request, or does not read
 };

@@ -4,11 +4,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <cctype>
 #include <charconv>
 #include <chrono>
 #include <cstddef>
@@ -32,6 +29,8 @@
 #include "agent.hpp"
 #include "channel.hpp"
 #include "client.hpp"
+#include "common/command_line.hpp"
+#include "common/end_signals.hpp"
 #include "common/key_folder.hpp"
 #include "common/system.hpp"
 #include "output.hpp"
@@ -46,21 +45,17 @@ struct arguments {
   program::request wanted;
   program::agent_options agent;
   std::vector<std::string> tags;
-  std::string listen;
   double seconds = 10;
-  std::string keys = program::default_keys();  // a folder
-  std::string invitation;
-  enum { command, batch, agent_itself, create_keys, join } mode = command;
+  enum { command, batch, agent_itself, create_keys, create_secret, join } mode = command;
 };
 
 /// `key=value` sets a tag, `key-` removes it.
-std::pair<std::string, std::optional<std::string>> parse_tag(const std::string& text, bool may_remove) {
+std::pair<std::string, std::optional<std::string>> parse_tag(const std::string& text) {
   if (const auto sign = text.find('='); sign != std::string::npos && sign != 0) {
     return {text.substr(0, sign), text.substr(sign + 1)};
   }
-  if (may_remove && text.size() > 1 && text.back() == '-') return {text.substr(0, text.size() - 1), {}};
-  throw std::invalid_argument(
-      fmt::format("'{}' is not a tag: write key=value{}", text, may_remove ? ", or key- to remove it" : ""));
+  if (text.size() > 1 && text.back() == '-') return {text.substr(0, text.size() - 1), {}};
+  throw std::invalid_argument(fmt::format("'{}' is not a tag: write key=value, or key- to remove it", text));
 }
 
 template <class T>
@@ -85,41 +80,14 @@ std::int64_t parse_amount(const std::string& text) {
 
 void add_agent(CLI::App& app, arguments& given) {
   auto& command = *app.add_subcommand("agent", "Run a node until it leaves");
-  auto& node = given.agent.node;
-  command.add_option("--listen", given.listen,
-                     "Endpoint at which other nodes reach this one; default: a free port of 127.0.0.1, or "
-                     "with keys, port 7400 of this machine");
-  command.add_option("--join", given.invitation, "Invitation to a cluster, as for hearsay keys join");
-  command.add_option("--advertise", node.advertise, "Endpoint for other nodes, if it differs from --listen");
-  command.add_option("--seed,--seeds", node.seeds, "Endpoint of a node of the cluster; may be repeated")
-      ->take_all();
-  command.add_option("--data-dir", node.data_dir,
-                     "Folder in which the node keeps its state; default: only in memory");
+  program::add_node_options(command, given.agent.settings);
   command
-      .add_flag(
-          "--keep-writer", node.keep_writer,
-          "Keep the id across clean restarts, so that counters do not grow; never use it if snapshots of "
-          "the stopped machine or its disk are started")
-      ->needs("--data-dir");
-  command
-      .add_option_function<int>(
-          "--keep-removals", [&node](int days) { node.gossip.keep_removals = std::chrono::days(days); },
-          "Promise that no node is away for more days than this, so that tombstones can go; default: any "
-          "absence is allowed")
-      ->check(CLI::Range(1, 36500));
-  command.add_option("--name", node.name,
-                     "Name of this node, the same after a restart; default: its endpoint, or with keys, the "
-                     "name of this machine");
-  command.add_option("--tag", given.tags, "key=value, visible to all members; may be repeated")->take_all();
-  command.add_option("--cluster", node.cluster, "Name of the cluster; nodes of others are refused")
-      ->capture_default_str();
-  command.add_flag(
-      "--allow-insecure-network", node.allow_insecure_network,
-      "Accept endpoints on other machines without a key: nothing is encrypted, and anyone can join");
-  command
-      .add_option("--metrics", given.agent.metrics_port,
-                  "Port of 127.0.0.1 that serves counters to Prometheus")
-      ->check(CLI::Range(1, 65535));
+      .add_option_function<std::string>(
+          "--metrics", [&given](const std::string& text) { given.agent.metrics.emplace(text); },
+          "PORT of 127.0.0.1, or ADDRESS:PORT, that serves /metrics to Prometheus, and /ready")
+      ->envname("HEARSAY_METRICS");
+  command.footer(
+      "Each option can also come from the environment: --data-dir from HEARSAY_DATA_DIR, and so on.");
   command.callback([&given] { given.mode = arguments::agent_itself; });
 }
 
@@ -132,41 +100,24 @@ CLI::App& add_command(CLI::App& app, arguments& given, const char* name, operati
 void add_keys(CLI::App& app, arguments& given) {
   auto& keys = *app.add_subcommand("keys", "Let only trusted machines into the cluster");
   keys.require_subcommand(1);
+  keys.add_subcommand("secret", "Print a new secret for all machines of a cluster, instead of invitations")
+      ->callback([&given] { given.mode = arguments::create_secret; });
   auto& init = *keys.add_subcommand("init", "Create a cluster on the first machine");
   init.callback([&given] { given.mode = arguments::create_keys; });
-  init.add_option("--name", given.agent.node.name,
+  init.add_option("--name", given.agent.settings.node.name,
                   "Name of this machine in the list; default: its host name");
   add_command(keys, given, "invite", operation::invite,
               "Print an invitation for one machine, valid for an hour");
   auto& join = *keys.add_subcommand("join", "Join the cluster of an invitation");
   join.callback([&given] { given.mode = arguments::join; });
-  join.add_option("INVITATION", given.invitation)->required();
-  join.add_option("--name", given.agent.node.name,
+  join.add_option("INVITATION", given.agent.settings.invitation)->required();
+  join.add_option("--name", given.agent.settings.node.name,
                   "Name of this machine in the list; default: its host name");
   add_command(keys, given, "list", operation::keys, "List the machines that the cluster trusts");
   add_command(keys, given, "revoke", operation::revoke, "Shut a machine out for ever")
       .add_option("NAME", given.wanted.name, "Its name or key")
       ->required();
   add_command(keys, given, "rotate", operation::rotate, "Give this machine a new key");
-}
-
-/// Errors of the library name members of `node_options`. Here they are options of the program.
-std::string with_option_names(std::string text) {
-  constexpr std::string_view prefix = "node_options::", general = "node_options: ",
-                             key = "set node_options::key", folder = "(node_options::key)";
-  if (const auto at = text.find(key); at != std::string::npos)
-    text.replace(at, key.size(), "run hearsay keys init, or hearsay agent --join");
-  if (const auto at = text.find(folder); at != std::string::npos)
-    text.replace(at, folder.size(), "(--keys names its folder, which depends on the user)");
-  if (text.starts_with(general)) text.erase(0, general.size());
-  for (auto at = text.find(prefix); at != std::string::npos; at = text.find(prefix, at)) {
-    text.replace(at, prefix.size(), "--");
-    for (; at < text.size() &&
-           (std::isalpha(static_cast<unsigned char>(text[at])) || text[at] == '-' || text[at] == '_');
-         ++at)
-      if (text[at] == '_') text[at] = '-';
-  }
-  return text;
 }
 
 void add_commands(CLI::App& app, arguments& given) {
@@ -235,40 +186,12 @@ void add_commands(CLI::App& app, arguments& given) {
       ->required();
 }
 
-std::string machine_name(const arguments& given) {
-  if (!given.agent.node.name.empty()) return given.agent.node.name;
-  if (const std::string known = program::key_folder(given.keys).name(); !known.empty()) return known;
-  std::array<char, 256> name{};
-  return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
-}
-
-/// Reads the keys of this machine, if it belongs to a closed cluster or joins one now.
-void use_keys(arguments& given) {
-  auto& node = given.agent.node;
-  const program::key_folder folder(given.keys);
-  if (!given.invitation.empty()) folder.join_at_start(given.invitation, machine_name(given));
-  if (!given.listen.empty()) node.listen = given.listen;
-  if (!given.keys.empty() && !folder.used() && folder.has_next_key())
-    throw std::runtime_error(
-        fmt::format("this machine has not joined its cluster yet: run hearsay keys join again, or remove {}",
-                    given.keys));
-  if (given.keys.empty() || !folder.used()) return;
-  given.agent.keys = given.keys;
-  folder.apply(node);
-  node.name = machine_name(given);
-  if (given.listen.empty()) node.listen = program::default_listen(node.seeds);
-}
-
 int run_agent(arguments& given) {
   auto& options = given.agent;
   options.ipc = given.client.ipc;
   options.json = given.client.json;
-  use_keys(given);
-  auto& tags = options.node.gossip.members.emplace().tags;
-  for (const auto& text : given.tags) {
-    const auto [key, value] = parse_tag(text, false);
-    tags.insert_or_assign(key, *value);
-  }
+  options.settings.read_environment();
+  options.settings.complete();
   if (!program::run_agent(std::move(options))) {
     throw program::command_failed("this agent has left, but not enough members have its last updates",
                                   program::exit_timeout);
@@ -278,7 +201,7 @@ int run_agent(arguments& given) {
 
 void send_command(program::client& client, arguments& given) {
   for (const auto& text : given.tags) {
-    const auto [key, value] = parse_tag(text, true);
+    const auto [key, value] = parse_tag(text);
     given.wanted.tags.insert_or_assign(key, value);
   }
   client.send(given.wanted);
@@ -287,7 +210,7 @@ void send_command(program::client& client, arguments& given) {
 /// Runs `action`, which returns an exit code, and turns what it throws into a message and a code.
 int guarded(const arguments& given, const std::string& where, const std::function<int()>& action) {
   const auto failed = [&](const std::string& why, int code) {
-    program::print_error(where + with_option_names(why), code, given.client.json);
+    program::print_error(where + program::with_option_names(why), code, given.client.json);
     return code;
   };
   try {
@@ -384,7 +307,11 @@ int run_batch(program::client& client, arguments& given) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  program::end_on_signals();
   arguments given;
+  program::node_settings& settings = given.agent.settings;
+  settings.keys = program::default_keys();
+  settings.keys_optional = true;
   given.client.ipc = program::default_path();
   CLI::App app("A node of a hearsay cluster, and commands for it.", "hearsay");
   app.set_version_flag("--version", "hearsay " VERSION);
@@ -398,7 +325,7 @@ int main(int argc, char** argv) {
       ->check(check_timeout);
   app.require_subcommand(0, 1);  // with a minimum, CLI11 would report the missing command, not the wrong one
   app.fallthrough();
-  app.add_option("--keys", given.keys, "Folder with the keys of this machine")
+  app.add_option("--keys", settings.keys, "Folder with the keys of this machine")
       ->envname("HEARSAY_KEYS")
       ->capture_default_str();
   add_agent(app, given);
@@ -435,12 +362,18 @@ int main(int argc, char** argv) {
     if (app.get_subcommands().empty()) throw CLI::RequiredError("A command");
     if (given.mode == arguments::agent_itself) return run_agent(given);
     if (given.mode == arguments::create_keys) {
-      program::print_key(program::key_folder(given.keys).create(machine_name(given)), given.client.json);
+      program::print_key(program::key_folder(settings.keys).create(settings.machine_name()),
+                         given.client.json);
+      return program::exit_done;
+    }
+    if (given.mode == arguments::create_secret) {
+      program::print_secret(hearsay::key_pair().secret(), given.client.json);
       return program::exit_done;
     }
     if (given.mode == arguments::join) {
-      program::print_key(program::key_folder(given.keys).join(given.invitation, machine_name(given)),
-                         given.client.json);
+      program::print_key(
+          program::key_folder(settings.keys).join(settings.invitation, settings.machine_name()),
+          given.client.json);
       return program::exit_done;
     }
     given.client.timeout = std::chrono::milliseconds(static_cast<int>(given.seconds * 1000));

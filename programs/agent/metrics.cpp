@@ -6,6 +6,7 @@
 #include <httplib.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -17,6 +18,7 @@
 #include <utility>
 
 #include "common/http_loop.hpp"
+#include "common/system.hpp"
 
 namespace program {
 namespace {
@@ -121,13 +123,29 @@ std::string to_prometheus(const hearsay::node_stats& stats) {
   return out;
 }
 
+http_address::http_address(const std::string& text) {
+  const auto colon = text.rfind(':');
+  if (colon != std::string::npos) address = text.substr(0, colon);
+  const char* const last = text.data() + text.size();
+  const auto [end, error] =
+      std::from_chars(text.data() + (colon + 1), last, port);  // from the start without a colon
+  if (error != std::errc{} || end != last || port < 1 || port > 65535 || !is_address(address)) {
+    throw std::invalid_argument(
+        fmt::format("--metrics '{}' is not valid: write a port from 1 to 65535, or a numeric address and a "
+                    "port, as in 0.0.0.0:9464",
+                    text));
+  }
+  if (address.starts_with('[')) address = address.substr(1, address.size() - 2);
+}
+
 struct metrics_server::state {
   httplib::Server server;
   std::optional<web::http_loop> loop;
   std::jthread thread;
 };
 
-metrics_server::metrics_server(int port, std::function<hearsay::node_stats()> stats)
+metrics_server::metrics_server(const http_address& at, std::function<hearsay::node_stats()> stats,
+                               std::function<bool()> ready)
     : state_(std::make_unique<state>()) {
   httplib::Server& server = state_->server;
   server.new_task_queue = [] { return new httplib::ThreadPool(2); };
@@ -142,11 +160,17 @@ metrics_server::metrics_server(int port, std::function<hearsay::node_stats()> st
   server.Get("/metrics", [stats = std::move(stats)](const httplib::Request&, httplib::Response& response) {
     response.set_content(to_prometheus(stats()), "text/plain; version=0.0.4");
   });
-  if (!server.bind_to_port("127.0.0.1", port)) {
-    throw std::runtime_error(
-        fmt::format("cannot serve metrics on port {}: it is in use, or not allowed", port));
+  server.Get("/ready", [ready = std::move(ready)](const httplib::Request&, httplib::Response& response) {
+    const bool yes = ready();
+    response.status = yes ? 200 : 503;
+    response.set_content(yes ? "ready\n" : "not ready\n", "text/plain");
+  });
+  if (!server.bind_to_port(at.address, at.port)) {
+    throw std::runtime_error(fmt::format(
+        "cannot serve metrics on port {} of {}: it is in use, not allowed, or not an address of this machine",
+        at.port, at.address));
   }
-  state_->loop.emplace(server, "127.0.0.1", port);
+  state_->loop.emplace(server, at.address, at.port);
   state_->thread = std::jthread([loop = &*state_->loop] { loop->run(); });
 }
 

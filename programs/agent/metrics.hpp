@@ -12,11 +12,21 @@ namespace program {
 /// All counters in the text format of Prometheus.
 std::string to_prometheus(const hearsay::node_stats& stats);
 
-/// Serves them at http://127.0.0.1:PORT/metrics.
+/// Where a server listens.
+struct http_address {
+  /// Parses `PORT`, which is one of 127.0.0.1, or `ADDRESS:PORT`. Throws `std::invalid_argument`.
+  explicit http_address(const std::string& text);
+
+  std::string address = "127.0.0.1";
+  int port = 0;
+};
+
+/// Serves them at /metrics. At /ready, it answers 200 or 503.
 class metrics_server {
  public:
   /// Throws `std::runtime_error` if the port cannot be bound.
-  metrics_server(int port, std::function<hearsay::node_stats()> stats);
+  metrics_server(const http_address& at, std::function<hearsay::node_stats()> stats,
+                 std::function<bool()> ready);
   metrics_server(const metrics_server&) = delete;
   metrics_server& operator=(const metrics_server&) = delete;
   ~metrics_server();

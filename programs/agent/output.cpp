@@ -239,6 +239,11 @@ void print_key(const std::string& key, bool json) {
   print(stdout, fmt::format("The cluster trusts this machine now. Its key is {}\n", key));
 }
 
+void print_secret(const std::string& secret, bool json) {
+  if (json) return print({{"secret", secret}});
+  print(stdout, secret + '\n');
+}
+
 void print_invitation(const std::string& line, bool json) {
   if (json) return print({{"invitation", line}});
   print(stdout, line + '\n');

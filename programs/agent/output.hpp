@@ -38,6 +38,7 @@ void print_left(bool json);
 void print_keys(const std::vector<key_row>& keys, bool json);
 /// The public key of a machine that has just become a part of a cluster.
 void print_key(const std::string& key, bool json);
+void print_secret(const std::string& secret, bool json);
 void print_invitation(const std::string& line, bool json);
 void print_done(bool json);
 void print_rotated(bool json);

@@ -5,10 +5,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <condition_variable>
 #include <cstdint>
+#include <cstdio>
 #include <stdexcept>
 #include <string_view>
 #include <tuple>
+#include <utility>
 
 namespace program {
 namespace {
@@ -17,6 +20,7 @@ using hearsay::key_list;
 using hearsay::listed_key;
 
 constexpr std::size_t most_seeds = 16;
+constexpr std::chrono::milliseconds save_pause{500};  // between two looks at the members
 constexpr std::chrono::seconds rotation_timeout{8};
 
 std::string_view to_string(listed_key::status status) {
@@ -40,11 +44,22 @@ cluster_keys::cluster_keys(hearsay::node& node, key_folder folder, const hearsay
       folder_(std::move(folder)),
       own_(*options.key),
       cluster_(*options.cluster_key),
+      log_(options.log ? options.log
+                       : [](std::string_view line) { fmt::print(stderr, "hearsay: {}\n", line); }),
       saved_keys_(options.keys),
       saved_seeds_(options.seeds) {
+  std::erase_if(saved_seeds_, std::not_fn(can_be_saved));
   changes_ = node_.keys().on_change([this](const key_list&) { save(); }, {.local = true});
   save();
+  saver_ = std::jthread([this](const std::stop_token& stop) {
+    std::mutex unused;
+    std::unique_lock lock(unused);
+    std::condition_variable_any woken;
+    while (!woken.wait_for(lock, stop, save_pause, [&] { return stop.stop_requested(); })) save();
+  });
 }
+
+cluster_keys::~cluster_keys() { save(); }
 
 std::vector<listed_key> cluster_keys::listed() const {
   return node_.keys().read(
@@ -101,12 +116,30 @@ void cluster_keys::rotate() const {
   folder_.use_next_key();
 }
 
-void cluster_keys::save() {
+void cluster_keys::save() noexcept {
   const std::lock_guard lock(saving_);
+  try {
+    write();
+    failing_ = false;
+  } catch (const std::exception& error) {
+    if (std::exchange(failing_, true)) return;
+    try {
+      log_(
+          fmt::format("{}. The node goes on, but its next start will not know the present members and keys: "
+                      "give it a seed then",
+                      error.what()));
+    } catch (const std::exception&) {  // the log does not work either
+    }
+  }
+}
+
+void cluster_keys::write() {
   key_list keys = node_.keys().value();
   std::vector<std::string> seeds;
   for (const auto& [id, member] : node_.members()) {
-    if (id != node_.id() && seeds.size() < most_seeds) seeds.push_back(member.profile.endpoint);
+    const std::string& endpoint = member.profile.endpoint;
+    if (id != node_.id() && seeds.size() < most_seeds && !member.is_leaf() && can_be_saved(endpoint))
+      seeds.push_back(endpoint);
   }
   if (seeds.empty()) seeds = saved_seeds_;
   if (keys == saved_keys_ && seeds == saved_seeds_) return;

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <functional>
 #include <mutex>
+#include <stop_token>
 #include <string>
+#include <string_view>
+#include <thread>
 #include <vector>
 
 #include <hearsay/node.hpp>
@@ -12,11 +16,15 @@
 
 namespace program {
 
-/// The commands of an agent for the keys of its cluster. Keeps the folder up to date. Any thread may call.
+/// The commands of an agent for the keys of its cluster. Keeps the list of keys and the endpoints of some
+/// members in the folder up to date. If it cannot write there, it logs that and goes on. Any thread may call.
 class cluster_keys {
  public:
   /// `options` are those of the node.
   cluster_keys(hearsay::node& node, key_folder folder, const hearsay::node_options& options);
+  cluster_keys(const cluster_keys&) = delete;
+  cluster_keys& operator=(const cluster_keys&) = delete;
+  ~cluster_keys();
 
   /// The keys that the cluster knows, in the order of their names.
   std::vector<key_row> list() const;
@@ -28,19 +36,23 @@ class cluster_keys {
   /// Gives this machine a new key, which it uses from its next start on.
   void rotate() const;
   /// Saves the list and the endpoints of members, if they have changed.
-  void save();
+  void save() noexcept;
 
  private:
   std::vector<hearsay::listed_key> listed() const;
+  void write();
 
   hearsay::node& node_;
   const key_folder folder_;
   const hearsay::key_pair own_;
   const hearsay::public_key cluster_;
+  const std::function<void(std::string_view)> log_;
   std::mutex saving_;
+  bool failing_ = false;
   hearsay::key_list saved_keys_;
   std::vector<std::string> saved_seeds_;
   hearsay::subscription changes_;
+  std::jthread saver_;
 };
 
 }  // namespace program

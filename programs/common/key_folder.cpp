@@ -51,8 +51,13 @@ hearsay::key_pair load_or_create(const std::filesystem::path& path) {
   return hearsay::key_pair::load(path);
 }
 
-/// Whether an endpoint ends with a public key. That of an agent which ran without keys does not.
-bool names_key(const std::string& endpoint) {
+}  // namespace
+
+bool can_be_saved(const std::string& endpoint) {
+  constexpr std::string_view scheme = "tcp://";
+  if (!endpoint.starts_with(scheme) ||
+      !is_address(endpoint.substr(scheme.size(), endpoint.rfind(':') - scheme.size())))
+    return false;
   try {
     hearsay::public_key(endpoint.substr(endpoint.rfind('/') + 1));
     return true;
@@ -61,7 +66,16 @@ bool names_key(const std::string& endpoint) {
   }
 }
 
-}  // namespace
+std::string key_folder::secret() const {
+  const auto path = path_ / "secret";
+  if (!std::filesystem::exists(std::filesystem::symlink_status(path))) return {};
+  if (used()) {
+    throw std::runtime_error(fmt::format(
+        "{} has a secret, and the keys of a cluster with invitations: remove the file secret, or all others",
+        path_.string()));
+  }
+  return hearsay::load_secret(path);
+}
 
 std::string key_folder::name() const {
   std::string name;
@@ -72,7 +86,7 @@ std::string key_folder::name() const {
 bool key_folder::used() const { return std::filesystem::exists(path_ / "cluster"); }
 
 std::string key_folder::create(const std::string& name) const {
-  if (used())
+  if (used() || !secret().empty())
     throw std::runtime_error(
         fmt::format("this machine already belongs to a cluster: see {}", path_.string()));
   create_private_folder(path_, "--keys");
@@ -117,13 +131,13 @@ void key_folder::apply(hearsay::node_options& node) const {
   node.key = own_key();
   node.cluster_key.emplace(last.cluster);
   node.keys = last.keys;
-  std::ranges::copy_if(last.seeds, std::back_inserter(node.seeds), names_key);
+  std::ranges::copy_if(last.seeds, std::back_inserter(node.seeds), can_be_saved);
 }
 
 void key_folder::save(const hearsay::public_key& cluster, const hearsay::key_list& keys,
                       const std::vector<std::string>& seeds) const {
   saved next{current_version, cluster.text(), keys, {}};
-  std::ranges::copy_if(seeds, std::back_inserter(next.seeds), names_key);
+  std::ranges::copy_if(seeds, std::back_inserter(next.seeds), can_be_saved);
   const auto bytes = hearsay::wire::encode(next);
   write_file(path_ / "cluster", {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
@@ -142,15 +156,6 @@ hearsay::key_pair key_folder::own_key() const { return load_or_create(path_ / "k
 bool key_folder::has_next_key() const { return std::filesystem::exists(path_ / "key.next"); }
 hearsay::key_pair key_folder::next_key() const { return load_or_create(path_ / "key.next"); }
 void key_folder::use_next_key() const { std::filesystem::rename(path_ / "key.next", path_ / "key"); }
-
-std::string default_listen(const std::vector<std::string>& seeds) {
-  const std::string seed = seeds.empty() ? "" : seeds.front();  // tcp://ADDRESS:PORT/KEY
-  const std::string address = own_address(seed.empty() ? "" : seed.substr(6, seed.rfind(':') - 6));
-  if (address.empty())
-    throw std::invalid_argument(
-        "this machine has no address at which others reach it: choose one with --listen tcp://ADDRESS:7400");
-  return fmt::format("tcp://{}:7400", address);
-}
 
 std::string default_keys() {
   const auto variable = [](const char* name) {

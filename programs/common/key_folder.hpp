@@ -15,6 +15,7 @@ namespace program {
 ///     cluster.key  the key that changes the list of trusted keys, on the first machine only
 ///     name         the name of this machine
 ///     cluster      the public half of that key, the list, and endpoints of some members
+///     secret       instead of all these: the secret that all machines share
 ///
 /// All functions throw `std::runtime_error` if a file cannot be read or written.
 class key_folder {
@@ -23,7 +24,9 @@ class key_folder {
 
   /// The name that this machine was given when it joined. Empty if it has not.
   std::string name() const;
-  /// Whether this machine belongs to a closed cluster.
+  /// The text of the file `secret`. Empty if there is none.
+  std::string secret() const;
+  /// Whether this machine belongs to a cluster with invitations.
   bool used() const;
   /// Creates the keys of a new cluster, which trusts this machine under `name`. Returns the public key of
   /// this machine.
@@ -58,9 +61,9 @@ class key_folder {
   std::filesystem::path path_;
 };
 
-/// Port 7400 of the address at which the first seed, or any other machine, reaches this one. Throws
-/// `std::invalid_argument` if there is none.
-std::string default_listen(const std::vector<std::string>& seeds);
+/// Whether an endpoint is a numeric address with a key. Only those are saved, since agents of version 0.2
+/// cannot start with any other.
+bool can_be_saved(const std::string& endpoint);
 
 /// The default folder, in $XDG_CONFIG_HOME or in the home of the user.
 std::string default_keys();

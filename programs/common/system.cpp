@@ -106,26 +106,18 @@ temporary_folder::~temporary_folder() {
   std::filesystem::remove_all(path_, ignored);
 }
 
-std::string own_address(const std::string& address) {
-  const bool ipv6 = address.starts_with('[');
-  const std::string host = address.empty() ? "192.0.2.1"
-                           : ipv6          ? address.substr(1, address.size() - 2)
-                                           : address;
-  sockaddr_in6 six{};
-  sockaddr_in four{};
-  four.sin_family = AF_INET;
-  six.sin6_family = AF_INET6;
-  four.sin_port = six.sin6_port = htons(9);
-  auto* const to = ipv6 ? reinterpret_cast<sockaddr*>(&six) : reinterpret_cast<sockaddr*>(&four);
-  socklen_t size = ipv6 ? sizeof six : sizeof four;
-  void* const number = ipv6 ? static_cast<void*>(&six.sin6_addr) : &four.sin_addr;
-  // Connecting a UDP socket sends nothing. The system only chooses a route.
-  const descriptor probe = close_on_exec(socket(to->sa_family, SOCK_DGRAM, 0));
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  if (inet_pton(to->sa_family, host.c_str(), number) != 1 || connect(probe.get(), to, size) != 0 ||
-      getsockname(probe.get(), to, &size) != 0 || !inet_ntop(to->sa_family, number, text.data(), text.size()))
-    return {};
-  return ipv6 ? fmt::format("[{}]", text.data()) : text.data();
+std::string host_name() {
+  std::array<char, 256> name{};
+  return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
+}
+
+bool has_ipv6() { return descriptor(socket(AF_INET6, SOCK_DGRAM, 0)).get() >= 0; }
+
+bool is_address(const std::string& text) {
+  in6_addr ignored{};
+  if (text.size() > 2 && text.front() == '[')
+    return inet_pton(AF_INET6, text.substr(1, text.size() - 2).c_str(), &ignored) == 1;
+  return inet_pton(AF_INET, text.c_str(), &ignored) == 1;
 }
 
 bool peer_is_trusted(int socket) {

@@ -77,9 +77,12 @@ class temporary_folder {
   std::filesystem::path path_;
 };
 
-/// The address at which the machine at `address` reaches this one, or any other machine if `address` is
-/// empty. Addresses are numeric, and IPv6 ones are in brackets. Empty if there is no route.
-std::string own_address(const std::string& address);
+/// The name of this machine.
+std::string host_name();
+/// Whether the system has IPv6 sockets.
+bool has_ipv6();
+/// Whether this is a numeric address. Those of IPv6 are in brackets.
+bool is_address(const std::string& text);
 
 /// Whether the process at the other end of a Unix-domain socket belongs to this user, or one of them is root.
 bool peer_is_trusted(int socket);

@@ -22,7 +22,7 @@ namespace {
 struct arguments {
   std::string folder;
   std::vector<std::string> texts, counters, maps;
-  hearsay::node_options node;
+  program::node_settings settings;
   web::pages_options pages;
   web::server_options server;
 };
@@ -31,11 +31,14 @@ void check(const arguments& given) {
   if (!std::filesystem::exists(given.folder + "/index.html"))
     throw std::invalid_argument(
         fmt::format("'{}' has no index.html: name the folder of your page", given.folder));
-  const std::string& data = given.node.data_dir;
-  if (!data.empty() &&
-      *std::filesystem::relative(std::filesystem::absolute(data), given.folder).begin() != "..")
-    throw std::invalid_argument(
-        fmt::format("pages could read '{}': choose a --data-dir outside of '{}'", data, given.folder));
+  const program::node_settings& node = given.settings;
+  for (const std::string& hidden : {node.node.data_dir, node.keys, node.secret_file}) {
+    if (!hidden.empty() &&
+        *std::filesystem::relative(std::filesystem::absolute(hidden), given.folder).begin() != "..")
+      throw std::invalid_argument(
+          fmt::format("pages could read '{}': choose a place outside of '{}' for the data, keys and secret",
+                      hidden, given.folder));
+  }
   std::set<std::string> names;
   for (const auto& some : {given.texts, given.counters, given.maps}) {
     for (const std::string& name : some) {
@@ -46,28 +49,28 @@ void check(const arguments& given) {
 }
 
 void run(arguments& given) {
+  given.settings.read_environment();
   check(given);
-  const web::end_signals signals;
-  given.node.gossip.members.emplace();
-  given.pages.save = !given.node.data_dir.empty();
-  hearsay::node node(given.node);
+  given.settings.complete();
+  given.pages.save = !given.settings.node.data_dir.empty();
+  hearsay::node node(given.settings.node);
+  const auto keys = given.settings.keep_keys(node);
   web::pages pages(node, given.pages);
   for (const auto& name : given.texts) pages.share(name, node.open<web::document>(name));
   for (const auto& name : given.counters) pages.share(name, node.open<hearsay::pn_counter>(name));
   for (const auto& name : given.maps)
     pages.share(name, node.open<hearsay::lww_map<std::string, std::string>>(name));
-  if (!given.pages.save && !given.node.seeds.empty()) node.catch_up(std::chrono::seconds(3));
+  if (!given.pages.save && !given.settings.node.seeds.empty()) node.catch_up(std::chrono::seconds(3));
 
   web::server server(pages, given.server);
   server.add_folder(given.folder);
-  fmt::print("{}\n{}\n", server.address(), node.endpoint());
-  std::fflush(stdout);
-  signals.serve(server);
+  web::serve(server, node.endpoint());
 }
 
 }  // namespace
 
 int main(int argc, char** argv) try {
+  program::end_on_signals();
   CLI::App app("Serves a folder, and lets its pages edit what this node shares with others", "hearsay-pages");
   app.set_version_flag("--version", fmt::format("hearsay-pages {}.{}.{}", HEARSAY_VERSION_MAJOR,
                                                 HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH));
@@ -79,11 +82,11 @@ int main(int argc, char** argv) try {
   app.add_option("--map", given.maps, "The same for a map of strings")->allow_extra_args(false);
   app.add_option("--name", given.pages.name, "Name of people who have not entered one")
       ->capture_default_str();
-  web::add_options(app, given.node, given.server);
+  web::add_options(app, given.settings, given.server);
   CLI11_PARSE(app, argc, argv);
   run(given);
   return 0;
 } catch (const std::exception& error) {
-  std::fprintf(stderr, "hearsay-pages: %s\n", error.what());
+  std::fprintf(stderr, "hearsay-pages: %s\n", program::with_option_names(error.what()).c_str());
   return 1;
 }

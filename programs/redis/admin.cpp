@@ -39,10 +39,7 @@ void reply_error(api::context* client, const std::exception& error) {
   api::ReplyWithError(client, one_line(fmt::format("ERR hearsay: {}", error.what())).c_str());
 }
 
-admin::admin(bridge& shared) : shared_(shared) {
-  const settings& given = shared.given();
-  if (!given.keys.empty()) keys_.emplace(shared.node(), program::key_folder(given.keys), given.node);
-}
+admin::admin(bridge& shared) : shared_(shared), keys_(shared.given().keep_keys(shared.node())) {}
 
 void admin::save() {
   if (keys_) keys_->save();
@@ -109,7 +106,9 @@ void admin::keys(api::context* client, const words& given) {
                     ? given.size() == 2
                     : given.size() == 1 && (verb == "list" || verb == "invite" || verb == "rotate"),
                 "HEARSAY.KEYS LIST, INVITE, ROTATE or REVOKE NAME");
-  if (!keys_) throw std::runtime_error("this server runs without keys: load the module with 'keys FOLDER'");
+  if (!keys_)
+    throw std::runtime_error(
+        "this server has no list of keys: load the module with 'keys FOLDER', and without a secret");
   answer_later(client, [this, verb, given](api::context* to) {
     if (verb == "list") {
       std::vector<words> rows;

@@ -3,7 +3,7 @@
 
 #include <atomic>
 #include <functional>
-#include <optional>
+#include <memory>
 #include <string>
 #include <thread>
 #include <vector>
@@ -36,7 +36,7 @@ class admin {
   void answer_later(api::context* client, std::function<void(api::context*)> answer);
 
   bridge& shared_;
-  std::optional<program::cluster_keys> keys_;
+  const std::unique_ptr<program::cluster_keys> keys_;
   std::atomic<int> waiting_ = 0;  // clients in `answer_later`
 };
 

@@ -68,18 +68,13 @@ void schedule_tick() {
       nullptr);
 }
 
-void save_regularly(api::context*, void*) {
-  logging_errors([] { loaded->commands.save(); });
-  api::CreateTimer(detached, 10'000, save_regularly, nullptr);
-}
-
 void on_event(api::context* context, api::event event, std::uint64_t step, void*) {
   if (event.id == api::event_loop.id && step == api::before_sleep && !loaded->shared.started() &&
       api::AvoidReplicaTraffic() == 0)
     start(context);
   if (event.id == api::loading.id && step == api::loading_ended) loaded->shared.reloaded();
   if (event.id == api::shutdown.id) {
-    logging_errors([] { loaded->commands.save(); });
+    loaded->commands.save();
     logging_errors([&] { loaded->shared.stop((api::GetContextFlags(context) & api::in_script) != 0); });
   }
 }
@@ -140,7 +135,6 @@ void load(api::context* context, const std::vector<std::string>& arguments) {
   api::SubscribeToKeyspaceEvents(context, api::evictions, on_evicted);
   for (const api::event each : {api::event_loop, api::loading, api::shutdown})
     api::SubscribeToServerEvent(context, each, on_event);
-  save_regularly(context, nullptr);
   api::Log(context, "notice", "sharing keys as %s at %s", given.node.name.c_str(),
            loaded->shared.node().endpoint().c_str());
 }

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include <hearsay/node/options.hpp>
+#include "common/node_settings.hpp"
 
 namespace redis {
 
@@ -20,15 +20,13 @@ inline bool begins_with_any(std::string_view key, const std::vector<std::string>
 }
 
 /// The arguments of the module; see docs/operating/redis.md.
-struct settings {
+struct settings : program::node_settings {
   /// Reads pairs of a name and a value, and the keys of a closed cluster, which it joins if it has to. Throws
   /// an exception that says what is wrong.
   explicit settings(const std::vector<std::string>& words);
 
   bool shares(std::string_view key) const { return begins_with_any(key, prefixes); }
 
-  hearsay::node_options node;
-  std::string keys;  ///< the folder of the cluster's keys, or empty
   std::vector<std::string> prefixes;
   std::chrono::milliseconds delay{2};
   bool may_flush = false;

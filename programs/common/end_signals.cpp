@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "common/end_signals.hpp"
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cerrno>
+#include <csignal>
+
+#include "common/system.hpp"
+
+namespace program {
+namespace {
+
+std::atomic<const wakeup*> caught = nullptr;  // lasts as long as the process
+
+void on_end_signal(int which) {
+  if (const wakeup* const waiting = caught) {
+    const int before = errno;
+    waiting->notify();
+    errno = before;
+    return;
+  }
+  std::signal(which, SIG_DFL);
+  std::raise(which);
+  _exit(128 + which);  // as a shell reports a signal; only process 1 gets here
+}
+
+void handle(int which) {
+  struct sigaction action {};
+  action.sa_handler = on_end_signal;
+  action.sa_flags = SA_RESTART | SA_NODEFER;
+  sigaction(which, &action, nullptr);
+}
+
+}  // namespace
+
+void end_on_signals() {
+  for (const int which : {SIGTERM, SIGINT}) {
+    struct sigaction before {};
+    // A shell keeps SIGINT from the commands that it runs in the background.
+    if (sigaction(which, nullptr, &before) == 0 && before.sa_handler != SIG_IGN) handle(which);
+  }
+}
+
+int catch_end_signals() {
+  if (caught == nullptr) caught = new wakeup;
+  sigset_t ends;
+  sigemptyset(&ends);
+  for (const int which : {SIGTERM, SIGINT}) {
+    handle(which);
+    sigaddset(&ends, which);
+  }
+  pthread_sigmask(SIG_UNBLOCK, &ends, nullptr);  // the parent process may have blocked them
+  return caught.load()->get();
+}
+
+void wait_for_end_signal() {
+  pollfd ended{catch_end_signals(), POLLIN, 0};
+  while (poll(&ended, 1, -1) <= 0) {
+  }
+}
+
+}  // namespace program

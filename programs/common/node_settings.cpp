@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "common/node_settings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <charconv>
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <sstream>
+#include <stdexcept>
+#include <utility>
+
+#include "common/key_folder.hpp"
+#include "common/system.hpp"
+
+namespace program {
+namespace {
+
+using takes = node_settings::option::takes;
+
+bool to_flag(const std::string& value) {
+  if (value == "yes" || value == "true" || value == "1") return true;
+  if (value == "no" || value == "false" || value == "0") return false;
+  throw std::invalid_argument("write yes or no");
+}
+
+std::chrono::days to_days(const std::string& value) {
+  int days = 0;
+  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), days);
+  if (error != std::errc{} || end != value.data() + value.size() || days < 1 || days > 36500)
+    throw std::invalid_argument("write 1 to 36500 days");
+  return std::chrono::days(days);
+}
+
+void add_tag(node_settings& to, const std::string& value) {
+  const auto sign = value.find('=');
+  if (sign == std::string::npos || sign == 0) throw std::invalid_argument("it is not a tag: write key=value");
+  to.node.gossip.members->tags.insert_or_assign(value.substr(0, sign), value.substr(sign + 1));
+}
+
+std::string variable_of(std::string_view option) {
+  std::string name = "HEARSAY_";
+  for (const char c : option)
+    name += c == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return name;
+}
+
+// The text of a variable; empty if it is not set.
+std::string value_of(const std::string& variable) {
+  const char* const value = std::getenv(variable.c_str());
+  const std::string text = value != nullptr ? value : "";
+  // The simulator takes the seeds of its random numbers from the same two variables.
+  const bool numbers =
+      variable.starts_with("HEARSAY_SEED") && text.find_first_not_of("0123456789-") == std::string::npos;
+  return numbers ? std::string() : text;
+}
+
+// Where a node listens that other machines have to reach.
+std::string all_addresses() { return has_ipv6() ? "tcp://[::]:7400" : "tcp://0.0.0.0:7400"; }
+
+}  // namespace
+
+std::span<const node_settings::option> node_settings::options() {
+  static constexpr std::array<option, 13> all{{
+      {"listen", takes::one,
+       "Endpoint at which this node accepts connections; default: 127.0.0.1, or with a secret or keys, port "
+       "7400 of all addresses",
+       [](node_settings& to, const std::string& value) { to.listen = value; }},
+      {"advertise", takes::one,
+       "Endpoint for other nodes, if it differs from --listen; may have a host name. none: this node only "
+       "dials out",
+       [](node_settings& to, const std::string& value) { to.node.advertise = value; }},
+      {"seed", takes::many,
+       "Endpoint of nodes of the cluster, such as tcp://HOST:7400, or lan for the local network; may be "
+       "repeated",
+       [](node_settings& to, const std::string& value) { to.node.seeds.push_back(value); }},
+      {"secret-file", takes::one,
+       "File with the secret that all nodes share; default: the text of HEARSAY_SECRET, or the file secret "
+       "among the keys",
+       [](node_settings& to, const std::string& value) { to.secret_file = value; }},
+      {"keys", takes::one, "Folder with the keys of this node",
+       [](node_settings& to, const std::string& value) { to.keys = value; }},
+      {"join", takes::one, "Invitation to a cluster, as for hearsay keys join",
+       [](node_settings& to, const std::string& value) { to.invitation = value; }},
+      {"allow-insecure-network", takes::nothing,
+       "Accept endpoints on other machines without a key: nothing is encrypted, and anyone can join",
+       [](node_settings& to, const std::string& value) { to.node.allow_insecure_network = to_flag(value); }},
+      {"cluster", takes::one, "Name of the cluster; nodes of others are refused. Default: hearsay",
+       [](node_settings& to, const std::string& value) { to.node.cluster = value; }},
+      {"name", takes::one,
+       "Name of this node, the same after a restart; default: its endpoint, or with a secret or keys, the "
+       "name of this machine",
+       [](node_settings& to, const std::string& value) { to.node.name = value; }},
+      {"tag", takes::many, "key=value, visible to all members; may be repeated", add_tag},
+      {"data-dir", takes::one, "Folder in which the node keeps its state; default: only in memory",
+       [](node_settings& to, const std::string& value) { to.node.data_dir = value; }},
+      {"keep-writer", takes::nothing,
+       "Keep the id across clean restarts, so that counters do not grow. Needs --data-dir; never use it if "
+       "snapshots of the stopped machine or its disk are started",
+       [](node_settings& to, const std::string& value) { to.node.keep_writer = to_flag(value); }},
+      {"keep-removals", takes::one,
+       "Promise that no node is away for more days than this, so that tombstones can go; default: any "
+       "absence is allowed",
+       [](node_settings& to, const std::string& value) { to.node.gossip.keep_removals = to_days(value); }},
+  }};
+  return all;
+}
+
+bool node_settings::set(std::string_view name, const std::string& value) {
+  const auto found = std::ranges::find(options(), name, &option::name);
+  if (found == options().end()) return false;
+  try {
+    found->set(*this, value);
+  } catch (const std::invalid_argument& error) {
+    throw std::invalid_argument(fmt::format("'{} {}' is not valid: {}", name, value, error.what()));
+  }
+  given_.insert(found->name);
+  return true;
+}
+
+void node_settings::read_environment() {
+  for (const option& each : options()) {
+    // HEARSAY_KEYS names the folder of the agent, which no other program on its machine may share.
+    if (given_.contains(each.name) || each.name == "keys") continue;
+    std::string variable = variable_of(each.name);
+    if (each.values == takes::many && value_of(variable).empty()) variable += 'S';
+    std::string text = value_of(variable);
+    try {
+      if (each.values != takes::many && !text.empty()) set(each.name, text);
+      if (each.values != takes::many) continue;
+      std::ranges::replace(text, ',', ' ');
+      std::istringstream words(text);
+      for (std::string word; words >> word;) set(each.name, word);
+    } catch (const std::invalid_argument& error) {
+      throw std::invalid_argument(fmt::format("{}: {}", variable, error.what()));
+    }
+  }
+}
+
+std::string node_settings::secret() const {
+  if (!secret_file.empty()) return hearsay::load_secret(secret_file);
+  if (const char* const text = std::getenv("HEARSAY_SECRET")) {
+    if (*text == '\0')
+      throw std::invalid_argument("HEARSAY_SECRET is empty: set it to the output of hearsay keys secret");
+    return text;
+  }
+  return keys.empty() ? std::string() : key_folder(keys).secret();
+}
+
+std::string node_settings::machine_name() const {
+  if (!node.name.empty()) return node.name;
+  if (std::string known = keys.empty() ? "" : key_folder(keys).name(); !known.empty()) return known;
+  // Several nodes can share a machine, but no port. A machine has one agent with invitations.
+  const bool agent = keys_optional && node.secret.empty();
+  return host_name() + (agent ? "" : listen.substr(std::min(listen.rfind(':'), listen.size())));
+}
+
+void node_settings::use_invitations() {
+  if (keys.empty() && !invitation.empty())
+    throw std::invalid_argument("the option join needs the option keys, too");
+  if (keys.empty()) return;
+  keys = std::filesystem::absolute(keys);
+  const key_folder folder(keys);
+  if (!invitation.empty()) folder.join_at_start(invitation, machine_name());
+  if (folder.used()) return folder.apply(node);
+  if (folder.has_next_key())
+    throw std::runtime_error(fmt::format(
+        "this machine has not joined its cluster yet: run hearsay keys join again, or remove {}", keys));
+  if (!keys_optional) {
+    throw std::invalid_argument(
+        fmt::format("{0} has no keys: add the option join, put a secret into {0}/secret, or run hearsay "
+                    "--keys {0} keys init",
+                    keys));
+  }
+}
+
+void node_settings::complete() {
+  node.secret = secret();
+  if (node.secret.empty()) {
+    use_invitations();
+  } else if (!invitation.empty()) {
+    throw std::invalid_argument("this node has a secret and an invitation: a cluster uses one of the two");
+  }
+  const bool closed = node.key || !node.secret.empty();
+  if (closed && !listen.ends_with('*')) node.name = machine_name();  // else it is named after its endpoint
+  if (node.key) node.name = machine_name();
+  const bool searches = node.allow_insecure_network && std::ranges::count(node.seeds, "lan") != 0;
+  if (closed || searches) node.listen = all_addresses();
+  if (!listen.empty()) node.listen = listen;
+  if (!node.gossip.members) node.gossip.members.emplace();
+}
+
+std::unique_ptr<cluster_keys> node_settings::keep_keys(hearsay::node& running) const {
+  return node.cluster_key ? std::make_unique<cluster_keys>(running, key_folder(keys), node) : nullptr;
+}
+
+std::string with_option_names(std::string text) {
+  const auto replace = [&](std::string_view library, std::string_view program) {
+    if (const auto at = text.find(library); at != std::string::npos)
+      text.replace(at, library.size(), program);
+  };
+  replace("node_options: ", "");
+  replace("set node_options::key or node_options::secret",
+          "name a secret with --secret-file, or run hearsay keys init, or hearsay agent --join");
+  replace("set node_options::key", "run hearsay keys init, or hearsay agent --join");
+  replace("(node_options::key)", "(--keys names its folder, which depends on the user)");
+  replace("node_options::secret: ", "HEARSAY_SECRET: ");  // a file has been checked before
+  replace("node_options::secret", "a secret");
+  replace("keep_writer needs data_dir", "--keep-writer requires --data-dir");
+  constexpr std::string_view prefix = "node_options::";
+  for (auto at = text.find(prefix); at != std::string::npos; at = text.find(prefix, at)) {
+    text.replace(at, prefix.size(), "--");
+    for (; at < text.size() &&
+           (std::isalpha(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-' || text[at] == '_');
+         ++at) {
+      if (text[at] == '_') text[at] = '-';
+    }
+  }
+  return text;
+}
+
+}  // namespace program

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include <hearsay/node.hpp>
+
+#include "common/cluster_keys.hpp"
+
+namespace program {
+
+/// The options that all programs have for their node; see docs/operating/options.md. Each comes from the
+/// arguments of the program, or else from the environment.
+class node_settings {
+ public:
+  struct option {
+    enum class takes { nothing, one, many };
+    std::string_view name;
+    takes values;
+    std::string_view help;
+    void (*set)(node_settings& to, const std::string& value);
+  };
+  static std::span<const option> options();
+
+  /// Sets an option. One without a value takes yes or no. Returns false if there is no such option. Throws
+  /// `std::invalid_argument` for a wrong value.
+  bool set(std::string_view name, const std::string& value);
+  /// Sets the options that were not set from `HEARSAY_*`. Throws like `set`.
+  void read_environment();
+  /// Reads the secret or the keys, joins the cluster of an invitation, and fills in the defaults that depend
+  /// on them. Throws an exception that says what is wrong.
+  void complete();
+  /// The name of this machine in its cluster.
+  std::string machine_name() const;
+  /// Keeps the folder of keys up to date while the node runs. Null unless the cluster has invitations.
+  std::unique_ptr<cluster_keys> keep_keys(hearsay::node& running) const;
+
+  hearsay::node_options node;
+  std::string listen;          ///< as it was given
+  std::string keys;            ///< a folder, or empty
+  bool keys_optional = false;  ///< true: a folder without keys means an open cluster
+  std::string invitation;
+  std::string secret_file;
+
+ private:
+  std::string secret() const;
+  void use_invitations();
+
+  std::set<std::string_view> given_;
+};
+
+/// Errors of the library name members of `node_options`. Returns the text with the options of the programs.
+std::string with_option_names(std::string text);
+
+}  // namespace program
