@@ -29,6 +29,10 @@ add_executable(bench_absence absence.cpp)
 hearsay_program(bench_absence)
 target_link_libraries(bench_absence PRIVATE hearsay::sim)
 
+add_executable(bench_leaves leaves.cpp)
+hearsay_program(bench_leaves)
+target_link_libraries(bench_leaves PRIVATE hearsay::sim)
+
 # For bench/peers/run only.
 add_executable(bench_peers EXCLUDE_FROM_ALL peers/hearsay.cpp)
 hearsay_program(bench_peers)

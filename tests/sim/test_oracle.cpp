@@ -29,10 +29,10 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
       "{} storms, {} failed: {} updates, {} cut updates, {} updates of two objects, {} crashes, {} busy "
       "objects, "
       "{} erases, {} corrected clocks, {} checked states, {} storms with an excuse\n"
-      "{} storms with absences, {} stops, {} restores, {} tidied states\n",
+      "{} storms with absences, {} stops, {} restores, {} tidied states, {} storms with NATs, {} moves\n",
       all.storms, failures, all.updates, all.cut_updates, all.pairs, all.crashes, all.busy_objects,
       all.erases, all.corrected_clocks, all.states, all.excused, all.storms_with_absences, all.stops,
-      all.restores, all.tidyings);
+      all.restores, all.tidyings, all.storms_with_nats, all.moves);
   CHECK(failures == 0);
   if (all.storms < 100) return;  // a replay
   CHECK(all.cut_updates > 0);
@@ -46,16 +46,18 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   CHECK(all.stops > 0);
   CHECK(all.restores > 0);
   CHECK(all.tidyings > 0);
+  CHECK(all.storms_with_nats > 0);
+  CHECK(all.moves > 0);
 }
 
 TEST_CASE("the oracle lets a writer use the dots of erased entries again that had ended", "[oracle]") {
-  sim::oracle oracle({.absences = false});
+  sim::oracle oracle({.absences = false, .networks = false});
   add_objects(oracle);
   CHECK_NOTHROW(oracle.run(2826));
 }
 
 TEST_CASE("a continued writer gives new numbers to the batches that it makes while it loads", "[oracle]") {
-  sim::oracle oracle;
+  sim::oracle oracle({.networks = false});
   add_objects(oracle);
   CHECK_NOTHROW(oracle.run(3048));
 }

@@ -177,11 +177,6 @@ void group::on_hello(replica_id peer, const std::string& endpoint, instant now) 
   detector_.greeted(peer, endpoint, now);
 }
 
-void group::arrived(replica_id peer, bool dialled, instant now) {
-  if (dialled) run_intents(now);  // this very frame may have told that its sender is a member
-  detector_.arrived(known(), peer, dialled, now);
-}
-
 void group::moved(instant now) {
   rounds_.introduce_until(now + introduction);
   detector_.moved(shared_.options.endpoint, now);

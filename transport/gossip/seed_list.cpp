@@ -99,7 +99,8 @@ std::string seed_list::trouble(const std::string& seed, const entry& known) cons
             ? "check that a node runs there, can be reached, and has the same cluster name"
             : remote->failure;
     if (!tried.empty()) tried += "; ";
-    tried += each == seed ? why : fmt::format("tried {}: {}", each, why);
+    tried +=
+        each.starts_with(seed) && known.endpoints.size() == 1 ? why : fmt::format("tried {}: {}", each, why);
   }
   return tried;
 }

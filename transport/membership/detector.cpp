@@ -88,7 +88,7 @@ void detector::enter(const members& all, replica_id who, const member& entry, in
   last_report& seen = seen_[who];
   assert(who != self_ && seen.role == role::none && "each other member is probed once a round");
   const profile& told = entry.profile;
-  seen = {true, entry.profile_time, told.name, told.endpoint, told.tags, hubs_in(told.tags)};
+  seen = {true, entry.profile_time, told.name, told.endpoint, told.tags, hubs_in(told.tags), now};
   place(who, seen, now);
   // When many members join at the same time, all of them are slow. A new node also learns of older members.
   const member* const self = all.find(self_);

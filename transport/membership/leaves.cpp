@@ -111,7 +111,7 @@ void detector::set_role(replica_id who, last_report& seen, role next) {
 
 // A peer dials back as soon as this node has connected to it. So a node that gets frames only over its own
 // connections cannot be dialled.
-void detector::arrived(const members& all, replica_id who, bool dialled, instant now) {
+void detector::arrived(replica_id who, bool dialled, instant now) {
   if (!dialled) {
     accepted_ = true;
     dialled_since_.reset();
@@ -121,12 +121,16 @@ void detector::arrived(const members& all, replica_id who, bool dialled, instant
   if (!dialled_since_) dialled_since_ = now;
   // A few such frames are normal while a peer replaces its connection.
   if (accepted_ && now - *dialled_since_ < long_intervals * options_.probe_interval) return;
-  if (!is_here(who) || contains(hubs_, who) || (is_leaf() && ring_.size() >= max_hubs)) return;
-  std::vector<replica_id> hubs = is_leaf() ? ring_ : std::vector<replica_id>();
+  if (contains(hubs_, who)) return;
+  // A seed answers before this node knows any member. It counts at once, so that this node dials nobody else
+  // meanwhile: a neighbour behind the same NAT would dial back, and both would seem to be reachable.
+  const bool known = seen_.contains(who);
+  std::vector<replica_id> hubs = hubs_;
+  std::erase_if(hubs, [&](replica_id hub) { return !is_here(hub) && (known || seen_.contains(hub)); });
+  if (hubs.size() >= max_hubs || (known && !is_here(who))) return;
   hubs.push_back(who);
   set_hubs(std::move(hubs), now);
   next_hub_ = now;
-  begin(all, who, false, now);
 }
 
 void detector::set_hubs(std::vector<replica_id> hubs, instant now) {
@@ -153,7 +157,11 @@ void detector::probe_hubs(const members& all, instant now) {
   next_hub_ = now + long_intervals * options_.probe_interval;
   std::vector<const last_report*> untried;
   for (const auto& [who, seen] : seen_) {
-    if (seen.here && seen.role == role::none && seen.hubs.empty()) untried.push_back(&seen);
+    if (!seen.here || seen.role != role::none || !seen.hubs.empty()) continue;
+    // A member that has just joined may be about to say that it is a leaf.
+    const instant settled = seen.entered + 2 * dial_back_timeouts * options_.probe_timeout;
+    if (settled <= now) untried.push_back(&seen);
+    if (settled > now) next_hub_ = std::min(next_hub_, settled);
   }
   // If it answers, it becomes a hub.
   if (!untried.empty()) want(action::greet, {}, untried[random_() % untried.size()]->endpoint);

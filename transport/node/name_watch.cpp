@@ -14,9 +14,9 @@ namespace hearsay::transport {
 name_watch::name_watch(std::string name, std::function<void()> wake)
     : name_(std::move(name)), wake_(std::move(wake)) {}
 
-void name_watch::tick(instant now, gossip::duration longest_pause) {
+bool name_watch::tick(instant now, gossip::duration longest_pause) {
   pause_ = std::min(pause_, longest_pause);
-  if (running_ || ended_ + pause_ > now) return;
+  if (running_ || ended_ + pause_ > now) return false;
   const auto next = std::make_shared<errand>();
   try {
     start_quiet_thread([next, name = name_, wake = wake_] {
@@ -34,6 +34,7 @@ void name_watch::tick(instant now, gossip::duration longest_pause) {
     running_ = next;
   } catch (const std::system_error&) {  // no thread is left; the next tick tries again
   }
+  return running_ != nullptr;
 }
 
 bool name_watch::update(instant now) {

@@ -26,8 +26,8 @@ class name_watch {
   name_watch(std::string name, std::function<void()> wake);
 
   /// Begins a lookup if one is due. The pause between lookups grows from a second to `longest_pause` while
-  /// they find the same addresses.
-  void tick(instant now, gossip::duration longest_pause);
+  /// they find the same addresses. Returns whether it has begun one.
+  bool tick(instant now, gossip::duration longest_pause);
   /// Makes a lookup due now.
   void hurry() { pause_ = {}; }
   /// Takes over the result of a lookup that has ended. Returns false if there is none.

@@ -58,9 +58,12 @@ class judged_storm {
     };
     for (std::size_t i = 0; i < plan_.nodes; ++i) {
       all_.add(plan_.options);
+      all_.set_behind_nat(i, behind_nat(i));
       begin_process(i, false);
     }
+    counts_.storms_with_nats += plan_.behind_nat != 0 ? 1 : 0;
     for (std::size_t left = plan_.actions; left > 0; --left) {
+      if (plan_.moves && left % 7 == 0 && all_.alive(0)) move(0);  // the others stay where the seeds are
       plan_.absences&& one_in(6) ? act_in_the_long_run(below(plan_.nodes), below(twin_))
                                  : act(below(plan_.nodes), below(twin_));
       all_.run_for(up_to(one_in(2) ? 20ms : 400ms));
@@ -85,6 +88,14 @@ class judged_storm {
   const std::string& name(std::size_t o) const { return plan_.objects[o]->name; }
   void note(std::size_t i, const std::string& what) {
     faults_.push_back(fmt::format("{} {} {}", detail::seconds_of(all_.now()), cluster::name(i), what));
+  }
+
+  bool behind_nat(std::size_t i) const { return i + plan_.behind_nat >= plan_.nodes; }
+
+  void move(std::size_t i) {
+    note(i, "gets a new address");
+    ++counts_.moves;
+    all_.move(i);
   }
 
   void act(std::size_t i, std::size_t o) {
@@ -318,6 +329,12 @@ class judged_storm {
   // Check 5. Busy objects stay busy meanwhile.
   void check_progress(std::size_t writer) {
     if (plan_.options.members && clock_was_wrong_) return;  // announcements with future stamps have to wait
+    const auto together = [&](std::size_t i) {
+      return all_.alive(i) && cut_off_.contains(i) == cut_off_.contains(writer);
+    };
+    bool relay = false;  // two nodes behind NATs need a third one
+    for (std::size_t i = 0; i < plan_.nodes; ++i) relay |= together(i) && !behind_nat(i);
+    if (!relay) return;
     note(writer, "tests progress");
     all_.heal();
     all_.cut(cut_off_);
@@ -325,7 +342,7 @@ class judged_storm {
     judge_.update(writer, probe_, 1, choice(0, 1, 1, {}));
     const instant limit = all_.now() + progress_limit;
     for (std::size_t i = 0; i < plan_.nodes; ++i) {
-      if (!all_.alive(i) || cut_off_.contains(i) != cut_off_.contains(writer)) continue;
+      if (!together(i)) continue;
       for (judge_.read(i, probe_); !judge_.has_latest(i, probe_); judge_.read(i, probe_)) {
         if (all_.now() > limit) {
           throw violation(

@@ -80,6 +80,8 @@ plan::plan(std::mt19937_64& random, const oracle_options& allowed, const std::ve
   if (below(8) != 0 && allowed.small_limits) options = small;
   if (below(3) == 0 && allowed.members) options.members.emplace().probe_interval = 3s;
   absences = actions % 3 != 0 && allowed.absences;
+  if (actions % 4 == 0 && allowed.networks) behind_nat = nodes > 3 ? 2 : 1;
+  moves = actions % 4 == 1 && allowed.networks;
 }
 
 std::string plan::describe() const {
@@ -90,14 +92,15 @@ std::string plan::describe() const {
   for (const subject* each : objects) names += " '" + each->name + "'";
   return fmt::format(
       "{} nodes, members {}, disks {} ({} ms), objects{}\n"
-      "  most_changes {}, keys {}, text_bytes {}, read_every {}, listeners {}, absences {}\n"
+      "  most_changes {}, keys {}, text_bytes {}, read_every {}, listeners {}, absences {}, behind_nat {}, "
+      "moves {}\n"
       "  frame_bytes {}, flush_bytes {}, chunk_bytes {}, log_bytes {}, checkpoint_bytes {}, set_aside_bytes "
       "{}, update_bytes {}\n"
       "  latency {} ms, loss {}, bytes_per_second {}, round_max {} ms, audit_interval {} ms",
       nodes, options.members.has_value(), disks, ms(disk_latency), names, most_changes, keys, text_bytes,
-      read_every, listeners, absences, options.wire.frame_bytes, options.flush_bytes, options.chunk_bytes,
-      options.log_bytes, options.checkpoint_bytes, options.set_aside_bytes, options.update_bytes,
-      ms(links.latency_max), links.loss, links.bytes_per_second, ms(options.round_max),
+      read_every, listeners, absences, behind_nat, moves, options.wire.frame_bytes, options.flush_bytes,
+      options.chunk_bytes, options.log_bytes, options.checkpoint_bytes, options.set_aside_bytes,
+      options.update_bytes, ms(links.latency_max), links.loss, links.bytes_per_second, ms(options.round_max),
       ms(options.audit_interval));
 }
 

@@ -38,6 +38,8 @@ struct plan {
   bool busy_objects = false;
   bool erases = false;
   bool absences = false;
+  std::size_t behind_nat = 0;                ///< so many of the last nodes
+  bool moves = false;                        ///< the first node gets new addresses
   std::chrono::milliseconds clock_error{0};  // the largest one
 };
 

@@ -25,6 +25,7 @@ struct oracle_options {
   bool mixed_deadlines = true;      ///< updates of one object with different times to live
   bool listeners = true;            ///< listeners on all objects
   bool absences = true;  ///< absences of hours to months, stops in good order, restored and copied disks
+  bool networks = true;  ///< nodes behind a NAT, and addresses that change
 };
 
 /// What happened in the storms of an `oracle`. A run that met no fault proves nothing.
@@ -43,6 +44,8 @@ struct oracle_counts {
   std::uint64_t stops = 0;                 ///< processes that have stopped in good order
   std::uint64_t restores = 0;              ///< processes that have started from a backup of some node
   std::uint64_t tidyings = 0;              ///< states in which a node had removed sums, or changed stamps
+  std::uint64_t storms_with_nats = 0;      ///< storms in which some nodes could only dial out
+  std::uint64_t moves = 0;                 ///< processes that have got a new endpoint
 };
 
 /// Runs storms in which an oracle keeps every update, and checks the states of all nodes against them:

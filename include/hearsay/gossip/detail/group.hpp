@@ -54,7 +54,7 @@ class group {
   /// Reports any frame of a peer but a hello.
   void heard(replica_id peer, instant now) { detector_.heard(peer, now); }
   /// Reports who has made the connection on which a frame has arrived: this node if `dialled`.
-  void arrived(replica_id peer, bool dialled, instant now);
+  void arrived(replica_id peer, bool dialled, instant now) { detector_.arrived(peer, dialled, now); }
   /// Announces the endpoint in the options, which has changed.
   void moved(instant now);
   /// Reports that a peer said hello.

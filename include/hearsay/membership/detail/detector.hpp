@@ -101,7 +101,7 @@ class detector {
   void heard(replica_id who, instant now);
   /// Notes who has made the connection on which a frame of `who` has arrived: this node if `dialled`. This
   /// decides whether this node is a leaf.
-  void arrived(const members& all, replica_id who, bool dialled, instant now);
+  void arrived(replica_id who, bool dialled, instant now);
   /// Continues at another endpoint.
   void moved(std::string endpoint, instant now);
   /// Processes the loss of a connection to `endpoint`. If a member there is a neighbour on the ring, this
@@ -204,6 +204,7 @@ class detector {
     std::string name, endpoint;
     tag_map tags;
     std::vector<replica_id> hubs{};  // empty unless it is a leaf
+    instant entered{0};
     detector::role role = role::none;
     std::optional<instant> orphaned{};  // since when all its hubs are gone
   };

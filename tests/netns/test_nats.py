@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: BSL-1.0
+"""Nodes that can only dial out, and addresses that change."""
+import os
+import shutil
+import signal
+import subprocess
+
+from hosts import SECRET, Host, behind, calm, main, nat, skip_unless, together, until
+
+SEED = ("--seed", "tcp://192.0.2.1:7400")
+
+
+def server(*options):
+    return Host("server", "wan", "192.0.2.1", "192.0.2.254").start(*options, HEARSAY_SECRET=SECRET)
+
+
+def test_two_shops_have_the_same_private_address_and_the_same_secret():
+    public = server()
+    shops = [behind(nat(f"router{i}", f"192.0.2.1{i}"), f"shop{i}").start(*SEED, HEARSAY_SECRET=SECRET) for i in (1, 2)]
+    together(public, *shops)
+    until(public.leaves, ["shop1", "shop2"])
+    calm(4, public, *shops)
+    shops[1].stop(signal.SIGKILL)
+    together(public, shops[0])
+
+
+def test_a_server_announces_the_private_address_that_its_client_has_too():
+    public = server("--advertise", "tcp://198.51.100.2:7400")  # as two containers of Docker do
+    laptop = behind(nat("home", "192.0.2.10"), "laptop").start(*SEED, HEARSAY_SECRET=SECRET)
+    together(public, laptop)
+    calm(5, public, laptop)
+    assert "does not answer" not in laptop.log()
+
+
+def test_a_node_that_listens_on_loopback_joins_another_machine():
+    public = Host("server", "wan", "192.0.2.1").start("--allow-insecure-network", "--listen", "tcp://0.0.0.0:7400", "--name", "server")
+    clients = [Host(f"client{i}", "wan", f"192.0.2.1{i}") for i in (1, 2)]
+    for each in clients:
+        each.start("--allow-insecure-network", "--listen", "tcp://127.0.0.1:7400", "--name", each.name, *SEED)
+    together(public, *clients)
+    assert public.members()["client1"]["endpoint"].startswith("out:")
+
+
+def test_the_router_gets_another_address_and_nobody_is_declared_dead():
+    public, router = server(), nat("home", "192.0.2.10")
+    laptop = behind(router, "laptop").start(*SEED, HEARSAY_SECRET=SECRET)
+    together(public, laptop)
+    until(public.leaves, ["laptop"])
+    router.move("wan", "192.0.2.20")  # the laptop cannot see that
+    together(public, laptop)
+    calm(7, public, laptop)
+
+
+def test_a_laptop_goes_home_and_returns_and_nobody_is_declared_dead():
+    public, desk = server(), Host("desk", "wan", "192.0.2.2").start(*SEED, HEARSAY_SECRET=SECRET)
+    laptop = Host("laptop", nat("home", "192.0.2.10").name, None)
+    laptop.plug("wan", "192.0.2.3")
+    laptop.start(*SEED, HEARSAY_SECRET=SECRET)
+    together(public, desk, laptop)
+    process = public.members()["laptop"]["id"]
+    laptop.move("wan", "192.0.2.33")
+    until(lambda: desk.members()["laptop"]["endpoint"].startswith("tcp://192.0.2.33:7400/"))
+    laptop.move("home", "198.51.100.2", "198.51.100.1", leaving="wan")
+    until(desk.leaves, ["laptop"])
+    together(public, desk, laptop)
+    laptop.move("wan", "192.0.2.4", leaving="home")
+    until(desk.leaves, [])
+    together(public, desk, laptop)
+    calm(3, public, desk, laptop)
+    assert public.members()["laptop"]["id"] == process
+
+
+def test_a_laptop_starts_without_a_network_and_its_updates_arrive():
+    public, laptop = server(), Host("laptop", nat("home", "192.0.2.10").name, None)
+    laptop.start(*SEED, HEARSAY_SECRET=SECRET)
+    assert laptop("put", "notes", "train", "idea") is not None
+    laptop.move("home", "198.51.100.2", "198.51.100.1")
+    together(public, laptop)
+    assert public("get", "notes")["map"] == {"train": "idea"}
+    laptop.move("home", None)
+    until(public.alive, ["server"])
+    laptop.move("home", "198.51.100.3", "198.51.100.1")
+    together(public, laptop)
+
+
+def test_a_machine_in_two_networks_connects_them():
+    middle = Host("middle", "office", "192.0.2.1")
+    middle.plug("plant", "2001:db8::1")
+    middle.start(HEARSAY_SECRET=SECRET)
+    desk = Host("desk", "office", "192.0.2.2").start(*SEED, HEARSAY_SECRET=SECRET)
+    robot = Host("robot", "plant", "2001:db8::2").start("--seed", "tcp://[2001:db8::1]:7400", HEARSAY_SECRET=SECRET)
+    together(middle, desk, robot)
+    calm(5, middle, desk, robot)
+    assert "does not answer" not in desk.log() + robot.log()
+
+
+def test_a_slow_leaf_copies_much_and_delays_no_other():
+    public, router = server(), nat("slow", "192.0.2.10")
+    limit = [*router.enter, *"tc qdisc add dev slow root tbf rate 1mbit burst 16kbit latency 400ms".split()]
+    skip_unless(subprocess.run(limit).returncode == 0, "tbf in the kernel")
+    values = {str(key): os.urandom(10_000).hex() for key in range(40)}
+    public.sh(*public.command(), "batch", input="".join(f"put large {key} {value}\n" for key, value in values.items()))
+    fast = behind(nat("fast", "192.0.2.11"), "quick", "198.51.100.3").start(*SEED, HEARSAY_SECRET=SECRET)
+    slow = behind(router, "far").start(*SEED, HEARSAY_SECRET=SECRET)
+    until(lambda: (fast("get", "large") or {}).get("map") == values)
+    assert (slow("get", "large") or {}).get("map") != values
+    until(lambda: (slow("get", "large") or {}).get("map") == values)
+    together(public, fast, slow)
+    calm(0, public, fast, slow)
+
+
+def test_the_log_tells_a_firewall_from_a_closed_port():
+    walled, closed = Host("walled", "wan", "192.0.2.1"), Host("closed", "wan", "192.0.2.2")
+    skip_unless(shutil.which("nft"), "nftables")
+    walled.sh("nft", "add table inet wall; add chain inet wall in { type filter hook input priority 0; policy drop; }")
+    client = Host("client", "wan", "192.0.2.3").start(*SEED, f"tcp://{closed.address}:7400", HEARSAY_SECRET=SECRET)
+    until(lambda: client.log().count("does not answer"), 2)
+    timeout, refusal = sorted(line for line in client.log().splitlines() if "does not answer" in line)
+    assert "192.0.2.1:7400" in timeout and "firewalls" in timeout
+    assert "192.0.2.2:7400" in refusal and "refused" in refusal
+
+
+if __name__ == "__main__":
+    main(globals())

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: BSL-1.0
+"""An agent of an earlier release, which OLD_AGENT names, among nodes that use names, NATs and new addresses."""
+import os
+
+from hosts import Host, behind, main, names, nat, together, until
+
+
+def test_an_old_agent_stays_a_member_and_restarts():
+    server, old, named = (Host(name, "wan", f"192.0.2.{i + 1}", "192.0.2.254") for i, name in enumerate(("server", "old", "named")))
+    router = nat("home", "192.0.2.10")
+    laptop, hidden = behind(router, "laptop"), behind(router, "hidden", "198.51.100.3")
+    names(named=[named.address])
+    server("keys", "init")
+    server.start()
+    old.program = os.environ["OLD_AGENT"]
+    old.start("--join", server.invite(), "--data-dir", "data")
+    named.start("--join", server.invite(), "--advertise", "tcp://named:7400")
+    laptop.start("--join", server.invite())
+    hidden.start("--join", server.invite(), "--advertise", "none")
+    everybody = server, old, named, laptop, hidden
+    together(*everybody)
+    names(named=["192.0.2.30"])
+    named.move("wan", "192.0.2.30")
+    together(*everybody)
+
+    server.invite()  # the old agent saves the endpoints of the members when the list of keys changes
+    until(lambda: b"192.0.2.30" in (old.folder / "keys/cluster").read_bytes())
+    for each in (old, server):
+        assert each.stop() == 0
+        each.start("--data-dir", "data")
+        together(*everybody)
+    assert not any("member 'old'" in each.log() for each in everybody)
+
+
+if __name__ == "__main__":
+    main(globals())
