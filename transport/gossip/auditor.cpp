@@ -39,6 +39,8 @@ void auditor::tick(instant now) {
   if (!by || !mine || *mine == asked->states) return;
   ++shared_.stats.unequal_states;
   if (comparison_.follows_audit(*by, now)) comparison_.offer_to(*by, now);
+  // An audit repairs only its sender, and this node sends none to a peer that only dials out.
+  if (shared_.peers.one_way().contains(by->id)) compare(*by, now);
 }
 
 std::optional<std::uint64_t> auditor::take(instant now) {
