@@ -187,8 +187,8 @@ void node_settings::complete() {
     throw std::invalid_argument("this node has a secret and an invitation: a cluster uses one of the two");
   }
   const bool closed = node.key || !node.secret.empty();
-  if (closed && !listen.ends_with('*')) node.name = machine_name();  // else it is named after its endpoint
-  if (node.key) node.name = machine_name();
+  // Nodes with a secret and any free port are named after their endpoints, which differ.
+  if (node.key || (closed && !listen.ends_with('*'))) node.name = machine_name();
   const bool searches = node.allow_insecure_network && std::ranges::count(node.seeds, "lan") != 0;
   if (closed || searches) node.listen = all_addresses();
   if (!listen.empty()) node.listen = listen;

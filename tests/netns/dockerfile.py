@@ -21,18 +21,22 @@ ENTRYPOINT, CMD = json.loads(LAST["ENTRYPOINT"]), json.loads(LAST["CMD"])
 
 
 def build(folder):
-    """The roots use the package sources of this machine, which has to run Debian 12."""
+    """The roots use the package sources of this machine."""
     def run(*command):
         subprocess.run(command, check=True)
 
     base = folder / "base"
-    mirror = subprocess.check_output(["apt-get", "indextargets", "--format", "$(REPO_URI)", "Codename: bookworm"], text=True).split()[0]
-    run("debootstrap", "--variant=minbase", "--include=ca-certificates", "bookworm", base, mirror)
+    sources = subprocess.check_output(["apt-get", "indextargets", "--format", "$(REPO_URI)", "Created-By: Packages"], text=True)
+    mirror = next(each for each in sources.split() if each.rstrip("/").endswith("/debian"))
+    if not base.exists():
+        run("debootstrap", "--variant=minbase", "--include=ca-certificates", "bookworm", base, mirror)
+        run("cp", "-a", "/etc/apt/apt.conf.d", base / "etc/apt")  # such as a proxy
     for name, value in INSTRUCTIONS:
         words = value.split()
         if name == "FROM":
             assert words[0] == "debian:12-slim"
             root, directory = folder / (words[2] if len(words) > 1 else "image"), "/"
+            run("rm", "-rf", root)
             run("cp", "-a", base, root)
         elif name == "WORKDIR":
             directory = value

@@ -83,6 +83,29 @@ def test_a_laptop_starts_without_a_network_and_its_updates_arrive():
     together(public, laptop)
 
 
+def test_a_device_on_loopback_starts_without_a_network_and_counts_in_no_majority():
+    public, device = server("--data-dir", "data"), Host("device", nat("home", "192.0.2.10").name, None)
+    device.start(*SEED, "--listen", "tcp://127.0.0.1:7400", "--name", "device", HEARSAY_SECRET=SECRET)  # the default of the library
+    until(lambda: "no route" in device.log())
+    device.move("home", "198.51.100.2", "198.51.100.1")
+    until(lambda: "device" in public.members())
+    device.stop(signal.SIGKILL)
+    assert public("incr", "visits", "--wait", "majority") is not None
+
+
+def test_a_firewall_makes_a_leaf_until_it_is_opened():
+    skip_unless(shutil.which("nft"), "nftables")
+    public, walled = server(), Host("walled", "wan", "192.0.2.2")
+    walled.sh("nft", """add table inet wall; add chain inet wall in { type filter hook input priority 0; }
+        add rule inet wall in tcp dport 7400 drop""")
+    walled.start(*SEED, HEARSAY_SECRET=SECRET)
+    until(public.leaves, ["walled"])
+    together(public, walled)
+    walled.sh("nft", "flush ruleset")
+    until(public.leaves, [])
+    calm(0, public, walled)
+
+
 def test_a_machine_in_two_networks_connects_them():
     middle = Host("middle", "office", "192.0.2.1")
     middle.plug("plant", "2001:db8::1")

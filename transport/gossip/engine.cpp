@@ -205,7 +205,7 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
 
 void engine::note_arrival(replica_id sender, arrival how, instant now) {
   if (const peer* const remote = peers_.find(sender)) peers_.set_one_way(*remote, how == arrival::one_way);
-  if (group_) group_->arrived(sender, how == arrival::dialled, now);
+  if (group_) group_->arrived(sender, how >= arrival::dialled, how == arrival::through_nat, now);
 }
 
 // The other members have folded the origins in this node's version vector, so they seem to lack all their

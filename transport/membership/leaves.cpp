@@ -111,7 +111,7 @@ void detector::set_role(replica_id who, last_report& seen, role next) {
 
 // A peer dials back as soon as this node has connected to it. So a node that gets frames only over its own
 // connections cannot be dialled.
-void detector::arrived(replica_id who, bool dialled, instant now) {
+void detector::arrived(replica_id who, bool dialled, bool through_nat, instant now) {
   if (!dialled) {
     accepted_ = true;
     dialled_since_.reset();
@@ -131,6 +131,8 @@ void detector::arrived(replica_id who, bool dialled, instant now) {
   hubs.push_back(who);
   set_hubs(std::move(hubs), now);
   next_hub_ = now;
+  // If it ended before it has said so, the others would count it in their majorities for a day.
+  if (through_nat && via_.empty()) name_hubs();
 }
 
 void detector::set_hubs(std::vector<replica_id> hubs, instant now) {

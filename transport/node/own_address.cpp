@@ -37,8 +37,8 @@ own_address::own_address(const node_options& options, const seed_sources& seeds,
 }
 
 gossip::instant own_address::next() const {
-  const bool on_network =
-      hidden_ || name_ || (listen_.scheme == parsed_endpoint::kind::tcp && !listen_.loopback);
+  const bool on_network = seeds_.remote() || hidden_ || name_ ||
+                          (listen_.scheme == parsed_endpoint::kind::tcp && !listen_.loopback);
   return on_network ? next_ : instant::max();
 }
 

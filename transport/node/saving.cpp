@@ -71,11 +71,10 @@ saved_copies node::sync(std::size_t copies, std::chrono::nanoseconds timeout) co
     }
     const bool majority_wanted = copies == node::majority;
     const std::size_t wanted = majority_wanted ? 1 + voters(engine.known_members()) / 2 : copies;
-    const membership::member* const self = engine.known_members().find(own);
-    const bool leaf = self != nullptr && self->is_leaf();
-    found.members = (majority_wanted && leaf ? 0 : 1) + engine.copies(last, !majority_wanted);
-    hopeless =
-        leaf && wanted > membership::max_hubs + (majority_wanted ? 0 : 1);  // only its hubs acknowledge
+    const membership::detector& watch = *engine.detector();  // `seek_copies` has thrown if there is none
+    found.members = (majority_wanted && watch.is_leaf() ? 0 : 1) + engine.copies(last, !majority_wanted);
+    // Only its hubs acknowledge the batches of a leaf.
+    hopeless = !watch.via().empty() && wanted > membership::max_hubs + (majority_wanted ? 0 : 1);
     // A storage of the program, which `save` has not waited for, may still lack the batches.
     found.enough = found.members >= wanted && (core_->disk() != nullptr || engine.versions().at(own) >= last);
   };

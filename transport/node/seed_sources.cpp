@@ -64,7 +64,7 @@ void seed_sources::add(const std::string& seed) {
   next_ = {};
   if (text == lan_seed) {
     if (online_ && !lan_) lan_.emplace(listen_, options_.cluster, keys_);
-    wants_lan_ = true;
+    wants_lan_ = remote_ = true;
     return;
   }
   if (std::ranges::any_of(sources_, [&](const source& each) { return each.where.text == text; })) return;
@@ -78,6 +78,7 @@ void seed_sources::add(const std::string& seed) {
   } else if (!fresh.where.host.empty() && !is_own(fresh.where)) {
     fresh.addresses = {fresh.where.host};  // the node chooses its own address before the first tick
   }
+  remote_ |= !fresh.where.host.empty() && !fresh.where.loopback;
   sources_.push_back(std::move(fresh));
 }
 
@@ -126,10 +127,11 @@ void seed_sources::publish(gossip::engine& engine, source& seed, instant now) co
   const parsed_endpoint& where = seed.where;
   if (where.scheme != parsed_endpoint::kind::tcp) return engine.add_peer(where.text, now);
   // With a secret, the seed may have any of its keys while the secret is being changed.
-  std::vector<std::optional<public_key>> keys{where.key};
-  if (keys_ != nullptr && !where.key) {
-    keys.assign(options_.trusted.begin(), options_.trusted.end());
-    keys.emplace_back(keys_->id());
+  std::vector<std::optional<public_key>> keys;
+  if (where.key || keys_ == nullptr) {
+    keys.push_back(where.key);
+  } else {
+    for (const public_key& each : options_.trusted) keys.emplace_back(each);
   }
   std::vector<std::string> endpoints;
   seed.addresses.clear();

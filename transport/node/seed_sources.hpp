@@ -54,6 +54,8 @@ class seed_sources {
   int handle() const { return lan_ ? lan_->handle() : -1; }
   void receive(instant now);
 
+  /// Whether a seed may be on another machine.
+  bool remote() const { return remote_; }
   /// Some addresses of the seeds on other machines, as far as they are known.
   std::vector<std::string> addresses() const;
 
@@ -76,6 +78,7 @@ class seed_sources {
   std::vector<source> sources_;
   std::size_t names_ = 0;
   bool online_ = true;
+  bool remote_ = false;
   bool wants_lan_ = false;
   std::optional<lan> lan_;
   std::vector<std::string> lan_addresses_;

@@ -233,7 +233,7 @@ void cluster::deliver(std::size_t from, std::size_t to, const bytes& frame) {
   if (on_frame) on_frame(from, to, frame);
   using gossip::arrival;
   const arrival accepted = nodes_[from].behind_nat ? arrival::one_way : arrival::accepted;
-  target.engine->receive(frame, now_, {}, target.behind_nat ? arrival::dialled : accepted);
+  target.engine->receive(frame, now_, {}, target.behind_nat ? arrival::through_nat : accepted);
   drain(to);
 }
 

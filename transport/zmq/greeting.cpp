@@ -12,7 +12,8 @@ bytes greeting::seal(std::uint32_t cluster) const {
   const hello body{.endpoint = endpoint,
                    .answer = true,
                    .abilities = hello::reads_connection | (can_move ? hello::can_move : 0) |
-                                (endpoint_taken ? hello::endpoint_taken : 0),
+                                (endpoint_taken ? hello::endpoint_taken : 0) |
+                                (translated ? hello::translated : 0),
                    .salt = salt};
   return wire::seal(static_cast<std::uint8_t>(hello::id), cluster, id, wire::encode(body));
 }
@@ -31,8 +32,8 @@ std::optional<greeting> greeting::open(std::span<const std::byte> frame, std::ui
     if (!has(hello::reads_connection) || body.endpoint.empty() ||
         body.endpoint.size() > limits.max_name_bytes)
       return std::nullopt;
-    return greeting{opened.sender, std::move(body.endpoint), body.salt, has(hello::can_move),
-                    has(hello::endpoint_taken)};
+    return greeting{opened.sender,        std::move(body.endpoint),   body.salt,
+                    has(hello::can_move), has(hello::endpoint_taken), has(hello::translated)};
   } catch (const decode_error&) {
     return std::nullopt;  // the engine reports it
   }

@@ -22,6 +22,7 @@ struct greeting {
   std::uint64_t salt = 0;  ///< see `security`
   bool can_move = false;   ///< see `gossip::hello`
   bool endpoint_taken = false;
+  bool translated = false;
 
   bool operator==(const greeting&) const = default;
 

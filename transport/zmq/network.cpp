@@ -40,7 +40,7 @@ network::network(const node_options& options, const security* keys, transport_co
       links_(*context_, options, keys, counters, log, replica_id::random().value) {}
 
 void network::introduce(replica_id id, const std::string& endpoint, bool can_move) {
-  if (id == own_.id && endpoint == own_.endpoint) return;
+  if (id == own_.id && endpoint == own_.endpoint && can_move == own_.can_move) return;
   own_ = {id, endpoint, keys_ != nullptr ? keys_->salt() : 0, can_move};
   ++introductions_;
   links_.close(0);
@@ -109,7 +109,8 @@ void network::on_dialled(const parsed_endpoint& where, std::optional<tie>& far,
   const auto peer = greeting::open(frame, cluster_, options_.gossip);
   const greeting* const said = peer ? &*peer : far ? &far->peer : nullptr;
   inbox::message received{frame, where.address, {}, {}};
-  received.how = gossip::arrival::dialled;
+  received.how =
+      said != nullptr && said->translated ? gossip::arrival::through_nat : gossip::arrival::dialled;
   // The handshake has proved that the peer has the dialled key. With the salt, that gives its id.
   if (said != nullptr && keys_ != nullptr) received.sender = keys_->sender(key, said->salt);
   if (said == nullptr || !said->endpoint.ends_with(key) ||
@@ -192,6 +193,7 @@ bool network::greet(tie_table::entry& back) {
   if (back.greeted == introductions_) return true;
   greeting own = own_;
   own.endpoint_taken = back.refused;
+  own.translated = back.translated;
   if (!send_back(std::string(back.routing_id), own.seal(cluster_))) return false;
   back.greeted = introductions_;
   return true;

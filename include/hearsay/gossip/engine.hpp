@@ -39,9 +39,10 @@ struct verified_peer {
 /// On which kind of connection a frame has arrived. It matters only if some nodes cannot be dialled, for
 /// example behind a NAT. A transport without connections uses `accepted`.
 enum class arrival : std::uint8_t {
-  accepted,  ///< the sender has made the connection
-  one_way,   ///< the sender has made it, and this node cannot dial the sender
-  dialled,   ///< this node has made it
+  accepted,     ///< the sender has made the connection
+  one_way,      ///< the sender has made it, and this node cannot dial the sender
+  dialled,      ///< this node has made it
+  through_nat,  ///< this node has made it, and the sender sees it come from another address than its endpoint
 };
 
 /// Whose id the replica of a new engine has.

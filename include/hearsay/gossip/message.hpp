@@ -145,6 +145,7 @@ struct hello {
   static constexpr std::uint64_t reads_connection = 1;  ///< the sender takes frames on this connection
   static constexpr std::uint64_t can_move = 2;          ///< the sender can do without its endpoint
   static constexpr std::uint64_t endpoint_taken = 4;    ///< another node has the endpoint of the reader
+  static constexpr std::uint64_t translated = 8;  ///< the reader connects from another address than its own
   /// @}
 
   std::string endpoint;                       ///< the address of the sender

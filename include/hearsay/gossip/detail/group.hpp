@@ -53,8 +53,10 @@ class group {
   void receive(const wire::frame& frame, instant now);
   /// Reports any frame of a peer but a hello.
   void heard(replica_id peer, instant now) { detector_.heard(peer, now); }
-  /// Reports who has made the connection on which a frame has arrived: this node if `dialled`.
-  void arrived(replica_id peer, bool dialled, instant now) { detector_.arrived(peer, dialled, now); }
+  /// See `membership::detector::arrived`.
+  void arrived(replica_id peer, bool dialled, bool through_nat, instant now) {
+    detector_.arrived(peer, dialled, through_nat, now);
+  }
   /// Announces the endpoint in the options, which has changed.
   void moved(instant now);
   /// Reports that a peer said hello.

@@ -100,8 +100,8 @@ class detector {
   /// node that receives nothing sends for ever.
   void heard(replica_id who, instant now);
   /// Notes who has made the connection on which a frame of `who` has arrived: this node if `dialled`. This
-  /// decides whether this node is a leaf.
-  void arrived(replica_id who, bool dialled, instant now);
+  /// decides whether this node is a leaf. `through_nat` says that this is likely.
+  void arrived(replica_id who, bool dialled, bool through_nat, instant now);
   /// Continues at another endpoint.
   void moved(std::string endpoint, instant now);
   /// Processes the loss of a connection to `endpoint`. If a member there is a neighbour on the ring, this
@@ -150,7 +150,9 @@ class detector {
   /// The other members that are alive or suspected, and that this node probes: all but the leaves of other
   /// hubs, and on a leaf only its hubs.
   std::vector<replica_id> others() const;
-  /// The value of this node's `hubs_tag`. Empty unless it is a leaf.
+  /// True if this node acts as a leaf. It may not have announced that yet.
+  bool is_leaf() const { return !hubs_.empty(); }
+  /// The value of this node's `hubs_tag`. Empty unless it has announced itself as a leaf.
   const std::string& via() const { return via_; }
   /// True if this node cannot learn whether `who` is alive: one of the two is a leaf whose hubs are all gone.
   bool unwatched(replica_id who) const;
@@ -224,7 +226,6 @@ class detector {
 
   // These are in leaves.cpp.
   static std::vector<replica_id> hubs_in(const tag_map& tags);
-  bool is_leaf() const { return !hubs_.empty(); }
   bool is_here(replica_id who) const;
   bool is_orphan(const last_report& seen) const;
   role role_of(replica_id who) const;
