@@ -209,6 +209,7 @@ std::string with_option_names(std::string text) {
           "name a secret with --secret-file, or run hearsay keys init, or hearsay agent --join");
   replace("set node_options::key", "run hearsay keys init, or hearsay agent --join");
   replace("(node_options::key)", "(--keys names its folder, which depends on the user)");
+  replace("node_options::seeds", "--seed");
   replace("node_options::secret: ", "HEARSAY_SECRET: ");  // a file has been checked before
   replace("node_options::secret", "a secret");
   replace("keep_writer needs data_dir", "--keep-writer requires --data-dir");

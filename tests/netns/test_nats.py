@@ -16,10 +16,16 @@ def server(*options):
 
 def test_two_shops_have_the_same_private_address_and_the_same_secret():
     public = server()
-    shops = [behind(nat(f"router{i}", f"192.0.2.1{i}"), f"shop{i}").start(*SEED, HEARSAY_SECRET=SECRET) for i in (1, 2)]
-    together(public, *shops)
+    shops = [behind(nat(f"router{i}", f"192.0.2.1{i}"), f"shop{i}") for i in (1, 2)]
+    together(public, shops[0].start(*SEED, HEARSAY_SECRET=SECRET))
+    incarnation = public.members()["shop1"]["incarnation"]
+    together(public, shops[0], shops[1].start(*SEED, HEARSAY_SECRET=SECRET))
     until(public.leaves, ["shop1", "shop2"])
-    calm(4, public, *shops)
+    assert public.members()["shop1"]["incarnation"] == incarnation  # it has not had to refute its death
+    assert shops[0].stop() == 0
+    together(public, shops[0].start(*SEED, HEARSAY_SECRET=SECRET), shops[1])
+    calm(3, public, *shops)
+    assert "belongs to" not in shops[1].log()
     shops[1].stop(signal.SIGKILL)
     together(public, shops[0])
 

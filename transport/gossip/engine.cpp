@@ -266,7 +266,7 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
   }
   if (!body.answer) out_.answer(body.endpoint, hello{options_.endpoint, true});
   rounds_.on_hello(sender);
-  seeds_.on_hello(sender, now);
+  seeds_.on_hello(sender, body.endpoint, now);
   contacts_.found({}, body.endpoint);
   if (!fresh) return;
   events_.add(event_kind::peer_joined, sender, {}, body.endpoint);

@@ -66,7 +66,8 @@ void seed_list::reached(const std::string& endpoint, replica_id who, instant now
   shared_.peers.on_reached(*remote, now);
 }
 
-void seed_list::on_hello(replica_id who, instant now) {
+void seed_list::on_hello(replica_id who, const std::string& announced, instant now) {
+  aliases_.erase(announced);
   for (const auto& [endpoint, there] : aliases_) {
     peer* const remote = there == who ? shared_.peers.at(endpoint) : nullptr;
     if (remote != nullptr) shared_.peers.on_reached(*remote, now);
@@ -74,7 +75,7 @@ void seed_list::on_hello(replica_id who, instant now) {
 }
 
 void seed_list::lost(const std::string& endpoint, instant now) {
-  peer* const remote = aliases_.erase(endpoint) != 0 ? shared_.peers.at(endpoint) : nullptr;
+  peer* const remote = aliases_.contains(endpoint) ? shared_.peers.at(endpoint) : nullptr;
   // This may be the only way to its node, and nothing but a hello makes the transport dial it again.
   if (remote != nullptr && !remote->member) shared_.peers.schedule_hello(*remote, now);
 }

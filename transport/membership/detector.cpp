@@ -128,6 +128,7 @@ void detector::release(replica_id who, const last_report& seen) {
 }
 
 void detector::moved(std::string endpoint, instant now) {
+  disputes_.release(self_, options_.name, endpoint_);  // another member may have or get this endpoint
   endpoint_ = std::move(endpoint);
   accepted_ = false;
   dialled_since_.reset();
@@ -165,6 +166,7 @@ bool detector::await_refutation(const members& all, replica_id who, const member
 }
 
 void detector::on_gone(replica_id who, const member* entry, instant now) {
+  if (role_of(who) == role::ring) hub_left_ = entry && entry->status == status::left;
   exit(who, seen_[who], entry);
   if (entry) handover_.on_gone(entry->status, now);
   if (!entry || entry->status != status::dead) return;
@@ -379,7 +381,10 @@ void detector::hurry(instant until, instant now) {
 }
 
 void detector::leave(std::uint64_t sequence, instant now) {
-  handover_.leave(sequence, died_ + options_.retry_max > now, now);
+  // A leaf without hubs is cut off, and not the last member, unless it has seen all others leave.
+  const auto here = [](const auto& each) { return each.second.here; };
+  const bool cut_off = is_leaf() && (!hub_left_ || std::ranges::any_of(seen_, here));
+  handover_.leave(sequence, cut_off || died_ + options_.retry_max > now, now);
   next_probe_ = now + handover_pause;
 }
 

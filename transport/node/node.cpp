@@ -83,6 +83,9 @@ std::vector<std::pair<replica_id, membership::member>> node::known_members() con
   core_->run([&](gossip::engine& engine) {
     const auto& known = engine.known_members().all();
     all.assign(known.begin(), known.end());
+    for (auto& [who, each] : all) {
+      if (each.here() && engine.detector()->unwatched(who)) each.status = membership::status::suspect;
+    }
   });
   set_earlier_names(all);
   return all;

@@ -88,7 +88,7 @@ std::size_t connection_guard::check(instant now) {
 
 void connection_guard::measure(int socket, connection& each) const {
   const traffic total = traffic_of(socket);
-  each.bytes = total.received;
+  each.bytes = std::max(each.bytes, total.received);  // libzmq may have closed the socket meanwhile
   if (std::exchange(each.delivered, false)) each.before = each.bytes;
   each.ready = each.port.remote ? !each.owner.empty() : !encrypted_ || total.acknowledged > sent_before_ready;
 }

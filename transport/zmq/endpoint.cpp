@@ -139,8 +139,10 @@ reach reach_of(const node_options& options) {
 parsed_endpoint parse_endpoint(std::string_view text, purpose what, reach allowed) {
   if (const auto rest = after("tcp://", text)) return parse_tcp(text, *rest, what, allowed);
   if (text.starts_with(undialable)) refuse(text, "belongs to a node that only dials out: use another node");
-  if (allowed != reach::machine && text.find("://") == std::string_view::npos)
-    refuse(text, "has an unknown form: it should look like tcp://HOST:7400");
+  if (allowed != reach::machine && !text.starts_with("ipc://") && !text.starts_with("inproc://")) {
+    refuse(text, fmt::format("has an unknown form: it should look like tcp://{}:7400",
+                             what == purpose::bind ? "0.0.0.0" : "HOST"));
+  }
   if (allowed == reach::encrypted) refuse(text, "cannot be encrypted: a node with a key uses tcp only");
   if (std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 127; })) {
     refuse(text, "contains control characters");

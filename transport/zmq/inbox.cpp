@@ -51,7 +51,9 @@ inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_o
   try {
     socket_.bind(where.address);
   } catch (const zmq::error_t& error) {
-    throw std::runtime_error(fmt::format("cannot listen on {}: {}", where.text, error.what()));
+    throw std::runtime_error(
+        fmt::format("cannot listen on {}: {}. Choose another endpoint with node_options::listen", where.text,
+                    error.what()));
   }
   endpoint_ = socket_.get(zmq::sockopt::last_endpoint);
   only_here_ = hearsay::detail::close_in_children(endpoint_);
@@ -151,7 +153,10 @@ void inbox::on_events(transport_counters& counters, reporter& log, gossip::insta
         break;
       default:
         ++counters.handshakes_failed;
-        log.write("handshake", "closed an incoming connection without a ZeroMQ handshake in time", now);
+        log.write("handshake",
+                  "closed an incoming connection without a ZeroMQ handshake: its peer has given up, has "
+                  "another secret or no key, or is no node",
+                  now);
     }
   }
   if (const std::size_t greedy = guard_.check(now); greedy != 0) {

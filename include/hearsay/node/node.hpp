@@ -146,9 +146,10 @@ class node {
   /// Hands over this node's last updates and its rights, as `stop` does, announces that it has left, and
   /// stops it. Returns true if `membership::options::handover_members` members have these updates, or if
   /// every member that answers has them and there is at least one. The last member of a cluster returns true,
-  /// unless another member seems to have died just before. Members that leave at the same time wait up to a
-  /// second for each other. Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit`
-  /// (10 min) in any case. Throws `std::logic_error` without the option.
+  /// unless another member seems to have died just before. A member that only dials out is the last one only
+  /// if it has seen all others leave. Members that leave at the same time wait up to a second for each other.
+  /// Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case.
+  /// Throws `std::logic_error` without the option.
   bool leave();
   /// @}
 

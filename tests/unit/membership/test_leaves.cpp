@@ -195,6 +195,22 @@ TEST_CASE("a leaf and a hub hand their last updates to each other when they leav
   CHECK(all.status_of(1 - leaving, all.id(leaving)) == status::left);
 }
 
+TEST_CASE("a leaf that is cut off does not take itself for the last member", "[leaves]") {
+  const std::size_t leaves = GENERATE(1U, 3U);
+  const bool hub_leaves = GENERATE(false, true);
+  fleet all(draw_seed(), 1, leaves);
+  REQUIRE(all.settle_and_rest());
+  if (hub_leaves) {
+    all[0].leave(all.now());
+    all.run_for(2s);
+  }
+  all.crash(0);
+  all.run_for(5min);
+  all[1].leave(all.now());
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].left(all.now()); }));
+  CHECK(all[1].handed_over() == (hub_leaves && leaves == 1));
+}
+
 TEST_CASE("without members, all nodes that only dial out get an update and a presence at once", "[leaves]") {
   gossip::options options;
   options.seeds = {group::name(0)};

@@ -89,6 +89,22 @@ TEST_CASE("a name without addresses is reported once, until it has some", "[seed
   CHECK(all[0].health(all.now()).empty());
 }
 
+TEST_CASE("a seed whose node announces another endpoint stays answered when a connection closes", "[seeds]") {
+  group all(1, 2);
+  REQUIRE(all.settle_and_rest());
+  all[0].add_peer("second address", all.now());
+  all[0].reached("second address", all[1].self().id(), all.now());
+  all[0].lost("second address", all.now());
+  for (int i = 0; i < 20;
+       ++i) {  // the simulator cannot deliver the hellos to this address, so they are answered here
+    const auto answer = hearsay::wire::encode(gossip::hello{"n1", true});
+    all[0].receive(hearsay::wire::seal(1, hearsay::wire::cluster_tag("hearsay"), all[1].self().id(), answer),
+                   all.now());
+    all.run_for(1s);
+  }
+  CHECK(all.count[event_kind::seed_silent] == 0);
+}
+
 TEST_CASE("the report of a death says why the transport has failed", "[seeds]") {
   group all(1, 2);
   REQUIRE(all.settle_and_rest());

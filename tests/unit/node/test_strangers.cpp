@@ -4,6 +4,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/unit/node/stranger.hpp"
+#include "transport/system/addresses.hpp"
 #include "transport/zmq/connection_guard.hpp"
 
 namespace strangers_test {
@@ -272,6 +273,22 @@ TEST_CASE("a connection of the program is not taken for one that libzmq has just
   guard.opened(own, {ntohs(here.sin_port)});
   CHECK(guard.check(2s) == 1);
   ::close(own);
+}
+
+TEST_CASE("a connection that libzmq has just closed does not count as greedy", "[strangers]") {
+  const hearsay::node peer(quick_options());
+  const std::uint16_t port = port_of(peer.endpoint());
+  const int own = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  auto to = hearsay::transport::socket_address::of("127.0.0.1", port).value();
+  REQUIRE(::connect(own, to.get(), to.size) == 0);
+  char first = 0;
+  REQUIRE(::recv(own, &first, 1, 0) == 1);
+  hearsay::transport::connection_guard guard(quick_options(), 1);
+  guard.opened(own, {port, true});
+  guard.delivered(own, "peer");
+  CHECK(guard.check(1s) == 0);
+  ::close(own);
+  CHECK(guard.check(2s) == 0);
 }
 
 }  // namespace strangers_test

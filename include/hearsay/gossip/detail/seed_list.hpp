@@ -31,7 +31,7 @@ class seed_list {
   /// See `engine::unreachable`. Has no effect unless `seed` is a seed without endpoints.
   void unreachable(const std::string& seed, const std::string& why);
   /// Notes a hello of a peer. It may answer one that went to another endpoint of this peer.
-  void on_hello(replica_id who, instant now);
+  void on_hello(replica_id who, const std::string& announced, instant now);
   /// Notes that the connection to an endpoint has closed.
   void lost(const std::string& endpoint, instant now);
   /// Reports the seeds that are silent, now that this peer has left `silent_after` hellos unanswered.

@@ -292,6 +292,7 @@ class detector {
   instant next_hub_{0};                   // when to try another member as a hub
   instant next_leaf_ = instant::max();    // when to probe the leaves after `last_leaf_`
   replica_id last_leaf_{};
+  bool hub_left_ = false;    // the last member to go from the ring has left in good order
   bool any_leaves_ = false;  // some member is a leaf, or was one
 
   std::vector<probe> probes_;
