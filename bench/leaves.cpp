@@ -27,7 +27,8 @@ using hearsay::gossip::event_kind;
 class fleet : public hearsay::sim::cluster {
  public:
   /// The leaves start within ten seconds.
-  explicit fleet(std::size_t leaves) : cluster(1, {.latency_min = 5ms, .latency_max = 15ms}) {
+  explicit fleet(std::size_t leaves, bool nats = true)
+      : cluster(1, {.latency_min = 5ms, .latency_max = 15ms}) {
     hearsay::gossip::options options = hearsay::gossip::options::lan();
     options.seeds = {name(0)};
     after_step = [this](std::size_t i) {
@@ -41,7 +42,7 @@ class fleet : public hearsay::sim::cluster {
     };
     for (std::size_t i = 0; i <= leaves; ++i) {
       add(options);
-      set_behind_nat(i, i != 0);
+      set_behind_nat(i, nats && i != 0);
       counter(i);
       run_for(duration(10s) / leaves);
     }
@@ -69,11 +70,25 @@ class fleet : public hearsay::sim::cluster {
   std::uint64_t total_ = 0;
 };
 
+/// The median time in which an update of node 1 reaches all others, in milliseconds.
+double usual_time(fleet&& all) {
+  std::vector<duration> times;
+  while (times.size() < 201) {
+    all.run_for(10s);
+    times.push_back(all.spread(1));
+  }
+  std::ranges::sort(times);
+  return static_cast<double>(times[times.size() / 2] / 1us) / 1000;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::size_t leaves = argc > 1 ? std::stoul(argv[1]) : 1000;
   const std::chrono::minutes span(argc > 2 ? std::stoi(argv[2]) : 60);
+  const double direct = usual_time(fleet(1, false)), relayed = usual_time(fleet(2));
+  fmt::print("an update takes {:.1f} ms directly, and {:.1f} ms from NAT to NAT: {:.2f} times\n", direct,
+             relayed, relayed / direct);
   fleet all(leaves);
   all.run_for(20s);
   fmt::print("1 public node and {} that only dial out; the last one sees {} members\n", leaves,

@@ -64,6 +64,11 @@ bool link_pool::active(const std::string& endpoint) const {
   return found != links_.end() && found->second.connection;
 }
 
+std::size_t link_pool::pending() const {
+  const auto dialling = [](const auto& each) { return each.second.stage == link::state::dialling; };
+  return static_cast<std::size_t>(std::ranges::count_if(links_, dialling));
+}
+
 link_pool::link* link_pool::find(const std::string& endpoint, instant now) {
   if (const auto known = links_.find(endpoint); known != links_.end()) return &known->second;
   std::optional<parsed_endpoint> where;

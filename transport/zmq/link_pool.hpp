@@ -71,7 +71,8 @@ class link_pool {
   const std::string* alias_of(const std::string& endpoint) const;
   /// Whether the link to an endpoint is being dialled, or is up.
   bool active(const std::string& endpoint) const;
-  std::size_t size() const { return links_.size(); }
+  /// The number of links that are being dialled. O(links).
+  std::size_t pending() const;
 
   /// Adds the items that `zmq_poll` has to watch. Returns when it has to end at the latest.
   instant add_to(std::vector<zmq_pollitem_t>& items, instant now);

@@ -166,8 +166,8 @@ void network::send(gossip::outgoing next, instant now) {
   while (tie_table::entry* const back = ties_.to(endpoint)) {
     const std::string routing_id = back->routing_id;
     if (greet(*back)) send_back(routing_id, next.frame);
-    if (tie* const way = ties_.find(routing_id))
-      return dial_too(*way, now);  // else it has just turned out closed
+    // The tie is gone if its connection has just turned out to be closed.
+    if (tie* const way = ties_.find(routing_id)) return dial_too(*way, now);
   }
   if (endpoint.starts_with(undialable)) {
     ++counters_.dropped_endpoint;
@@ -177,12 +177,12 @@ void network::send(gossip::outgoing next, instant now) {
 }
 
 // A peer learns from this connection that it can be dialled, and needs no special treatment. The attempts get
-// rare, and those that are unlikely to succeed leave half of the pool alone. Otherwise a server with many
-// clients behind NATs would push its good links out.
+// rare, and those that are unlikely to succeed take an eighth of the pool at most. Otherwise a server with
+// many clients behind NATs would push its good links out.
 void network::dial_too(tie& way, instant now) {
   const std::string endpoint = way.peer.endpoint;
   if (way.next_dial > now || endpoint.starts_with(undialable) || links_.active(endpoint)) return;
-  if (way.translated && 2 * links_.size() >= options_.max_connections) return;
+  if (way.translated && 8 * links_.pending() >= options_.max_connections) return;
   way.next_dial = now + std::min(first_dial_pause * (1 << std::min(way.dials++, 10U)), longest_dial_pause);
   links_.open(endpoint, now);  // may evict the link that has `way`
 }

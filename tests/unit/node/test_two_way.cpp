@@ -187,6 +187,19 @@ TEST_CASE("nodes that reach each other go on using their own connections", "[two
   CHECK(first.stats().transport.dials == 1);
 }
 
+TEST_CASE("a large update passes between two nodes that only dial out", "[two_way]") {
+  node hub(quick_options());
+  node one(dialling({hub.endpoint()})), other(dialling({hub.endpoint()}));
+  using words = hearsay::g_set<std::string>;
+  one.open<words>("large").update([](auto& all, auto&) {
+    for (int i = 0; i < 200; ++i) all.add(std::to_string(i) + std::string(50'000, 'x'));
+  });
+  CHECK(other.wait_for(deadline, [large = other.open<words>("large")] {
+    return large.read([](const words& all) { return all.size(); }) == 200;
+  }));
+  CHECK(hub.stats().transport.greedy + other.stats().transport.greedy == 0);
+}
+
 TEST_CASE("a member that only dials out counts in no majority", "[two_way]") {
   node first(named("first"));
   std::optional<node> second(std::in_place, named("second", {first.endpoint()}));
