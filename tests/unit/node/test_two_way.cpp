@@ -191,8 +191,8 @@ TEST_CASE("a large update passes between two nodes that only dial out", "[two_wa
   node hub(quick_options());
   node one(dialling({hub.endpoint()})), other(dialling({hub.endpoint()}));
   using words = hearsay::g_set<std::string>;
-  one.open<words>("large").update([](auto& all, auto&) {
-    for (int i = 0; i < 200; ++i) all.add(std::to_string(i) + std::string(50'000, 'x'));
+  one.open<words>("large").update([](auto& all, auto& me) {
+    for (int i = 0; i < 200; ++i) all.add(me, std::to_string(i) + std::string(50'000, 'x'));
   });
   CHECK(other.wait_for(deadline, [large = other.open<words>("large")] {
     return large.read([](const words& all) { return all.size(); }) == 200;
