@@ -119,10 +119,13 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
     s.set(router_mandatory, 1);  // reports a full queue or a closed connection; the default drops silently
     return s;
   }
-  s.set(immediate, 1);          // queues nothing without a connection: a later process would receive it
-  s.set(probe_router, 0);       // no empty message on connecting
-  s.set(reconnect_ivl, -1);     // the pool reconnects, with jitter and a longest pause, also after refusals
-  s.set(reconnect_ivl_max, 0);  // likewise
+  s.set(probe_router, 0);  // no empty message on connecting
+  // The pool sends only after the handshake, and replaces the socket when its connection ends. It reconnects
+  // with jitter and a longest pause, also after refusals. So libzmq never gets to reconnect. If that were
+  // turned off, or `immediate` on, libzmq would discard the unread frames of a connection that has ended.
+  s.set(immediate, 0);
+  s.set(reconnect_ivl, milliseconds(std::chrono::hours(100)));
+  s.set(reconnect_ivl_max, 0);
   s.set(connect_timeout, milliseconds(options.connect_timeout));  // default: two minutes, from the system
   return s;
 }

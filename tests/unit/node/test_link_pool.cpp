@@ -34,6 +34,7 @@ struct bench {
       if (left <= 0) return false;
       std::vector<zmq_pollitem_t> items;
       pool->add_to(items, now);
+      if (holds()) break;               // that has ended a broken connection
       if (items.empty()) return false;  // no socket is left to wait for
       zmq_poll(items.data(), static_cast<int>(items.size()), static_cast<long>(left));
       pool->on_poll(items, now);
@@ -143,6 +144,35 @@ TEST_CASE("a broken connection is dialled again only when there is something to 
   bench.send(place, "two");
   CHECK(bench.until([&] { return bench.count.connects == 2; }));
   CHECK(there->receive() == "two");
+}
+
+TEST_CASE("the frames that have come back are read before a broken connection ends", "[link_pool]") {
+  bench bench;
+  {
+    zmq::context_t elsewhere;
+    listener there(elsewhere);
+    bench.send(there.endpoint, "question");
+    REQUIRE(bench.until([&] { return bench.count.connects == 1; }));
+    zmq::message_t routing_id;
+    REQUIRE(there.socket.recv(routing_id));
+    there.socket.send(routing_id, zmq::send_flags::sndmore);
+    there.socket.send(zmq::str_buffer("last words"));
+    there.socket.set(zmq::sockopt::linger, -1);
+  }
+  // libzmq handles the end of that connection before it finds that nobody listens here.
+  bench.send("tcp://127.0.0.1:1", "anybody?");
+  REQUIRE(eventually([&] {
+    std::vector<zmq_pollitem_t> items;
+    bench.pool->add_to(items, bench.now);
+    zmq_poll(items.data(), static_cast<int>(items.size()), 10);
+    bench.pool->on_poll(items, bench.now);
+    return bench.count.dial_failures == 1;
+  }));
+  hearsay::bytes last;
+  bench.pool->receive(bench.now,
+                      [&](const auto&, auto&, auto frame) { last.assign(frame.begin(), frame.end()); });
+  CHECK(last == to_bytes("last words"));
+  CHECK(bench.until([&] { return bench.count.disconnects == 1; }));
 }
 
 TEST_CASE("the connection to a peer that reads nothing is closed after a while", "[link_pool]") {
