@@ -27,7 +27,9 @@ def test_replicas() -> None:
 
     def start_all(run: int) -> None:
         with concurrent.futures.ThreadPoolExecutor(len(pods)) as pool:
-            list(pool.map(lambda pod: pod.start("--seed", "tcp://peers:7400", "--data-dir", f"data{run}", HEARSAY_SECRET=SECRET), pods))
+            options = "--seed", "tcp://peers:7400", "--data-dir", f"data{run}"
+            for started in [pool.submit(each.start, *options, HEARSAY_SECRET=SECRET) for each in pods]:
+                started.result()
 
     def replace_all(first: int) -> None:
         for i, each in enumerate(pods):

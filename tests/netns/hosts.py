@@ -77,7 +77,7 @@ class Host:
         self.address = address
         commands = [f"address flush dev {leaving or network} scope global"]
         if address:
-            commands.append(f"address add {address}/64 dev {network} nodad" if ":" in address else f"address add {address}/24 dev {network}")
+            commands.append(f"address add dev {network} {address}" + ("/64 nodad" if ":" in address else "/24"))
         if gateway:
             commands.append(f"route replace default via {gateway} onlink dev {network}")
         self.sh("ip", "-batch", "-", input="\n".join(commands) + "\n")

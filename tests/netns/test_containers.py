@@ -123,7 +123,8 @@ def test_the_stateful_set():
     owner = f"0:{template['spec']['securityContext']['fsGroup']}"
     probe = described["readinessProbe"]["httpGet"]
     port = next(each["containerPort"] for each in described["ports"] if each["name"] == probe["port"])
-    pods = [Container(f"{stateful_set['metadata']['name']}-{i}", "pods", f"192.0.2.{i + 1}") for i in range(stateful_set["spec"]["replicas"])]
+    name, replicas = stateful_set["metadata"]["name"], stateful_set["spec"]["replicas"]
+    pods = [Container(f"{name}-{i}", "pods", f"192.0.2.{i + 1}") for i in range(replicas)]
 
     def mount(pod, wanted):
         if "secret" not in volumes.get(wanted["name"], {}):
