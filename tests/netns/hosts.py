@@ -155,9 +155,14 @@ def together(*hosts):
 
 def calm(seconds, *hosts):
     """Watches the agents for a time. Fails if one of them has ever taken a member for dead."""
-    time.sleep(seconds)
-    for each in hosts:
-        assert "believed to be dead" not in each.log(), f"{each.name} has taken a member for dead"
+    end = time.monotonic() + seconds
+
+    def over():
+        for each in hosts:
+            assert "believed to be dead" not in each.log(), f"{each.name} has taken a member for dead"
+        return time.monotonic() >= end
+
+    until(over)
 
 
 def run_inside(scenario):

@@ -43,8 +43,8 @@ def test_a_name_server_that_hangs_delays_nothing():
     alpha, beta = replicas(2)
     with open("resolv.conf", "a") as settings:
         settings.write("options timeout:30 attempts:5\n")  # much longer than any wait of this test
-    silent = "import socket, time; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('127.0.0.1', 53)); print('up', flush=True)\n" \
-             "s.recv(512); print('asked', flush=True); time.sleep(1000)"
+    silent = "import signal, socket; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('127.0.0.1', 53)); print('up', flush=True)\n" \
+             "s.recv(512); print('asked', flush=True); signal.pause()"
     beta.launch(sys.executable, "-c", silent)
     until(lambda: "up" in beta.log())
     alpha.start(HEARSAY_SECRET=SECRET)
@@ -123,7 +123,7 @@ print("dialled", flush=True)
 for port in range(10000, 60000):
     for data in (heard[:7] + struct.pack("<H", port) + heard[9:], os.urandom(port % 1400), heard[:port % 17]):
         udp.sendto(data, ("239.255.74.0", 7400))
-    time.sleep(0.001)
+    time.sleep(0.001)  # sets the rate of the flood
 """
 
 
