@@ -13,8 +13,8 @@
 
 namespace hearsay::transport {
 
-/// The first frame on a tcp connection, from the node that has dialled and then from the other one. It says
-/// who is at that end, and that this node reads the connection. To an engine, and to a node of version 0.2,
+/// The first frame on a tcp connection, from the node that has dialled and then from the other one. It names
+/// its sender, and says that the sender reads the connection. To an engine, and to a node of version 0.2,
 /// it is the answer to a hello.
 struct greeting {
   replica_id id{};

@@ -56,7 +56,7 @@ class network {
   void tick(instant now) { links_.tick(now); }
   instant next_tick() const { return links_.next_tick(); }
 
-  /// What has happened to connections.
+  /// The events of connections that the node passes on to its engine.
   struct news {
     std::vector<std::string> lost{};                ///< endpoints to which an established way has broken
     std::map<std::string, std::string> outcomes{};  ///< see link_pool::take_outcomes

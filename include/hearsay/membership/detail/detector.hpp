@@ -99,8 +99,8 @@ class detector {
   /// Restarts the timeout of `who` if it is suspect. Must be called for each frame but a hello, which even a
   /// node that receives nothing sends for ever.
   void heard(replica_id who, instant now);
-  /// Notes who has made the connection on which a frame of `who` has arrived: this node if `dialled`. This
-  /// decides whether this node is a leaf. `through_nat` says that this is likely.
+  /// Notes a frame of the member `who`, and decides whether this node is a leaf. `dialled` is true if this
+  /// node opened the connection, and `through_nat` if the member also sees a translated address.
   void arrived(replica_id who, bool dialled, bool through_nat, instant now);
   /// Continues at another endpoint.
   void moved(std::string endpoint, instant now);
