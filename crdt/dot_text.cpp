@@ -149,6 +149,18 @@ std::optional<std::pair<std::size_t, bool>> dot_text::find(dot which) const {
   return std::pair(before.characters + static_cast<std::size_t>(offset), piece->is_text());
 }
 
+dot dot_text::stand_in(dot which) const {
+  const slot_number own = many_ ? many_->find(which) : no_slot;
+  if (own == no_slot || (*many_)[own].is_text()) return which;
+  for (const auto& [by, counters] : many_->with_copies(which.by, {which.counter, which.counter})) {
+    const slot_number copy = many_->find({by, counters.lo});
+    if (copy == no_slot) continue;
+    which = {by, counters.lo};
+    if ((*many_)[copy].is_text()) break;
+  }
+  return which;
+}
+
 hearsay::summary dot_text::summary(replica_id by, interval within, const summary_key& key) const {
   hearsay::summary sum = 0;
   for_each_piece(by, within, [&](const text_piece& piece, interval part) {

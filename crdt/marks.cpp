@@ -117,7 +117,6 @@ marks marks::write(replica& by, const text_contents& in, const marked_span& span
 
 void detail::dot_marks::collect(text& in, causal_context& removed, collection& how) {
   if ((!how.by_age && how.earlier == nullptr) || empty() || causal_access::store(in).empty()) return;
-  text_tree& tree = causal_access::store(in).tree();
   std::vector<dot> over;
   for (const auto& [name, writes] : locate(*this, in)) {
     for (const located_write& each : writes) {
@@ -137,10 +136,27 @@ void detail::dot_marks::collect(text& in, causal_context& removed, collection& h
     removed.insert(event);
     erase(event.by, {event.counter, event.counter}, nullptr);
   }
+  keep_ends(in);
+}
+
+// New text can hang on these tombstones, so they have to outlast their marks as long as any new tombstone
+// lasts.
+void detail::dot_marks::keep_ends(text& in) const {
+  dot_text& store = causal_access::store(in);
+  const auto keep = [&](dot end) {
+    store.tree().keep(end, 0);
+    store.tree().keep(store.stand_in(end), 0);
+  };
   for_each([&](dot, const mark_write& each) {
-    tree.keep(each.from.neighbour);
-    if (each.to) tree.keep(each.to->neighbour);
+    keep(each.from.neighbour);
+    if (each.to) keep(each.to->neighbour);
   });
+}
+
+void detail::marked_edit::before_insert(text& in, std::size_t position) {
+  const marked_edit* const edit = this_thread_state().innermost_edit;
+  if (edit == nullptr || edit->text_ != &in || edit->marks_->empty()) return;
+  if (causal_access::store(in).tree().has_old_tombstone(position)) edit->marks_->store_.keep_ends(in);
 }
 
 }  // namespace hearsay

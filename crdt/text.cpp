@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include <hearsay/crdt/marks.hpp>
 #include <hearsay/crdt/text.hpp>
 
 namespace hearsay {
@@ -45,14 +46,8 @@ text_anchor text_contents::anchor(std::size_t position, text_side side) const {
 
 std::optional<std::size_t> text_contents::position(const text_anchor& anchor) const {
   if (anchor.neighbour.counter == 0) return 0;
-  const auto& [by, counter] = anchor.neighbour;
-  auto found = store_.find(anchor.neighbour);
+  const auto found = store_.find(store_.stand_in(anchor.neighbour));
   if (!found) return std::nullopt;
-  if (!found->second) {
-    store_.for_each_restored(by, {counter, counter}, [&](const detail::text_piece& piece, interval part) {
-      if (!found->second) found = store_.find({piece.first.by, part.lo});
-    });
-  }
   return found->first + (found->second && anchor.after ? 1 : 0);
 }
 
@@ -63,6 +58,7 @@ text text::replace(replica& by, std::size_t position, std::size_t count, std::st
   if (count > size() - position)
     throw std::out_of_range(
         fmt::format("text: {} characters from position {} on end after {}", count, position, size()));
+  if (count == 0) detail::marked_edit::before_insert(*this, position);
   text delta;
   store_.replace(context_, by.id(), position, count, string, delta.context_, delta.store_);
   detail::journal::limits_of(this).count(string.size());

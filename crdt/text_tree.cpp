@@ -94,8 +94,14 @@ text_link text_tree::place(std::size_t position, std::size_t replaced) const {
   if (replaced == 0) {
     if (counter != piece.last()) return {{left.by, counter + 1}, false};
     if (piece.children[1] == no_slot) return {left, true};
-    const auto& next = pieces_[order_.next(before)];
-    if (next.age == 0) return {next.first, false};
+    // The first young tombstone below the character on the left. Marks may begin or end there.
+    auto next = order_.next(before);
+    if (pieces_[next].age != 0) {
+      const auto last = last_below(before);
+      while (next != last && !pieces_[next].is_text() && pieces_[next].age != 0) next = order_.next(next);
+    }
+    if (pieces_[next].age == 0 && (next == order_.next(before) || !pieces_[next].is_text()))
+      return {pieces_[next].first, false};
   }
   // What follows is an old tombstone or will be one, so the next text is the neighbour on the right. But it
   // can only be the parent if it is below the character on the left itself.
@@ -108,6 +114,13 @@ text_link text_tree::place(std::size_t position, std::size_t replaced) const {
   if (is_replaced(end)) return {left, true};
   const auto [x, start] = order_.last([&](slot_number, text_extent sum) { return sum.characters <= right; });
   return {{pieces_[x].first.by, pieces_[x].first.counter + (right - start.characters)}, false};
+}
+
+bool text_tree::has_old_tombstone(std::size_t position) const {
+  const auto before =
+      order_.last([&](slot_number, text_extent sum) { return sum.characters < position; }).first;
+  const auto next = order_.next(position == 0 ? 0 : before);
+  return next != no_slot && pieces_[next].age != 0;
 }
 
 text_link text_tree::place_before(dot which) const {
@@ -331,9 +344,8 @@ void text_tree::erase(replica_id by, interval counters) {
 
 constexpr std::size_t tombstone_bytes = 127;  // of a run, with its entries in the indexes
 
-void text_tree::keep(dot which) {
-  if (const auto x = find(which); x != no_slot)
-    pieces_[x].age = std::min<std::uint8_t>(pieces_[x].age, calls_to_stay - 2);
+void text_tree::keep(dot which, std::uint8_t age) {
+  if (const auto x = find(which); x != no_slot) pieces_[x].age = std::min(pieces_[x].age, age);
 }
 
 void text_tree::collect(causal_context& removed, collection& how) {

@@ -48,6 +48,7 @@ struct mark_write {
 
   bool grows() const noexcept { return !to || !to->after; }
 
+  using own_equality = void;
   friend bool operator==(const mark_write& a, const mark_write& b) {
     return std::tie(a.name, a.value, a.from, a.to, a.rank) == std::tie(b.name, b.value, b.from, b.to, b.rank);
   }
@@ -61,6 +62,8 @@ struct mark_write {
 struct dot_marks : dot_values<mark_write> {
   /// Keeps the tombstones at which marks begin or end, and removes the writes that have long had no effect.
   void collect(text& in, causal_context& removed, collection& how);
+  /// Makes the tombstones at which marks begin or end young again.
+  void keep_ends(text& in) const;
   /// A text that does not know of its marks would forget where they are.
   template <class Never = void>
   void collect(causal_context&, collection&) {
@@ -68,6 +71,32 @@ struct dot_marks : dot_values<mark_write> {
         !std::is_void_v<Never>,
         "hearsay: marks need their text: make them the field directly after it, in a record or a product");
   }
+};
+
+}  // namespace detail
+
+class marks_contents;
+
+namespace detail {
+
+/// While it exists, a text knows its marks. New text usually avoids old tombstones, which other replicas may
+/// be removing, and so comes after them. But it has to come before those at which marks begin or end, or it
+/// would take a mark whose characters were erased. Every replica keeps these tombstones.
+class marked_edit {
+ public:
+  marked_edit(const text& of, const marks_contents& marks) noexcept
+      : text_(&of), marks_(&marks), outer_(std::exchange(this_thread_state().innermost_edit, this)) {}
+  marked_edit(const marked_edit&) = delete;
+  marked_edit& operator=(const marked_edit&) = delete;
+  ~marked_edit() { this_thread_state().innermost_edit = outer_; }
+
+  /// A text calls this before it inserts at a position.
+  static void before_insert(text& in, std::size_t position);
+
+ private:
+  const text* text_;
+  const marks_contents* marks_;
+  const marked_edit* outer_;
 };
 
 }  // namespace detail
@@ -86,6 +115,8 @@ class marks_contents {
   fmt::appender print(fmt::appender out) const;
 
  protected:
+  friend detail::marked_edit;
+
   /// The writes that are left.
   detail::dot_marks store_;
 };
@@ -118,6 +149,8 @@ class marks : public causal<marks, marks_contents> {
   using reports_changes = marks;
   /// A record or a product passes the field before this one to `collect`, if it has this type.
   using tied_to = text;
+  /// What they create while that text changes.
+  using while_editing = detail::marked_edit;
 
   /// Gives characters of a text a mark, in place of another value of that name.
   marks add(replica& by, const text_contents& in, const marked_span& span) {

@@ -9,6 +9,7 @@
 #include <hearsay/crdt.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/unit/crdt/crdt_test.hpp"
 
 namespace marks_test {
 
@@ -126,7 +127,7 @@ TEST_CASE("marks leave nothing behind") {
   SECTION("when their text was erased long ago") {
     const text_anchor begin = alice.x->body.anchor(4, text_side::right);
     alice.type(3, "", 12);
-    for (int i = 0; i < 8; ++i) alice.x.collect();
+    for (int i = 0; i < 11; ++i) alice.x.collect();  // six for the mark, and five more for its ends
     CHECK_FALSE(alice.x->body.position(begin));
     CHECK(alice.x->marks.empty());
   }
@@ -179,7 +180,7 @@ TEST_CASE("a lexicographic pair removes old tombstones and marks, too") {
   lexicographic<max_register<int>, product<article>> here, there;
   here.advance([&](auto& edition) { edition.raise(alice.me, 2); });
   there.merge(here.update([&](auto& x) { x.merge(alice.x); }));
-  for (int i = 0; i < 8; ++i) there.merge(collect(here));
+  for (int i = 0; i < 11; ++i) there.merge(collect(here));
   CHECK(metrics_of(there.second()).dots == 0);
 }
 
@@ -188,6 +189,56 @@ TEST_CASE("a mark beyond the text is refused") {
   CHECK_THROWS_AS(alice.mark(2, 2, "bold"), std::out_of_range);
   CHECK_THROWS_AS(alice.unmark(2, std::size_t(-1), "bold"), std::out_of_range);
   CHECK(alice.x->marks.is_bottom());
+}
+
+TEST_CASE("after an undo, erasing a character changes the marks of no other one") {
+  const bool grows = GENERATE(false, true);
+  const std::size_t erased = GENERATE(Catch::Generators::range(0U, 10U)), undone_from = GENERATE(0U, 3U, 6U);
+  CAPTURE(grows, erased, undone_from);
+  hearsay::replica me;
+  hearsay::text body;
+  hearsay::marks all;
+  hearsay::text_history history;
+  body.insert(me, 0, "abcDEFghij");
+  all.add(me, body, {.position = 3, .count = 3, .name = "bold", .grows = grows});
+  history.erase(body, me, undone_from, 10 - undone_from);
+  history.undo(body, me);
+  body.erase(me, erased, 1);
+  std::string capitals = body.str();
+  std::erase_if(capitals, [](char each) { return each >= 'a'; });
+  const auto spans = all.spans(body);
+  REQUIRE(spans.size() == 1);
+  CHECK(body.substr(spans[0].position, spans[0].count) == capitals);
+}
+
+struct marked_page {
+  hearsay::text body;
+  hearsay::marks marks;
+};
+
+TEMPLATE_TEST_CASE("new text gets the same marks beside old tombstones as beside new ones", "",
+                   hearsay::product<marked_page>, hearsay::record<marked_page>) {
+  const auto seed = GENERATE(Catch::Generators::range(1U, 101U));
+  CAPTURE(seed);
+  crdt_test::choices draw(seed);
+  hearsay::replica me;
+  TestType fresh;
+  const auto edit = [&](TestType& page, const auto& change) { page.update(me, &marked_page::body, change); };
+  const auto& body = [&]() -> auto& { return fresh.get(&marked_page::body); };
+  for (int i = 0; i < 3; ++i)
+    edit(fresh, [&](auto& text) { text.insert(me, draw.below(text.size() + 1), "abcd"); });
+  for (int i = 0; i < 2; ++i) {
+    const hearsay::marked_span span{draw.below(9), 1 + draw.below(3), std::to_string(i), "", draw.one_in(2)};
+    fresh.update(me, &marked_page::marks, [&](auto& marks) { marks.add(me, body(), span); });
+  }
+  const std::size_t at = draw.below(8);
+  edit(fresh, [&](auto& text) { text.erase(me, at, 1 + draw.below(5)); });
+  auto old = hearsay::wire::decode<TestType>(hearsay::wire::encode(fresh));
+  for (unsigned calls = 0; calls < seed % 4; ++calls) hearsay::collect(old);
+  for (TestType* const page : {&fresh, &old}) edit(*page, [&](auto& text) { text.insert(me, at, "new"); });
+  CHECK(old.get(&marked_page::body).str() == body().str());
+  CHECK(old.get(&marked_page::marks).spans(old.get(&marked_page::body)) ==
+        fresh.get(&marked_page::marks).spans(body()));
 }
 
 }  // namespace marks_test

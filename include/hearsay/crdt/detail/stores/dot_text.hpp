@@ -120,6 +120,9 @@ class dot_text {
       if (count != 0) piece = &(*many_)[x = many_->order().next(x)];
     }
   }
+  /// What stands for a character now: itself or a copy that an undo has restored. If all of them are erased,
+  /// this is the latest copy.
+  dot stand_in(dot which) const;
   /// Calls `f(piece, counters)` for the characters of an interval, and for those that were restored in place
   /// of others.
   template <class F>

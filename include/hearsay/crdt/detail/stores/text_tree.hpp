@@ -12,8 +12,8 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/collection.hpp>
+#include <hearsay/crdt/detail/order_tree.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
-#include <hearsay/crdt/detail/stores/order_tree.hpp>
 #include <hearsay/crdt/dot.hpp>
 
 namespace hearsay {
@@ -139,8 +139,10 @@ class text_tree {
   /// Removes the tombstones that have no children and have survived five calls. Adds their dots to `removed`.
   /// The marks of restored characters stay as long as these (see dot_text::restore). O(n log n).
   void collect(causal_context& removed, collection& how);
-  /// Lets a tombstone survive the next call of `collect`. O(log n).
-  void keep(dot which);
+  /// Lowers the age of a tombstone. By default, it then survives the next call of `collect`. O(log n).
+  void keep(dot which, std::uint8_t age = calls_to_stay - 2);
+  /// Whether an old tombstone may be the first thing at a position. O(log n).
+  bool has_old_tombstone(std::size_t position) const;
 
   /// The place for text that replaces `replaced` characters from a position on. It is never beside an old
   /// tombstone, because another replica may have removed that one. O(log n), and O(n) beside tombstones.
