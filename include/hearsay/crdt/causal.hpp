@@ -22,6 +22,7 @@
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/crdt/detail/deadlines.hpp>
+#include <hearsay/crdt/detail/dot_store.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/function_ref.hpp>
 #include <hearsay/crdt/detail/key_collector.hpp>
@@ -37,56 +38,6 @@ namespace hearsay {
 
 namespace detail {
 struct causal_access;
-
-/// The store of a causal type: its content, by dot. The unit is the *leaf*: an item with its dot, or a run of
-/// dots in a counter. The dots in a store are alive.
-template <class S>
-concept dot_store = requires(S& store, const S& other, const typename S::leaf& leaf, replica_id by,
-                             interval run, bool (*each)(interval, const typename S::leaf&),
-                             void (*each_dot)(replica_id, interval), const summary_key& key,
-                             size_counter& size, std::size_t max_bytes) {
-  other.size();   // the number of elements, as users count them
-  other.empty();  // whether there are no dots
-  other.dots();   // the number of dots. It may count dead ones, but a change that removes dots lowers it.
-  other.heap();   // heap memory in bytes
-  // Calls `each(run, leaf)` for the dots of `by` in an interval, in ascending order, until it returns false.
-  // Returns false if that happened.
-  other.for_each(by, run, each);
-  other.for_each_dot(each_dot);  // in any order
-  // The sum of keyed hashes of the dots of `by` in an interval.
-  { other.summary(by, run, key) } -> std::same_as<hearsay::summary>;
-  S::same(leaf, leaf);  // whether two leaves have the same content
-  // Copies a leaf of another store, whose dots are new here, and returns the copy. Strong exception
-  // guarantee.
-  store.insert(by, run, leaf);
-  // Removes dots of a leaf. Strong exception guarantee. Removing what was inserted last needs no memory.
-  store.erase(by, run, leaf);
-  // Adds the estimated size of a leaf, or of as much of it as fits. Returns the last dot that was counted.
-  S::measure(size, max_bytes, run, leaf);
-};
-
-/// A store whose items can lose a part and stay: the characters of a text become tombstones.
-template <class S>
-concept weakening = requires(S& store, replica_id by, interval run, const typename S::leaf& leaf,
-                             causal_context* changes) {
-  // Takes over from `theirs` what `mine` has not lost yet, and adds these dots to `changes` unless it is
-  // null. Throws collision_error if the items are different.
-  store.weaken(by, run, leaf, leaf, changes);
-};
-
-/// A store of which an erase leaves something: a counter notes what was erased, so that increments which the
-/// erase has not seen survive.
-template <class S>
-concept lasting = requires(S& store, const S& other, causal_context& seen) {
-  other.live();               // whether there is more than what an erase leaves
-  store.cancel(seen, store);  // erases everything; `seen` and the other store are those of the delta
-};
-
-/// A store with tombstones that can be removed; see hearsay::collect.
-template <class S>
-concept collecting = requires(S& store, causal_context& removed, collection& how) {
-  store.collect(removed, how);  // adds their dots to `removed`
-};
 
 /// Calls `f(writer, interval)` for the dots of a context within a range, in dot order, until it returns
 /// false. Returns false if that happened.
@@ -689,6 +640,13 @@ template <class T>
 inline constexpr bool lasts = false;
 template <causal_type T>
 inline constexpr bool lasts<T> = lasting<store_of<T>>;
+
+/// A record with `required` members.
+template <class T>
+concept has_required = causal_type<T> && requiring<store_of<T>>;
+
+/// The `std::invalid_argument` for a new record that lacks one of them.
+std::exception_ptr incomplete_record();
 
 }  // namespace detail
 

@@ -21,6 +21,7 @@
 #include <hearsay/crdt/detail/stores/dot_sums.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
+#include <hearsay/crdt/sorted_keys.hpp>
 #include <hearsay/crdt/total_order.hpp>
 #include <hearsay/crdt/type_name.hpp>
 
@@ -28,8 +29,8 @@ namespace hearsay {
 
 /// The readable part of a counter_map. Below, n is the number of keys, and w that of the replicas that have
 /// counted under a key.
-template <std::regular K>
-class counter_map_contents {
+template <class K>
+class counter_map_contents : public sorted_keys<counter_map_contents<K>, K> {
   using store = detail::dot_map<K, detail::dot_sums>;
 
  public:
@@ -74,23 +75,18 @@ class counter_map_contents {
   /// The end of the range.
   const_iterator end() const { return store_.end(); }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<K>;
   /// Prints the entries as `{key: value}`, by ascending key.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<K>::value {
-    std::vector<std::pair<const K*, std::int64_t>> entries;
-    for (const auto& [key, value] : *this) entries.emplace_back(&key, value);
-    std::ranges::sort(entries, {}, [](const auto& e) -> const K& { return *e.first; });
-    *out++ = '{';
-    const char* comma = "";
-    for (const auto& [key, value] : entries)
-      out = detail::format_to(out, "{}{}: {}", std::exchange(comma, ", "), *key, value);
-    *out++ = '}';
-    return out;
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return detail::print_map(out, *this); }
 
  protected:
   store store_;
 
  private:
+  friend sorted_keys<counter_map_contents, K>;
+  const auto& slots() const noexcept { return store_.slots(); }
+
   static std::optional<std::int64_t> value_of(const detail::dot_sums* found) {
     return found == nullptr ? std::nullopt : std::optional(found->value());
   }
@@ -120,11 +116,9 @@ class counter_map_contents {
 ///     requests.increment(me, user, 1, me.time().after(1min));
 ///
 /// `K` must have a total order (total_order.hpp), be serializable with cereal, and move without throwing.
-template <std::regular K>
+template <class K>
 class counter_map : public causal<counter_map<K>, counter_map_contents<K>> {
-  static_assert(total_order<K>,
-                "the key type of a counter_map has no total order: it needs operator<=> that returns "
-                "std::strong_ordering (see hearsay/crdt/total_order.hpp)");
+  static_assert(detail::require_key<K>());
 
  public:
   /// See hearsay::reports_changes.

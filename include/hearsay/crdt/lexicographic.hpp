@@ -64,6 +64,8 @@ inline constexpr bool is_chain<lww_register<T>> = true;
 template <class A, class B>
 class lexicographic : public detail::assignable<lexicographic<A, B>> {
   static_assert(crdt<A> && crdt<B>, "lexicographic<A, B>: A and B have to be CRDTs (concepts.hpp)");
+  static_assert(!detail::open_ended<A> && !detail::open_ended<B>,
+                "hearsay: a product with named_fields cannot be a part of another type. Use a record there");
   static_assert(hearsay::is_chain<A>,
                 "lexicographic<A, B>: A has to be a chain, which means that of any two states one contains "
                 "the other, as in max_register and lww_register. Otherwise updates of B would be lost. If A "
@@ -275,10 +277,12 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
     if (first_ == removals.first_) hearsay::forget_removals(second_, removals.second_);
   }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<A, B>;
   /// Prints both components as `(first: second)`.
-  fmt::appender print(fmt::appender out) const
-      requires(fmt::is_formattable<A>::value&& fmt::is_formattable<B>::value) {
-    return detail::format_to(out, "({}: {})", first_, second_);
+  fmt::appender print(fmt::appender out) const requires prints {
+    out = detail::print_value(detail::format_to(out, "("), first_);
+    return detail::format_to(detail::print_value(detail::format_to(out, ": "), second_), ")");
   }
 
   /// Encodes the first component with cereal, then the second.

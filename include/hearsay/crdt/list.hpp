@@ -45,7 +45,10 @@ struct list_item {
   T value{};
   std::uint64_t edits = 0;
 
-  friend bool operator==(const list_item&, const list_item&) = default;
+  using own_equality = void;
+  friend bool operator==(const list_item& a, const list_item& b) {
+    return a.place == b.place && a.moves == b.moves && a.edits == b.edits && detail::same(a.value, b.value);
+  }
   template <class Archive>
   void save(Archive& archive) const {
     archive(cereal::make_nvp("place", digits_of(place)), CEREAL_NVP(moves), CEREAL_NVP(value),
@@ -96,6 +99,9 @@ class list_element<T> : public dot_pair<dot_values<list_item<nothing>>, T> {
   using item = list_item<nothing>;
 
   const std::string* place() const noexcept {
+    if constexpr (has_required<T>) {
+      if (!causal_access::store(this->second).complete()) return nullptr;
+    }
     const auto* const placed = latest(this->first, &item::moves);
     return placed == nullptr ? nullptr : &placed->place;
   }
@@ -183,11 +189,14 @@ class list_contents {
     return store_.order().contains(slot) ? std::optional(store_.order().position(slot)) : std::nullopt;
   }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<value_type>;
   /// Prints the elements in brackets.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<value_type>::value {
+  fmt::appender print(fmt::appender out) const requires prints {
     *out++ = '[';
     const char* comma = "";
-    for (const auto& each : *this) out = detail::format_to(out, "{}{}", std::exchange(comma, ", "), each);
+    for (const auto& each : *this)
+      out = detail::print_value(detail::format_to(out, "{}", std::exchange(comma, ", ")), each);
     *out++ = ']';
     return out;
   }
@@ -199,7 +208,7 @@ class list_contents {
 /// A list that several people change at once. Elements can be inserted, changed, moved and erased. An element
 /// that two people move at once is at one of the two places, and never at both. A change and a move of one
 /// element both count, and both survive a concurrent erase. If the element is a causal type, it then lacks
-/// the erased content, as in an or_map.
+/// the erased content, as in an or_map. A `record` with `required` members stays erased instead.
 ///
 ///     hearsay::replica alice, bob;
 ///     hearsay::list<std::string> here, there;
@@ -221,9 +230,7 @@ class list_contents {
 template <class T>
 class list : public causal<list<T>, list_contents<T>> {
   static constexpr bool nested = detail::causal_type<T>;
-  static_assert(nested || register_value<T>,
-                "the element type of a list has no total order: it needs operator<=> that returns "
-                "std::strong_ordering (see hearsay/crdt/total_order.hpp)");
+  static_assert(detail::require_value < T, nested || register_value < T >> ());
   using typename list_contents<T>::element;
   using item = typename element::item;
 
@@ -238,13 +245,27 @@ class list : public causal<list<T>, list_contents<T>> {
   }
   /// Inserts an empty element. `update` fills it.
   list insert(replica& by, std::size_t position) requires nested {
+    static_assert(!detail::has_required<T>,
+                  "hearsay: a record with required members cannot be empty. Pass a function that sets them");
     return insert_item(by, position, nothing());
   }
-  /// Inserts an element and changes it by `f`; see `update`.
+  /// Inserts an element and changes it by `f`; see `update`. A record has to get its `required` members, or
+  /// it is not inserted.
   template <class F>
   list insert(replica& by, std::size_t position, F&& f) requires(nested&& std::invocable<F&, T&>) {
-    auto delta = insert(by, position);
-    delta.merge(update(by, position, f));
+    const dot id{by.id(), this->context_.next(by.id())};
+    auto delta = insert_item(by, position, nothing());
+    try {
+      delta.merge(edit(by, id, f));
+      if (!this->position(id)) std::rethrow_exception(detail::incomplete_record());
+    } catch (...) {
+      if constexpr (detail::has_required<T>) {
+        list undone;
+        this->store_.erase(id, undone.context_, undone.store_);
+        report(*this, std::move(undone));
+      }
+      throw;
+    }
     return delta;
   }
   /// Inserts an element at the end. O(log n).
@@ -273,18 +294,7 @@ class list : public causal<list<T>, list_contents<T>> {
   template <class F>
   list update(replica& by, std::size_t position, F&& f) requires nested {
     require(position < this->size(), position);
-    const auto most = detail::journal::limits_of(this).within(2, sizeof(dot));
-    list delta;
-    std::exception_ptr failure;
-    this->store_.edit(this->id(position), delta.context_, delta.store_, [&](element& at, element& news) {
-      failure = detail::causal_access::change(at.second, this->context_, news.second, f, most);
-      delta.context_ = std::move(detail::causal_access::context(news.second));
-      if (delta.context_.empty()) return;
-      at.write(this->context_, by.id(), at.joined(), delta.context_, news);
-    });
-    if (!failure) return report(*this, std::move(delta));
-    report(*this, std::move(delta));
-    std::rethrow_exception(failure);
+    return edit(by, this->id(position), f);
   }
 
   /// Moves an element, which is then at position `to`. Throws std::out_of_range if one of the positions does
@@ -318,7 +328,11 @@ class list : public causal<list<T>, list_contents<T>> {
   }
 
   /// Erases all elements. O(n log n).
-  list clear(replica& by) { return erase(by, 0, this->size()); }
+  list clear(replica&) {
+    list delta;
+    this->store_.clear(delta.context_, delta.store_);  // also the remains of records that were erased
+    return report(*this, std::move(delta));
+  }
 
   /// Merges a delta and returns what it changes: steps to apply one after the other. The elements that a
   /// step inserts are in this list, at its position. O(log n) for each element in the delta.
@@ -384,6 +398,22 @@ class list : public causal<list<T>, list_contents<T>> {
     };
     return detail::place_between(position == 0 ? detail::neighbour{} : neighbour(position - 1),
                                  position == this->size() ? detail::neighbour{} : neighbour(position), fresh);
+  }
+
+  template <class F>
+  list edit(replica& by, dot id, F& f) {
+    const auto most = detail::journal::limits_of(this).within(2, sizeof(dot));
+    list delta;
+    std::exception_ptr failure;
+    this->store_.edit(id, delta.context_, delta.store_, [&](element& at, element& news) {
+      failure = detail::causal_access::change(at.second, this->context_, news.second, f, most);
+      delta.context_ = std::move(detail::causal_access::context(news.second));
+      if (delta.context_.empty()) return;
+      at.write(this->context_, by.id(), at.joined(), delta.context_, news);
+    });
+    if (!failure) return report(*this, std::move(delta));
+    report(*this, std::move(delta));
+    std::rethrow_exception(failure);
   }
 
   list insert_item(replica& by, std::size_t position, decltype(item::value) value) {

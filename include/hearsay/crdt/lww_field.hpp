@@ -30,7 +30,10 @@ struct field_write {
   timestamp written{};
   deadline until{};
 
-  friend bool operator==(const field_write&, const field_write&) = default;
+  using own_equality = void;
+  friend bool operator==(const field_write& a, const field_write& b) {
+    return a.written == b.written && a.until == b.until && detail::same(a.value, b.value);
+  }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(CEREAL_NVP(value), CEREAL_NVP(written), CEREAL_NVP(until));
@@ -80,9 +83,11 @@ class lww_field_contents {
   /// Whether there is no value. O(1).
   bool empty() const noexcept { return store_.empty(); }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<T>;
   /// Prints the value, or a question mark if there is none.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<T>::value {
-    return get() == nullptr ? detail::format_to(out, "?") : detail::format_to(out, "{}", *get());
+  fmt::appender print(fmt::appender out) const requires prints {
+    return get() == nullptr ? detail::format_to(out, "?") : detail::print_value(out, *get());
   }
 
  protected:
@@ -107,11 +112,7 @@ class lww_field_contents {
 ///     sessions.update(me, id, [&](auto& one) { one.set(me, user, me.time().after(30min)); });
 template <class T>
 class lww_field : public causal<lww_field<T>, lww_field_contents<T>> {
-  static_assert(
-      register_value<T>,
-      "hearsay: values of an lww_field need an operator<=> that returns std::strong_ordering, so that "
-      "equal values are equal on every machine. Floating point has none, because of NaN and -0.0. "
-      "Store an integer in a fixed unit, or give your own type a defaulted operator<=>.");
+  static_assert(detail::require_value<T>());
 
  public:
   /// See hearsay::reports_changes.

@@ -34,6 +34,7 @@
 #include <hearsay/crdt/range.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
+#include <hearsay/crdt/sorted_keys.hpp>
 #include <hearsay/crdt/strips.hpp>
 #include <hearsay/crdt/total_order.hpp>
 #include <hearsay/crdt/type_name.hpp>
@@ -57,13 +58,9 @@ namespace hearsay {
 /// `K` must have a total_order, and `V` must be a register_value (total_order.hpp). Both must be serializable
 /// with cereal and move without throwing. Mutators give the strong exception guarantee. Below, n is the
 /// number of entries, tombstones included.
-template <std::regular K, std::regular V>
-class lww_map : public detail::assignable<lww_map<K, V>> {
-  static_assert(
-      total_order<K> && register_value<V>,
-      "hearsay: keys and values of an lww_map need an operator<=> that returns std::strong_ordering, so that "
-      "equal values are equal on every machine. Floating point has none, because of NaN and -0.0. Store an "
-      "integer in a fixed unit, or give your own type a defaulted operator<=>.");
+template <class K, class V>
+class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww_map<K, V>, K> {
+  static_assert(detail::require_key<K>() && detail::require_value<V>());
   static_assert(std::is_nothrow_move_constructible_v<K> && std::is_nothrow_move_constructible_v<V> &&
                     std::is_nothrow_move_assignable_v<V>,
                 "keys and values must move without throwing: make their move operations noexcept");
@@ -73,7 +70,9 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
 
     bool live() const noexcept { return value.has_value(); }
     std::pair<const K&, const V&> shown() const { return {key, *value}; }
-    bool alike(const entry& other) const { return written == other.written && value == other.value; }
+    bool alike(const entry& other) const {
+      return written == other.written && detail::same(value, other.value);
+    }
     dot event() const noexcept { return {written.by, std::max<std::uint64_t>(written.time.value, 1)}; }
     bool counts(timestamp tombstones_from) const noexcept {
       return live() || written.time >= tombstones_from;
@@ -334,17 +333,10 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
     return out;
   }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<K, V>;
   /// Prints the live entries as `{key: value}`, by ascending key.
-  fmt::appender print(fmt::appender out) const
-      requires(fmt::is_formattable<K>::value&& fmt::is_formattable<V>::value) {
-    *out++ = '{';
-    const char* comma = "";
-    for (const auto* e : by_key()) {
-      if (e->value) out = detail::format_to(out, "{}{}: {}", std::exchange(comma, ", "), e->key, *e->value);
-    }
-    *out++ = '}';
-    return out;
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return detail::print_map(out, *this); }
 
   /// Encodes the map with cereal, column by column, because similar data side by side compresses better. The
   /// columns are:
@@ -435,7 +427,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
         in(key);
         require(fresh.entries_.find(key) == detail::no_slot);
         if (i != 0 && written[i - 1] == written[i])
-          require(fresh.entries_[static_cast<slot_number>(i - 1)].key < key);
+          require(detail::ascending()(fresh.entries_[static_cast<slot_number>(i - 1)].key, key));
         fresh.set(detail::no_slot, std::move(key), std::move(values[i]), written[i]);
       }
     };
@@ -449,6 +441,9 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
   }
 
  private:
+  friend sorted_keys<lww_map, K>;
+  const table& slots() const noexcept { return entries_; }
+
   const V* value_of(slot_number slot) const noexcept {
     return slot != detail::no_slot && entries_[slot].value ? &*entries_[slot].value : nullptr;
   }
@@ -466,23 +461,18 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
   template <class T>
   using small_vector = boost::container::small_vector<T, 1>;
 
-  small_vector<const entry*> sorted(auto&& less) const {
+  // By replica id, then from latest to earliest.
+  small_vector<const entry*> by_writer() const {
     small_vector<const entry*> all;
     all.reserve(entries_.size());
     entries_.for_each([&](const entry& e) { all.push_back(&e); });
-    if (all.size() > 1) std::ranges::sort(all, less);
-    return all;
-  }
-  small_vector<const entry*> by_key() const {
-    return sorted([](const entry* a, const entry* b) { return a->key < b->key; });
-  }
-  // By replica id, then from latest to earliest.
-  small_vector<const entry*> by_writer() const {
-    return sorted([](const entry* a, const entry* b) {
+    if (all.size() <= 1) return all;
+    std::ranges::sort(all, [](const entry* a, const entry* b) {
       if (a->written.by != b->written.by) return a->written.by < b->written.by;
       if (a->written.time != b->written.time) return a->written.time > b->written.time;
-      return a->key < b->key;
+      return detail::ascending()(a->key, b->key);
     });
+    return all;
   }
 
   // Calls `f(entry)` for some entries from the cursor on, until it returns false.
@@ -544,7 +534,7 @@ class lww_map : public detail::assignable<lww_map<K, V>> {
       const auto slot = entries_.find(theirs.key);
       const entry* const mine = slot == detail::no_slot ? nullptr : &entries_[slot];
       if (mine && mine->written >= theirs.written) {
-        if (mine->written != theirs.written || mine->value == theirs.value) return;
+        if (mine->written != theirs.written || detail::same(mine->value, theirs.value)) return;
         throw collision_error(
             fmt::format("lww_map: two different values have the stamp {}: two replicas use the same id; give "
                         "one of them a new id",

@@ -25,11 +25,13 @@ struct stamped_value {
   T value{};
   stamp written;
 
-  friend bool operator==(const stamped_value&, const stamped_value&) = default;
-
-  fmt::appender print(fmt::appender out) const requires(fmt::is_formattable<T>::value) {
-    return detail::format_to(out, "{}", value);
+  using own_equality = void;
+  friend bool operator==(const stamped_value& a, const stamped_value& b) {
+    return a.written == b.written && detail::same(a.value, b.value);
   }
+
+  static constexpr bool prints = can_print<T>;
+  fmt::appender print(fmt::appender out) const requires prints { return print_value(out, value); }
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -39,7 +41,7 @@ struct stamped_value {
 
 struct later_write {
   bool operator()(const auto& a, const auto& b) const {
-    if (a.written == b.written && a.value != b.value) {
+    if (a.written == b.written && !detail::same(a.value, b.value)) {
       throw collision_error(
           fmt::format("lww_register: two different values have the stamp {}: two replicas use the same id; "
                       "give one of them a new id",
@@ -67,10 +69,7 @@ struct later_write {
 template <class T>
 class lww_register
     : public detail::extreme_register<lww_register<T>, detail::stamped_value<T>, detail::later_write> {
-  static_assert(register_value<T>,
-                "hearsay: values of an lww_register need an operator<=> that returns std::strong_ordering, "
-                "so that equal values are equal on every machine. Floating point has none, because of NaN "
-                "and -0.0. Store an integer in a fixed unit, or give your own type a defaulted operator<=>.");
+  static_assert(detail::require_value<T>());
   using base = detail::extreme_register<lww_register, detail::stamped_value<T>, detail::later_write>;
 
  public:

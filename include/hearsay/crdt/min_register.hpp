@@ -24,12 +24,8 @@ namespace hearsay {
 /// "Conflict-free Replicated Data Types", 2011). `T` must have a total order (total_order.hpp) and move
 /// without throwing. The clock and id of the writer are neither used nor stored.
 template <class T>
-class min_register : public detail::extreme_register<min_register<T>, T, std::less<>> {
-  static_assert(
-      total_order<T>,
-      "hearsay: the value type of a register needs an operator<=> that returns std::strong_ordering. "
-      "Floating point has none, because of NaN and -0.0. Store an integer in a fixed unit, or give "
-      "your own type a defaulted operator<=>.");
+class min_register : public detail::extreme_register<min_register<T>, T, detail::ascending> {
+  static_assert(detail::require_key<T>());
 
  public:
   /// Writes `value` if it is smaller than the current one. Returns the delta, which is bottom if nothing

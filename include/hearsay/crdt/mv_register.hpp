@@ -31,7 +31,7 @@ class mv_register_contents {
     std::vector<T> all;
     all.reserve(size());
     store_.for_each([&](dot, const T& value) { all.push_back(value); });
-    std::ranges::sort(all);
+    std::ranges::sort(all, detail::ascending());
     return all;
   }
   /// The number of values. O(1).
@@ -39,10 +39,10 @@ class mv_register_contents {
   /// Whether there is no value. O(1).
   bool empty() const noexcept { return size() == 0; }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<T>;
   /// Prints the values in braces, in ascending order.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<T>::value {
-    return detail::print_sorted(out, values());
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return detail::print_sorted(out, values()); }
 
  protected:
   detail::dot_values<T> store_;
@@ -63,9 +63,7 @@ class mv_register_contents {
 /// number of concurrent values.
 template <class T>
 class mv_register : public causal<mv_register<T>, mv_register_contents<T>> {
-  static_assert(register_value<T>,
-                "the value type of an mv_register has no total order: it needs operator<=> that returns "
-                "std::strong_ordering (see hearsay/crdt/total_order.hpp)");
+  static_assert(detail::require_value<T>());
 
  public:
   /// See hearsay::reports_changes.

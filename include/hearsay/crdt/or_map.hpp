@@ -16,14 +16,24 @@
 #include <hearsay/crdt/optional_copy.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
+#include <hearsay/crdt/sorted_keys.hpp>
 #include <hearsay/crdt/total_order.hpp>
 #include <hearsay/crdt/type_name.hpp>
 
 namespace hearsay {
 
 /// The readable part of an or_map: its keys and the contents of their values.
-template <std::regular K, detail::causal_type V>
-class or_map_contents {
+template <class K, class V>
+class or_map_contents : public sorted_keys<or_map_contents<K, V>, K> {
+  static_assert(
+      detail::causal_type<V> || !crdt<V>,
+      "hearsay: the values of an or_map have to be causal types, which an erase can take apart. Use a "
+      "counter_map or an or_counter instead of another counter, an lww_field instead of an lww_register, "
+      "an or_set instead of a g_set, an or_map instead of an lww_map, and a record instead of a product");
+  static_assert(crdt<V>,
+                "hearsay: the values of an or_map have to be causal types, not plain values or structs. Use "
+                "record<T> for a struct of causal types, and lww_field<T> or an lww_map for a plain value");
+
  public:
   /// The type of the keys.
   using key_type = K;
@@ -51,10 +61,10 @@ class or_map_contents {
   bool contains(const Text& key) const {
     return get(key) != nullptr;
   }
-  /// The number of keys. O(1), or O(n) if the values contain counters that leave tombstones.
+  /// The number of keys. O(1).
   std::size_t size() const noexcept { return store_.shown(); }
-  /// Whether there are no keys. O(1), or O(n) as `size`.
-  bool empty() const noexcept { return begin() == end(); }
+  /// Whether there are no keys. O(1).
+  bool empty() const noexcept { return size() == 0; }
 
   /// An iterator to the entry with a key, or `end()` if it is not there. O(1).
   const_iterator find(const K& key) const& { return store_.at(key); }
@@ -72,27 +82,23 @@ class or_map_contents {
   /// The end of the range.
   const_iterator end() const { return store_.end(); }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<K, V>;
   /// Prints the entries as `{key: value}`, by ascending key.
-  fmt::appender print(fmt::appender out) const
-      requires(fmt::is_formattable<K>::value&& fmt::is_formattable<V>::value) {
-    std::vector<std::pair<const K*, const typename V::contents*>> entries;
-    for (const auto& [key, value] : *this) entries.emplace_back(&key, &value);
-    std::ranges::sort(entries, {}, [](const auto& e) -> const K& { return *e.first; });
-    *out++ = '{';
-    const char* comma = "";
-    for (const auto& [key, value] : entries)
-      out = detail::format_to(out, "{}{}: {}", std::exchange(comma, ", "), *key, *value);
-    *out++ = '}';
-    return out;
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return detail::print_map(out, *this); }
 
  protected:
   detail::dot_map<K, V> store_;
+
+ private:
+  friend sorted_keys<or_map_contents, K>;
+  const auto& slots() const noexcept { return store_.slots(); }
 };
 
 /// A map whose values are causal types: or_set, rw_set, mv_register, ew_flag, dw_flag, lww_field, or_counter,
 /// resettable_counter, counter_map, text, list, record, or another or_map, nested to any depth. An erase
-/// removes only what its replica has observed. A concurrent update survives, without the erased content.
+/// removes only what its replica has observed. A concurrent update survives, without the erased content,
+/// unless the value is a `record` with `required` members.
 ///
 ///     hearsay::replica alice, bob;
 ///     hearsay::or_map<std::string, hearsay::or_set<std::string>> here, there;
@@ -109,11 +115,9 @@ class or_map_contents {
 ///
 /// `K` must have a total order (total_order.hpp), be serializable with cereal, and move without throwing.
 /// Below, n is the number of keys.
-template <std::regular K, detail::causal_type V>
+template <class K, class V>
 class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
-  static_assert(total_order<K>,
-                "the key type of an or_map has no total order: it needs operator<=> that returns "
-                "std::strong_ordering (see hearsay/crdt/total_order.hpp)");
+  static_assert(detail::require_key<K>());
 
  public:
   /// See hearsay::reports_changes.
@@ -125,9 +129,13 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// `f` must not use the map. Exceptions of `f` are passed on, and what it has changed before stays.
   /// Mutators of hearsay change nothing if they throw. (`f` may also return the delta of the value. It has to
   /// if `V` is a type of your own that does not report its changes; see hearsay::report.)
+  /// A record with `required` members that is not in the map is created as by `put`.
   /// The value is built in its final place, in the map and in the delta, which halves the time.
   template <class F>
-  or_map update(replica&, K key, F&& f) {
+  or_map update([[maybe_unused]] replica& by, K key, F&& f) {
+    if constexpr (detail::has_required<V>) {  // a new record must not inherit the remains of an erased one
+      if (!this->contains(key)) return put(by, std::move(key), f);
+    }
     return edit(std::move(key), [&](V& value, V& news, const auto& most) {
       return detail::causal_access::change(value, this->context_, news, f, most);
     });
@@ -152,6 +160,10 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
       } catch (...) {
         value = std::move(old);
         throw;
+      }
+      if constexpr (detail::has_required<V>) {
+        if (!failure && !news.is_bottom() && !store_of(value).complete())
+          failure = detail::incomplete_record();
       }
       if (failure) {  // the dots that `f` has used stay in the context
         value = std::move(old);

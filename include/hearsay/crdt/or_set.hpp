@@ -18,7 +18,7 @@
 namespace hearsay {
 
 /// The readable part of an or_set.
-template <std::regular T>
+template <class T>
 class or_set_contents {
  public:
   /// The element type.
@@ -56,10 +56,10 @@ class or_set_contents {
   /// The end of the range.
   const_iterator end() const { return store_.end(); }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<T>;
   /// Prints the elements in braces, in ascending order.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<T>::value {
-    return detail::print_sorted(out, *this);
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return detail::print_sorted(out, *this); }
 
  protected:
   detail::dot_map<T, detail::dot_values<>> store_;
@@ -78,11 +78,9 @@ class or_set_contents {
 /// Each add creates a dot. A remove deletes the dots that it has observed (see causal for the merge rule and
 /// its source). `T` must have a total order (total_order.hpp), be serializable with cereal, and move without
 /// throwing. Printing needs an fmt formatter for `T`. Below, n is the number of elements.
-template <std::regular T>
+template <class T>
 class or_set : public causal<or_set<T>, or_set_contents<T>> {
-  static_assert(total_order<T>,
-                "the element type of an or_set has no total order: it needs operator<=> that returns "
-                "std::strong_ordering (see hearsay/crdt/total_order.hpp)");
+  static_assert(detail::require_key<T>());
 
  public:
   /// See hearsay::reports_changes.

@@ -21,7 +21,7 @@
 namespace hearsay {
 
 /// The readable part of an rw_set. Below, n is the number of elements, removed ones included.
-template <std::regular T>
+template <class T>
 class rw_set_contents {
   using store = detail::dot_map<T, detail::dot_values<bool>>;
 
@@ -63,10 +63,10 @@ class rw_set_contents {
   /// The end of the range.
   const_iterator end() const { return store_.end(); }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<T>;
   /// Prints the elements in braces, in ascending order.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<T>::value {
-    return detail::print_sorted(out, *this);
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return detail::print_sorted(out, *this); }
 
  protected:
   store store_;
@@ -87,11 +87,9 @@ class rw_set_contents {
 /// An element is in the set if all its dots are adds (RWORSet of Almeida, Shoker and Baquero, 2018). A
 /// removed element therefore takes as much memory as one in the set. `T` has the same requirements as in
 /// or_set. Below, n is the number of elements, removed ones included.
-template <std::regular T>
+template <class T>
 class rw_set : public causal<rw_set<T>, rw_set_contents<T>> {
-  static_assert(total_order<T>,
-                "the element type of an rw_set has no total order: it needs operator<=> that returns "
-                "std::strong_ordering (see hearsay/crdt/total_order.hpp)");
+  static_assert(detail::require_key<T>());
 
  public:
   /// See hearsay::reports_changes.

@@ -13,6 +13,8 @@
 #include <variant>
 #include <vector>
 
+#include <hearsay/crdt/detail/value_order.hpp>
+
 namespace hearsay {
 
 namespace detail {
@@ -54,7 +56,7 @@ struct same_in_every_process {
 template <class T>
 struct same_in_every_version {
   static constexpr bool value =
-      !std::three_way_comparable<T, std::weak_ordering> || std::three_way_comparable<T, std::strong_ordering>;
+      !ordered_as<std::weak_ordering>::test<T>::value || ordered_as<std::strong_ordering>::test<T>::value;
   static_assert(
       value,
       "hearsay: this type has only a std::weak_ordering, as every struct with unknown_fields has, because "
@@ -64,24 +66,63 @@ struct same_in_every_version {
 
 }  // namespace detail
 
-/// The requirement for elements, keys and the values of a max_register or min_register: a regular type whose
-/// `<=>` returns std::strong_ordering, as a defaulted one does. Equal values must be equal everywhere, and
-/// cereal must save them as equal bytes. Neither comparing nor saving them may throw. hearsay also does both
-/// while it undoes a change, where an exception would end the program.
+/// The requirement for elements, keys and the values of a max_register or min_register. These types meet it
+/// without any code of yours:
 ///
-/// Floating-point numbers do not qualify, not even inside pairs, vectors and optionals: NaN is not equal to
-/// itself, and 0.0 and -0.0 are equal but have different bytes. Store such a number as an integer in a fixed
-/// unit. Pointers and smart pointers do not qualify either, because the order of addresses differs between
-/// processes. (This concept cannot detect pointers inside a struct. Encoding refuses them.)
+/// - integers, enums and strings,
+/// - `double` and `float`, which are compared by their bits: NaN equals itself, and the order is
+///   -NaN < -infinity < -0.0 < 0.0 < infinity < NaN,
+/// - durations, time points of the system clock and dates of std::chrono, and std::filesystem::path,
+/// - std::optional, std::variant, std::pair, std::tuple, std::array, std::vector, std::set and std::map of
+///   these,
+/// - plain structs of these, which have no constructors, private members, base classes or C arrays. They are
+///   compared member by member.
+///
+/// Any other class needs a `<=>` that returns std::strong_ordering, as a defaulted one does, and functions
+/// for cereal. Equal values must be equal everywhere, and cereal must save them as equal bytes. Neither
+/// comparing nor saving them may throw. hearsay also does both while it undoes a change, where an exception
+/// would end the program.
+///
+/// Pointers and smart pointers do not qualify, because the order of addresses differs between processes.
+/// (This concept cannot detect pointers inside a struct. Encoding refuses them.)
 template <class T>
 concept total_order = detail::same_in_every_process<T>::value && detail::same_in_every_version<T>::value &&
-    std::regular<T> && std::three_way_comparable<T, std::strong_ordering>;
+    std::semiregular<T> && detail::ordered_as<std::strong_ordering>::test<T>::value;
 
 /// The requirement for the values of an lww_register, an mv_register or an lww_map: a type with a
 /// total_order, or a struct with `unknown_fields`. The content and the encoding of these types do not depend
 /// on the order of values.
 template <class T>
-concept register_value = detail::same_in_every_process<T>::value && std::regular<T> &&
-    std::three_way_comparable<T, std::weak_ordering>;
+concept register_value = detail::same_in_every_process<T>::value && std::semiregular<T> &&
+    detail::ordered_as<std::weak_ordering>::test<T>::value;
+
+namespace detail {
+
+/// True. Does not compile unless `T` `qualifies` as a value, and the message says what to do.
+template <class T, bool qualifies = register_value<T>>
+constexpr bool require_value() {
+  constexpr bool merges = requires(T & x) { x.merge(x), typename T::reports_changes(); };
+  static_assert(
+      qualifies || !merges,
+      "hearsay: this type holds plain values, which it replaces as a whole, and cannot merge a CRDT "
+      "within it. To merge values by key, use an or_map, such as or_map<K, or_set<T>>");
+  static_assert(
+      std::semiregular<T>,
+      "hearsay: keys, elements and values need a default constructor, and have to be copyable. Define a "
+      "struct with default member values outside the class that uses it");
+  static_assert(qualifies || merges || !std::semiregular<T>,
+                "hearsay: this type has no total order, which every key, element and value needs. Make it a "
+                "plain struct, or give it an operator<=> that returns std::strong_ordering (see "
+                "hearsay/crdt/total_order.hpp)");
+  return true;
+}
+
+/// The same for a key or an element.
+template <class T>
+constexpr bool require_key() {
+  return require_value<T, total_order<T>>();
+}
+
+}  // namespace detail
 
 }  // namespace hearsay

@@ -26,12 +26,9 @@ namespace hearsay {
 ///
 /// `T` must have a total order (total_order.hpp), be serializable with cereal, and move without throwing.
 /// Its base class has `add`, `contains`, `find`, `size`, `empty`, the iterators and `merge`.
-template <std::regular T>
+template <class T>
 class two_phase_set : public detail::growing_set<two_phase_set<T>, T> {
-  static_assert(total_order<T>,
-                "two_phase_set<T>: T has no total order: it needs operator<=> that returns "
-                "std::strong_ordering, as a defaulted one does; store a floating-point number as an integer "
-                "in a fixed unit");
+  static_assert(detail::require_key<T>());
 
  public:
   /// See hearsay::reports_changes.

@@ -30,7 +30,8 @@ namespace hearsay {
 /// A type of your own has a member `static constexpr std::string_view crdt_name`. Its stable name also lists
 /// the fields that it saves, such as `account{balance:u64,owner:string}`. Peers whose fields differ therefore
 /// have two objects of two types, and never misread each other. With `unknown_fields`, a struct can grow
-/// under one name.
+/// under one name. A plain struct needs no `crdt_name`: its name lists the types of its members, such as
+/// `{f64,f64}`.
 ///
 /// Specialize this template to choose the whole name yourself. Nothing is added to it.
 template <class T>
@@ -70,20 +71,37 @@ class listing_scope {
 /// replaces the end.
 std::string shorten_name(std::string name);
 
+/// While a `listing_scope` of this type exists, names include the units of times. Elsewhere, a time within
+/// another type has the name that it has in stored data, which lacks the unit.
+struct with_units {};
+
+/// The name of a type, with units.
+template <class T>
+std::string exact_name();
+
 }  // namespace detail
 
 /// The stable name of `T`, for example `lww_map<string,u64>`.
 template <class T>
 [[gnu::cold]] std::string type_name() {
+  constexpr bool described = detail::plain_value<T> && !detail::has_name<T>;
   static_assert(
-      detail::has_name<T>,
+      detail::has_name<T> || described,
       "hearsay: this type has no stable name, by which peers recognize it. Give it a member `static "
-      "constexpr std::string_view crdt_name`.");
-  if constexpr (detail::has_name<T>) {
-    if (detail::listing_scope::any()) return name_of<T>::get();  // can differ inside a recursive type
-    static const std::string name = detail::shorten_name(name_of<T>::get());
-    return name;
-  }
+      "constexpr std::string_view crdt_name`. (A time point needs the system clock, which all machines "
+      "share.)");
+  const auto whole = [] {
+    if constexpr (described) {
+      return detail::exact_name<T>();
+    } else if constexpr (detail::has_name<T>) {
+      return name_of<T>::get();
+    } else {
+      return std::string();
+    }
+  };
+  if (detail::listing_scope::any()) return whole();  // can differ inside a recursive type
+  static const std::string name = detail::shorten_name(whole());
+  return name;
 }
 
 namespace detail {
@@ -111,6 +129,8 @@ class field_list : public byte_archive<field_list> {
   static std::string of(const T& value) {
     if (const auto level = listing_scope::level(typeid(T))) return "{^" + std::to_string(level) + '}';
     const listing_scope here(typeid(T));
+    std::optional<listing_scope> exact;
+    if (plain_struct<T> && saved_plainly<T, field_list>) exact.emplace(typeid(with_units));
     field_list fields;
     fields.byte_archive::operator()(value);
     return '{' + fields.text_ + '}';
@@ -144,8 +164,17 @@ std::string part_name(const T& part) {
   if constexpr (has_name<T>) {
     return type_name<T>();
   } else {
+    if constexpr (standard_value<T>) {
+      if (listing_scope::level(typeid(with_units)) != 0) return standard_form<T>::name();
+    }
     return field_list::of(part);
   }
+}
+
+template <class T>
+std::string exact_name() {
+  const listing_scope exact(typeid(with_units));
+  return part_name<T>();
 }
 
 /// The name and the fields that `T` saves. If cereal cannot save `T`, the fields are left out, and `T` is
@@ -153,7 +182,8 @@ std::string part_name(const T& part) {
 template <class T>
 std::string name_with_fields(std::string_view name) {
   std::string out(name);
-  if constexpr (cereal::traits::is_output_serializable<T, field_list>::value) out += field_list::of(T{});
+  if constexpr (cereal::traits::is_output_serializable<T, field_list>::value || plain_struct<T>)
+    out += field_list::of(T{});
   return out;
 }
 
@@ -168,6 +198,11 @@ struct name_of<T> {
 template <std::integral T>
 struct name_of<T> {
   static std::string get() { return (std::is_signed_v<T> ? "i" : "u") + std::to_string(8 * sizeof(T)); }
+};
+
+template <detail::real T>
+struct name_of<T> {
+  static std::string get() { return "f" + std::to_string(8 * sizeof(T)); }
 };
 
 template <>

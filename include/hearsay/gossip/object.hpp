@@ -205,7 +205,7 @@ class replicated final : public untyped_object {
     ++pending_.updates;
     if (!waiting && recent_) notify();
     if (value_of<T>::facts.restampable && updating_ == 0) rename_foreign();
-    if (pending_.written >= pending_bytes_ || !listeners_.empty()) after_update(failure);
+    if (pending_.written >= update_bytes_ / 16 || !listeners_.empty()) after_update(failure);
     if (failure) std::rethrow_exception(failure);
     return time_for_flush();
   }

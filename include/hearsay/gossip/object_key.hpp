@@ -54,15 +54,17 @@ enum class kind : std::uint8_t {
   chunk,      ///< answers a fetch
   ahead,      ///< reports that the reader's clock is far ahead of the sender's
   presence,   ///< what nodes publish about themselves at the moment
-  ping,       ///< probes a member; see membership/message.hpp for this and the kinds below
+  ping,       ///< probes a member; see membership/message.hpp for this and the next three kinds
   ack,        ///< answers a ping
   relay,      ///< asks the reader to ping another member
   nack,       ///< reports that the other member has not answered so far
+  fragment,   ///< some bytes of a batch, a chunk or a file; see fragment.hpp
+  next,       ///< asks for a fragment
 };
 /// The name of the enumerator.
 std::string_view to_string(kind which) noexcept;
 /// The size of an array that is indexed by `kind`.
-inline constexpr std::size_t kinds = 14;
+inline constexpr std::size_t kinds = 16;
 
 /// A writer that a node of version 0.2 is going to forget. Later nodes forget no writer, so they write empty
 /// lists of these, and ignore what they read.

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -91,6 +92,16 @@ class shared {
         with_lock([&] { return object_->update(writer(), change, [this] { core_.touched(object_); }); });
     if (many) core_.flush();
   }
+  /// The same for a function that returns something else than a delta. Returns a copy of that:
+  ///
+  ///     const auto total = visits.update([](auto& counter, auto& me) {
+  ///       counter.increment(me);
+  ///       return counter.value();
+  ///     });
+  template <detail::has_result<T, replica> Change>
+  auto update(Change&& change) {
+    return detail::with_result<T, replica>(change, [this](auto plain) { this->update(plain); });
+  }
 
   /// @name Reading
   /// All of these return copies, made under the lock. So a result stays as it is while others write.
@@ -133,6 +144,16 @@ class shared {
   bool contains(const Key& key) const {
     return object_->read([&](const T& state) { return state.contains(key); });
   }
+  /// The keys of a map in ascending order; see `sorted_keys`.
+  auto keys() const requires requires(const T& state) { state.sorted(); }
+  {
+    return object_->read([](const T& state) { return keys_of(state.sorted()); });
+  }
+  /// Those that begin with these bytes.
+  auto keys(std::string_view prefix) const requires requires(const T& state) { state.with_prefix(prefix); }
+  {
+    return object_->read([&](const T& state) { return keys_of(state.with_prefix(prefix)); });
+  }
   /// The number of elements, keys or characters.
   std::size_t size() const requires requires(const T& state) { state.size(); }
   {
@@ -156,9 +177,11 @@ class shared {
     return with_lock([&] { return object_->read(look); });
   }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::can_print<T>;
   /// Prints the state, with fmt and with `<<`.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<T>::value {
-    return object_->read([&](const T& state) { return fmt::format_to(out, "{}", state); });
+  fmt::appender print(fmt::appender out) const requires prints {
+    return object_->read([&](const T& state) { return detail::print_value(out, state); });
   }
   /// @}
 
@@ -251,6 +274,11 @@ class shared {
     return counted();
   }
 
+  static auto keys_of(const auto& entries) {
+    std::vector<detail::key_of<T>> all;
+    for (const auto& each : entries) all.push_back(each.first);
+    return all;
+  }
   // The node can take a new id until the object is locked.
   auto writer() const {
     return [this]() -> replica& { return core_.self(); };

@@ -6,7 +6,8 @@
 namespace hearsay::wire {
 
 /// Defines which values of the enum `E` are valid on the wire: those from `first` to `last`, both included.
-/// Reading or writing any other value is an error. Specialize it for each enum:
+/// Reading or writing any other value is an error. Without it, a scoped enum can have any value, so that a
+/// later version of a program can add some. An enum without a fixed underlying type needs it:
 ///
 ///     enum class color : std::uint8_t { red, green, blue };
 ///     template <>

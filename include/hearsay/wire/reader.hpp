@@ -4,6 +4,7 @@
 #include <cereal/cereal.hpp>
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <limits>
 #include <span>
@@ -54,6 +55,14 @@ class reader : public cereal::InputArchive<reader> {
     return *this;
   }
 
+  /// Reads a value in which a std::vector of bytes may have any size, because it holds encoded values.
+  template <class T>
+  void read_encoded(T& value) {
+    const bool before = std::exchange(any_bytes_, true);
+    get(value);
+    any_bytes_ = before;
+  }
+
   /// The number of unread bytes.
   std::size_t remaining() const { return static_cast<std::size_t>(end_ - at_); }
 
@@ -86,10 +95,17 @@ class reader : public cereal::InputArchive<reader> {
       value = get_byte<T>();
     } else if constexpr (detail::integer<T>) {
       value = get_integer<T>();
-    } else if constexpr (detail::ranged_enum<T>) {
+    } else if constexpr (detail::real<T>) {
+      hearsay::detail::bits_of<T> bits = 0;
+      for (std::size_t i = 0; i < sizeof bits; ++i)
+        bits |= hearsay::detail::bits_of<T>{get_byte<std::uint8_t>()} << 8 * i;
+      value = std::bit_cast<T>(bits);
+    } else if constexpr (std::is_enum_v<T>) {
       std::underlying_type_t<T> number{};
       get(number);
-      if (!detail::in_enum_range<T>(number)) fail("an enum value outside its range");
+      if constexpr (detail::ranged_enum<T>) {
+        if (!detail::in_enum_range<T>(number)) fail("an enum value outside its range");
+      }
       value = static_cast<T>(number);
     } else if constexpr (detail::is_a<T, cereal::SizeTag>) {
       value.size = narrow<std::remove_reference_t<decltype(value.size)>>(get_size(limits_.elements));
@@ -110,7 +126,7 @@ class reader : public cereal::InputArchive<reader> {
   template <class T>
   void get_nested(T& value) {
     if constexpr (detail::byte_vector<T>) {
-      value.resize(get_size(limits_.elements));
+      value.resize(get_size(any_bytes_ ? remaining() : limits_.elements));
       get_raw(value.data(), value.size());
     } else if constexpr (detail::is_byte_array<T>) {
       if (remaining() < value.size()) fail("too few bytes");
@@ -129,6 +145,10 @@ class reader : public cereal::InputArchive<reader> {
       cereal::access::member_load(*this, value);
     } else if constexpr (cereal::traits::is_input_serializable<T, reader>::value) {
       base::operator()(value);
+    } else if constexpr (hearsay::detail::plain_value<T> &&
+                         !cereal::traits::is_output_serializable<T, writer>::value &&
+                         cereal::traits::detail::count_input_serializers<T, reader>::value == 0) {
+      hearsay::detail::load_plain(*this, value);
     } else {
       detail::explain_missing_functions<T>();
     }
@@ -250,6 +270,7 @@ class reader : public cereal::InputArchive<reader> {
   const std::byte* end_;
   std::size_t reservable_;  // bytes that may still be allocated ahead of the elements that fill them
   std::size_t depth_ = 0;
+  bool any_bytes_ = false;  // see `read_encoded`
 };
 
 /// cereal calls these for the values that it reads itself: class versions, `load_minimal`, name-value pairs.

@@ -4,6 +4,7 @@
 #include <cereal/cereal.hpp>
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <stdexcept>
 #include <type_traits>
@@ -17,8 +18,8 @@
 namespace hearsay::wire {
 
 /// A cereal archive that writes the canonical format of `docs/internals/wire.md`. Equal values have equal
-/// bytes on every machine. It supports integers, enums with an `enum_range`, strings, `std::vector`,
-/// `std::map`, `std::set`, and every type that cereal can serialize with these. Other types do not compile,
+/// bytes on every machine. It supports the values that hearsay/crdt/total_order.hpp lists, and
+/// every type that cereal can serialize with these. Other types do not compile,
 /// and the error message names an alternative.
 ///
 ///     hearsay::bytes out;
@@ -125,6 +126,9 @@ class writer : public cereal::OutputArchive<writer> {
       put(cereal::access::member_save_minimal(*this, value));
     } else if constexpr (cereal::traits::is_output_serializable<T, writer>::value) {
       base::operator()(value);
+    } else if constexpr (hearsay::detail::plain_value<T> &&
+                         cereal::traits::detail::count_output_serializers<T, writer>::value == 0) {
+      hearsay::detail::save_plain(*this, value);
     } else {
       detail::explain_missing_functions<T>();
     }
@@ -204,10 +208,15 @@ class writer : public cereal::OutputArchive<writer> {
   void put_unchecked(T value) {
     if constexpr (detail::byte_like<T>) {
       *at_++ = static_cast<std::byte>(value);
-    } else if constexpr (detail::ranged_enum<T>) {
+    } else if constexpr (detail::real<T>) {
+      const auto bits = std::bit_cast<hearsay::detail::bits_of<T>>(value);
+      for (std::size_t i = 0; i < sizeof bits; ++i) *at_++ = static_cast<std::byte>(bits >> 8 * i);
+    } else if constexpr (std::is_enum_v<T>) {
       const auto number = static_cast<std::underlying_type_t<T>>(value);
-      if (!detail::in_enum_range<T>(number))
-        throw std::invalid_argument("an enum value is outside its enum_range");
+      if constexpr (detail::ranged_enum<T>) {
+        if (!detail::in_enum_range<T>(number))
+          throw std::invalid_argument("an enum value is outside its enum_range");
+      }
       put_unchecked(number);
     } else if constexpr (std::is_signed_v<T>) {
       at_ = put_varint(at_, zigzag(value));

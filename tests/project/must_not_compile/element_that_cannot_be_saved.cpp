@@ -6,6 +6,7 @@
 #include <hearsay/crdt/or_set.hpp>
 
 struct point {
+  point(int across = 0, int down = 0) : x(across), y(down) {}
   int x = 0, y = 0;
   auto operator<=>(const point&) const = default;
 #ifdef WITHOUT_MISTAKE

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-// expect: Specialize hearsay::wire::enum_range
+// expect: specialize hearsay::wire::enum_range
 // Without a range, a byte from a peer could decode to a value that the enum does not have.
 #include <hearsay/wire.hpp>
 
-enum class color { red, green };
+enum color { red, green };
 #ifdef WITHOUT_MISTAKE
 template <>
 struct hearsay::wire::enum_range<color> {

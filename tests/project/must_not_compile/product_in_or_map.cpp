@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// expect: causal_type
+// expect: a record instead of a product
 // The values of a map share its causal context. A product has a separate context for each field.
 #include <utility>
 

@@ -3,8 +3,8 @@
 #include <hearsay/crdt.hpp>
 #include <hearsay/node.hpp>
 
-void add(hearsay::shared<hearsay::or_set<int>>& numbers) {
-  numbers.update([](auto& set, auto& me) {
+void add(hearsay::or_map<int, hearsay::or_set<int>>& numbers, hearsay::replica& me) {
+  numbers.update(me, 1, [&](auto& set) {
     set.add(me, 1);
 #ifndef WITHOUT_MISTAKE
     return set.size();

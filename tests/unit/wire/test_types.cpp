@@ -86,7 +86,7 @@ struct nothing {
   void serialize(Archive&) {}
 };
 
-enum class undeclared { a, b };
+enum undeclared { a_value, another_value };
 
 }  // namespace
 
@@ -245,7 +245,7 @@ TEST_CASE("a vector of elements without bytes is refused unless it is empty", "[
 
 TEST_CASE("unsupported types are refused at compile time", "[wire]") {
   using wire::detail::refused;
-  STATIC_REQUIRE(refused<double> && refused<float> && refused<long double>);
+  STATIC_REQUIRE(!refused<double> && !refused<float> && refused<long double>);
   STATIC_REQUIRE(refused<int*> && refused<const char*> && refused<std::nullptr_t>);
   STATIC_REQUIRE(refused<std::unique_ptr<int>> && refused<std::shared_ptr<int>> &&
                  refused<std::weak_ptr<int>>);

@@ -17,7 +17,13 @@
 #include <cstdint>
 #include <type_traits>
 
+#include <hearsay/crdt/detail/plain_values.hpp>
+
 namespace hearsay::detail {
+
+/// A plain value for which neither the program nor cereal has a function.
+template <class T, class Archive>
+concept saved_plainly = plain_value<T> && !cereal::traits::is_output_serializable<T, Archive>::value;
 
 /// The base of cereal archives that look at the bytes of values, as they lie in memory, and write nothing.
 /// `Self` gets numbers and strings by `take(data, size)`, and the sizes of containers by `take_size(size)`.
@@ -89,6 +95,8 @@ class byte_archive : cereal::access {
     } else if constexpr (allows<T, non_member_load_save_minimal> &&
                          requires { CEREAL_SAVE_MINIMAL_FUNCTION_NAME(to, value, version...); }) {
       to(CEREAL_SAVE_MINIMAL_FUNCTION_NAME(to, value, version...));
+    } else if constexpr (saved_plainly<T, Self>) {
+      save_plain(to, value);
     } else if constexpr (sizeof...(version) == 0 && !std::is_empty_v<T>) {
       const std::uint32_t class_version{cereal::detail::Version<T>::version};
       to.take_version(class_version);
@@ -96,8 +104,8 @@ class byte_archive : cereal::access {
     } else {
       static_assert(
           std::is_empty_v<T>,
-          "hearsay: cereal cannot save this type, as it has to for elements, keys and values. Give it "
-          "a member `serialize`, or include what cereal has for it.");
+          "hearsay: cereal cannot save this type, as it has to for elements, keys and values. Make it "
+          "a plain struct, give it a member `serialize`, or include what cereal has for it.");
     }
   }
 };

@@ -56,7 +56,9 @@ class extreme_register : public assignable<Self> {
   }
 
   /// Whether both registers have the same value.
-  friend bool operator==(const extreme_register&, const extreme_register&) = default;
+  friend bool operator==(const extreme_register& a, const extreme_register& b) {
+    return a.best_ && b.best_ ? detail::same(*a.best_, *b.best_) : !a.best_ && !b.best_;
+  }
 
   /// Merges `other` into this register, which keeps the better value. If it throws, the register is
   /// unchanged.
@@ -82,9 +84,11 @@ class extreme_register : public assignable<Self> {
     return std::exchange(at.end, true) ? Self() : static_cast<const Self&>(*this);
   }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = can_print<T>;
   /// Prints the value, or `nothing`.
-  fmt::appender print(fmt::appender out) const requires(fmt::is_formattable<T>::value) {
-    return is_bottom() ? detail::format_to(out, "nothing") : detail::format_to(out, "{}", *best_);
+  fmt::appender print(fmt::appender out) const requires prints {
+    return is_bottom() ? detail::format_to(out, "nothing") : print_value(out, *best_);
   }
 
   /// Encodes the register with cereal.

@@ -189,10 +189,10 @@ class growing_set : public assignable<Self> {
     return out;
   }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = can_print<T>;
   /// Prints the present elements in braces, in ascending order.
-  fmt::appender print(fmt::appender out) const requires fmt::is_formattable<T>::value {
-    return print_sorted(out, self());
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return print_sorted(out, self()); }
 
  protected:
   /// The number of present and removed elements.
@@ -220,7 +220,7 @@ class growing_set : public assignable<Self> {
     entries_.for_each([&](const entry& each) {
       if (each.removed == removed) all.push_back(&each.key);
     });
-    std::ranges::sort(all, {}, [](const T* key) -> const T& { return *key; });
+    std::ranges::sort(all, ascending(), [](const T* key) -> const T& { return *key; });
     const auto save_all = [&](auto& out) {
       for (const auto* key : all) out(*key);
     };
@@ -233,7 +233,7 @@ class growing_set : public assignable<Self> {
       for (std::uint64_t i = 0; i < size; ++i) {
         T key{};
         in(key);
-        const bool ascends = i == 0 || entries_[static_cast<slot_number>(known() - 1)].key < key;
+        const bool ascends = i == 0 || ascending()(entries_[static_cast<slot_number>(known() - 1)].key, key);
         if (!ascends || knows(key)) throw decode_error("set: not canonical");
         put(std::move(key), removed);
       }

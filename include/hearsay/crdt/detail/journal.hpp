@@ -40,9 +40,26 @@ constexpr void require_change() {
     } else {
       static_assert(std::is_convertible_v<result, T>,
                     "hearsay: this function returns something else than the delta of the type. Let it return "
-                    "nothing, and use `read` to get a result");
+                    "nothing. Only the outermost `update` of a shared object passes a result on");
     }
   }
+}
+
+/// A function for `update` whose result is for the caller: it is not the delta, which the mutators report.
+template <class Change, class T, class... Others>
+concept has_result = reports_changes<T> && std::is_invocable_v<Change&, T&, Others&...> &&
+                     !std::is_void_v<std::invoke_result_t<Change&, T&, Others&...>> &&
+                     !std::is_convertible_v<std::invoke_result_t<Change&, T&, Others&...>, T>;
+
+/// Calls `update(f)` with a function `f(Args&...)` that calls `change` and returns nothing. Returns a copy of
+/// the result of `change`. `f` has the signatures of `change`, so `update` can check them.
+template <class... Args, class Change, class Update>
+auto with_result(Change& change, const Update& update) {
+  std::optional<std::decay_t<std::invoke_result_t<Change&, Args&...>>> result;
+  update([&]<class... Given>(Given && ... given) requires std::is_invocable_v<Change&, Given...> {
+    result.emplace(std::invoke(change, given...));
+  });
+  return std::move(*result);
 }
 
 /// Collects what the mutators change in one state while a function of the caller runs. The journals of a

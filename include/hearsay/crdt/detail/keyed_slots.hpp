@@ -10,7 +10,9 @@
 
 #include <hearsay/crdt/detail/boxed.hpp>
 #include <hearsay/crdt/detail/key_index.hpp>
+#include <hearsay/crdt/detail/key_order.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
+#include <hearsay/crdt/detail/value_order.hpp>
 #include <hearsay/crdt/metrics.hpp>
 
 namespace hearsay::detail {
@@ -105,6 +107,31 @@ class keyed_slots {
     if (many_) return many_->slots.next_alive(from);
     return one_ && from == 0 ? 0 : no_slot;
   }
+  /// @name The slots by ascending key. `no_slot` is before the first one and after the last one.
+  /// @{
+  slot_number after(slot_number slot) const {
+    if (many_) return many_->order.of(many_->slots).next(slot);
+    return slot == no_slot ? next(0) : no_slot;
+  }
+  slot_number before(slot_number slot) const {
+    if (!many_) return after(slot);
+    const auto& order = many_->order.of(many_->slots);
+    return slot == no_slot ? order.back() : order.previous(slot);
+  }
+  /// The first live slot for whose key `is_before` is false. It must be true for no later key. O(log n).
+  template <class Before>
+  slot_number first_live(const Before& is_before) const {
+    slot_number slot = one_ && is_before(one_->key) ? 0 : no_slot;
+    if (many_) {
+      const auto holds = [&](slot_number each, weightless) { return is_before(many_->slots[each].key); };
+      slot = many_->order.of(many_->slots).last(holds).first;
+    }
+    do {
+      slot = after(slot);
+    } while (slot != no_slot && !(*this)[slot].live());
+    return slot;
+  }
+  /// @}
   /// Calls `f(entry)` for each entry, by ascending slot.
   template <class F>
   void for_each(F&& f) const {
@@ -128,7 +155,7 @@ class keyed_slots {
   template <class Key>
   slot_number find(const Key& key) const {
     if (many_) return many_->find(key, fingerprint(key));
-    return one_ && one_->key == key ? 0 : no_slot;
+    return one_ && detail::same(one_->key, key) ? 0 : no_slot;
   }
 
   /// Adds an entry, unless its key has one. Returns the slot of the key, and whether it was added. Strong
@@ -136,14 +163,14 @@ class keyed_slots {
   template <class K, class... Content>
   std::pair<slot_number, bool> emplace(K&& key, Content&&... content) {
     if (!many_) {
-      if (one_ && one_->key == key) return {0, false};
+      if (one_ && detail::same(one_->key, key)) return {0, false};
       if (!one_) {
         one_.emplace(key_type(std::forward<K>(key)), std::forward<Content>(content)...);
         return {0, true};
       }
       grow();
     }
-    auto& [slots, keys] = *many_;
+    auto& [slots, keys, order] = *many_;
     const auto code = fingerprint(key);
     const slot_number found = many_->find(key, code);
     if (found != no_slot) return {found, false};
@@ -154,6 +181,7 @@ class keyed_slots {
       slots.erase(slot);
       throw;
     }
+    order.added(slots, slot);
     return {slot, true};
   }
 
@@ -167,6 +195,7 @@ class keyed_slots {
   void erase(slot_number slot) noexcept {
     if (many_) {
       many_->keys.erase(fingerprint(many_->slots[slot].key), slot);
+      many_->order.erased(slot);
       many_->slots.erase(slot);
       if (many_->slots.size() == 0) many_.reset();
     } else {
@@ -188,11 +217,12 @@ class keyed_slots {
   struct body {
     template <class Key>
     slot_number find(const Key& key, std::uint64_t code) const {
-      return keys.find(code, [&](slot_number slot) { return exact || slots[slot].key == key; });
+      return keys.find(code, [&](slot_number slot) { return exact || detail::same(slots[slot].key, key); });
     }
 
     slot_table<Entry> slots;
     key_index keys;
+    key_order order;
   };
   // Whether different keys have different fingerprints.
   static constexpr bool exact =
@@ -207,7 +237,7 @@ class keyed_slots {
 
   void grow() {
     boxed<body> grown;
-    auto& [slots, keys] = grown.make();
+    auto& [slots, keys, order] = grown.make();
     if (one_) {
       keys.insert(fingerprint(one_->key), 0);
       slots.emplace(std::move(*one_));  // throws before it moves the entry, or not at all

@@ -13,6 +13,7 @@ struct hash_secret;
 class journal;
 class key_collector;
 class listing_scope;
+class marked_edit;
 class write_observer;
 
 /// What all modules of a program know about one thread.
@@ -22,6 +23,7 @@ struct thread_state {
   key_collector* top_collector = nullptr;
   std::size_t locks_held = 0;  ///< see `lock_count`
   write_observer* top_observer = nullptr;
+  const marked_edit* innermost_edit = nullptr;
 };
 
 /// What all modules of a program share.

@@ -37,8 +37,8 @@ class wire_size : public byte_archive<wire_size> {
 
   template <class T>
   void take_number(T value) noexcept {
-    if constexpr (sizeof value == 1) {
-      ++bytes;
+    if constexpr (sizeof value == 1 || std::is_floating_point_v<T>) {
+      bytes += sizeof value;
     } else if constexpr (std::is_signed_v<T>) {
       const auto wide = static_cast<std::int64_t>(value);
       take_varint(static_cast<std::uint64_t>(wide) << 1 ^ static_cast<std::uint64_t>(wide >> 63));
@@ -53,12 +53,8 @@ class wire_size : public byte_archive<wire_size> {
   void take(const void*, std::size_t size) noexcept { bytes += size; }
 
  private:
-  template <class T, template <class...> class Template>
-  struct is_a : std::false_type {};
-  template <class... Args, template <class...> class Template>
-  struct is_a<Template<Args...>, Template> : std::true_type {};
   template <class T, template <class...> class... Templates>
-  static constexpr bool one_of = (is_a<T, Templates>::value || ...);
+  static constexpr bool one_of = (is_a<T, Templates> || ...);
 
   template <class T>
   void put(const T& value) {
@@ -94,7 +90,7 @@ class wire_size : public byte_archive<wire_size> {
       value.fields(*this);
     } else if constexpr (one_of<T, saved_sequence>) {
       value.save(*this);
-    } else if constexpr (cereal::traits::is_output_serializable<T, wire_size>::value) {
+    } else if constexpr (cereal::traits::is_output_serializable<T, wire_size>::value || plain_value<T>) {
       byte_archive::operator()(value);
     } else {
       ++bytes;  // the value of a register that is never sent need not be serializable

@@ -11,10 +11,11 @@
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/dot.hpp>
+#include <hearsay/crdt/total_order.hpp>
 
 namespace hearsay {
 
-template <std::regular K, std::regular V>
+template <class K, class V>
 class lww_map;
 template <class T>
 class list;

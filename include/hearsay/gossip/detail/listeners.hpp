@@ -230,8 +230,8 @@ class erase_inbox final : public inbox_of<T> {
   }
 
  private:
-  std::map<key, bool> were_there_;  // before the delta that is being merged
-  std::set<key> gone_;
+  std::map<key, bool, hearsay::detail::ascending> were_there_;  // before the delta that is being merged
+  std::set<key, hearsay::detail::ascending> gone_;
 };
 
 }  // namespace hearsay::gossip

@@ -53,7 +53,7 @@ class watch_inbox final : public inbox_of<T> {
   /// Removes and returns the news. If this throws, the next news has all entries.
   std::optional<news<T>> take(const T& state) {
     news<T> made{std::exchange(again_, true), {}};
-    std::set<key> keys = std::exchange(touched_, {});
+    std::set<key, hearsay::detail::ascending> keys = std::exchange(touched_, {});
     if (made.again) keyed::for_each_key(state, [&](const key& each) { keys.insert(each); });
     if (made.again && told_) {
       for (const auto& each : *told_) keys.insert(each.first);
@@ -83,8 +83,8 @@ class watch_inbox final : public inbox_of<T> {
     }
     std::erase_if(made.entries, [&](const auto& each) {
       if (!each.value) return !each.old;
-      if constexpr (hearsay::detail::erases_keys<T> && std::equality_comparable<value>) {
-        return !made.again && each.old && *each.old == *each.value;
+      if constexpr (hearsay::detail::erases_keys<T> && register_value<value>) {
+        return !made.again && each.old && hearsay::detail::same(*each.old, *each.value);
       } else {
         return false;
       }
@@ -92,8 +92,8 @@ class watch_inbox final : public inbox_of<T> {
   }
 
   bool again_ = true;
-  std::set<key> touched_;
-  std::optional<std::map<key, value>> told_;
+  std::set<key, hearsay::detail::ascending> touched_;
+  std::optional<std::map<key, value, hearsay::detail::ascending>> told_;
 };
 
 }  // namespace hearsay::gossip

@@ -12,11 +12,11 @@ namespace hearsay {
 class g_counter;
 class pn_counter;
 class text;
-template <std::regular T>
+template <class T>
 class or_set;
 template <class T>
 class lww_register;
-template <std::regular K, std::regular V>
+template <class K, class V>
 class lww_map;
 
 namespace detail {

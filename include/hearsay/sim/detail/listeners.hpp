@@ -103,9 +103,10 @@ class listeners {
   }
 
   watchers<T> watchers_;
-  const T* before_ = nullptr;  // the state at the last report
-  std::set<key> named_;        // the keys that `on_erase` has named since
-  std::set<key> written_;      // the keys that `on_change` has shown since, unless they were named later
+  const T* before_ = nullptr;                        // the state at the last report
+  std::set<key, hearsay::detail::ascending> named_;  // the keys that `on_erase` has named since
+  std::set<key, hearsay::detail::ascending>
+      written_;  // the keys that `on_change` has shown since, unless they were named later
   listener_report report_;
 };
 

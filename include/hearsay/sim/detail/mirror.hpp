@@ -50,7 +50,9 @@ class mirror {
     keyed::for_each_key(state, [&](const key& each) { keys.push_back(each); });
     if (wrong_old_) return "watch has reported a wrong old value";
     if (keys.size() != entries_.size()) return "a copy that is kept from watch has another size";
-    if (ordered && keys != order_) return "a copy that is kept from watch has another order";
+    if constexpr (ordered) {
+      if (keys != order_) return "a copy that is kept from watch has another order";
+    }
     for (const key& each : keys) {
       const auto found = entries_.find(each);
       if (found == entries_.end() || !same(found->second, *keyed::get(state, each)))
@@ -70,9 +72,11 @@ class mirror {
       Value first = a, second = b;
       for (Value* const each : {&first, &second}) each->forget_tombstones({UINT64_MAX});
       return first == second;
+    } else if constexpr (register_value<Value>) {
+      return hearsay::detail::same(a, b);
     } else if constexpr (std::equality_comparable<Value>) {
       return a == b;
-    } else if constexpr (fmt::is_formattable<Value>::value) {  // the contents of a nested value
+    } else if constexpr (hearsay::detail::printable<Value>) {  // the contents of a nested value
       return fmt::to_string(a) == fmt::to_string(b);
     } else {
       return true;
@@ -87,7 +91,7 @@ class mirror {
   }
 
   watch_options options_;
-  std::map<key, typename keyed::value> entries_;
+  std::map<key, typename keyed::value, hearsay::detail::ascending> entries_;
   std::vector<key> order_;
   bool wrong_old_ = false;
 };

@@ -21,6 +21,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include <hearsay/crdt/detail/plain_values.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/wire/enum_range.hpp>
 
@@ -28,10 +29,8 @@
 /// those that they refuse.
 namespace hearsay::wire::detail {
 
-template <class T, template <class...> class Template>
-inline constexpr bool is_a = false;
-template <class... Args, template <class...> class Template>
-inline constexpr bool is_a<Template<Args...>, Template> = true;
+using hearsay::detail::is_a;
+using hearsay::detail::real;
 
 /// Types that are written as one byte. A `bool` is valid only as 0 or 1.
 template <class T>
@@ -41,8 +40,12 @@ concept byte_like = sizeof(T) == 1 && (std::integral<T> || std::same_as<T, std::
 template <class T>
 concept integer = std::integral<T> && sizeof(T) > 1 && sizeof(T) <= 8 && !std::same_as<T, wchar_t>;
 
+/// Enums that are written as their underlying type.
 template <class T>
-concept scalar = byte_like<T> || integer<T> || ranged_enum<T>;
+concept enumeration = ranged_enum<T> || hearsay::detail::open_enum<T>;
+
+template <class T>
+concept scalar = byte_like<T> || integer<T> || real<T> || enumeration<T>;
 
 template <class T>
 concept byte_string = is_a<T, std::basic_string> && sizeof(typename T::value_type) == 1;
@@ -97,7 +100,7 @@ concept member_loaded = cereal::traits::is_input_serializable<T, Archive>::value
     cereal::traits::has_member_load<T, Archive>::value;
 
 template <class T>
-concept floating = std::is_floating_point_v<T>;
+concept floating = std::is_floating_point_v<T> && !real<T>;
 
 template <class T>
 concept pointer = std::is_pointer_v<T> || std::is_member_pointer_v<T> || std::is_null_pointer_v<T> ||
@@ -125,7 +128,7 @@ concept untracked =
     is_a<T, cereal::virtual_base_class> || is_a<T, cereal::DeferredData> || is_a<T, cereal::BinaryData>;
 
 template <class T>
-concept unranged_enum = std::is_enum_v<T> && !byte_like<T> && !ranged_enum<T>;
+concept unranged_enum = std::is_enum_v<T> && !enumeration<T>;
 
 /// Types that can be neither written nor read.
 template <class T>
@@ -135,9 +138,7 @@ concept refused = floating<T> || pointer<T> || unordered<T> || unbounded<T> || u
 /// Does not compile for a refused `T`. The error message names an alternative.
 template <class T>
 constexpr void explain_refusal() {
-  static_assert(!floating<T>,
-                "hearsay::wire: floating point has no canonical bytes and no total order (NaN, -0). "
-                "Store a scaled integer.");
+  static_assert(!floating<T>, "hearsay::wire: long double is not the same on every machine. Use double.");
   static_assert(!pointer<T>,
                 "hearsay::wire: no pointers on the wire. Store the value itself, or a std::optional of it.");
   static_assert(!unordered<T>,
@@ -155,7 +156,8 @@ constexpr void explain_refusal() {
       "memory layout. Serialize the members, use base_class, or a std::vector<std::byte>.");
   static_assert(
       !unranged_enum<T>,
-      "hearsay::wire: this enum has no range of valid values. Specialize hearsay::wire::enum_range for it.");
+      "hearsay::wire: this enum has no range of valid values. Make it an `enum class`, or specialize "
+      "hearsay::wire::enum_range for it.");
   static_assert(
       !ordered_by_version<T>,
       "hearsay::wire: the keys have only a std::weak_ordering, like every struct with unknown_fields. "
@@ -166,7 +168,8 @@ constexpr void explain_refusal() {
 template <class T>
 constexpr void explain_missing_functions() {
   static_assert(sizeof(T) == 0,
-                "hearsay::wire: cereal cannot save and load this type. Give it a member `serialize`, or "
+                "hearsay::wire: cereal cannot save and load this type. Make it a plain struct, give it a "
+                "member `serialize`, or "
                 "`save` and `load`, or include cereal's header for it. If it has several of these, choose "
                 "one with cereal::specialize.");
 }

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <iterator>
 #include <new>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -59,12 +60,23 @@ class dot_map {
   }
   using store = std::remove_cvref_t<decltype(store_of(std::declval<Cell&>()))>;
 
+  static constexpr bool hides = lasting<store> || requiring<store>;
+  static constexpr bool counts_hidden = nested && hides;
+
   struct entry {
     explicit entry(Key&& k) : key(std::move(k)) {}
 
-    bool live() const noexcept {
+    // Whether there is more than what an erase leaves.
+    bool has_content() const noexcept {
       if constexpr (!nested || lasting<store>) return store_of(cell).live();
       return true;
+    }
+    bool live() const noexcept {
+      if constexpr (requiring<store>) {
+        return store_of(cell).complete();
+      } else {
+        return has_content();
+      }
     }
     decltype(auto) shown() const {
       if constexpr (nested) {
@@ -78,6 +90,7 @@ class dot_map {
 
     Key key;
     Cell cell{};
+    [[no_unique_address]] std::conditional_t<counts_hidden, bool, std::false_type> hidden{};  // in `hidden_`
   };
 
  public:
@@ -101,9 +114,10 @@ class dot_map {
   template <class Wanted>
   const Cell* get(const Wanted& key) const {
     const auto slot = find(key);
-    if (slot == no_slot || (lasting<store> && !entries_[slot].live())) return nullptr;
+    if (slot == no_slot || (hides && !entries_[slot].live())) return nullptr;
     return &entries_[slot].cell;
   }
+  const keyed_slots<entry>& slots() const noexcept { return entries_; }
   const Order& order() const noexcept { return order_; }
   const entry& operator[](slot_number slot) const noexcept { return entries_[slot]; }
   const_iterator begin() const { return entries_.begin(); }
@@ -143,7 +157,8 @@ class dot_map {
       settle(slot);
       throw;
     }
-    if (weakening<store> && !seen.empty()) ++weakened_;
+    if (seen.empty()) return settle(slot), delta.settle(in_delta);  // a new index would change `dots`
+    if (weakening<store>) ++weakened_;
     keep_index([&](index& dots) {
       seen.for_each_interval([&](replica_id by, interval within) {
         if (lasting<store> && within.lo == within.hi) {  // often a sum that has risen, and stays in the index
@@ -185,7 +200,7 @@ class dot_map {
     const auto slot = entries_.find(key);
     if (slot == no_slot) return;
     if constexpr (lasting<store>) {
-      if (!entries_[slot].live()) return;
+      if (!entries_[slot].has_content()) return;
       causal_context others = std::exchange(seen, {});
       edit(key, seen, delta, [&](Cell& cell, Cell& news) { store_of(cell).cancel(seen, store_of(news)); });
       if (!others.empty()) seen.merge(others);
@@ -210,8 +225,9 @@ class dot_map {
       *this = {};
     }
   }
-  /// The number of keys that iterators visit. O(1), or O(n) if an erase leaves something.
+  /// The number of keys that iterators visit. O(1), or O(n) for counters.
   std::size_t shown() const noexcept {
+    if constexpr (counts_hidden) return size() - hidden_.value;
     if constexpr (lasting<store>) return static_cast<std::size_t>(std::distance(begin(), end()));
     return size();
   }
@@ -246,11 +262,13 @@ class dot_map {
     if (!dots_) temporary.make() = indexed();
     return (dots_ ? *dots_ : *temporary).for_each(by, within, in_cell);
   }
-  hearsay::summary summary(replica_id by, interval within, const summary_key& key) const {
+  static constexpr hashing hashed = hashing_of<store>();
+  hearsay::summary summary(replica_id by, interval within, const summary_key& key,
+                           bool by_runs = false) const {
     hearsay::summary sum = 0;
     if constexpr (weakening<store>) {
       for_each(by, within, [&](interval run, const leaf& at) {
-        sum += store_of(at.at->cell).summary(by, run, key);
+        sum += inner_summary(store_of(at.at->cell), by, run, key, by_runs);
         return true;
       });
       return sum;
@@ -263,10 +281,14 @@ class dot_map {
     entries_.for_each([&](const entry& each) { store_of(each.cell).for_each_dot(f); });
   }
   static bool same(const leaf& a, const leaf& b) {
-    return a.at->key == b.at->key && store::same(a.inner, b.inner);
+    return detail::same(a.at->key, b.at->key) && store::same(a.inner, b.inner);
   }
 
-  bool live() const noexcept requires lasting<store> { return begin() != end(); }
+  bool live() const noexcept requires lasting<store> {
+    auto slot = entries_.next(0);
+    while (slot != no_slot && !entries_[slot].has_content()) slot = entries_.next(slot + 1);
+    return slot != no_slot;
+  }
   void cancel(causal_context& seen, dot_map& delta) requires lasting<store> { clear(seen, delta); }
 
   deadline next_deadline() const noexcept requires ending<store> { return deadlines_.next().first; }
@@ -312,12 +334,13 @@ class dot_map {
     &store::weaken;
   }
   {
-    if (mine.at->key != theirs.at->key) throw_collision({by, run.lo});
+    if (!detail::same(mine.at->key, theirs.at->key)) throw_collision({by, run.lo});
     touch(mine.slot);
     store& cell = store_of(entries_[mine.slot].cell);
     const std::uint64_t before = cell.dots();
     cell.weaken(by, run, mine.inner, theirs.inner, changes);
     if (cell.dots() != before) ++weakened_;
+    count(mine.slot, counts_hidden && !entries_[mine.slot].live());
   }
 
   static constexpr bool has_sums = contains_sums<store>;
@@ -459,12 +482,20 @@ class dot_map {
       entries_.for_each([&](const entry& each) { collector->touch(each.key, each.live()); });
   }
   void changed(slot_number slot) noexcept {
+    count(slot, counts_hidden && !entries_[slot].live());
     order_.changed(slot, entries_);
     if constexpr (ending<store>) deadlines_.set(slot, store_of(entries_[slot].cell).next_deadline());
   }
 
+  void count([[maybe_unused]] slot_number slot, [[maybe_unused]] bool hidden) noexcept {
+    if constexpr (counts_hidden) {
+      hidden_.value += std::size_t{hidden} - std::size_t{std::exchange(entries_[slot].hidden, hidden)};
+    }
+  }
+
   // Removes an entry whose dots are not in the index.
   void drop(slot_number slot) noexcept {
+    count(slot, false);
     order_.gone(slot);
     if constexpr (ending<store>) deadlines_.set(slot, {});
     entries_.erase(slot);
@@ -500,6 +531,16 @@ class dot_map {
   keyed_slots<entry> entries_;
   boxed<index> dots_;           // of each dot, the slot
   std::uint64_t weakened_ = 0;  // changes that may have removed no dot
+  struct counter {              // which is 0 after a move, as the size is
+    counter() = default;
+    counter(const counter&) = default;
+    counter(counter&& other) noexcept : value(std::exchange(other.value, 0)) {}
+    counter& operator=(const counter&) = default;
+    counter& operator=(counter&& other) noexcept { return value = std::exchange(other.value, 0), *this; }
+    ~counter() = default;
+    std::size_t value = 0;
+  };
+  [[no_unique_address]] std::conditional_t<counts_hidden, counter, std::tuple<>> hidden_;  // entries
   [[no_unique_address]] Order order_;
   [[no_unique_address]] std::conditional_t<ending<store>, deadlines, nothing> deadlines_;
 };

@@ -64,15 +64,9 @@ class dot_pair {
       within.lo = next->first.hi + 1;
     }
   }
-  hearsay::summary summary(replica_id by, interval within, const summary_key& key) const {
-    hearsay::summary sum = 0;
-    for_each(by, within, [&](interval run, const leaf& at) {
-      const bool alone = weakening<inner> && at.index() == 1;
-      sum += alone ? content().summary(by, run, key)
-                   : key(by.value, run.hi + 1, std::uint64_t{1}) - key(by.value, run.lo, std::uint64_t{1});
-      return true;
-    });
-    return sum;
+  static constexpr hashing hashed{hashing_of<inner>().grows, hashing_of<inner>().weakens, false};
+  hearsay::summary summary(replica_id by, interval within, const summary_key& key, bool = true) const {
+    return inner_summary(first, by, within, key, true) + inner_summary(content(), by, within, key, true);
   }
   template <class F>
   void for_each_dot(F&& f) const {

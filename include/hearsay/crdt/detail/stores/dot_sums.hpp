@@ -30,6 +30,7 @@ struct tally {
   /// Takes over what is larger in another one. Returns false if nothing is.
   bool join(const tally& other) noexcept;
 
+  using own_equality = void;
   friend bool operator==(const tally& a, const tally& b) noexcept {
     return a.up == b.up && a.down == b.down && a.erased_up == b.erased_up && a.erased_down == b.erased_down &&
            a.until == b.until;

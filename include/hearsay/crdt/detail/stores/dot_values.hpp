@@ -16,6 +16,7 @@
 #include <hearsay/crdt/detail/boxed.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/stores/dot_index.hpp>
+#include <hearsay/crdt/detail/value_order.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 
@@ -124,7 +125,7 @@ class dot_values {
   void for_each_dot(F&& f) const {
     for_each([&](dot which, const Payload&) { f(which.by, interval{which.counter, which.counter}); });
   }
-  static bool same(leaf a, leaf b) { return *a == *b; }
+  static bool same(leaf a, leaf b) { return detail::same(*a, *b); }
 
   leaf insert(replica_id by, interval run, leaf from) { return insert({by, run.lo}, *from); }
   void erase(replica_id by, interval run, leaf) noexcept {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include <hearsay/crdt/detail/boxed.hpp>
+#include <hearsay/crdt/detail/order_tree.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
-#include <hearsay/crdt/detail/stores/order_tree.hpp>
 #include <hearsay/crdt/dot.hpp>
 
 namespace hearsay::detail {
