@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
+#include <exception>
+#include <stdexcept>
 #include <utility>
 
 #include <hearsay/crdt/causal.hpp>
@@ -28,6 +30,13 @@ causal_context shifted(const causal_context& events, std::uint64_t by) {
   causal_context all;
   events.for_each_interval([&](replica_id writer, interval run) { all.insert({writer.value + by}, run); });
   return all;
+}
+
+std::exception_ptr incomplete_record() {
+  return std::make_exception_ptr(std::invalid_argument(
+      "hearsay: the record is new or was erased, and the update has not set all members in `crdt_required`. "
+      "Nothing "
+      "was changed. Set them in the call that creates a record, and check `contains` before you change one"));
 }
 
 }  // namespace hearsay::detail

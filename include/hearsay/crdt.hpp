@@ -28,6 +28,7 @@
 #include <hearsay/crdt/metrics.hpp>
 #include <hearsay/crdt/min_register.hpp>
 #include <hearsay/crdt/mv_register.hpp>
+#include <hearsay/crdt/named_fields.hpp>
 #include <hearsay/crdt/or_counter.hpp>
 #include <hearsay/crdt/or_map.hpp>
 #include <hearsay/crdt/or_set.hpp>
@@ -44,3 +45,4 @@
 #include <hearsay/crdt/two_phase_set.hpp>
 #include <hearsay/crdt/type_name.hpp>
 #include <hearsay/crdt/unknown_fields.hpp>
+#include <hearsay/wire/field.hpp>

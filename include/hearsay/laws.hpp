@@ -24,6 +24,7 @@
 #include <hearsay/laws/types/max_register.hpp>
 #include <hearsay/laws/types/min_register.hpp>
 #include <hearsay/laws/types/mv_register.hpp>
+#include <hearsay/laws/types/named_fields.hpp>
 #include <hearsay/laws/types/or_counter.hpp>
 #include <hearsay/laws/types/or_map.hpp>
 #include <hearsay/laws/types/or_set.hpp>

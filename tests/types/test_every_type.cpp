@@ -85,7 +85,10 @@ TEMPLATE_LIST_TEST_CASE("every type: the laws hold in random histories", "[laws]
 }
 
 TEMPLATE_LIST_TEST_CASE("every type: the laws hold in all small histories", "[laws][long]", listed) {
-  static const auto found = laws::check<typename TestType::type>(laws::small_world());
+  auto world = laws::small_world();
+  // Its named fields offer so many mutations that the last step would take minutes.
+  if (std::same_as<typename TestType::type, hearsay::record<every_type::growing_note>>) --world.steps;
+  static const auto found = laws::check<typename TestType::type>(world);
   laws::sections(found);
 }
 

@@ -44,6 +44,14 @@ struct tagged_note {
   or_set<std::string> tags;
 };
 
+struct growing_note {
+  named_fields more;
+  lww_field<double> weight;
+  lww_field<std::uint64_t> created;
+  using crdt_stored = stored<&growing_note::created, &growing_note::weight>;
+  using crdt_required = required<&growing_note::created>;
+};
+
 inline constexpr std::tuple all{
     type<g_counter>([](auto& x, auto& a, auto& b) { x.increment(a, 5), x.increment(b, 300); }),
     type<pn_counter>([](auto& x, auto& a, auto& b) { x.increment(a, 300), x.decrement(b, 7); }),
@@ -110,6 +118,14 @@ inline constexpr std::tuple all{
     type<marks>([](auto& x, auto& a, auto& b) {
       const text body = text().insert(a, 0, "fig");
       x.add(a, body, {0, 3, "b", "x", true}), x.remove(b, body, 1, 1, "b");
+    }),
+    type<record<growing_note>>([](auto& x, auto& a, auto& b) {
+      x.update(a, &growing_note::created, [&](auto& created) { created.set(a, 300); });
+      x.update(a, &growing_note::weight, [&](auto& weight) { weight.set(a, -1.5); });
+      x.update(b, field<lww_field<int>>("rank"), [&](auto& rank) { rank.set(b, 2); });
+      x.update(b, field<or_set<std::string>>("tags"), [&](auto& tags) { tags.add(b, "fig"); });
+      x.update(a, field<or_counter>("votes"), [&](auto& votes) { votes.increment(a); });
+      x.update(a, field<text>("notes"), [&](auto& notes) { notes.insert(a, 0, "soon"); });
     }),
 };
 

@@ -8,6 +8,7 @@
 #include <concepts>
 #include <cstddef>
 #include <functional>
+#include <stdexcept>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -35,8 +36,8 @@ namespace hearsay {
 ///     };
 ///     hearsay::replica alice;
 ///     hearsay::product<profile> here, there;
-///     const auto delta = here.update(&profile::tags, [&](auto& tags) { tags.add(alice, "new"); });
-///     there.merge(delta);  // there->tags.contains("new")
+///     const auto delta = here.update(alice, &profile::tags, [&](auto& tags) { tags.add(alice, "new"); });
+///     there.merge(delta);  // there.get(&profile::tags).contains("new"), or there->tags.contains("new")
 ///
 /// Merge joins the states field by field (the product of Baquero et al., "Composition of State-Based CRDTs",
 /// 2015). A delta has the change in its field, and bottom in the others. To change several fields together,
@@ -49,11 +50,19 @@ namespace hearsay {
 /// `product<or_set<string>,g_counter>`. If the struct has a `static constexpr std::string_view crdt_name`,
 /// this replaces `product` in the name (type_name.hpp). Use it to tell apart two structs with the same
 /// fields.
+///
+/// The struct can have a list `stored` and a last member `named_fields`, as that of a `record`. A product
+/// with `named_fields` cannot be a part of another type.
 template <class Fields>
 class product : public detail::assignable<product<Fields>> {
   using fields = detail::fields<Fields>;
   static_assert(fields::count != 0 && fields::crdts,
                 "product<Fields>: every field has to be a CRDT: a regular value with merge (concepts.hpp)");
+  static_assert(fields::all([](auto i) { return !detail::open_ended<detail::field_type<i, Fields>>; }),
+                "hearsay: a product with named_fields cannot be a part of another type. Use a record there");
+  static_assert(
+      !requires { typename Fields::crdt_required; },
+      "hearsay: only a record has required members. No map or list can erase a product");
   template <std::size_t I>
   using field_type = detail::field_type<I, Fields>;
   template <std::size_t I>
@@ -62,6 +71,8 @@ class product : public detail::assignable<product<Fields>> {
  public:
   /// See hearsay::reports_changes.
   using reports_changes = product;
+  /// Whether the struct has `named_fields`.
+  static constexpr bool ends_open = fields::grows;
 
   /// A default-constructed product is bottom.
   product() = default;
@@ -82,6 +93,17 @@ class product : public detail::assignable<product<Fields>> {
   Field get(Field Fields::*which) const&& {
     return fields_.*which;
   }
+  /// A field that a later version has added; see `field`.
+  template <class T>
+  decltype(auto) get(const field<T>& which) const& {
+    static_assert(fields::grows, "hearsay: this struct needs a last member `hearsay::named_fields more`");
+    return get<fields::declared>().get(which);
+  }
+  /// A copy, because a reference would outlive a temporary product.
+  template <class T>
+  auto get(const field<T>& which) const&& {
+    return get(which);
+  }
   /// The same for the field with the index `I`, counted from 0: `x.get<1>()`.
   template <std::size_t I>
   const auto& get() const& noexcept HEARSAY_LIFETIME_BOUND {
@@ -96,18 +118,36 @@ class product : public detail::assignable<product<Fields>> {
   /// Changes one field with `change(field)`, which calls mutators of the field. Returns the delta of the
   /// product. Has the cost and the exceptions of `change`. What it has changed before an exception stays.
   template <class Field, class Change>
+  product update(replica&, Field Fields::*which, Change&& change) {
+    return update(which, change);
+  }
+  /// The same without the writer, which only the mutators of the field need.
+  template <class Field, class Change>
   product update(Field Fields::*which, Change&& change) {
-    return detail::change_field(fields_.*which, change, field_limits(detail::journal::limits_of(this)),
-                                [&](Field news) {
-                                  product delta;
-                                  delta.fields_.*which = std::move(news);
-                                  return report(*this, std::move(delta));
-                                });
+    product delta;
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      if constexpr (std::is_same_v<Field, field_type<I>>) {
+        if (&get<I>() == &(fields_.*which)) delta = update<I>(change);
+      }
+    });
+    return delta;
+  }
+  /// The same for a field that a later version has added; see `field`.
+  template <class T, class Change>
+  product update(replica& by, const field<T>& which, Change&& change) {
+    static_assert(fields::grows, "hearsay: this struct needs a last member `hearsay::named_fields more`");
+    return update<fields::declared>([&](auto& more) { more.update(by, which, change); });
   }
 
-  /// The same for the field with the index `I`, counted from 0: `x.update<1>(change)`.
+  /// The same for the field with the index `I`, counted from 0: `x.update<1>(me, change)`.
+  template <std::size_t I, class Change>
+  product update(replica&, Change&& change) {
+    return update<I>(change);
+  }
+  /// The same without the writer.
   template <std::size_t I, class Change>
   product update(Change&& change) {
+    [[maybe_unused]] const auto tied = detail::begin_change<I, Fields>(detail::field<I>(fields_), *this);
     return detail::change_field(detail::field<I>(fields_), change,
                                 field_limits(detail::journal::limits_of(this)), [&](field_type<I> news) {
                                   product delta;
@@ -357,30 +397,47 @@ class product : public detail::assignable<product<Fields>> {
     });
   }
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = fields::printable;
   /// Prints the fields in parentheses.
-  fmt::appender print(fmt::appender out) const requires fields::printable {
-    *out++ = '(';
-    fields::for_each(
-        [&]<std::size_t I>(index<I>) { out = detail::format_to(out, "{}{}", I == 0 ? "" : ", ", get<I>()); });
-    *out++ = ')';
-    return out;
-  }
+  fmt::appender print(fmt::appender out) const requires prints { return fields::print(out, *this); }
 
-  /// Encodes the fields with cereal, in order.
+  /// Encodes the fields with cereal, in order. Empty `named_fields` have no bytes in hearsay's own archives,
+  /// so that a struct can get them later.
   template <class Archive>
   void save(Archive& archive) const {
-    fields::for_each([&]<std::size_t I>(index<I>) { archive(get<I>()); });
+    constexpr bool knows_its_end = std::is_base_of_v<detail::byte_archive<Archive>, Archive> || requires {
+      archive.finish();
+    };
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      if (I != fields::declared || !knows_its_end || !hearsay::is_bottom(get<I>())) archive(get<I>());
+    });
   }
 
   /// Decodes a product with cereal. If that throws, this product is unchanged.
   template <class Archive>
   void load(Archive& archive) {
+    constexpr bool knows_its_end = requires { archive.remaining(); };
     product fresh;
-    fields::for_each([&]<std::size_t I>(index<I>) { archive(detail::field<I>(fresh.fields_)); });
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      auto& next = detail::field<I>(fresh.fields_);
+      if constexpr (I == fields::declared && knows_its_end) {
+        if (at_end<I>(archive)) return;
+        archive(next);
+        if (next.is_bottom()) throw decode_error("product: empty named fields have no bytes");
+      } else {
+        archive(next);
+      }
+    });
     *this = std::move(fresh);
   }
 
  private:
+  template <std::size_t>  // so that no compiler looks for `remaining` in a branch that is discarded
+  static bool at_end(const auto& archive) {
+    return archive.remaining() == 0;
+  }
+
   // A value of one field is sent with the other fields, which take a few bytes each if they are bottom.
   static detail::component_limits field_limits(const detail::component_limits& most) noexcept {
     return most.within(1, 4 * (fields::places - 1));
@@ -423,9 +480,22 @@ class product : public detail::assignable<product<Fields>> {
   Fields fields_{};
 };
 
+namespace detail {
+
+/// Throws if a product with `named_fields` is saved by a type of the program, which the compiler cannot know.
+template <class Fields>
+void require_outermost() {
+  if (fields<Fields>::grows && listing_scope::any())
+    throw std::invalid_argument(
+        "hearsay: a product with named_fields cannot be a part of another type. Use a record there");
+}
+
+}  // namespace detail
+
 template <class Fields>
 requires(detail::has_name<Fields> && !detail::tuple_like<Fields>) struct name_of<product<Fields>> {
   static std::string get() {
+    detail::require_outermost<Fields>();
     if constexpr (requires { Fields::crdt_name; }) {
       return detail::name_with_fields<product<Fields>>(Fields::crdt_name);
     } else {
@@ -437,7 +507,10 @@ requires(detail::has_name<Fields> && !detail::tuple_like<Fields>) struct name_of
 template <class Fields>
 requires((!detail::has_name<Fields> ||
           detail::tuple_like<Fields>)&&detail::fields<Fields>::named) struct name_of<product<Fields>> {
-  static std::string get() { return "product<" + detail::fields<Fields>::names() + ">"; }
+  static std::string get() {
+    detail::require_outermost<Fields>();
+    return "product<" + detail::fields<Fields>::names() + ">";
+  }
 };
 
 }  // namespace hearsay

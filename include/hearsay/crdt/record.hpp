@@ -19,6 +19,26 @@
 #include <hearsay/crdt/type_name.hpp>
 
 namespace hearsay {
+namespace detail {
+
+/// Calls `change(field)` for the field `I` of a type whose store is a dot_fields, and reports the delta. The
+/// result of `begin(field)` exists meanwhile.
+template <std::size_t I, class T, class Change>
+void edit_field(T& all, Change& change, T& delta, const auto& begin) {
+  const auto failure = causal_access::store(all).template edit<I>([&](auto& field) {
+    [[maybe_unused]] const auto scope = begin(field);
+    return causal_access::store(delta).template edit<I>([&](auto& news) {
+      auto ended = causal_access::change(field, causal_access::context(all), news, change,
+                                         journal::limits_of(&all).within(1, 0));
+      causal_access::context(delta) = std::move(causal_access::context(news));
+      return ended;
+    });
+  });
+  if (!delta.is_bottom()) journal::tell(all, delta, false);
+  if (failure) std::rethrow_exception(failure);
+}
+
+}  // namespace detail
 
 /// The readable part of a record.
 template <class Fields>
@@ -27,49 +47,44 @@ class record_contents {
       detail::causal_fields<Fields>,
       "hearsay: every field of a record has to be a causal type. Use an or_counter instead of another "
       "counter, and an lww_field<T> instead of an lww_register<T> or a plain T");
+  using store = detail::dot_fields<Fields>;
 
  public:
   /// What can be read of a field: `todo.get(&todo_item::title)`. O(1).
   template <detail::causal_type Field>
   const typename Field::contents& get(Field Fields::*which) const& HEARSAY_LIFETIME_BOUND {
-    const typename Field::contents* found = &(bottom().*which);
-    detail::fields<Fields>::for_each([&](auto i) {
-      if constexpr (std::is_same_v<Field, detail::field_type<i, Fields>>) {
-        if (&detail::field<i>(bottom()) == &(bottom().*which) && store_.template get<i>())
-          found = store_.template get<i>();
-      }
-    });
+    const typename Field::contents* found = nullptr;
+    store::at_member(which, [&](auto i) { found = &this->template get<i>(); });
     return *found;
+  }
+  /// A field that a later version has added; see `field`.
+  template <class T>
+  decltype(auto) get(const field<T>& which) const& {
+    static_assert(detail::fields<Fields>::grows,
+                  "hearsay: this struct needs a last member `hearsay::named_fields more`");
+    return get<detail::fields<Fields>::declared>().get(which);
   }
   /// The same for the field with the index `I`, counted from 0: `todo.get<1>()`.
   template <std::size_t I>
   const typename detail::field_type<I, Fields>::contents& get() const& HEARSAY_LIFETIME_BOUND {
     const auto* const found = store_.template get<I>();
-    return found ? *found : detail::field<I>(bottom());
+    return found ? *found : detail::field<I>(store::bottom());
   }
   /// A reference would outlive a temporary record.
   template <class Which>
-  void get(Which) const&& = delete;
+  void get(const Which&) const&& = delete;
   /// The same.
   template <std::size_t I>
   void get() const&& = delete;
 
+  /// Whether the content can be printed.
+  static constexpr bool prints = detail::fields<Fields>::printable;
   /// Prints the fields in parentheses.
-  fmt::appender print(fmt::appender out) const requires detail::fields<Fields>::printable {
-    *out++ = '(';
-    detail::fields<Fields>::for_each(
-        [&](auto i) { out = detail::format_to(out, "{}{}", i == 0 ? "" : ", ", this->template get<i>()); });
-    *out++ = ')';
-    return out;
+  fmt::appender print(fmt::appender out) const requires prints {
+    return detail::fields<Fields>::print(out, *this);
   }
 
  protected:
-  /// The fields of a record without content.
-  static const Fields& bottom() {
-    static const Fields all{};
-    return all;
-  }
-
   /// The fields that are not empty.
   detail::dot_fields<Fields> store_;
 };
@@ -78,18 +93,25 @@ class record_contents {
 /// plain struct of causal types:
 ///
 ///     struct todo {
+///       hearsay::lww_field<std::chrono::sys_seconds> created;
 ///       hearsay::text title;
 ///       hearsay::lww_field<bool> done;
-///       hearsay::or_counter votes;
-///       hearsay::or_set<std::string> tags;
+///       hearsay::named_fields more;  // for the fields of later versions
+///
+///       using crdt_stored = hearsay::stored<&todo::created, &todo::title, &todo::done>;
+///       using crdt_required = hearsay::required<&todo::created, &todo::done>;
 ///     };
 ///     hearsay::replica alice;
 ///     hearsay::or_map<std::string, hearsay::record<todo>> todos;
 ///     todos.update(alice, "milk", [&](auto& milk) {
+///       milk.update(alice, &todo::created, [&](auto& created) { created.set(alice, now); });
 ///       milk.update(alice, &todo::title, [&](auto& title) { title.insert(alice, 0, "Buy milk"); });
 ///       milk.update(alice, &todo::done, [&](auto& done) { done.set(alice, false); });
 ///     });
 ///     todos.get("milk")->get(&todo::title).str();  // "Buy milk"
+///
+/// The last three lines of the struct are optional. With `named_fields` the record can grow, with `stored` it
+/// is not misread after its members were sorted, and with `required` an erase takes the whole record.
 ///
 /// All fields share one causal context, and so an erase of the record removes what it has seen of all fields.
 /// What it has not seen survives. (The fields of a `product` have a context each, or none. It is no causal
@@ -97,7 +119,8 @@ class record_contents {
 ///
 /// `Fields` is a struct of up to 100 fields, without base classes, constructors and private members, or a
 /// std::tuple. A field can itself be a record. The order and the types of the fields are part of the format;
-/// their names are not. The name of the type is made as that of a `product`.
+/// their names are not. The name of the type lists these types. If the struct has a `crdt_name`, the name has
+/// only that, so a field whose type has changed is misread.
 template <class Fields>
 class record : public causal<record<Fields>, record_contents<Fields>> {
   using fields = detail::fields<Fields>;
@@ -110,18 +133,29 @@ class record : public causal<record<Fields>, record_contents<Fields>> {
   /// record. Has the cost and the exceptions of `change`. What it has changed before an exception stays.
   template <detail::causal_type Field, class Change>
   record update(replica&, Field Fields::*which, Change&& change) {
+    return update(which, change);
+  }
+  /// The same without the writer, which only the mutators of the field need.
+  template <detail::causal_type Field, class Change>
+  record update(Field Fields::*which, Change&& change) {
     record delta;
-    const Fields& none = this->bottom();
-    fields::for_each([&](auto i) {
-      if constexpr (std::is_same_v<Field, detail::field_type<i, Fields>>) {
-        if (&detail::field<i>(none) == &(none.*which)) this->template edit<i>(change, delta);
-      }
-    });
+    detail::dot_fields<Fields>::at_member(which, [&](auto i) { this->template edit<i>(change, delta); });
     return delta;
+  }
+  /// The same for a field that a later version has added; see `field`.
+  template <class T, class Change>
+  record update(replica& by, const field<T>& which, Change&& change) {
+    static_assert(fields::grows, "hearsay: this struct needs a last member `hearsay::named_fields more`");
+    return update<fields::declared>(by, [&](auto& more) { more.update(by, which, change); });
   }
   /// The same for the field with the index `I`, counted from 0: `x.update<1>(me, change)`.
   template <std::size_t I, class Change>
   record update(replica&, Change&& change) {
+    return update<I>(change);
+  }
+  /// The same without the writer.
+  template <std::size_t I, class Change>
+  record update(Change&& change) {
     record delta;
     edit<I>(change, delta);
     return delta;
@@ -130,16 +164,8 @@ class record : public causal<record<Fields>, record_contents<Fields>> {
  private:
   template <std::size_t I, class Change>
   void edit(Change& change, record& delta) {
-    const auto failure = this->store_.template edit<I>([&](auto& field) {
-      return delta.store_.template edit<I>([&](auto& news) {
-        auto ended = detail::causal_access::change(field, this->context_, news, change,
-                                                   detail::journal::limits_of(this).within(1, 0));
-        delta.context_ = std::move(detail::causal_access::context(news));
-        return ended;
-      });
-    });
-    if (!delta.is_bottom()) detail::journal::tell(*this, delta, false);
-    if (failure) std::rethrow_exception(failure);
+    detail::edit_field<I>(*this, change, delta,
+                          [&](auto& field) { return detail::begin_change<I, Fields>(field, *this); });
   }
 };
 

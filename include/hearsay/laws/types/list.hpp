@@ -33,8 +33,13 @@ struct mutate<list<T>> {
     }
     if constexpr (hearsay::detail::causal_type<T>) {
       c.note("{}({}) ", what == insert ? "insert" : "update", position);
-      if (what == insert) return x.insert(me, position);
-      return x.update(me, position, [&](T& element) { return mutate<T>::apply(element, me, c); });
+      const auto change = [&](T& element) { return mutate<T>::apply(element, me, c); };
+      if (what != insert) return x.update(me, position, change);
+      if constexpr (hearsay::detail::has_required<T>) {
+        return x.insert(me, position, change);
+      } else {
+        return x.insert(me, position);
+      }
     } else {
       const auto value = c.item<T>();
       if (c.verbose()) c.note("{}({}, {})", what == insert ? "insert" : "set", position, print(value));

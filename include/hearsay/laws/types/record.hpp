@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include <hearsay/crdt/lww_field.hpp>
 #include <hearsay/crdt/record.hpp>
 #include <hearsay/laws/mutate.hpp>
 #include <hearsay/laws/types/observed.hpp>
@@ -23,7 +24,8 @@ template <class Fields, class Places = places<Fields>>
 inline constexpr bool fields_marked = false;
 template <class Fields, std::size_t... I>
 inline constexpr bool fields_marked<Fields, std::index_sequence<I...>> =
-    (has_marks<hearsay::detail::field_type<I, Fields>> && ...);
+    (has_marks<hearsay::detail::field_type<I, Fields>> && ...) &&
+    !hearsay::detail::has_required<hearsay::record<Fields>>;
 
 template <class Fields, class Places>
 struct record_model;
@@ -102,8 +104,18 @@ struct mutate<hearsay::record<Fields>> {
           return mutate<hearsay::detail::field_type<at, Fields>>::apply(field, me, c);
         });
       });
+      if constexpr (hearsay::detail::has_required<hearsay::record<Fields>>)
+        complete(x, me, c, delta, typename Fields::crdt_required());
       return delta;
     }
+  }
+  template <auto... Members>
+  static void complete(hearsay::record<Fields>& x, replica& me, source& c, hearsay::record<Fields>& delta,
+                       required<Members...>) {
+    const auto fill = [&]<class T>(lww_field<T>& field) {
+      if (field.empty()) field.set(me, c.item<T>());
+    };
+    (delta.merge(x.update(me, Members, fill)), ...);
   }
   template <class Op>
   static hearsay::record<Fields> apply(hearsay::record<Fields>& x, replica& me, source& c, const Op& op) {

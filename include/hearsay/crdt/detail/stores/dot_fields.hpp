@@ -29,6 +29,11 @@
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/crdt/range.hpp>
 
+namespace hearsay {
+template <class T>
+class lww_field;
+}
+
 namespace hearsay::detail {
 
 template <class Fields, class Places = std::make_index_sequence<field_count<Fields>()>>
@@ -66,6 +71,25 @@ class dot_fields<Fields, std::index_sequence<I...>> {
     touch(J);
     const tidy<boxed<field_type<J, Fields>>> after{std::get<J>(all_)};
     return change(std::get<J>(all_).make());
+  }
+
+  /// See `requiring`.
+  bool complete() const noexcept requires requires { typename Fields::crdt_required; }
+  { return has_all(typename Fields::crdt_required()); }
+
+  /// The fields of a record without content.
+  static const Fields& bottom() {
+    static const Fields all{};
+    return all;
+  }
+  /// Calls `f(index)` with the place of a member.
+  template <class Field, class F>
+  static void at_member(Field Fields::*which, F&& f) {
+    fields::for_each([&](auto i) {
+      if constexpr (std::is_same_v<Field, field_type<i, Fields>>) {
+        if (&field<i>(bottom()) == &(bottom().*which)) f(i);
+      }
+    });
   }
 
   /// @name See `dot_store`
@@ -116,17 +140,14 @@ class dot_fields<Fields, std::index_sequence<I...>> {
       });
     }
   }
-  hearsay::summary summary(replica_id by, interval within, const summary_key& key) const {
+  static constexpr hashing hashed{fields::grows || (hashing_of<inner<I>>().grows || ...),
+                                  ((I != fields::declared && hashing_of<inner<I>>().weakens) || ...),
+                                  ((I == fields::declared || hashing_of<inner<I>>().by_dots) && ...)};
+  hearsay::summary summary(replica_id by, interval within, const summary_key& key,
+                           bool by_runs = false) const {
     hearsay::summary sum = 0;
-    for_each_store([&]<class Store>(auto, const Store& store) {
-      if constexpr (weakening<Store> || std::is_same_v<index, dot_index>) {
-        sum += store.summary(by, within, key);
-      } else {
-        store.for_each(by, within, [&](interval run, const auto&) {
-          sum += key(by.value, run.hi + 1, std::uint64_t{1}) - key(by.value, run.lo, std::uint64_t{1});
-          return true;
-        });
-      }
+    for_each_store([&](auto, const auto& store) {
+      sum += inner_summary(store, by, within, key, by_runs || !hashed.by_dots);
     });
     return sum;
   }
@@ -287,6 +308,20 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   /// @}
 
  private:
+  template <auto... Members>
+  bool has_all(required<Members...>) const noexcept {
+    std::size_t found = 0;
+    [[maybe_unused]] const auto count = [&]<class Field>(Field Fields::*which) {
+      static_assert(
+          is_a<Field, lww_field>,
+          "hearsay: only an lww_field can be required, because other types can be empty in a record "
+          "that exists. Add a member such as `lww_field<std::chrono::sys_seconds> created`");
+      at_member(which, [&](auto i) { found += std::get<i>(all_) ? 1 : 0; });
+    };
+    (count(Members), ...);
+    return found == sizeof...(Members);
+  }
+
   // Before a field changes.
   void touch(std::size_t field) const noexcept {
     if (const auto* const collector = key_collector::of(this)) collector->touch(field, true);
