@@ -94,6 +94,10 @@ TEST_CASE("model: a remove that leaves one of two concurrent adds") {
   caught<toy::set<mistake::removes_one_dot>>("model", 4);
 }
 
+TEST_CASE("reports: a mutator that forgets to report") { caught<twin::silent_score<false>>("reports", 1); }
+
+TEST_CASE("reports: a merge that forgets to report") { caught<twin::silent_score<true>>("reports", 1); }
+
 TEST_CASE("every law has a broken twin") {
   std::ifstream in(std::filesystem::path(__FILE__).parent_path() / "test_twins.cpp");
   const std::string text(std::istreambuf_iterator<char>(in), {});

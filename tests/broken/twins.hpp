@@ -190,6 +190,32 @@ struct unsorted_set {
   }
 };
 
+/// A high score whose mutator, or else whose merge, forgets to report.
+template <bool MutatorReports>
+struct silent_score {
+  using reports_changes = silent_score;
+  std::uint64_t points = 0;
+
+  silent_score play(std::uint64_t reached) {
+    if (reached <= points) return {};
+    points = reached;
+    return MutatorReports ? hearsay::report(*this, silent_score{points}) : silent_score{points};
+  }
+  void merge(const silent_score& other) {
+    points = std::max(points, other.points);
+    if (!MutatorReports) hearsay::report_merge(*this, other);
+  }
+
+  friend bool operator==(const silent_score&, const silent_score&) = default;
+  fmt::appender print(fmt::appender out) const { return fmt::format_to(out, "{}", points); }
+
+  static silent_score apply(silent_score& x, replica&, source& c) {
+    const std::uint64_t reached = c.below(4);
+    c.note("play({})", reached);
+    return x.play(reached);
+  }
+};
+
 }  // namespace twin
 
 /// Uses the mutation that each twin defines.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <concepts>
 #include <cstdint>
 #include <limits>
@@ -20,7 +21,7 @@ namespace hearsay::laws {
 ///       static colour draw(source& c) { return c.one_of(std::array{colour::red, colour::green}); }
 ///     };
 ///
-/// The choice 0 should give the simplest value. Provided for integers, bool, std::string, std::pair and
+/// The choice 0 should give the simplest value. Provided for numbers, bool, times, std::string, std::pair and
 /// std::optional.
 template <class T>
 struct alphabet {
@@ -43,6 +44,31 @@ struct alphabet<T> {
       return index < first.size() ? first[index] : static_cast<T>(index - 2);
     }
   }
+};
+
+/// Alphabet of `float` and `double`.
+template <std::floating_point T>
+struct alphabet<T> {
+  /// Draws one of the first `source::elements()` of these values: 0, -0.5, 1, -1.5 … The models compare with
+  /// `==`, so NaN and -0.0 are not among them.
+  static T draw(source& c) {
+    const auto index = c.below(c.elements());
+    return static_cast<T>(index) / (index % 2 == 0 ? 2 : -2);
+  }
+};
+
+/// Alphabet of durations.
+template <class Rep, class Period>
+struct alphabet<std::chrono::duration<Rep, Period>> {
+  /// Draws the count from its alphabet.
+  static auto draw(source& c) { return std::chrono::duration<Rep, Period>(c.item<Rep>()); }
+};
+
+/// Alphabet of time points.
+template <class Clock, class Duration>
+struct alphabet<std::chrono::time_point<Clock, Duration>> {
+  /// Draws the time since the epoch from its alphabet.
+  static auto draw(source& c) { return std::chrono::time_point<Clock, Duration>(c.item<Duration>()); }
 };
 
 /// Alphabet of strings.

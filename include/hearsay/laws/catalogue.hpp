@@ -74,6 +74,9 @@ std::vector<law<T>> catalogue() {
        check_if<T, has_context<T>>([](auto& t) { checks::unique_dots(t); }), no_dots},
       {"model", "the value equals that of a naive model",
        check_if<T, modelled<T>>([](auto& t) { checks::value_model(t); }), no_model},
+      {"reports", "mutators and merge report all that they change",
+       check_if<T, reports_changes<T>>([](auto& t) { checks::reports(t); }),
+       "the type does not declare reports_changes"},
   };
 }
 

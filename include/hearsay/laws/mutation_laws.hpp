@@ -2,13 +2,16 @@
 #pragma once
 
 #include <cstddef>
+#include <exception>
 #include <numeric>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/crdt/report.hpp>
 #include <hearsay/laws/law.hpp>
 
 /// Laws of mutators and of the deltas that they return. Each function checks one law once.
@@ -26,6 +29,32 @@ void delta_mutation(trial<T>& t) {
   const auto* m = t.mutation();
   if (m == nullptr || !t.same("x ⊔ δ(x) = m(x)", joined(m->before, m->delta), m->after)) return;
   if (m->before == m->after) t.same("δ(x) = ⊥ where m(x) = x", m->delta, T{});
+}
+
+/// Mutators and `merge` report all that they change. A node sends only that.
+template <reports_changes T>
+void reports(trial<T>& t) {
+  const auto check = [&](std::string_view equation, const T& before, auto change) {
+    T after = before;
+    std::optional<T> reported;
+    // Not a whole state, so that the journal does not make up for a missing report.
+    if (const auto failure = hearsay::detail::journal_of<T>(after, reported, false, {}).run(change))
+      std::rethrow_exception(failure);
+    return t.same(equation, joined(before, reported.value_or(T{})), after);
+  };
+  const auto* const m = t.mutation();
+  if (m == nullptr) return;
+  choices numbers;
+  t.past.copy_choices(*m, t.choose.made(), numbers);
+  source again;
+  again.elements(t.choose.elements());
+  again.restart(numbers);
+  replica writer(t.past.id(m->replica), clock([m] { return m->wall; }));
+  if (check("x ⊔ what m reports = m(x): end each mutator with hearsay::report", m->before,
+            [&](T& x) { mutate<T>::apply(x, writer, again); })) {
+    check("x ⊔ what x.merge(δ(x)) reports = x ⊔ δ(x): end merge with hearsay::report_merge", m->before,
+          [&](T& x) { x.merge(m->delta); });
+  }
 }
 
 /// Deltas join to the same state in any grouping and order. The check takes the deltas in random order and

@@ -13,6 +13,7 @@
 #include <sstream>
 #include <string>
 
+#include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/type_name.hpp>
 
 namespace hearsay::laws {
@@ -20,12 +21,10 @@ namespace hearsay::laws {
 /// Prints a value for a report: with fmt if possible, else with `<<`.
 template <class T>
 std::string print(const T& x) {
-  if constexpr (fmt::is_formattable<T>::value) {
-    return fmt::format("{}", x);
-  } else if constexpr (requires(std::ostream & out) { out << x; }) {
-    std::ostringstream out;
-    out << x;
-    return out.str();
+  if constexpr (hearsay::detail::can_print<T>) {
+    fmt::memory_buffer out;
+    hearsay::detail::print_value(fmt::appender(out), x);
+    return fmt::to_string(out);
   } else {
     return "(cannot be printed: the type needs a fmt::formatter or operator<<)";
   }
