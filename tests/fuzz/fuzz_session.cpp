@@ -63,14 +63,15 @@ class session {
   /// An event begins with two bytes: what happens, and at which node or with which value.
   void run() {
     while (!in_.empty()) {
-      const std::uint8_t what = next() % 20, value = next();
+      const std::uint8_t what = next() % 22, value = next();
       const std::size_t i = value % correct_nodes;
       if (what == 0) {
         value % 2 == 0 ? all_.heal() : all_.cut({0});
-      } else if (what < gossip::kinds) {
+      } else if (const auto sort = static_cast<std::uint8_t>(what < 20 ? what : what - 6);
+                 what < 14 || what >= 20) {
         const replica_id sender = value < 128 ? all_[correct_nodes].self().id() : replica_id{value};
-        const bytes body = completed(static_cast<kind>(what), take(next()), asked_);
-        all_[i].receive(wire::seal(what, cluster_, sender, body), all_.now());
+        const bytes body = completed(static_cast<kind>(sort), take(next()), asked_);
+        all_[i].receive(wire::seal(sort, cluster_, sender, body), all_.now());
       } else if (what == 13) {
         update<g_counter>(i, "visits", [&](auto& x, auto& me) { return x.increment(me, value); });
       } else if (what == 14) {
@@ -96,8 +97,8 @@ class session {
   }
 
   /// Later updates must arrive. There is no protection against a member that forges the batches or versions
-  /// of other nodes ("Members with bugs" in docs/internals/gossip.md). So the correct nodes first take new ids, which
-  /// the input cannot contain. The updates of new ids have to wait if there are too many origins.
+  /// of other nodes ("Members with bugs" in docs/internals/gossip.md). So the correct nodes first take new
+  /// ids, which the input cannot contain. The updates of new ids have to wait if there are too many origins.
   void converge() {
     all_.heal();
     all_.crash(correct_nodes);

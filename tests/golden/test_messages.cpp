@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <hearsay/gossip/fragment.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/membership/message.hpp>
 
@@ -91,6 +92,9 @@ TEST_CASE("the golden messages", "[golden]") {
   is_message(file, "ack", membership::ack{.number = 300, .doubted = {}, .known = 4, .vector_hash = 5});
   is_message(file, "relay", membership::relay{.number = 300, .who = b, .endpoint = "x", .doubted = {}});
   is_message(file, "nack", membership::nack{300});
+  const gossip::large_item large{gossip::large_item::sort::chunk, wire::encode(7)};
+  is_message(file, "next", gossip::next_fragment{large, 300, 5, 9});
+  is_message(file, "fragment", gossip::fragment{large, 301, 300, 9, wire::encode(1)});
 }
 
 }  // namespace messages_test

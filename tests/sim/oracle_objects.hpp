@@ -2,7 +2,9 @@
 #pragma once
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include <hearsay/crdt.hpp>
@@ -102,6 +104,66 @@ inline void add_sequences(sim::oracle& oracle) {
     const std::size_t position = draw.below(all.size() + 1);
     const std::size_t count = draw.below(std::min<std::size_t>(all.size() - position, 9) + 1);
     return all.replace(me, position, count, draw.text().substr(0, 12));
+  });
+}
+
+struct todo {
+  lww_field<number> created;
+  lww_field<double> weight;
+  named_fields more;
+  using crdt_required = required<&todo::created>;
+};
+
+inline void change_todo(record<todo>& one, replica& me, sim::choice& draw) {
+  if (one.get(&todo::created).empty())
+    one.update(me, &todo::created, [&](auto& created) { created.set(me, draw.key()); });
+  if (draw.one_in(2))
+    one.update(me, &todo::weight,
+               [&](auto& weight) { weight.set(me, draw.one_in(2) ? std::nan("") : -0.0); });
+  if (draw.one_in(2))
+    one.update(me, field<lww_field<std::string>>("note"), [&](auto& note) { note.set(me, draw.text()); });
+  one.update(me, field<or_set<number>>("tags"), [&](auto& tags) { tags.add(me, draw.below(3)); });
+}
+
+/// A type of a program that cannot be divided, so its deltas and states exceed small frames.
+struct album {
+  static constexpr std::string_view crdt_name = "album";
+  using reports_changes = album;
+  std::map<number, std::string> pictures;
+
+  album add(number key, const std::string& picture) {
+    const album delta{{{key, picture}}};
+    if (pictures.contains(key) && pictures[key] >= picture) return {};
+    merge(delta);
+    return delta;
+  }
+  void merge(const album& other) {
+    for (const auto& [key, picture] : other.pictures) pictures[key] = std::max(pictures[key], picture);
+    report_merge(*this, other);
+  }
+  bool operator==(const album&) const = default;
+  void serialize(auto& archive) { archive(pictures); }
+};
+
+/// Adds records that grow and are erased as a whole, and large values. The seeds of earlier faults need a
+/// storm without them.
+inline void add_values(sim::oracle& oracle) {
+  using todos = or_map<number, record<todo>>;
+  oracle.add<todos>("todos", [](todos& map, replica& me, sim::choice& draw) {
+    const number key = draw.key();
+    return draw.one_in(4) ? map.erase(me, key)
+                          : map.update(me, key, [&](auto& one) { change_todo(one, me, draw); });
+  });
+  oracle.add<list<record<todo>>>("rows", [](list<record<todo>>& all, replica& me, sim::choice& draw) {
+    const auto change = [&](auto& one) { change_todo(one, me, draw); };
+    const std::size_t position = draw.below(all.size() + 1);
+    if (position == all.size() || draw.one_in(3)) return all.insert(me, position, change);
+    if (draw.one_in(2)) return all.update(me, position, change);
+    return draw.one_in(2) ? all.erase(me, position) : all.move(me, position, draw.below(all.size()));
+  });
+  oracle.add<album>("album", [](album& all, replica&, sim::choice& draw) {
+    const number key = draw.below(6);
+    return all.add(key, std::to_string(draw.below(1'000'000)) + std::string(draw.below(20'000), 'x'));
   });
 }
 

@@ -16,6 +16,7 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   constexpr std::size_t most_failures = 50;
   sim::oracle oracle;
   add_objects(oracle);
+  add_values(oracle);
   std::size_t failures = 0;
   for (const std::uint64_t seed : sim::seeds(200, 20'000)) {
     try {
@@ -29,10 +30,11 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
       "{} storms, {} failed: {} updates, {} cut updates, {} updates of two objects, {} crashes, {} busy "
       "objects, "
       "{} erases, {} corrected clocks, {} checked states, {} storms with an excuse\n"
-      "{} storms with absences, {} stops, {} restores, {} tidied states, {} storms with NATs, {} moves\n",
+      "{} storms with absences, {} stops, {} restores, {} tidied states, {} storms with NATs, {} moves, {} "
+      "fragments\n",
       all.storms, failures, all.updates, all.cut_updates, all.pairs, all.crashes, all.busy_objects,
       all.erases, all.corrected_clocks, all.states, all.excused, all.storms_with_absences, all.stops,
-      all.restores, all.tidyings, all.storms_with_nats, all.moves);
+      all.restores, all.tidyings, all.storms_with_nats, all.moves, all.fragments);
   CHECK(failures == 0);
   if (all.storms < 100) return;  // a replay
   CHECK(all.cut_updates > 0);
@@ -48,6 +50,7 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   CHECK(all.tidyings > 0);
   CHECK(all.storms_with_nats > 0);
   CHECK(all.moves > 0);
+  CHECK(all.fragments > 0);
 }
 
 TEST_CASE("the oracle lets a writer use the dots of erased entries again that had ended", "[oracle]") {

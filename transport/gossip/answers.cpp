@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <hearsay/gossip/detail/answers.hpp>
+#include <hearsay/gossip/detail/fragments.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -56,13 +57,14 @@ void check(const fetch& body) {
 class answers::finding {
  public:
   /// The parts get `room` bytes, or `most` if they cannot be divided among several answers.
-  /// `wall` is the asker's clock.
-  finding(question asked, std::uint64_t wall, std::size_t room, std::size_t most)
+  /// `wall` is the asker's clock. It can receive no part that is larger than `largest`.
+  finding(question asked, std::uint64_t wall, std::size_t room, std::size_t most, std::size_t largest)
       : asked_(std::move(asked)),
         made_{.object = asked_.object},
         wall_(wall),
         room_(room),
         most_(most),
+        largest_(largest),
         tallies_(asked_.sums.size()) {}
 
   const object_key& key() const { return asked_.object; }
@@ -108,6 +110,13 @@ class answers::finding {
 
  private:
   void add(bytes part) {
+    if (part.size() > largest_) {
+      throw std::length_error(
+          fmt::format("its {} bytes cannot be divided, and a peer can receive only {}. Give the type a "
+                      "member `part`, or raise the "
+                      "option update_bytes on all nodes. Nodes of version 0.2 need an upgrade",
+                      part.size(), largest_));
+    }
     room_ -= std::min(room_, part.size());
     made_.parts.push_back(std::move(part));
   }
@@ -200,7 +209,7 @@ class answers::finding {
   piece made_;
   std::uint64_t wall_;
   bool ended_early_ = false;
-  std::size_t room_, most_;
+  std::size_t room_, most_, largest_;
   std::vector<strips::tally> tallies_;
   cursor summed_;                             // how far `tallies_` are
   cursor at_;                                 // how far the parts are
@@ -231,7 +240,8 @@ class answers::draft {
         done_ = next->object;
         return false;
       }
-      current_.emplace(std::move(*next), asked_.time, room_, shared_.options.wire.frame_bytes / 4);
+      current_.emplace(std::move(*next), asked_.time, room_, shared_.options.wire.frame_bytes / 4,
+                       largest_part());
     }
     const object_table& objects = shared_.ledger.objects();
     try {
@@ -251,6 +261,7 @@ class answers::draft {
   }
 
   replica_id asker() const { return asker_; }
+  const gossip::demand& demand() const { return asked_.demand; }
 
   chunk made;
   instant due{0};  ///< when the next step is
@@ -271,6 +282,14 @@ class answers::draft {
     return listed ? std::optional(std::move(asked_.questions[answered_++])) : std::nullopt;
   }
 
+  // An answer that the asker cannot receive would keep all other objects from it, too.
+  std::size_t largest_part() const {
+    const peer* const to = shared_.peers.find(asker_);
+    if (to == nullptr || to->takes_fragments != false) return fragments::largest_part(shared_.options);
+    const wire::limits& most = shared_.options.wire;
+    const std::size_t others = std::min(most.frame_bytes / 2, shared_.options.chunk_bytes + 4096);
+    return std::min(most.frame_bytes - others, most.elements - std::min(most.elements / 2, others));
+  }
   // See `fetch::checked`.
   bool leaves_out(const object_key& key) const {
     const object_table& objects = shared_.ledger.objects();
@@ -325,6 +344,7 @@ void answers::work_on(std::list<draft>::iterator answer, instant now) {
   }
   chunk made = std::move(answer->made);
   peer* const to = shared_.peers.find(answer->asker());
+  const demand wanted = answer->demand();
   drafts_.erase(answer);
   if (!to) return;
   std::size_t size = 0;
@@ -332,7 +352,10 @@ void answers::work_on(std::list<draft>::iterator answer, instant now) {
   shared_.stats.payload_out += size;
   shared_.peers.count_sent(*to, size, now);
   made.check = checksum(made);
-  shared_.out.send(to->endpoint, made);
+  bytes body = wire::encode(made);
+  const fragments::way way = shared_.large.way_to(*to, body.size(), wanted);
+  if (way == fragments::way::pulled) return shared_.large.announce(*to, std::move(body), now);
+  if (way != fragments::way::later) shared_.out.send(to->endpoint, chunk::id, body);
 }
 
 }  // namespace hearsay::gossip

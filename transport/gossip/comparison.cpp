@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <hearsay/gossip/detail/comparison.hpp>
+#include <hearsay/gossip/detail/fragments.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -136,6 +137,7 @@ void comparison::proceed(instant now) {
       my.retry = now + object::step_pause;
       return;
     case phase::awaiting:
+      if (shared_.large.brings_chunk(my.peer)) return void(my.retry = now + retry_min);
       return ++my.tries <= (copies_.empty() ? most_tries : most_tries_with_parts) ? send(now) : cut_off(now);
     case phase::catching_up:
       return catch_up(now);
@@ -154,6 +156,7 @@ void comparison::catch_up(instant now) {
     for (const version_vector::entry& each : *entries) {
       if (shared_.ledger.contains(each)) continue;
       all_here = false;
+      if (shared_.large.brings_batch(each.origin, now)) my.give_up = now + last_wait;
       behind += each.sequence - std::min(each.sequence, shared_.ledger.received(each.origin));
     }
   }
@@ -241,8 +244,7 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
   shared_.stats.payload_in += size;
   shared_.peers.on_answer(from, body.answers, size, now);
   // Only the answer to the last question counts: the others are about what this node had before.
-  if (!run_ || run_->peer != from.id || run_->now_in != phase::awaiting || run_->asked.number != body.number)
-    return;
+  if (!awaits(from) || run_->asked.number != body.number) return;
   const auto falls = [](const piece& a, const piece& b) { return a.object >= b.object; };
   const auto mixed = [](const piece& each) {
     return std::ranges::adjacent_find(each.unequal, std::greater_equal<>()) != each.unequal.end();

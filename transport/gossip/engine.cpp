@@ -225,8 +225,9 @@ void engine::dispatch(const wire::frame& frame, instant now) {
   const auto kind = static_cast<gossip::kind>(frame.kind);
   if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, options_.wire), now);
   if (group_) group_->heard(frame.sender, now);
-  if (kind >= kind::ping && group_) return group_->receive(frame, now);
-  if (kind >= kind::ping || !from) {
+  const bool about_members = kind >= kind::ping && kind <= kind::nack;
+  if (about_members && group_) return group_->receive(frame, now);
+  if (about_members || !from) {
     ++stats_.unknown_sender;  // the sender will say hello
     return;
   }
@@ -248,6 +249,10 @@ void engine::dispatch(const wire::frame& frame, instant now) {
       return comparison_.on_chunk(*from, body(chunk()), now);
     case kind::presence:
       return presences_.receive(from->id, body(presence()), now);
+    case kind::fragment:
+      return on_fragment(*from, body(fragment()), now);
+    case kind::next:
+      return on_next(*from, body(next_fragment()), now);
     default:
       return on_ahead(*from, body(ahead()), now);
   }
@@ -259,11 +264,13 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
   }
   if (group_) group_->on_hello(sender, body.endpoint, now);
   bool fresh = false;
-  if (!peers_.on_hello(sender, body.endpoint, now, fresh)) {
+  peer* const remote = peers_.on_hello(sender, body.endpoint, now, fresh);
+  if (!remote) {
     events_.add(event_kind::no_room, sender, {},
                 "a new peer was refused because there are too many (option max_peers)");
     return;
   }
+  remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
   if (!body.answer) out_.answer(body.endpoint, hello{options_.endpoint, true});
   rounds_.on_hello(sender);
   seeds_.on_hello(sender, body.endpoint, now);
@@ -319,6 +326,7 @@ void engine::tick(instant now) {
     seeds_.on_silent(*remote, now);
   }
   contacts_.tick(now);
+  fragments_.tick(now);
   rounds_.tick(now);
   pushes_.tick(now);
   comparison_.tick(now);
@@ -358,7 +366,7 @@ void engine::report_storage() {
 }
 
 instant engine::next_tick() const {
-  return std::min({rounds_.next(), pushes_.next(), peers_.next_hello(), ledger_.flush_at(),
+  return std::min({fragments_.next(), rounds_.next(), pushes_.next(), peers_.next_hello(), ledger_.flush_at(),
                    ledger_.next_retry(), comparison_.next(), answers_.next(), presences_.next(), next_expiry_,
                    ledger_.next_end(), contacts_.next(), group_ ? group_->next() : instant::max()});
 }

@@ -11,7 +11,7 @@ namespace {
 
 constexpr duration introduction = std::chrono::seconds(2);
 constexpr auto first_watch = static_cast<std::uint8_t>(kind::ping);
-static_assert(first_watch + membership::kinds == kinds);
+static_assert(first_watch + membership::kinds == static_cast<std::size_t>(kind::fragment));
 
 event_kind event_of(membership::change what) {
   switch (what) {

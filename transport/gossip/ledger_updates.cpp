@@ -120,7 +120,7 @@ std::optional<std::vector<std::vector<object_delta>>> ledger::take_updates(
   std::vector<std::vector<object_delta>> updates;
   for (auto& [key, each] : group) {
     objects_.ending().note(each.state);
-    each.taken->encode(options_.flush_bytes, options_.wire);
+    each.taken->encode(options_.flush_bytes, options_.update_bytes, options_.wire);
     if (std::string& failure = each.taken->failure; !failure.empty()) {
       events_.add(event_kind::too_large, {}, key.name, "an update stays on this node: " + failure);
       unsent_.insert_or_assign(key, std::move(failure));

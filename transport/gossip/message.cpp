@@ -54,9 +54,9 @@ std::uint64_t next_era(const std::string& name, std::uint64_t era, std::uint64_t
 }
 
 std::string_view to_string(kind which) noexcept {
-  constexpr std::array<std::string_view, kinds> names{"?",     "hello", "digest", "vector", "exchange",
-                                                      "offer", "fetch", "chunk",  "ahead",  "presence",
-                                                      "ping",  "ack",   "relay",  "nack"};
+  constexpr std::array<std::string_view, kinds> names{
+      "?",     "hello",    "digest", "vector", "exchange", "offer", "fetch",    "chunk",
+      "ahead", "presence", "ping",   "ack",    "relay",    "nack",  "fragment", "next"};
   const auto index = static_cast<std::size_t>(which);
   return names[index < kinds ? index : 0];
 }
@@ -72,11 +72,16 @@ bytes encode_batch(const batch& contents, dot name) {
   return out;
 }
 
+bool is_intact(std::span<const std::byte> data, dot name) {
+  return data.size() >= sizeof(batch_check) &&
+         std::ranges::equal(check(data.subspan(sizeof(batch_check)), name), data.first(sizeof(batch_check)));
+}
+
 batch decode_batch(std::span<const std::byte> data, dot name, const wire::limits& limits) {
   if (data.size() < sizeof(batch_check)) throw decode_error("it is shorter than its checksum");
-  const auto deltas = data.subspan(sizeof(batch_check));
-  if (!std::ranges::equal(check(deltas, name), data.first(sizeof(batch_check))))
+  if (!is_intact(data, name))
     throw decode_error("its checksum does not match its origin, number and contents");
+  const auto deltas = data.subspan(sizeof(batch_check));
   return wire::decode<batch>(deltas, limits, wire::rest::ignored);
 }
 

@@ -18,6 +18,14 @@ constexpr duration tick = std::chrono::microseconds(64);
 constexpr std::uint32_t tick_range = 1 << 21;
 constexpr std::uint32_t ticks(instant now) { return static_cast<std::uint32_t>(now / tick) % tick_range; }
 
+void set_room(peer& remote, int wanted) {
+  // On a short way, small answers lose no time, and other frames come in between: 32 KiB for each
+  // millisecond.
+  const auto way = static_cast<std::uint64_t>(remote.shortest_trip / std::chrono::milliseconds(1));
+  const int most = std::min(15 + static_cast<int>(std::bit_width(way)), 30);
+  remote.room = static_cast<std::uint8_t>(std::clamp(wanted, 13, most));
+}
+
 }  // namespace
 
 void peer_table::add_seed(const std::string& endpoint, instant now) {
@@ -235,12 +243,12 @@ void peer_table::on_answer(peer& remote, std::uint32_t time, std::size_t size, i
   if (size < demand{remote.room}.bytes() / 2) return;  // says little about the link
   remote.rtt = std::max(remote.rtt, trip);             // the next answer will take as long
   const duration delay = trip - remote.shortest_trip;
-  // On a short way, small answers lose no time, and other frames come in between: 32 KiB for each
-  // millisecond.
-  const auto way = static_cast<std::uint64_t>(remote.shortest_trip / std::chrono::milliseconds(1));
-  const auto most = static_cast<std::uint8_t>(std::min(15 + static_cast<int>(std::bit_width(way)), 30));
-  if (delay <= max_delay / 2) remote.room = std::min<std::uint8_t>(remote.room + 1, most);
-  if (delay > max_delay) remote.room = std::max<std::uint8_t>(remote.room - 1, 13);
+  if (delay <= max_delay / 2) set_room(remote, remote.room + 1);
+  if (delay > max_delay) set_room(remote, remote.room - 1);
+}
+
+void peer_table::on_pulled(peer& remote, std::size_t window) {
+  set_room(remote, static_cast<int>(std::bit_width(window)) - 1);
 }
 
 duration peer_table::wait_for(const peer& remote) const {

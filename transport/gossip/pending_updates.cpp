@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <exception>
 #include <stdexcept>
 #include <utility>
@@ -20,7 +23,7 @@ void pending_updates::merge_into(any_value& state) const {
   if (joined) state.merge(*joined);
 }
 
-void pending_updates::encode(std::size_t max_bytes, const wire::limits& limits) {
+void pending_updates::encode(std::size_t max_bytes, std::size_t update_bytes, const wire::limits& limits) {
   if (!joined) return;
   std::vector<bytes> parts;
   const value_ptr current = joined->blank();
@@ -29,8 +32,12 @@ void pending_updates::encode(std::size_t max_bytes, const wire::limits& limits) 
     try {
       from.part(next, max_bytes, {}, *current);
       bytes made = current->encode(limits);
-      if (made.size() > limits.frame_bytes / 2)
-        throw std::length_error("a single element is longer than half a frame");
+      if (made.size() > std::max(limits.frame_bytes / 2, update_bytes)) {
+        throw std::length_error(
+            fmt::format("a part of {} bytes cannot be divided, and exceeds the option update_bytes. Give the "
+                        "type a member `part`",
+                        made.size()));
+      }
       parts.push_back(std::move(made));
     } catch (const std::exception& error) {
       // Something in this part cannot be encoded. Encode the remaining elements one by one.

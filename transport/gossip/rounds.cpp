@@ -6,6 +6,7 @@
 #include <cassert>
 #include <limits>
 
+#include <hearsay/gossip/detail/fragments.hpp>
 #include <hearsay/gossip/detail/rounds.hpp>
 
 namespace hearsay::gossip {
@@ -23,6 +24,7 @@ constexpr std::uint64_t backlog = std::numeric_limits<std::uint64_t>::max();
 // The most bytes that an exchange adds to each run and to each batch.
 constexpr std::size_t run_overhead = 24;
 constexpr std::size_t batch_overhead = 8;
+constexpr std::size_t announcement_bytes = 64;  // of a frame that announces a large batch
 
 // The wishes in this node's digests.
 constexpr std::uint8_t wishes_of(mode mode) {
@@ -331,11 +333,7 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
     if (own > known && may_send) {
       if (known == 0 && mine.foldable(origin))
         continue;  // the peer has folded the entry; a new node compares its objects
-      if (known < mine.log().floor(origin)) {
-        behind_log = true;
-      } else {
-        add_run(body, origin, known, left);
-      }
+      behind_log |= !add_run(body, to, demand, {origin, known}, left);
     } else if (known > own && origin == mine.self().id()) {
       id_witnesses_.insert(to.id);
     } else if (known > mine.received(origin) && has(wishes, wish::request)) {
@@ -372,7 +370,7 @@ void rounds::request(exchange& body, std::vector<version_vector::entry>& lacking
   body.demand = peer_table::demand_for(from, now);
   for (const auto& [origin, theirs] : lacking) {
     const std::uint64_t own = versions.at(origin), received = shared_.ledger.received(origin);
-    if (requested(origin, theirs, from, now)) continue;
+    if (requested(origin, theirs, from, now) || shared_.large.brings_batch(origin, now)) continue;
     if (own == 0 && versions.entries().size() >= shared_.options.max_origins) continue;
     if (ranked && own > 0 && own == received) {
       body.request.add(*versions.rank(origin), own, theirs - own);
@@ -383,8 +381,22 @@ void rounds::request(exchange& body, std::vector<version_vector::entry>& lacking
   }
 }
 
-void rounds::add_run(exchange& body, replica_id origin, std::uint64_t known, std::size_t& left) const {
+// Adds the batches that follow those which a peer has. Returns false if the peer cannot get them, and so has
+// to compare its objects.
+bool rounds::add_run(exchange& body, const peer& to, const demand& demand, version_vector::entry has,
+                     std::size_t& left) {
+  const auto [origin, known] = has;
+  if (known < shared_.ledger.log().floor(origin)) return false;
   origin_run run{origin, known + 1, {}};
+  if (const bytes* const first = shared_.ledger.log().find(origin, run.first)) {
+    // A large batch travels beside the exchange, so that it holds up no other origin.
+    const fragments::way way = shared_.large.way_to(to, first->size(), demand);
+    if (way == fragments::way::pulled && left >= announcement_bytes) {
+      shared_.large.announce(to, {origin, run.first}, first->size());
+      left -= announcement_bytes;
+    }
+    if (way != fragments::way::whole) return way != fragments::way::never;
+  }
   while (const bytes* next = shared_.ledger.log().find(origin, run.first + run.batches.size())) {
     const std::size_t size = next->size() + batch_overhead + (run.batches.empty() ? run_overhead : 0);
     if (size > left && !(body.runs.empty() && run.batches.empty())) {
@@ -397,6 +409,24 @@ void rounds::add_run(exchange& body, replica_id origin, std::uint64_t known, std
   assert((run.batches.empty() || known + run.batches.size() <= shared_.ledger.versions().at(origin)) &&
          "a peer never gets a batch that the disk has not confirmed");
   if (!run.batches.empty()) body.runs.push_back(std::move(run));
+  return true;
+}
+
+void rounds::on_announced(peer& from, const fragment& announced, instant now) {
+  const dot batch = batch_in(announced.of);
+  ledger& mine = shared_.ledger;
+  if (batch.by == replica_id{} || batch.by == mine.self().id()) return;
+  if (mine.is_next(batch)) {
+    shared_.large.pull(from, announced, now);
+    // Other peers have other batches meanwhile.
+    answered_by(from);
+    claims_.erase(batch.by);
+  } else if (mine.received(batch.by) != mine.merged(batch.by)) {  // it repeats the beginning of a train
+    exchange answer;
+    std::vector<version_vector::entry> lacking{{batch.by, backlog}};
+    request(answer, lacking, false, from, now);
+    if (!answer.missing.empty()) send(from, answer, now);
+  }
 }
 
 void rounds::on_exchange(peer& from, exchange body, instant now) {
@@ -465,11 +495,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     if (mine.versions().at(origin) <= known) continue;
     has_all = false;
     if (!may_send) continue;
-    if (known < mine.log().floor(origin)) {
-      comparison_.offer_to(from, now);
-      continue;
-    }
-    add_run(answer, origin, known, left);
+    if (!add_run(answer, from, body.demand, {origin, known}, left)) comparison_.offer_to(from, now);
   }
   if (has_all || !answer.runs.empty() || !answer.missing.empty()) send(from, answer, now);
 }

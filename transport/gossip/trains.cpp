@@ -80,6 +80,10 @@ void unfinished_trains::claimed(replica_id origin, std::uint64_t sequence) {
   held.claimed |= sequence >= held.train.first.counter && sequence <= held.train.last();
 }
 
+void unfinished_trains::still_arriving(replica_id origin, instant now) {
+  if (const auto found = trains_.find(origin); found != trains_.end()) found->second.moved = now;
+}
+
 train unfinished_trains::take(replica_id origin) {
   auto found = trains_.extract(origin);
   return found ? std::move(found.mapped().train) : train{};

@@ -52,9 +52,9 @@ void untyped_object::after_update(std::exception_ptr& failure) {
   // The writer encodes a large delta itself. The node's thread would neglect all other objects meanwhile.
   // If nobody flushes, because the node has stopped, it goes on joining: a join is never larger than the
   // state.
-  if (pending_.written >= pending_bytes_ && pending_.deltas.size() < most_encoded) {
+  if (pending_.written >= update_bytes_ / 16 && pending_.deltas.size() < most_encoded) {
     gather_with_receipt();
-    pending_.encode(part_bytes_, most_);
+    pending_.encode(part_bytes_, update_bytes_, most_);
   }
   if (!listeners_.collect(true)) return;
   listeners_.complete();

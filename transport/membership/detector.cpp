@@ -232,8 +232,10 @@ duration detector::timeout(const suspicion& doubt) const {
     const auto confirmed = static_cast<double>(std::min(most, others));
     span = longest - (longest - shortest) * std::log(confirmed + 1) / std::log(static_cast<double>(most) + 1);
   }
-  const duration own = std::max(slowed(duration(static_cast<std::int64_t>(span))),
-                                doubt.patient ? reconnect_timeouts * options_.probe_timeout : duration{0});
+  // A suspect whose frames still arrive is behind a slow link, so its next frame can take a while, too.
+  const std::int64_t least = doubt.patient ? reconnect_timeouts : doubt.heard ? refutation_timeouts : 0;
+  const duration own =
+      std::max(slowed(duration(static_cast<std::int64_t>(span))), least * options_.probe_timeout);
   return doubt.own ? own : 2 * own + doubt.extra_wait;
 }
 

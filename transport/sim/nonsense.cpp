@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include <hearsay/gossip/fragment.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/membership/message.hpp>
 #include <hearsay/sim/nonsense.hpp>
@@ -150,6 +151,10 @@ bytes nonsense(std::span<const std::byte> frame, std::uint32_t cluster, std::spa
         return change(gossip::ahead());
       case kind::presence:
         return change(gossip::presence());
+      case kind::fragment:
+        return change(gossip::fragment());
+      case kind::next:
+        return change(gossip::next_fragment());
       case kind::ping:
         return change(membership::ping());
       case kind::ack:

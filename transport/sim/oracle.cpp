@@ -53,6 +53,9 @@ class judged_storm {
     if (plan_.disks) all_.use_disks(plan_.disk_latency);
     all_.after_step = [this](std::size_t i) { judge_.step(i, one_in(plan_.read_every)); };
     all_.on_frame = [this](std::size_t from, std::size_t, const bytes& frame) {
+      counts_.fragments +=
+          frame.size() > 3 && frame[3] == std::byte{static_cast<std::uint8_t>(gossip::kind::fragment)} ? 1
+                                                                                                       : 0;
       if (frame.size() > plan_.options.wire.frame_bytes && !std::exchange(long_frame_, true))
         note(from, fmt::format("sends a frame of {} bytes, above frame_bytes", frame.size()));
     };

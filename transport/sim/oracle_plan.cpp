@@ -76,7 +76,7 @@ plan::plan(std::mt19937_64& random, const oracle_options& allowed, const std::ve
       one_of<std::size_t>(random, {0, below(3'000), below(30'000), small.log_bytes, small.log_bytes});
   if (below(5) == 0) small.set_aside_bytes = 1'000 + below(30'000);
   if (below(3) == 0) small.update_bytes = 2'000 + below(below(4) == 0 ? 20'000 : 500'000);
-  if (!std::ranges::all_of(objects, &subject::divisible)) small.wire = options.wire;
+  if (!std::ranges::all_of(objects, &subject::divisible)) small.update_bytes = options.update_bytes;
   if (below(8) != 0 && allowed.small_limits) options = small;
   if (below(3) == 0 && allowed.members) options.members.emplace().probe_interval = 3s;
   absences = actions % 3 != 0 && allowed.absences;

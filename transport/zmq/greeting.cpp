@@ -9,12 +9,12 @@ namespace hearsay::transport {
 using gossip::hello;
 
 bytes greeting::seal(std::uint32_t cluster) const {
-  const hello body{.endpoint = endpoint,
-                   .answer = true,
-                   .abilities = hello::reads_connection | (can_move ? hello::can_move : 0) |
-                                (endpoint_taken ? hello::endpoint_taken : 0) |
-                                (translated ? hello::translated : 0),
-                   .salt = salt};
+  const hello body{
+      .endpoint = endpoint,
+      .answer = true,
+      .abilities = hello::reads_connection | hello::takes_fragments | (can_move ? hello::can_move : 0) |
+                   (endpoint_taken ? hello::endpoint_taken : 0) | (translated ? hello::translated : 0),
+      .salt = salt};
   return wire::seal(static_cast<std::uint8_t>(hello::id), cluster, id, wire::encode(body));
 }
 

@@ -149,7 +149,9 @@ void link_pool::push(link& to, const bytes& frame, instant now) {
     return;
   }
   ++counters_.dropped_full;
-  if (!to.full_since) {
+  // A slow link can take longer for one frame, as long as the peer acknowledges its bytes.
+  const std::uint64_t acknowledged = traffic_of(to.connection->descriptor).acknowledged;
+  if (std::exchange(to.acknowledged, acknowledged) != acknowledged || !to.full_since) {
     to.full_since = now;
   } else if (now - *to.full_since >= options_.stall_timeout) {
     ++counters_.stalled;

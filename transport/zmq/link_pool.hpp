@@ -122,6 +122,7 @@ class link_pool {
     instant due{};                        // the end of the pause, of the attempt, or of an unused connection
     instant since{};                      // when the connection was dialled, and then when it came up
     std::optional<instant> full_since{};  // since when the connection has accepted no frame
+    std::uint64_t acknowledged = 0;       // bytes, at the last frame that it has not accepted
     unsigned failures = 0;
   };
 

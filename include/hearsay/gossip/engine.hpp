@@ -8,12 +8,14 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/gossip/detail/answers.hpp>
 #include <hearsay/gossip/detail/comparison.hpp>
 #include <hearsay/gossip/detail/contacts.hpp>
+#include <hearsay/gossip/detail/fragments.hpp>
 #include <hearsay/gossip/detail/group.hpp>
 #include <hearsay/gossip/detail/ledger.hpp>
 #include <hearsay/gossip/detail/outbox.hpp>
@@ -97,6 +99,13 @@ class engine {
   void update(const std::shared_ptr<replicated<T, Mutex>>& object, Change&& change, instant now) {
     with_id([&] { object->update(writer(), change, [&] { touched(object, now); }); }, now);
   }
+  /// The same for a function that returns something else than a delta. Returns a copy of that.
+  template <class T, class Mutex, hearsay::detail::has_result<T, replica> Change>
+  auto update(const std::shared_ptr<replicated<T, Mutex>>& object, Change&& change, instant now) {
+    return hearsay::detail::with_result<T, replica>(change,
+                                                    [&](auto plain) { this->update(object, plain, now); });
+  }
+
   /// Updates two objects; see `node::update`. Calls `change(state of a, state of b, writer())`.
   template <class A, class B, class Mutex, class Change>
   void update(const std::shared_ptr<replicated<A, Mutex>>& a, const std::shared_ptr<replicated<B, Mutex>>& b,
@@ -213,6 +222,16 @@ class engine {
   const membership::detector* detector() const { return group_ ? &group_->detector() : nullptr; }
   /// @}
 
+  /// @name Files, whose bytes the caller keeps. A `node` does that.
+  /// @{
+  /// A message about a file.
+  using file_message = std::variant<next_fragment, fragment>;
+  /// Passes these messages on. Without a function, the engine answers that it has no file.
+  void on_files(std::function<void(replica_id from, file_message)> take) { take_file_ = std::move(take); }
+  /// Sends such a message to a peer. Does nothing if the peer is unknown or takes no fragments.
+  void send(replica_id to, const file_message& body);
+  /// @}
+
   /// What the nodes publish about themselves at the moment.
   presence_table& presences() { return presences_; }
 
@@ -275,6 +294,8 @@ class engine {
   void on_digest(peer& from, const digest& body, instant now);
   void on_exchange(peer& from, exchange body, instant now);
   void on_ahead(const peer& from, const ahead& body, instant now);
+  void on_fragment(peer& from, fragment body, instant now);
+  void on_next(peer& from, next_fragment body, instant now);
   group& joined();
 
   gossip::options options_;
@@ -284,7 +305,8 @@ class engine {
   ledger ledger_;
   peer_table peers_;
   outbox out_;
-  const resources shared_{options_, random_, stats_, events_, ledger_, peers_, out_};
+  const resources shared_{options_, random_, stats_, events_, ledger_, peers_, out_, fragments_};
+  fragments fragments_{shared_};
   answers answers_;
   comparison comparison_;
   rounds rounds_;
@@ -293,6 +315,7 @@ class engine {
   presence_table presences_;
   contacts contacts_;
   std::unique_ptr<group> group_;
+  std::function<void(replica_id, file_message)> take_file_;
   std::string storage_failure_;                   // as last reported
   instant next_other_cluster_{0};                 // earliest next report of another cluster
   instant next_other_version_{0};                 // earliest next report of another wire version

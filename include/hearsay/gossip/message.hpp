@@ -62,6 +62,17 @@ void appended(Archive& archive, Field& field, Later&... later) {
   if constexpr (sizeof...(later) != 0) appended(archive, later...);
 }
 
+/// Saves or loads bytes that hold encoded values, or a list of such. `wire::limits::elements` applies to the
+/// values within, and not to the number of these bytes.
+template <class Archive, class Bytes>
+void encoded(Archive& archive, Bytes& field) {
+  if constexpr (requires { archive.read_encoded(field); }) {
+    archive.read_encoded(field);
+  } else {
+    archive(field);
+  }
+}
+
 /// A field that version 0.2 does not know in the items of a list. It is appended to the message, as the
 /// indexes of the items that have a value, each with this value.
 template <class Item, class Value>
@@ -105,7 +116,8 @@ struct object_delta {
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(object, type_name, delta);
+    archive(object, type_name);
+    encoded(archive, delta);
   }
 };
 
@@ -132,6 +144,8 @@ struct batch {
 /// sequence and the deltas. Nodes that relay the batch thus cannot damage it unnoticed, or take it for
 /// another batch.
 bytes encode_batch(const batch& contents, dot name);
+/// Whether bytes have the checksum of the batch with this origin and sequence.
+bool is_intact(std::span<const std::byte> data, dot name);
 /// Decodes the batch with this origin and sequence. Throws `decode_error` for malformed bytes and for another
 /// batch.
 batch decode_batch(std::span<const std::byte> data, dot name, const wire::limits& limits);
@@ -147,6 +161,8 @@ struct hello {
   static constexpr std::uint64_t endpoint_taken = 4;    ///< another node has the endpoint of the reader
   static constexpr std::uint64_t translated = 8;  ///< the reader connects from another address than its own
   /// @}
+  /// A bit of `abilities` in every hello: the sender understands the messages of fragment.hpp.
+  static constexpr std::uint64_t takes_fragments = 16;
 
   std::string endpoint;                       ///< the address of the sender
   bool answer = false;                        ///< true in the answer to a hello
@@ -394,7 +410,9 @@ struct piece {
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(object, type_name, has, parts, next, open, unequal, lacks, departed);
+    archive(object, type_name, has);
+    encoded(archive, parts);
+    archive(next, open, unequal, lacks, departed);
   }
 };
 

@@ -46,6 +46,7 @@ struct oracle_counts {
   std::uint64_t tidyings = 0;              ///< states in which a node had removed sums, or changed stamps
   std::uint64_t storms_with_nats = 0;      ///< storms in which some nodes could only dial out
   std::uint64_t moves = 0;                 ///< processes that have got a new endpoint
+  std::uint64_t fragments = 0;             ///< frames with a part of a large batch or chunk
 };
 
 /// Runs storms in which an oracle keeps every update, and checks the states of all nodes against them:

@@ -198,21 +198,21 @@ TEST_CASE("a batch in the log that cannot be decoded stays missing") {
   gossip::options options;
   options.storage = std::make_shared<hearsay::sim::disk>([](auto done) { done(); }, [] { return 0; });
   gossip::options smaller = options;
-  smaller.wire.elements = 50;
+  smaller.wire.string_bytes = 50;
+  const std::string name(100, 's');  // the batch has it
   gossip::counters stats;
   gossip::event_list events;
   const auto nobody = [](replica_id) { return false; };
   gossip::ledger before(options, replica(replica_id{1}), nobody, stats, events);
-  const auto set = before.open<or_set<std::string>, gossip::no_mutex>("s", 0s);
+  const auto set = before.open<or_set<std::string>, gossip::no_mutex>(name, 0s);
   set->update(
-      before.self(), [](auto& all, auto& me) { return all.add(me, std::string(100, 'x')); },
-      [&] { before.touched(set, 0s); });
+      before.self(), [](auto& all, auto& me) { return all.add(me, "x"); }, [&] { before.touched(set, 0s); });
   before.flush(0s);
   REQUIRE(before.versions().at(replica_id{1}) == 1);
 
   gossip::ledger after(smaller, replica(replica_id{2}), nobody, stats, events);
   after.load(0s);
-  after.open<or_set<std::string>, gossip::no_mutex>("s", 0s);
+  after.open<or_set<std::string>, gossip::no_mutex>(name, 0s);
   causal_context lacks;
   lacks.insert(dot{replica_id{1}, 1});
   after.set_lacks(set->key(), lacks, 0s);

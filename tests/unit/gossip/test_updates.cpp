@@ -21,7 +21,7 @@ namespace {
 /// Merges what is pending in one object into another one.
 void send(gossip::object& from, gossip::object& to) {
   const auto taken = from.try_flush()->take();
-  taken->encode(1 << 16, {});
+  taken->encode(1 << 16, 0, {});
   for (const auto& delta : taken->deltas) {
     for (const bytes& each : delta.parts) to.try_turn()->merge({to.decode(each, {})}, 0);
   }

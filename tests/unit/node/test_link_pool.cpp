@@ -191,7 +191,7 @@ TEST_CASE("the connection to a peer that reads nothing is closed after a while",
     in_a_row = bench.count.dropped_full > dropped ? in_a_row + 1 : 0;
     if (bench.count.stalled == 0) bench.now += bench.options.stall_timeout / 4;
   }
-  CHECK(in_a_row == 5);
+  CHECK(in_a_row >= 5);  // more if the peer's kernel has still acknowledged bytes meanwhile
   CHECK(bench.count.disconnects == 1);
   bench.send(lazy.endpoint, large);
   CHECK(bench.count.dials == 1);  // after a pause

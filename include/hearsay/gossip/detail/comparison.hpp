@@ -51,6 +51,10 @@ class comparison {
   }
   /// Ends the comparison, and drops what has not been merged.
   void stop();
+  /// Whether this node waits for an answer of this peer.
+  bool awaits(const peer& from) const {
+    return run_ && run_->peer == from.id && run_->now_in == phase::awaiting;
+  }
   /// Processes an answer. Throws `decode_error` if it is malformed.
   void on_chunk(peer& from, chunk body, instant now);
   /// Notes that batches have arrived. They may be the last ones that a comparison waits for.

@@ -144,6 +144,14 @@ class ledger {
   std::vector<version_vector::entry> received() const;
   /// True if `received` exceeds the version vector for some origin.
   bool beyond_vector() const { return !ahead_.empty() || !trains_.all().empty(); }
+  /// Whether `add` would take this batch now.
+  bool is_next(dot batch) const {
+    const std::uint64_t known = reached(batch.by);
+    return batch.counter == received(batch.by) + 1 ||
+           (batch.counter == known + 1 && known < merged(batch.by));
+  }
+  /// Notes that the next batch of an origin arrives in fragments, so that its train has not stalled.
+  void still_arriving(replica_id origin, instant now) { trains_.still_arriving(origin, now); }
   /// See `unfinished_trains::claimed`.
   void claimed(replica_id origin, std::uint64_t sequence) { trains_.claimed(origin, sequence); }
   /// See `object_table::take_clock_leads`.

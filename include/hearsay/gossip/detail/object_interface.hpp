@@ -178,7 +178,7 @@ class object {
     /// For deletion through the base class.
     virtual ~taken_updates() = default;
     /// Encodes the updates that are not in `deltas` yet.
-    virtual void encode(std::size_t part_bytes, const wire::limits& limits) = 0;
+    virtual void encode(std::size_t part_bytes, std::size_t update_bytes, const wire::limits& limits) = 0;
 
     /// An encoded delta.
     struct encoded {
@@ -237,7 +237,7 @@ class object {
   /// Takes over the options of a node, before the program gets the object.
   void adopt(const options& sizes) {
     part_bytes_ = sizes.flush_bytes;
-    pending_bytes_ = sizes.update_bytes / 16;
+    update_bytes_ = sizes.update_bytes;
     private_turn()->adopt(sizes.keep_removals);
   }
 
@@ -283,7 +283,7 @@ class object {
   std::string type_name_;
   bool ends_;
   std::size_t part_bytes_ = 32 * 1024;   // see `options::flush_bytes`
-  std::size_t pending_bytes_ = 1 << 20;  // see `options::update_bytes`
+  std::size_t update_bytes_ = 16 << 20;  // see `options::update_bytes`
 };
 
 }  // namespace hearsay::gossip

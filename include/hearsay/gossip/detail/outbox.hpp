@@ -29,6 +29,11 @@ class outbox {
   void send(const std::string& endpoint, const Body& body) {
     send(endpoint, Body::id, wire::encode(body));
   }
+  /// Queues a hello, with the abilities of an engine.
+  void send(const std::string& endpoint, hello body) {
+    body.abilities |= hello::takes_fragments;
+    send(endpoint, hello::id, wire::encode(body));
+  }
   /// Queues the answer to a hello.
   void answer(const std::string& endpoint, const hello& body) {
     send(endpoint, body);

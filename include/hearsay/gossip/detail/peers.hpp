@@ -38,7 +38,7 @@ struct peer {
   instant demoted_until{0};  ///< rounds leave the peer out until then
   duration rtt{0};           ///< the average time of an answer, 0 until measured
   duration shortest_trip = duration::max();  ///< the shortest time of an answer
-  std::uint8_t room = demand{}.room;         ///< how much data to ask it for at once; see `demand::room`
+  std::uint8_t room = 14;                    ///< how much data to ask it for at once; see `demand::room`
   std::uint64_t agreed = 0;                  ///< the hash of the last version vector that both nodes had
   instant next_offer{0};                     ///< when it may be told again to compare its objects
   instant next_warning{0};                   ///< when it may be warned again that its clock is ahead
@@ -50,7 +50,8 @@ struct peer {
   std::uint64_t clock = 0;   ///< a time in milliseconds that its clock and this node's had both passed
   std::uint64_t strays = 0;  ///< see `fetch::checked`
   std::uint64_t pushed = 0;  ///< the hash of the version vector in the last digest of `pushes`
-  std::string failure{};     ///< why the transport has failed to connect to it since its last frame
+  std::optional<bool> takes_fragments{};  ///< from its last hello; a member may have sent none yet
+  std::string failure{};  ///< why the transport has failed to connect to it since its last frame
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
   /// it has forgotten out of its hashes, so these can differ although a comparison finds nothing.
@@ -115,6 +116,9 @@ class peer_table {
   /// the last ten minutes. 0 if there is no such peer. O(n log n).
   std::uint64_t agreed_time(std::uint64_t own, instant now) const;
 
+  /// Notes that the link from a peer has carried fragments with `window` bytes on their way. The peer would
+  /// cut its next answer, too, unless the demand says so.
+  static void on_pulled(peer& remote, std::size_t window);
   /// What a request for data from this peer demands.
   static demand demand_for(const peer& remote, instant now);
   /// Notes that a peer has answered a demand with `size` bytes of data. Next time it is asked for more if

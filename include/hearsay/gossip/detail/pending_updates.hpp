@@ -22,7 +22,7 @@ struct pending_updates final : object::taken_updates {
   /// Merges all updates into a state.
   void merge_into(any_value& state) const;
 
-  void encode(std::size_t max_bytes, const wire::limits& limits) override;
+  void encode(std::size_t max_bytes, std::size_t update_bytes, const wire::limits& limits) override;
 };
 
 }  // namespace hearsay::gossip

@@ -9,6 +9,8 @@
 
 namespace hearsay::gossip {
 
+class fragments;
+
 /// References to what the parts of an engine share.
 struct resources {
   const gossip::options& options;  ///< the settings
@@ -18,6 +20,7 @@ struct resources {
   gossip::ledger& ledger;          ///< the state of this node
   peer_table& peers;               ///< the known peers
   outbox& out;                     ///< the frames to be sent
+  gossip::fragments& large;        ///< what is too large for a frame
 };
 
 }  // namespace hearsay::gossip

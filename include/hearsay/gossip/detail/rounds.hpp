@@ -10,6 +10,7 @@
 #include <hearsay/gossip/detail/auditor.hpp>
 #include <hearsay/gossip/detail/comparison.hpp>
 #include <hearsay/gossip/detail/resources.hpp>
+#include <hearsay/gossip/fragment.hpp>
 #include <hearsay/gossip/message.hpp>
 
 namespace hearsay::gossip {
@@ -31,6 +32,10 @@ class rounds {
   /// Adds the batches of an exchange and sends those that it requests. Throws `decode_error` if the request
   /// is malformed.
   void on_exchange(peer& from, exchange body, instant now);
+
+  /// Pulls a large batch that a peer has announced, if it is the next one of its origin. Throws
+  /// `decode_error`.
+  void on_announced(peer& from, const fragment& announced, instant now);
 
   /// Sends a digest outside of a round, so that the peer can request what it lacks.
   void offer_to(const peer& to, instant now);
@@ -93,7 +98,8 @@ class rounds {
   bool requested(replica_id origin, std::uint64_t sequence, const peer& from, instant now) const;
   void request(exchange& body, std::vector<version_vector::entry>& lacking, bool ranked, const peer& from,
                instant now);
-  void add_run(exchange& body, replica_id origin, std::uint64_t known, std::size_t& left) const;
+  bool add_run(exchange& body, const peer& to, const demand& demand, version_vector::entry has,
+               std::size_t& left);
   std::size_t room_for(const demand& demand) const;
   void send_vector(const peer& to, std::uint8_t wishes, instant now);
   void send(peer& to, const exchange& body, instant now);

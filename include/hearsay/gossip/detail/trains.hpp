@@ -73,6 +73,8 @@ class unfinished_trains {
   void claimed(replica_id origin, std::uint64_t sequence);
   /// Removes and returns the train of an origin. It has no batches if there is none.
   train take(replica_id origin);
+  /// Notes that the next batch of a train is arriving.
+  void still_arriving(replica_id origin, instant now);
   /// Removes and returns the trains that have waited for longer than `patience`.
   std::vector<waiting> take_stalled(instant now);
   /// When `take_stalled` must be called next. O(trains).
