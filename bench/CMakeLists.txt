@@ -63,6 +63,10 @@ if(TARGET board)
 endif()
 
 if(HEARSAY_WITH_NODE)
+  add_executable(bench_files files.cpp)
+  hearsay_program(bench_files)
+  target_link_libraries(bench_files PRIVATE hearsay::node PkgConfig::libsodium)
+
   add_executable(bench_trouble trouble.cpp)
   hearsay_program(bench_trouble)
   target_include_directories(bench_trouble PRIVATE ${PROJECT_SOURCE_DIR})

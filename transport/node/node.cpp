@@ -18,6 +18,28 @@ void set_earlier_names(std::vector<std::pair<replica_id, membership::member>>& m
   for (auto& [who, each] : members) each.about = each.profile, each.told = each.profile_time;
 }
 
+// Waits until another member has each file whose bytes are here, as long as they make progress. Returns
+// whether that is so, or this is the last member.
+bool hand_over_files(transport::runner& here) {
+  if (here.files() == nullptr || !here.options().members) return true;
+  const membership::options& most = *here.options().members;
+  std::vector<transport::file_id> left = here.files()->own(true);
+  const gossip::instant end = steady_now() + most.leave_limit;
+  std::uint64_t progress = here.files()->progress();
+  for (gossip::instant moved = steady_now(); !left.empty();) {
+    std::vector<replica_id> others;
+    here.run([&](gossip::engine& engine) { others = transport::other_members(engine, true); });
+    if (others.empty()) return true;
+    const gossip::instant now = steady_now();
+    if (const std::uint64_t later = here.files()->progress(); std::exchange(progress, later) != later)
+      moved = now;
+    if (now >= std::min(end, moved + most.leave_timeout) || here.mail().closed()) return false;
+    here.mail().wait_for(std::chrono::milliseconds(50),
+                         [&] { return here.files()->copies(left, others, 1), left.empty(); });
+  }
+  return true;
+}
+
 }  // namespace
 
 node::node(node_options options) : core_(detail::start_node(std::move(options))) {}
@@ -102,6 +124,7 @@ void node::set_tags(const membership::tag_map& tags) {
 }
 
 bool node::leave() {
+  const bool files_held = hand_over_files(*core_);
   std::chrono::nanoseconds most{};
   core_->run([&](gossip::engine& engine) {
     if (engine.options().members) core_->retire(steady_now());  // `leave` throws without members
@@ -118,7 +141,7 @@ bool node::leave() {
     return over;
   });
   stop();
-  return done;
+  return done && files_held;
 }
 
 bool node::catch_up(std::chrono::nanoseconds quiet, std::chrono::nanoseconds most) const {
@@ -129,7 +152,8 @@ bool node::catch_up(std::chrono::nanoseconds quiet, std::chrono::nanoseconds mos
   const auto changed = [&] {
     core_->run([&](const gossip::engine& engine) {
       done = engine.caught_up();
-      received = engine.stats().payload_in;
+      received = engine.stats().payload_in +
+                 engine.stats().bytes_in[static_cast<std::size_t>(gossip::kind::fragment)];
     });
     return done || received != before;
   };

@@ -24,6 +24,7 @@ runner::runner(node_options options)
       engine_(settle(), replica(first_id_, clock(options_.time, steady_milliseconds)),
               replica_id::random().value, steady_now(),
               continues() ? gossip::start::same_writer : gossip::start::new_writer) {
+  if (disk_) files_ = std::make_shared<file_service>(*this, std::filesystem::absolute(options_.data_dir));
   if (options_.cluster_key) admission_.emplace(engine_, *keys_, options_, steady_now());
 }
 
@@ -80,6 +81,7 @@ void runner::start() {
       disk_->notify([mail = mail_] { mail->wake(); });
       taker_ = out_->add_listener({}, [this] { take_found(); });
       if (!disk_->found().empty()) taker_->post();
+      files_->start(engine_);
     }
     thread_ = start_quiet_thread([this] { main(); });
   } catch (...) {
@@ -231,6 +233,7 @@ void runner::main() {
     out_->log().write(fmt::format("the node has stopped: {}", message_of(failure)));
   }
   const std::lock_guard alone(engine_mutex_);
+  if (files_) files_->stop();
   mail_->close(engine_, failure);
   const writer_ticket ticket{self().id(), keys_ ? keys_->salt() : 0};
   if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
@@ -303,6 +306,7 @@ gossip::duration runner::loop() {
     engine_.self().time().wall();  // read regularly, to notice the end of a clock jump
     note_versions();
     apply_keys(now);
+    if (files_) files_->tick(engine_, now);
     if (network_) network_->tick(now);
     busy |= send(now);
     busy |= publish_events(now);
@@ -315,9 +319,9 @@ gossip::duration runner::loop() {
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
     const bool saving = disk_ ? disk_->written() > saved && !disk_->failing() : !engine_.published();
     const instant saved_soon = saving ? now + options_.gossip.flush_delay : instant::max();
-    busy = sleep(
-        std::min({engine_.next_tick(), links_due, invitations_end, saved_soon, end.value_or(instant::max())}),
-        engine);
+    busy = sleep(std::min({engine_.next_tick(), links_due, invitations_end, saved_soon,
+                           files_ ? files_->next() : instant::max(), end.value_or(instant::max())}),
+                 engine);
   }
 }
 

@@ -16,6 +16,7 @@
 #include <hearsay/node/stats.hpp>
 
 #include "transport/node/admission.hpp"
+#include "transport/node/file_service.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/own_address.hpp"
 #include "transport/node/publisher.hpp"
@@ -44,6 +45,8 @@ class runner {
   publisher& out() const noexcept { return *out_; }
   /// Null without `node_options::data_dir`.
   database* disk() const noexcept { return disk_.get(); }
+  /// Null without `node_options::data_dir`.
+  file_service* files() const noexcept { return files_.get(); }
 
   /// Does some work with the engine on the node's thread, and waits for it. Does it on the calling thread if
   /// the node's thread has ended. Rethrows what it throws.
@@ -112,6 +115,7 @@ class runner {
   std::mutex engine_mutex_;  // guards the engine. The node's thread holds it except while it sleeps.
   const replica_id first_id_ = first_id();
   gossip::engine engine_;
+  std::shared_ptr<file_service> files_;
   std::optional<admission> admission_;  // exists with `node_options::cluster_key`
 
   std::uint64_t versions_hash_ = 0;     // of the version vector

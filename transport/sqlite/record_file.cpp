@@ -176,14 +176,18 @@ void record_file::copy_to(const std::string& file) const {
   all.next();
 }
 
-void record_file::read_only(const std::string& path, const gossip::storage::reader& take) {
-  check_log(path);
+sqlite_connection open_read_only(const std::string& path) {
   std::string uri = "file:";
   for (const char each : fs::absolute(path).string())
     uri += each == '%' || each == '?' || each == '#' ? fmt::format("%{:02x}", each) : std::string(1, each);
   // Without a log beside it, nothing is written, so the folder may be write-protected, too.
   const char* const how = fs::exists(path + "-wal") ? "?mode=ro" : "?immutable=1";
-  const sqlite_connection db = open_database(uri + how, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI);
+  return open_database(uri + how, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI);
+}
+
+void record_file::read_only(const std::string& path, const gossip::storage::reader& take) {
+  check_log(path);
+  const sqlite_connection db = open_read_only(path);
   std::string from;
   read_from(db.get(), from, take);
 }

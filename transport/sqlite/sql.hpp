@@ -37,6 +37,9 @@ inline sqlite_connection open_database(const std::string& path, int flags) {
   return db;
 }
 
+/// Opens a database without writing anything, not even beside it.
+sqlite_connection open_read_only(const std::string& path);
+
 /// A prepared statement.
 class sql_statement {
  public:

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <hearsay/node/detail/new_object.hpp>
+#include <hearsay/node/files.hpp>
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/presence.hpp>
 #include <hearsay/node/shared.hpp>
@@ -73,6 +74,11 @@ class node {
     }
   }
 
+  /// Returns the files with this name, and creates the object if there is none; see `files`. From now on,
+  /// this node fetches the bytes of all of them. Throws `std::logic_error` without `node_options::data_dir`,
+  /// and otherwise like `open`.
+  files open_files(const std::string& name);
+
   /// Changes two objects of this node, both or neither:
   ///
   ///     node.update(orders, stock, [](auto& open, auto& left, auto& me) {
@@ -94,6 +100,11 @@ class node {
     if (a.with_lock(
             [&] { return gossip::update_together(a.object_, b.object_, a.writer(), change, notify); }))
       a.core_.flush();
+  }
+  /// The same for a function with a result. Returns a copy of it.
+  template <class A, class B, detail::has_result<A, B, replica> Change>
+  auto update(const shared<A>& a, const shared<B>& b, Change&& change) {
+    return detail::with_result<A, B, replica>(change, [&](auto plain) { this->update(a, b, plain); });
   }
 
   /// Erases all objects with this name on every node. The name can be used again at once. Handles stay valid,
@@ -149,6 +160,7 @@ class node {
   /// unless another member seems to have died just before. A member that only dials out is the last one only
   /// if it has seen all others leave. Members that leave at the same time wait up to a second for each other.
   /// Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case.
+  /// Before that, it waits in the same way until another member has the bytes of each file that is open here.
   /// Throws `std::logic_error` without the option.
   bool leave();
   /// @}
@@ -172,13 +184,15 @@ class node {
   static constexpr std::size_t majority = 0;
   /// Waits until `copies` members have these updates on their disks, this node included, but at most for the
   /// time `timeout`. A member without a disk counts when it has them in memory. A member that only dials out
-  /// hears from at most three others, and returns at once if these are too few. Throws
+  /// hears from at most three others, and returns at once if these are too few. A member also needs the bytes
+  /// of the files that this process has put, which it fetches only if it has opened them. Throws
   /// `gossip::storage_error` like `sync`, and `std::logic_error` without the option `name` or
   /// `gossip.members`.
   saved_copies sync(std::size_t copies, std::chrono::nanoseconds timeout) const;
 
-  /// Writes all objects to a new file, as they are at one moment. The node continues to work. Throws
-  /// `gossip::storage_error` if that fails, and `std::logic_error` without `node_options::data_dir`.
+  /// Writes all objects to a new file, as they are at one moment, with the bytes of the `files` that are
+  /// here. The node continues to work. Throws `gossip::storage_error` if that fails, and `std::logic_error`
+  /// without `node_options::data_dir`.
   void export_to(const std::string& file) const;
   /// Merges the objects in such a file. They keep what they have, and elements that were removed since the
   /// export stay removed. To return to the exported state, `erase` the objects first. Throws

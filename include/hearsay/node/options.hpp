@@ -113,8 +113,8 @@ struct node_options {
   duration connect_timeout = std::chrono::seconds(2);
   /// The time limit for the handshake of an outgoing or incoming connection, rounded up to milliseconds.
   duration handshake_timeout = std::chrono::milliseconds(2500);
-  /// A connection that has accepted no frame for this long is closed, and the frames that wait in it are
-  /// dropped. The node then connects again.
+  /// A connection that has accepted no frame and moved no byte for this long is closed, and the frames that
+  /// wait in it are dropped. The node then connects again.
   duration stall_timeout = std::chrono::seconds(3);
   /// The time limit for `stop` to hand the last updates to another node. The same limit then applies to the
   /// listeners and callbacks that process what is left for them.

@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/node/file_service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <variant>
+
+#include "transport/node/runner.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+// Peers repeat what a full queue drops.
+constexpr std::size_t most_requests = 1024;
+constexpr std::size_t most_answers = 16;   // of up to 256 KiB each
+constexpr std::size_t most_outgoing = 32;  // likewise; the server pauses at this number
+constexpr std::size_t probes_at_once = 8;  // for each peer, whose queue holds `send_queue` frames
+constexpr std::size_t most_probes = 256;
+constexpr gossip::duration probe_pause = std::chrono::milliseconds(50);
+constexpr gossip::duration sweep_delay = std::chrono::seconds(1);  // a sweep lists the whole folder
+constexpr gossip::duration sweep_retry = std::chrono::seconds(10);
+constexpr gossip::duration sweep_interval = std::chrono::minutes(10);
+
+}  // namespace
+
+std::vector<replica_id> other_members(const gossip::engine& engine, bool with_leaves) {
+  std::vector<replica_id> others;
+  for (const auto& [who, each] : engine.members()) {
+    if (who != engine.self().id() && (with_leaves || !each.is_leaf())) others.push_back(who);
+  }
+  return others;
+}
+
+file_service::file_service(runner& node, const std::string& data_dir)
+    : node_(node),
+      folder_(data_dir),
+      fetcher_(
+          folder_, node.options().wire,
+          {.peers =
+               [this] {
+                 std::map<replica_id, gossip::duration> found;
+                 node_.run([&](gossip::engine& engine) {
+                   for (const auto& [endpoint, each] : engine.peers().all()) {
+                     if (each.id != replica_id{} && each.unanswered == 0 && each.takes_fragments != false)
+                       found.emplace(each.id, each.shortest_trip);
+                   }
+                 });
+                 return found;
+               },
+           .ask = [this](replica_id to, gossip::next_fragment asked) { send(to, std::move(asked)); },
+           .arrived = [this](const file_id& id) { on_arrived(id); },
+           .report =
+               [this](const std::string& problem) {
+                 node_.out().log().write("files", problem, steady_now());
+               }}) {}
+
+void file_service::start(gossip::engine& engine) {
+  server_ = node_.out().add_listener({}, [this] { serve(); });
+  worker_ = node_.out().add_listener({}, [this] { work(); });
+  engine.on_files(
+      [this](replica_id from, gossip::engine::file_message body) { on_message(from, std::move(body)); });
+}
+
+void file_service::stop() {
+  const std::lock_guard lock(mutex_);
+  stopped_ = true;
+  changed_.notify_all();
+}
+
+void file_service::tick(gossip::engine& engine, instant now) {
+  std::unique_lock lock(mutex_);
+  const bool paused = !requests_.empty() && outgoing_.size() >= most_outgoing;
+  queue<gossip::engine::file_message> all;
+  if (!outgoing_.empty()) all.swap(outgoing_);
+  if (due_.load() <= now) due_ = instant::max(), worker_->post();
+  lock.unlock();
+  if (paused) server_->post();
+  for (const auto& [to, body] : all) engine.send(to, body);
+}
+
+void file_service::send(replica_id to, gossip::engine::file_message body) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (!stopped_) outgoing_.emplace_back(to, std::move(body));
+  }
+  node_.mail().wake();
+}
+
+file_service::entry* file_service::find(const file_id& id) {
+  const auto found = entries_.find(id.key);
+  return found != entries_.end() && found->second.file.hash == id.content ? &found->second : nullptr;
+}
+
+void file_service::on_message(replica_id from, gossip::engine::file_message body) {
+  const auto id =
+      file_id::decode(std::visit([](const auto& each) -> const bytes& { return each.of.id; }, body));
+  if (!id) throw decode_error("the id of a file has to have 64 bytes");
+  const std::lock_guard lock(mutex_);
+  if (auto* const asked = std::get_if<gossip::next_fragment>(&body)) {
+    if (requests_.size() < most_requests) requests_.emplace_back(from, std::move(*asked));
+    server_->post();
+    return;
+  }
+  auto& answer = std::get<gossip::fragment>(body);
+  if (entry* const known = find(*id); known != nullptr && known->here) {
+    if (answer.total == known->file.size && known->holders.insert(from).second) ++progress_;
+  } else if (answers_.size() < most_answers) {
+    answers_.emplace_back(from, std::move(answer));
+    worker_->post();
+  }
+}
+
+void file_service::serve() {
+  for (;;) {
+    std::unique_lock lock(mutex_);
+    if (requests_.empty() || outgoing_.size() >= most_outgoing) return;
+    auto [to, asked] = std::move(requests_.front());
+    requests_.pop_front();
+    lock.unlock();
+    gossip::fragment answer{.of = asked.of, .offset = asked.offset, .answers = asked.time};
+    try {
+      if (const auto file = open_file::existing(folder_.path(*file_id::decode(asked.of.id)))) {
+        const std::uint64_t total = file->size();
+        const std::size_t most =
+            std::min<std::size_t>(asked.size, gossip::download::largest_fragment(node_.options().wire));
+        answer.data.resize(
+            static_cast<std::size_t>(std::min<std::uint64_t>(most, total - std::min(total, asked.offset))));
+        answer.data.resize(file->read(asked.offset, answer.data).size());
+        answer.total = total;
+      }
+    } catch (const std::filesystem::filesystem_error& error) {
+      answer.data.clear();
+      node_.out().log().write("files", fmt::format("a peer does not get a file: {}", error.what()),
+                              steady_now());
+    }
+    progress_ += answer.data.size();
+    send(to, std::move(answer));
+  }
+}
+
+void file_service::open(const std::shared_ptr<detail::node_object<file_names>>& names) {
+  const name_hash of = hash_of_name(names->key().name);
+  // Under the lock of the object, so that a second caller returns only when the names are known.
+  names->read([&](const file_names&) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (!objects_.try_emplace(of, object{names}).second) return;
+    }
+    names->watch([of, self = weak_from_this()](const news<file_names>& told) {
+      if (const auto service = self.lock()) service->on_names(of, told);
+    });
+  });
+}
+
+void file_service::on_names(const name_hash& of, const news<file_names>& told) {
+  std::map<file_key, std::optional<file_info>> changed;
+  for (const auto& each : told.entries) changed.emplace(file_key{of, hash_of_name(each.key)}, each.value);
+  const std::lock_guard lock(mutex_);
+  for (auto each = entries_.lower_bound({of, {}});
+       told.again && each != entries_.end() && each->first.object == of; ++each)
+    changed.try_emplace(each->first);
+  for (const auto& [key, file] : changed) {
+    if (entry* const same = file ? find({key, file->hash}) : nullptr) {
+      same->file = *file;
+    } else if (entries_.erase(key) != 0) {
+      sweep_soon(of);
+    }
+    if (file) entries_.try_emplace(key, entry{*file});
+    if (!file) objects_.at(of).erased.insert(key.name), sweep_soon(of);
+    unchecked_.insert(key);
+  }
+  ++changes_;
+  changed_.notify_all();
+  worker_->post();
+}
+
+void file_service::sweep_soon(const name_hash& of) {
+  instant& at = objects_.at(of).sweep_at;
+  at = std::min(at, steady_now() + sweep_delay);
+}
+
+void file_service::on_arrived(const file_id& id) {
+  const std::lock_guard lock(mutex_);
+  if (entry* const known = find(id)) known->here = true;
+  if (objects_.at(id.key.object).replaced) sweep_soon(id.key.object);
+  ++changes_;
+  changed_.notify_all();
+}
+
+void file_service::note_put(const file_id& id) {
+  const std::lock_guard lock(mutex_);
+  if (entry* const known = find(id)) known->here = known->own = true;
+}
+
+void file_service::check(const file_key& key) {
+  const std::lock_guard lock(mutex_);
+  if (const auto known = entries_.find(key); known != entries_.end()) known->second.here = false;
+  unchecked_.insert(key);
+  worker_->post();
+}
+
+bool file_service::wait_for(const file_key& key, instant end, const std::function<bool()>& here) {
+  std::unique_lock lock(mutex_);
+  for (std::optional<content_hash> asked;;) {
+    const std::uint64_t before = changes_;
+    lock.unlock();
+    if (here()) return true;
+    lock.lock();
+    if (const auto known = entries_.find(key); known != entries_.end() && asked != known->second.file.hash) {
+      asked = known->second.file.hash;
+      known->second.here = false;  // the folder may have been removed
+      unchecked_.insert(key);
+      hurried_[key] = std::max(end, steady_now() + sweep_delay);
+      worker_->post();
+    }
+    const auto news = [&] { return stopped_ || changes_ != before; };
+    if (!changed_.wait_until(lock, std::chrono::steady_clock::time_point(end), news) || stopped_)
+      return false;
+  }
+}
+
+void file_service::work() {
+  std::unique_lock lock(mutex_);
+  if (stopped_) return;
+  std::vector<std::pair<file_key, std::optional<file_info>>> wanted;
+  for (const file_key& key : std::exchange(unchecked_, {})) {
+    const auto known = entries_.find(key);
+    wanted.emplace_back(key, known == entries_.end() ? std::nullopt : std::optional(known->second.file));
+  }
+  const auto hurried = std::exchange(hurried_, {});
+  auto answers = std::exchange(answers_, {});
+  std::vector<name_hash> untidy;
+  for (const auto& [of, each] : objects_) {
+    if (each.sweep_at <= steady_now()) untidy.push_back(of);
+  }
+  lock.unlock();
+
+  for (const auto& [key, file] : wanted) fetcher_.want(key, file, steady_now());
+  for (const auto& [key, end] : hurried) fetcher_.hurry(key, end, steady_now());
+  for (std::size_t left = answers.size(); auto& [from, answer] : answers) {
+    fetcher_.take(from, std::move(answer), steady_now());
+    if (--left > 0) fetcher_.ask(steady_now());  // the peer need not wait for the rest
+  }
+  for (const name_hash& of : untidy) {
+    try {
+      sweep(of, steady_now());
+    } catch (const std::runtime_error& error) {
+      node_.out().log().write("files", fmt::format("erased files stay on the disk for now: {}", error.what()),
+                              steady_now());
+    }
+  }
+  fetcher_.tick(steady_now());
+
+  lock.lock();
+  instant due = fetcher_.next();
+  for (const auto& [of, each] : objects_) due = std::min(due, each.sweep_at);
+  const bool earlier = due < due_.exchange(due);
+  lock.unlock();
+  if (earlier) node_.mail().wake();
+}
+
+std::shared_ptr<void> file_service::keep_bytes(std::optional<file_key> of) {
+  const std::lock_guard lock(deleting_);
+  return {nullptr, [this, kept = kept_.insert(of)](void*) {
+            const std::lock_guard again(deleting_);
+            kept_.erase(kept);
+          }};
+}
+
+// Deletes the bytes that no name needs, and notices those that were removed from the folder.
+void file_service::sweep(const name_hash& of, instant now) {
+  using state = file_folder::state;
+  std::unique_lock lock(mutex_);
+  object& swept = objects_.at(of);
+  swept.sweep_at = now + sweep_retry;
+  lock.unlock();
+  bool complete = false, caught_up = false;
+  node_.run([&](gossip::engine& engine) {
+    const gossip::object_table::entry* const known = engine.objects().find(swept.names->key());
+    complete = known != nullptr && known->complete();
+    caught_up = engine.caught_up();
+  });
+  const std::vector<file_folder::stored> listed = folder_.list(of);
+  std::set<file_id> whole;
+  for (const auto& [id, is] : listed) {
+    if (is == state::whole) whole.insert(id);
+  }
+
+  // A replaced file stays until its successor is here. A file without any name may be one whose name this
+  // node has lost with a damaged database, and is going to get back from a peer.
+  const auto is_garbage = [&](const file_folder::stored& each) {
+    if (each.is == state::temporary) return true;  // unless a put keeps it
+    const auto known = entries_.find(each.id.key);
+    if (known == entries_.end()) return complete && (caught_up || swept.erased.contains(each.id.key.name));
+    const file_id current{each.id.key, known->second.file.hash};
+    if (each.id == current) return each.is != state::whole && whole.contains(current);
+    return each.is == state::partial || whole.contains(current);
+  };
+  std::vector<file_folder::stored> garbage;
+  lock.lock();
+  std::ranges::copy_if(listed, std::back_inserter(garbage), is_garbage);
+  const auto erased = swept.erased;
+  swept.replaced = std::ranges::any_of(listed, [&](const auto& each) {
+    return each.is != state::partial && (each.is != state::whole || find(each.id) == nullptr) &&
+           !is_garbage(each);
+  });
+  for (auto each = entries_.lower_bound({of, {}}); each != entries_.end() && each->first.object == of;
+       ++each) {
+    if (!whole.contains({each->first, each->second.file.hash}) && std::exchange(each->second.here, false))
+      unchecked_.insert(each->first);
+  }
+  if (!unchecked_.empty()) worker_->post();
+  lock.unlock();
+
+  if (!garbage.empty()) node_.save();  // after a crash, the names must not be older than the bytes
+  bool finished = complete;
+  for (const file_folder::stored& each : garbage) {
+    const std::lock_guard deleting(deleting_);
+    lock.lock();
+    const bool still = !stopped_ && is_garbage(each);
+    lock.unlock();
+    const bool kept = kept_.contains(std::nullopt) || kept_.contains(each.id.key);
+    finished = finished && !kept;
+    if (still && !kept) std::filesystem::remove(folder_.path(each.id, each.is));
+  }
+  lock.lock();
+  if (!finished) return;
+  for (const name_hash& name : erased) swept.erased.erase(name);
+  if (swept.sweep_at == now + sweep_retry) swept.sweep_at = now + sweep_interval;
+}
+
+std::vector<file_id> file_service::own(bool all_here) {
+  const std::lock_guard lock(mutex_);
+  std::vector<file_id> found;
+  for (const auto& [key, each] : entries_) {
+    if (each.file.size != 0 && each.here && (all_here || each.own)) found.push_back({key, each.file.hash});
+  }
+  return found;
+}
+
+std::size_t file_service::copies(std::vector<file_id>& of, const std::vector<replica_id>& peers,
+                                 std::size_t enough) {
+  const std::lock_guard lock(mutex_);
+  std::size_t fewest = std::numeric_limits<std::size_t>::max();
+  std::erase_if(of, [&](const file_id& id) {
+    const entry* const known = find(id);
+    if (known == nullptr) return true;
+    const auto holders = static_cast<std::size_t>(
+        std::ranges::count_if(peers, [&](replica_id each) { return known->holders.contains(each); }));
+    fewest = std::min(fewest, holders);
+    return holders >= enough;
+  });
+  const instant now = steady_now();
+  if (of.empty() || peers.empty() || stopped_ || now < next_probe_) return fewest;
+  next_probe_ = now + probe_pause;
+  // The files take turns, since some of them may be missing for long.
+  const std::size_t asked = std::min({of.size(), probes_at_once, most_probes / peers.size() + 1});
+  std::rotate(of.begin(), of.end() - static_cast<std::ptrdiff_t>(asked), of.end());
+  for (const file_id& id : std::span(of).first(asked)) {
+    for (const replica_id each : peers) {
+      if (!find(id)->holders.contains(each))
+        outgoing_.emplace_back(
+            each, gossip::next_fragment{.of = {gossip::large_item::sort::file, id.encoded()}, .time = 1});
+    }
+  }
+  node_.mail().wake();
+  return fewest;
+}
+
+}  // namespace hearsay::transport

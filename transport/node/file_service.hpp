@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <hearsay/crdt/lww_map.hpp>
+#include <hearsay/gossip/engine.hpp>
+#include <hearsay/node/detail/core.hpp>
+#include <hearsay/node/files.hpp>
+
+#include "transport/files/file_fetcher.hpp"
+#include "transport/files/file_folder.hpp"
+
+namespace hearsay::transport {
+
+class runner;
+
+/// The names of the files in one object.
+using file_names = lww_map<std::string, file_info>;
+
+/// The current members but this node, which may hold copies of its files.
+std::vector<replica_id> other_members(const gossip::engine& engine, bool with_leaves);
+
+/// Keeps the bytes in a node's folder equal to the names in its open objects, and sends bytes to peers.
+///
+/// The node's thread only passes messages, so a disk that hangs stops no gossip. One callback serves peers,
+/// and another one fetches and deletes.
+class file_service : public std::enable_shared_from_this<file_service> {
+ public:
+  using instant = gossip::instant;
+
+  file_service(runner& node, const std::string& data_dir);
+  /// Connects to the engine, before the node's thread starts.
+  void start(gossip::engine& engine);
+  /// Ends all waits.
+  void stop();
+
+  /// @name For the node's thread
+  /// @{
+  /// Sends the messages that wait, and starts work that is due.
+  void tick(gossip::engine& engine, instant now);
+  instant next() const { return due_; }
+  /// @}
+
+  /// @name For all threads
+  /// @{
+  const file_folder& folder() const { return folder_; }
+  /// Follows the names in an object from now on.
+  void open(const std::shared_ptr<detail::node_object<file_names>>& names);
+  /// No bytes are deleted while the result exists. Hold it from before bytes are written until a name has
+  /// them.
+  std::shared_ptr<void> keep_bytes(std::optional<file_key> of = {});
+  /// Notes that this process has put a file; see `copies`.
+  void note_put(const file_id& id);
+  /// Waits until `here()` returns true, and fetches the bytes of a name first. Returns its last result.
+  bool wait_for(const file_key& key, instant end, const std::function<bool()>& here);
+  /// Looks again whether the bytes of a name are here.
+  void check(const file_key& key);
+
+  /// The files that this process has put, or all whose bytes are here. O(files).
+  std::vector<file_id> own(bool all_here);
+  /// The smallest number of these peers that are known to have one of the files. Removes the files that
+  /// `enough` of them have, or that have lost their names. Asks the others, at most every 50 ms.
+  std::size_t copies(std::vector<file_id>& of, const std::vector<replica_id>& peers, std::size_t enough);
+  /// Rises when a peer gets bytes, or reports that it has a file.
+  std::uint64_t progress() const { return progress_; }
+  /// @}
+
+ private:
+  struct entry {
+    file_info file;
+    bool here = false;
+    bool own = false;
+    std::set<replica_id> holders{};  // the peers that have answered that they have it
+  };
+  struct object {
+    std::shared_ptr<detail::node_object<file_names>> names;
+    std::set<name_hash> erased{};  // since the last sweep
+    instant sweep_at{0};
+    bool replaced = true;  // whether some bytes wait for their successors
+  };
+  template <class Message>
+  using queue = std::deque<std::pair<replica_id, Message>>;
+
+  void on_message(replica_id from, gossip::engine::file_message body);
+  void on_names(const name_hash& of, const news<file_names>& told);
+  void on_arrived(const file_id& id);
+  void send(replica_id to, gossip::engine::file_message body);
+  void serve();
+  void work();
+  void sweep(const name_hash& of, instant now);
+  void sweep_soon(const name_hash& of);
+  entry* find(const file_id& id);
+
+  runner& node_;
+  const file_folder folder_;
+  file_fetcher fetcher_;  // belongs to `worker_`
+  std::shared_ptr<detail::callback> server_, worker_;
+  std::atomic<instant> due_ = instant::max();  // of `worker_`
+  std::atomic<std::uint64_t> progress_ = 0;
+
+  std::mutex deleting_;                          // guards `kept_`, and is held while bytes are deleted
+  std::multiset<std::optional<file_key>> kept_;  // see `keep_bytes`
+
+  std::mutex mutex_;  // guards everything below, and is never held during a call of the disk
+  std::condition_variable changed_;
+  std::uint64_t changes_ = 0;
+  bool stopped_ = false;
+  std::map<name_hash, object> objects_;
+  std::map<file_key, entry> entries_;
+  std::set<file_key> unchecked_;         // entries that the fetcher has to look at
+  std::map<file_key, instant> hurried_;  // likewise
+  queue<gossip::next_fragment> requests_;
+  queue<gossip::fragment> answers_;
+  queue<gossip::engine::file_message> outgoing_;
+  instant next_probe_{0};
+};
+
+}  // namespace hearsay::transport

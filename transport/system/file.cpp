@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/system/file.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <system_error>
+
+namespace hearsay::transport {
+namespace {
+
+[[noreturn]] void refuse_file(const char* action, const std::filesystem::path& path) {
+  throw std::filesystem::filesystem_error(action, path, std::error_code(errno, std::generic_category()));
+}
+
+}  // namespace
+
+std::optional<open_file> open_file::existing(const std::filesystem::path& path) {
+  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file >= 0) return open_file(path, file);
+  if (errno != ENOENT) refuse_file("cannot open", path);
+  return std::nullopt;
+}
+
+open_file open_file::for_appending(const std::filesystem::path& path) {
+  const int file = ::open(path.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
+  if (file < 0) refuse_file("cannot create", path);
+  return {path, file};
+}
+
+open_file::~open_file() {
+  if (file_ >= 0) ::close(file_);
+}
+
+std::uint64_t open_file::size() const {
+  struct stat found {};
+  if (::fstat(file_, &found) != 0) refuse_file("cannot read", path_);
+  return static_cast<std::uint64_t>(found.st_size);
+}
+
+std::span<std::byte> open_file::read(std::uint64_t offset, std::span<std::byte> to) const {
+  std::size_t filled = 0;
+  while (filled < to.size()) {
+    const ssize_t count =
+        ::pread(file_, to.data() + filled, to.size() - filled, static_cast<off_t>(offset + filled));
+    if (count == 0) break;
+    if (count < 0 && errno != EINTR) refuse_file("cannot read", path_);
+    filled += count < 0 ? 0 : static_cast<std::size_t>(count);
+  }
+  return to.first(filled);
+}
+
+void open_file::append(std::span<const std::byte> data) const {
+  while (!data.empty()) {
+    const ssize_t count = ::write(file_, data.data(), data.size());
+    if (count < 0 && errno != EINTR) refuse_file("cannot write", path_);
+    data = data.subspan(count < 0 ? 0 : static_cast<std::size_t>(count));
+  }
+}
+
+void open_file::begin_sync() const {
+#ifdef __linux__
+  // It first waits for what the last call started. `sync` reports any error.
+  ::sync_file_range(file_, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE);
+#endif
+}
+
+void open_file::sync() const {
+  if (::fsync(file_) != 0 && errno != EINVAL)
+    refuse_file("cannot save", path_);  // some folders have no fsync
+}
+
+void sync_names(const std::filesystem::path& folder) {
+  if (const auto names = open_file::existing(folder)) names->sync();
+}
+
+}  // namespace hearsay::transport

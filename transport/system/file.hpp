@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <span>
+#include <utility>
+
+namespace hearsay::transport {
+
+/// An open file. Every function throws `std::filesystem::filesystem_error` if the system refuses.
+class open_file {
+ public:
+  /// Opens a file for reading. Nothing if it does not exist.
+  static std::optional<open_file> existing(const std::filesystem::path& path);
+  /// Opens a file for reading and appending, and creates it if there is none.
+  static open_file for_appending(const std::filesystem::path& path);
+
+  open_file(open_file&& other) noexcept
+      : path_(std::move(other.path_)), file_(std::exchange(other.file_, -1)) {}
+  open_file& operator=(open_file&&) = delete;
+  ~open_file();
+
+  const std::filesystem::path& path() const { return path_; }
+  std::uint64_t size() const;
+  /// Fills a buffer, or reads up to the end. Returns the part that was filled.
+  std::span<std::byte> read(std::uint64_t offset, std::span<std::byte> to) const;
+  void append(std::span<const std::byte> data) const;
+  /// Lets the system begin to write what was appended, once it has written the bytes of the last call.
+  /// So `sync`, also that of another file on this disk, has little to wait for.
+  void begin_sync() const;
+  /// Waits until the bytes are on the disk.
+  void sync() const;
+
+ private:
+  open_file(std::filesystem::path path, int file) : path_(std::move(path)), file_(file) {}
+
+  std::filesystem::path path_;
+  int file_;
+};
+
+/// Waits until the names in a folder are on the disk.
+void sync_names(const std::filesystem::path& folder);
+
+}  // namespace hearsay::transport
