@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
@@ -15,18 +16,21 @@
 #include <mutex>
 #include <optional>
 #include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <thread>
 #include <utility>
 #include <vector>
 
 #include "channel.hpp"
+#include "client.hpp"
 #include "common/cluster_keys.hpp"
 #include "common/end_signals.hpp"
 #include "data.hpp"
 #include "file_transfer.hpp"
 #include "metrics.hpp"
 #include "output.hpp"
+#include "shared_files.hpp"
 
 namespace program {
 namespace {
@@ -38,7 +42,11 @@ constexpr std::chrono::seconds majority_timeout{8};
 class agent {
  public:
   explicit agent(agent_options options)
-      : options_(std::move(options)), listener_(options_.ipc), data_(node_), node_(with_events()) {
+      : options_(std::move(options)),
+        listener_(options_.ipc),
+        data_(node_),
+        files_(node_, !options_.settings.node.data_dir.empty()),
+        node_(with_events()) {
     tags_ = options_.settings.node.gossip.members->tags;
     keys_ = options_.settings.keep_keys(node_);
   }
@@ -46,11 +54,13 @@ class agent {
   agent& operator=(const agent&) = delete;
   ~agent() {
     stop_.notify();
+    stopping_.request_stop();
     workers_.clear();
   }
 
   bool run() {
     const int signalled = catch_end_signals();
+    open_files();
     if (options_.metrics)
       metrics_.emplace(
           *options_.metrics, [this] { return node_.stats(); }, [this] { return ready(); });
@@ -59,14 +69,15 @@ class agent {
     print_started({fmt::format("{}", node_.id()), shown, node_.endpoint(), "alive", 0, tags_}, options_.ipc,
                   options_.json);
     for (;;) {
-      std::array<pollfd, 3> found{pollfd{stop_.get(), POLLIN, 0}, pollfd{signalled, POLLIN, 0},
-                                  pollfd{listener_.get(), POLLIN, 0}};
+      std::array<pollfd, 4> found{pollfd{stop_.get(), POLLIN, 0}, pollfd{signalled, POLLIN, 0},
+                                  pollfd{listener_.get(), POLLIN, 0}, pollfd{new_object_.get(), POLLIN, 0}};
       if (poll(found.data(), found.size(), -1) <= 0) continue;
       if (found[0].revents != 0 || found[1].revents != 0) {
         stop_.notify();
         return leave();
       }
-      accept();
+      if (found[3].revents != 0) open_files();
+      if (found[2].revents != 0) accept();
     }
   }
 
@@ -80,6 +91,7 @@ class agent {
     hearsay::node_options node = options_.settings.node;
     node.on_event = [this](const hearsay::gossip::event& event) {
       if (event.kind == hearsay::gossip::event_kind::erased) data_.dropped(event.object);
+      if (event.kind == hearsay::gossip::event_kind::unopened_object) new_object_.notify();
     };
     return node;
   }
@@ -95,6 +107,15 @@ class agent {
                (waited >= seed_timeout && node_.stats().peers == 0);
     }
     return ready_;
+  }
+
+  void open_files() {
+    new_object_.clear();
+    try {
+      files_.open_all();
+    } catch (const std::exception& error) {  // too many objects are open; those go on
+      print_error(error.what(), exit_refused, options_.json);
+    }
   }
 
   void accept() {
@@ -171,6 +192,7 @@ class agent {
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
       if (wanted.command == operation::send_export) return send_export(client, answer);
       if (wanted.command == operation::take_import) return answer(take_import(client, wanted));
+      if (wanted.command >= operation::put_file) return serve_files(client, wanted, answer);
       if (wanted.command != operation::watch) return answer(with_copies(wanted, reply_to(wanted)));
       watch(client, wanted.name, answer);
       return false;
@@ -182,6 +204,24 @@ class agent {
     } catch (const std::exception& error) {
       return answer(refusal(error.what()));
     }
+  }
+
+  /// False in any case, since an error can leave a part of a file in the connection.
+  bool serve_files(const channel& client, const request& wanted, const std::function<bool(reply)>& answer) {
+    client.set_timeout({});  // the other end may be a slow pipe
+    const std::stop_callback ending(stopping_.get_token(), [&] { shutdown(client.get(), SHUT_RDWR); });
+    std::optional<reply> last;
+    try {
+      if (wanted.command == operation::put_file) last = files_.put(wanted, client, answer);
+      if (wanted.command == operation::get_file) last = files_.get(wanted, client, answer);
+      if (wanted.command == operation::erase_file) last = files_.erase(wanted);
+      if (wanted.command == operation::list_files) last = files_.list(wanted, client, answer);
+      if (last) last = with_copies(wanted, std::move(*last));
+    } catch (const std::exception& error) {
+      last = refusal(error.what());
+    }
+    if (last) answer(std::move(*last));
+    return false;
   }
 
   bool send_export(const channel& client, const std::function<bool(reply)>& answer) const {
@@ -235,6 +275,13 @@ class agent {
     }
   }
 
+  /// The bytes of a file can take long, so the client says how long it waits.
+  static std::chrono::milliseconds patience_for(const request& wanted) {
+    return wanted.command == operation::put_file
+               ? std::chrono::milliseconds(std::clamp<std::int64_t>(wanted.amount, 0, 86'400'000))
+               : majority_timeout;
+  }
+
   /// Waits until what was written is where `wanted` asks for it.
   reply with_copies(const request& wanted, reply made) const {
     if (wanted.wait == copies::none || made.result != result::done) return made;
@@ -245,7 +292,7 @@ class agent {
         made.result = result::late;
         made.text = fmt::format("the command is carried out, but {}", error.what());
       }
-    } else if (const auto found = node_.sync(hearsay::node::majority, majority_timeout); !found.enough) {
+    } else if (const auto found = node_.sync(hearsay::node::majority, patience_for(wanted)); !found.enough) {
       made.result = result::late;
       made.text = fmt::format("the command is carried out, but so far only {} members have it on their disks",
                               found.members);
@@ -319,6 +366,10 @@ class agent {
         if (!made.changed) made.result = result::missing;
         break;
       case operation::send_export:
+      case operation::put_file:
+      case operation::get_file:
+      case operation::erase_file:
+      case operation::list_files:
       case operation::take_import:  // `serve` does these
         break;
       case operation::get:
@@ -384,6 +435,8 @@ class agent {
   agent_options options_;
   listener listener_;
   data data_;  // before the node, whose events it takes
+  shared_files files_;
+  wakeup new_object_;  // readable when the node has heard of an object that is not open
   hearsay::node node_;
   std::mutex tagging_;
   std::map<std::string, std::string> tags_;
@@ -393,6 +446,7 @@ class agent {
   std::atomic<bool> ready_ = false, ending_ = false;
   std::unique_ptr<cluster_keys> keys_;
   wakeup stop_;  // readable once the agent ends
+  std::stop_source stopping_;
   std::optional<metrics_server> metrics_;
   std::list<worker> workers_;
 };

@@ -33,6 +33,7 @@
 #include "common/end_signals.hpp"
 #include "common/key_folder.hpp"
 #include "common/system.hpp"
+#include "file_commands.hpp"
 #include "output.hpp"
 #include "words.hpp"
 
@@ -61,7 +62,8 @@ std::pair<std::string, std::optional<std::string>> parse_tag(const std::string& 
 template <class T>
 std::optional<T> parse_number(const std::string& text) {
   T number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool plus = text.starts_with('+') && !text.starts_with("+-");  // which from_chars refuses
+  const auto [end, error] = std::from_chars(text.data() + (plus ? 1 : 0), text.data() + text.size(), number);
   if (error != std::errc{} || end != text.data() + text.size()) return {};
   return number;
 }
@@ -97,6 +99,16 @@ CLI::App& add_command(CLI::App& app, arguments& given, const char* name, operati
   return command;
 }
 
+void add_wait(CLI::App& command, program::request& wanted) {
+  const auto set_wait = [&wanted](const std::string& text) {
+    wanted.wait = text == "disk" ? program::copies::disk : program::copies::majority;
+  };
+  command
+      .add_option_function<std::string>("--wait", set_wait,
+                                        "Return when this is on a disk, or on those of a majority")
+      ->check(CLI::IsMember({"disk", "majority"}));
+}
+
 void add_keys(CLI::App& app, arguments& given) {
   auto& keys = *app.add_subcommand("keys", "Let only trusted machines into the cluster");
   keys.require_subcommand(1);
@@ -118,6 +130,27 @@ void add_keys(CLI::App& app, arguments& given) {
       .add_option("NAME", given.wanted.name, "Its name or key")
       ->required();
   add_command(keys, given, "rotate", operation::rotate, "Give this machine a new key");
+}
+
+void add_files(CLI::App& app, arguments& given) {
+  auto& wanted = given.wanted;
+  auto& files = *app.add_subcommand("files", "Share files of any size; the agent needs --data-dir");
+  files.require_subcommand(1);
+  auto& put = add_command(files, given, "put", operation::put_file, "Store a file under a name");
+  auto& get =
+      add_command(files, given, "get", operation::get_file, "Wait until a file has arrived, and copy it");
+  auto& erase = add_command(files, given, "erase", operation::erase_file, "Erase a file on every node");
+  auto& list = add_command(files, given, "list", operation::list_files,
+                           "List files, and how much of each has arrived");
+  const auto set_key = [&wanted](const std::string& key) { wanted.key = key; };
+  for (CLI::App* const command : {&put, &get, &erase, &list})
+    command->add_option("FILES", wanted.name, "Name of the object that has the files")->required();
+  for (CLI::App* const command : {&put, &get, &erase})
+    command->add_option_function<std::string>("NAME", set_key, "Name of the file in that object")->required();
+  list.add_option_function<std::string>("PREFIX", set_key, "List only the names that begin with this");
+  put.add_option("PATH", wanted.value, "File to read, or - for standard input")->required();
+  get.add_option("PATH", wanted.value, "New file to write, or - for standard output")->required();
+  for (CLI::App* const command : {&put, &erase}) add_wait(*command, wanted);
 }
 
 void add_commands(CLI::App& app, arguments& given) {
@@ -161,15 +194,7 @@ void add_commands(CLI::App& app, arguments& given) {
     command->add_option_function<std::string>("KEY", set_key)->required();
   }
   put.add_option("VALUE", wanted.value)->required();
-  for (CLI::App* const command : {&incr, &add, &remove, &put, &erase}) {
-    const auto set_wait = [&wanted](const std::string& text) {
-      wanted.wait = text == "disk" ? program::copies::disk : program::copies::majority;
-    };
-    command
-        ->add_option_function<std::string>("--wait", set_wait,
-                                           "Return when this is on a disk, or on those of a majority")
-        ->check(CLI::IsMember({"disk", "majority"}));
-  }
+  for (CLI::App* const command : {&incr, &add, &remove, &put, &erase}) add_wait(*command, wanted);
   auto& get = add_command(app, given, "get", operation::get, "Print the counter, set and map of a name");
   get.add_option("NAME", wanted.name)->required();
   get.add_option_function<std::string>("KEY", set_key, "Print only the value of this key of the map");
@@ -278,13 +303,16 @@ int run_batch(program::client& client, arguments& given) {
     }
   };
   std::string text;
+  std::string_view rest;  // of `text`
   for (std::size_t line = 1; connected; ++line) {
-    if (client.full() || std::cin.rdbuf()->in_avail() <= 0) finish();
-    if (!std::getline(std::cin, text)) break;
+    if (client.full() || (rest.empty() && std::cin.rdbuf()->in_avail() <= 0)) finish();
+    const bool reads = rest.empty();
+    if (reads && !std::getline(std::cin, text)) break;
     std::exception_ptr error;
     try {
       if (line == 1) program::remove_mark(text);
-      std::vector<std::string> words = program::words_of(text);
+      if (reads) rest = text;
+      std::vector<std::string> words = program::words_of(program::take_line(rest));
       if (words.empty()) continue;
       std::ranges::reverse(words);  // as CLI11 wants them
       given.wanted = {};
@@ -330,6 +358,7 @@ int main(int argc, char** argv) {
       ->capture_default_str();
   add_agent(app, given);
   add_commands(app, given);
+  add_files(app, given);
   add_keys(app, given);
   add_command(app, given, "watch", operation::watch, "Print the objects of a name, and then every change")
       .add_option("NAME", given.wanted.name)
@@ -377,6 +406,8 @@ int main(int argc, char** argv) {
       return program::exit_done;
     }
     given.client.timeout = std::chrono::milliseconds(static_cast<int>(given.seconds * 1000));
+    if (given.wanted.command >= operation::put_file)
+      return program::run_file_command(given.client, given.wanted), program::exit_done;
     program::client client(given.client);
     if (given.mode == arguments::batch) return run_batch(client, given);
     send_command(client, given);

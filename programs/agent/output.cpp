@@ -91,6 +91,19 @@ void print_names(const std::vector<name_row>& names, bool json) {
   print(stdout, table(std::move(rows)));
 }
 
+void print_files(const std::vector<file_row>& files, bool json) {
+  if (json) {
+    auto all = json_value::array();
+    for (const auto& [name, size, received, hash] : files)
+      all.push_back({{"name", name}, {"size", size}, {"received", received}, {"hash", hash}});
+    return print(all);
+  }
+  std::vector<std::vector<std::string>> rows{{"NAME", "SIZE", "RECEIVED", "HASH"}};
+  for (const auto& [name, size, received, hash] : files)
+    rows.push_back({name, std::to_string(size), std::to_string(received), hash});
+  print(stdout, table(std::move(rows)));
+}
+
 void print_tags(const std::map<std::string, std::string>& tags, bool json) {
   if (json) return print(json_value(tags));
   for (const auto& [tag, value] : tags) print(stdout, fmt::format("{}={}\n", visible(tag), visible(value)));

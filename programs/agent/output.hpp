@@ -25,6 +25,7 @@ std::string table(std::vector<std::vector<std::string>> rows);
 void print_started(const member_row& self, const std::string& ipc, bool json);
 void print_members(const std::vector<member_row>& members, bool json);
 void print_names(const std::vector<name_row>& names, bool json);
+void print_files(const std::vector<file_row>& files, bool json);
 void print_tags(const std::map<std::string, std::string>& tags, bool json);
 void print_objects(const request& wanted, const objects& found, bool json);
 /// The result of a command that writes.

@@ -61,7 +61,11 @@ enum class operation : std::uint8_t {
   has,
   send_export,  ///< the reply has the size as `found.counter`, and the file follows in messages
   take_import,  ///< a file of `amount` bytes follows in messages
-  count         ///< `incr` of the counter under a key
+  count,        ///< `incr` of the counter under a key
+  put_file,     ///< after a first reply, the file follows in messages, of which the last one is empty
+  get_file,     ///< replies say how far the file is, until one is `changed`. The file follows like that.
+  erase_file,
+  list_files,  ///< a `file_row` follows in each message, until one is empty
 };
 /// What a command that writes waits for.
 enum class copies : std::uint8_t { none, disk, majority };
@@ -101,6 +105,12 @@ struct member_row {
   }
 };
 
+struct file_row {
+  std::string name;
+  std::uint64_t size = 0, received = 0;
+  std::string hash;
+};
+
 struct name_row {
   std::string name, type;
 
@@ -110,7 +120,8 @@ struct name_row {
   }
 };
 
-/// The contents of a name's counter, set, map and counters by key. An object that was never written to is absent.
+/// The contents of a name's counter, set, map and counters by key. An object that was never written to is
+/// absent.
 struct objects {
   std::optional<std::int64_t> counter;
   std::optional<std::vector<std::string>> set;  ///< ascending
@@ -164,7 +175,7 @@ Message decode_message(const hearsay::bytes& data, const hearsay::wire::limits& 
 
 template <>
 struct hearsay::wire::enum_range<program::operation> {
-  static constexpr auto first = program::operation::members, last = program::operation::count;
+  static constexpr auto first = program::operation::members, last = program::operation::list_files;
 };
 template <>
 struct hearsay::wire::enum_range<program::copies> {

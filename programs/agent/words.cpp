@@ -9,9 +9,29 @@
 #include <stdexcept>
 
 namespace program {
+namespace {
+
+constexpr const char* blanks = " \t\r\v\f";
+
+}  // namespace
+
+std::string take_line(std::string_view& text) {
+  std::size_t at = text.find_first_not_of(" \t\v\f");
+  const bool comment = at != std::string::npos && text[at] == '#';
+  for (; at < text.size() && text[at] != '\r'; ++at) {
+    const char quote = text[at];
+    const bool begins_word = at == 0 || std::strchr(blanks, text[at - 1]) != nullptr;
+    if (comment || !begins_word || (quote != '"' && quote != '\'')) continue;
+    std::size_t end = at + 1;
+    while (end < text.size() && text[end] != quote) end += quote == '"' && text[end] == '\\' ? 2 : 1;
+    if (end < text.size()) at = end;
+  }
+  std::string line(text.substr(0, at));
+  text.remove_prefix(std::min(line.size() + 1, text.size()));
+  return line;
+}
 
 std::vector<std::string> words_of(const std::string& line) {
-  constexpr const char* blanks = " \t\r\v\f";
   std::vector<std::string> words;
   for (std::size_t at = 0; (at = line.find_first_not_of(blanks, at)) != std::string::npos;) {
     const char first = line[at];

@@ -2,9 +2,14 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace program {
+
+/// Removes the first line from text without line feeds. A carriage return ends a line, except within a quoted
+/// word.
+std::string take_line(std::string_view& text);
 
 /// Splits a line of `hearsay batch` into words. Blanks separate them. A word in quotation marks or
 /// apostrophes can contain blanks. In quotation marks, `\"` and `\\` stand for the second character, and

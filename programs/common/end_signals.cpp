@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cerrno>
 #include <csignal>
+#include <utility>
 
 #include "common/system.hpp"
 
@@ -14,6 +15,7 @@ namespace program {
 namespace {
 
 std::atomic<const wakeup*> caught = nullptr;  // lasts as long as the process
+std::atomic<const char*> temporary = nullptr;
 
 void on_end_signal(int which) {
   if (const wakeup* const waiting = caught) {
@@ -22,6 +24,7 @@ void on_end_signal(int which) {
     errno = before;
     return;
   }
+  if (const char* const path = temporary) unlink(path);
   std::signal(which, SIG_DFL);
   std::raise(which);
   _exit(128 + which);  // as a shell reports a signal; only process 1 gets here
@@ -42,6 +45,13 @@ void end_on_signals() {
     // A shell keeps SIGINT from the commands that it runs in the background.
     if (sigaction(which, nullptr, &before) == 0 && before.sa_handler != SIG_IGN) handle(which);
   }
+}
+
+temporary_name::temporary_name(std::string path) : path_(std::move(path)) { temporary = path_.c_str(); }
+
+temporary_name::~temporary_name() {
+  unlink(path_.c_str());
+  temporary = nullptr;
 }
 
 int catch_end_signals() {

@@ -80,7 +80,8 @@ std::string key_folder::secret() const {
 std::string key_folder::name() const {
   std::string name;
   std::getline(std::ifstream(path_ / "name"), name);
-  return name;
+  if (name.starts_with("\xef\xbb\xbf")) name.erase(0, 3);  // as some editors save it
+  return name.substr(0, name.find('\r'));
 }
 
 bool key_folder::used() const { return std::filesystem::exists(path_ / "cluster"); }

@@ -30,10 +30,10 @@ key_bytes from_text(std::string_view text, std::string_view what) {
   const auto decoded = transport::from_base64(text);
   key_bytes key{};
   if (!decoded || decoded->size() != key.size()) {
-    throw std::invalid_argument(
-        fmt::format("this is not a {} key: it has {} characters, and should have {} of "
-                    "A-Z, a-z, 0-9, - and _",
-                    what, text.size(), text_size));
+    const std::string fault = text.size() == text_size ? "it has a wrong character"
+                                                       : fmt::format("it has {} characters", text.size());
+    throw std::invalid_argument(fmt::format(
+        "this is not a {} key: {}, and should have {} of A-Z, a-z, 0-9, - and _", what, fault, text_size));
   }
   std::ranges::copy(*decoded, key.begin());
   return key;
@@ -103,7 +103,13 @@ class private_file {
   private_file& operator=(const private_file&) = delete;
   ~private_file() { sodium_memzero(text_.data(), text_.size()); }
 
-  std::string_view text() const { return {text_.data(), size_}; }
+  /// Without the byte order mark that some editors add.
+  std::string_view text() const {
+    const std::string_view all(text_.data(), size_);
+    if (all.starts_with("\xff\xfe") || all.starts_with("\xfe\xff"))
+      throw std::invalid_argument("this file is in UTF-16: save it as UTF-8");
+    return all.substr(all.starts_with("\xef\xbb\xbf") ? 3 : 0);
+  }
 
  private:
   std::array<char, 1024> text_{};

@@ -667,6 +667,61 @@ TEST_CASE("counters by key") {
   CHECK(one({"get", "stock", "apples"}).code == 1);
 }
 
+TEST_CASE("agents share files, also with one that no command has asked") {
+  const testing::folder home;
+  const std::string content = std::string(700'000, 'x') + std::string(1, '\0') + "end",
+                    photo = home.file("photo", content);
+  agent a(home.path("a"), {"--name", "alpha", "--data-dir", home.path("alpha")});
+  agent b(home.path("b"), {"--name", "beta", "--data-dir", home.path("beta"), "--seed", a.endpoint()});
+  REQUIRE(in_time(60s, [&] { return a.ask({"members"}).size() == 2; }));
+  CHECK(a({"files", "put", "photos", "cat", home.path("missing")}).code == 1);
+  CHECK(a({"files", "put", "photos", "cat", home.path("")}).code == 1);
+  CHECK(a({"files", "get", "photos", "cat", home.path("copy")}).code == 1);
+  const auto stored = a({"--timeout", "60", "files", "put", "photos", "cat", photo, "--wait", "majority"});
+  REQUIRE((stored.code == 0 && stored.text.empty()));  // no progress bar without a terminal
+  a.process().send_signal(SIGKILL);
+
+  CHECK(b.ask({"files", "list", "photos"}).at(0).at("received") == content.size());
+  CHECK(b.ask({"files", "list", "photos", "dog"}).empty());
+  CHECK((b({"files", "get", "photos", "cat", "-"}).text == content));
+  CHECK(b({"files", "get", "photos", "cat", home.path("copy")}).code == 0);
+  CHECK(std::filesystem::file_size(home.path("copy")) == content.size());
+  CHECK(b({"files", "get", "photos", "cat", home.path("copy")}).code == 1);
+
+  // A get that a signal ends leaves no partial file.
+  std::filesystem::create_directory(home.path("out"));
+  b.process().send_signal(SIGSTOP);
+  testing::program waiting(
+      {PROGRAM, "--ipc", b.ipc(), "--timeout", "60", "files", "get", "photos", "cat", home.path("out/cat")});
+  CHECK(in_time(60s, [&] { return !std::filesystem::is_empty(home.path("out")); }));
+  waiting.send_signal(SIGTERM);
+  CHECK(waiting.wait() == 1000 + SIGTERM);
+  CHECK(std::filesystem::is_empty(home.path("out")));
+  b.process().send_signal(SIGCONT);
+
+  CHECK(b({"files", "erase", "photos", "cat"}).code == 0);
+  CHECK(b({"files", "erase", "photos", "cat"}).code == 1);
+  CHECK(agent(home.path("c"))({"files", "put", "photos", "cat", photo}).text.find("--data-dir") !=
+        std::string::npos);
+}
+
+TEST_CASE("commands and keys are read as editors save them") {
+  const testing::folder home;
+  const agent one(home.path("a"));
+  const std::string file =
+      home.file("commands", "# it's day one\rincr n +5\rput m k 'a\rb'\r\rincr n +-1\r\nget m k --raw\r");
+  testing::program batch({"/bin/sh", "-c", "\"$0\" --ipc \"$1\" batch <\"$2\"", PROGRAM, one.ipc(), file});
+  CHECK(batch.wait() == 2);
+  CHECK(batch.text() == "5\nhearsay: line 5: '+-1' is not a whole number of 64 bits\na\rb\n");
+
+  REQUIRE(run(home.path("b"), {"--keys", home.path("keys"), "keys", "init"}).code == 0);
+  std::string key;
+  std::ifstream(home.path("keys/cluster.key")) >> key;
+  std::ofstream(home.path("keys/cluster.key")) << "\xef\xbb\xbf" << key << "\r\n";
+  const agent closed(home.path("b"), {"--keys", home.path("keys"), "--listen", "tcp://127.0.0.1:*"});
+  CHECK(closed({"keys", "invite"}).code == 0);
+}
+
 TEST_CASE("an agent that does not answer is exit code 4") {
   const testing::folder home;
   agent one(home.path("a"));
