@@ -3,12 +3,12 @@
 // A rate limiter for several processes, without a server. Start it in three terminals:
 //
 //     rate_limiter 7400 7401 7402
-//     rate_limiter 7401 7400
-//     rate_limiter 7402 7400
+//     rate_limiter 7401 7400 7402
+//     rate_limiter 7402 7400 7401
 //
-// The first number is the port to listen on, the others are ports of peers. All processes together may serve
-// 2,000 requests of a user in each window of 2 seconds. Each one gets 1,000 a second, and prints how many it
-// has allowed. A last argument such as `--windows 3` ends the program after so many windows.
+// The first number is the port to listen on, the others are the ports of all peers. All processes together
+// may serve 2,000 requests of a user in each window of 2 seconds. Each one gets 1,000 a second, and prints
+// how many it has allowed. A last argument such as `--windows 3` ends the program after so many windows.
 #include <fmt/format.h>
 
 #include <chrono>
@@ -58,6 +58,7 @@ int main(int argc, char** argv) {
   try {
     const arguments given = parse({argv + 1, argv + argc});
     hearsay::node node({.listen = given.endpoints.front(), .seeds = given.endpoints});
+    node.catch_up(100ms);  // with what an earlier process at this port has allowed
     limiter limits(node, given.endpoints.size(), 2'000, window);
     std::uint64_t current = 0, windows = 0, allowed = 0, asked = 0;
     steady_clock::duration spent{0};

@@ -11,7 +11,8 @@
 //     curl -X POST -c cookies 'http://127.0.0.1:8080/login?user=ada'
 //     curl -b cookies http://127.0.0.1:8081/
 //
-// A session ends 30 minutes after the last request. `--idle SECONDS` changes that.
+// A session ends 30 minutes after the last request, and after a day in any case. `--idle SECONDS` changes the
+// first of these times.
 #include <fmt/format.h>
 #include <httplib.h>
 
@@ -25,11 +26,10 @@
 #include <string>
 #include <vector>
 
-#include <hearsay/crdt/lww_field.hpp>
-#include <hearsay/crdt/or_map.hpp>
 #include <hearsay/node.hpp>
 
 #include "common/http_loop.hpp"
+#include "session.hpp"
 
 namespace {
 
@@ -45,38 +45,36 @@ class session_store {
   std::string begin(const std::string& user) {
     std::random_device random;
     const std::string id = fmt::format("{:08x}{:08x}{:08x}{:08x}", random(), random(), random(), random());
-    write(id, user);
+    sessions_.update([&](sessions& all, hearsay::replica& me) {
+      all.update(me, id, [&](auto& one) {
+        one.update(me, &session::user, [&](auto& name) { name.set(me, user, me.time().after(24h)); });
+        extend(one, me);
+      });
+    });
     return id;
   }
-  /// The user of a session. Extends it by writing it again, but only once in a while.
+  /// The user of a session. Extends it, but only once in a while.
   std::optional<std::string> user(const std::string& id) {
-    bool late = false;
-    auto found = sessions_.read([&](const sessions& all) -> std::optional<std::string> {
+    return sessions_.update([&](sessions& all, hearsay::replica& me) -> std::optional<std::string> {
       const auto* const one = all.get(id);
-      if (one == nullptr || one->get() == nullptr) return std::nullopt;
-      if (one->until().passed(hearsay::system_milliseconds()))
-        return std::nullopt;  // the node removes it soon
-      late = one->until().passed(hearsay::system_milliseconds() +
-                                 static_cast<std::uint64_t>(idle_.count()) * 9 / 10);
-      return *one->get();
+      if (one == nullptr) return std::nullopt;
+      const hearsay::deadline idle_end = one->get(&session::active).until();
+      const std::uint64_t now = me.time().wall();
+      if (std::min(idle_end, one->get(&session::user).until()).passed(now))
+        return std::nullopt;  // it goes soon
+      std::string name = *one->get(&session::user).get();
+      if (idle_end < me.time().after(idle_ * 9 / 10))
+        all.update(me, id, [&](auto& late) { extend(late, me); });
+      return name;
     });
-    if (found && late) write(id, *found);
-    return found;
   }
   void end(const std::string& id) {
     sessions_.update([&](sessions& all, hearsay::replica& me) { all.erase(me, id); });
   }
 
  private:
-  using sessions = hearsay::or_map<std::string, hearsay::lww_field<std::string>>;
-
-  void write(const std::string& id, const std::string& user) {
-    sessions_.update([&](sessions& all, hearsay::replica& me) {
-      all.update(me, id, [&](auto& session) {
-        const hearsay::deadline end = me.time().after(idle_);  // a slow clock must not shorten the session
-        session.set(me, user, session.empty() ? end : std::max(session.until(), end));
-      });
-    });
+  void extend(hearsay::record<session>& one, hearsay::replica& me) const {
+    one.update(me, &session::active, [&](auto& active) { active.set(me, true, me.time().after(idle_)); });
   }
 
   hearsay::shared<sessions> sessions_;

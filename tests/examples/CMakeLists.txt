@@ -6,13 +6,15 @@ endif()
 # test_<example>.cpp runs the program of that example, as the CTest test examples.<example>.
 set(examples 01_two_replicas 03_your_own_type 04_simulated_cluster)
 set(sources "")
+set(library hearsay::crdt)
 if(HEARSAY_WITH_NODE)
+  set(library hearsay::node)
   list(APPEND examples 02_shared_counter 05_shared_text 08_own_transport word_count cassandra_ring redis_slots
        rate_limiter)
   set(sources test_words.cpp ${PROJECT_SOURCE_DIR}/examples/word_count/words.cpp)
 endif()
 list(TRANSFORM examples REPLACE "(.+)" "test_\\1.cpp" OUTPUT_VARIABLE tests)
-hearsay_add_test(examples BY_SOURCE SOURCES ${tests} ${sources} LIBS hearsay::crdt TIMEOUT 900)
+hearsay_add_test(examples BY_SOURCE SOURCES ${tests} ${sources} LIBS ${library} TIMEOUT 900)
 add_dependencies(examples ${examples})
 
 if(TARGET sessions)

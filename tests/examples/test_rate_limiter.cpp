@@ -3,11 +3,13 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <numeric>
 #include <sstream>
 #include <string>
 #include <vector>
 
 #include "example.hpp"
+#include "examples/rate_limiter/limiter.hpp"
 #include "program.hpp"
 #include "tests/catch.hpp"
 #include "tests/process/process.hpp"
@@ -38,13 +40,29 @@ TEST_CASE("processes keep a common limit") {
   INFO(all);
   std::size_t complete = 0;
   for (const auto& [window, counts] : allowed) {
-    if (window == allowed.begin()->first || counts.size() != 3) continue;  // they did not know each other yet
-    const std::uint64_t sum = counts[0] + counts[1] + counts[2];
-    CHECK(sum >= 2'000);
-    CHECK(sum <= 6'000);  // each alone would allow so many; how close they come depends on the machine
-    complete += sum <= 2'200 ? 1 : 0;
+    const std::uint64_t sum = std::accumulate(counts.begin(), counts.end(), std::uint64_t{0});
+    CHECK(sum <= 2'000);
+    complete += sum >= 1'990 ? 1 : 0;
   }
   CHECK(complete >= 1);
+}
+
+TEST_CASE("requests at one process get nearly the whole limit, and no burst gets more") {
+  using namespace std::chrono_literals;
+  const bool everywhere = GENERATE(false, true);
+  std::deque<hearsay::node> nodes(1);
+  while (nodes.size() < 3) nodes.emplace_back(hearsay::node_options{.seeds = {nodes[0].endpoint()}});
+  std::deque<limiter> limiters;
+  for (hearsay::node& each : nodes) limiters.emplace_back(each, nodes.size(), 30, 24h * 365 * 100);
+  int allowed = 0;
+  const auto ask = [&] {
+    for (std::size_t i = 0; i < (everywhere ? 300 : 100); ++i)
+      allowed += limiters[everywhere ? i % 3 : 0].allow("ada") ? 1 : 0;
+    return allowed >= 28;
+  };
+  CHECK(nodes[0].wait_for(60s, ask));
+  ask();
+  CHECK(allowed <= 30);
 }
 
 TEST_CASE("a rate limiter needs a port") {

@@ -9,6 +9,7 @@
 #include <hearsay/node.hpp>
 
 #include "example.hpp"
+#include "examples/sessions/session.hpp"
 #include "program.hpp"
 #include "tests/catch.hpp"
 #include "tests/process/process.hpp"
@@ -26,8 +27,7 @@ TEST_CASE("web servers share the sessions of their users") {
   httplib::Client one("127.0.0.1", std::stoi(ports[0])), two("127.0.0.1", std::stoi(ports[1]));
   // A request would extend a session, so a third node watches it end.
   hearsay::node watcher({.seeds = {"tcp://127.0.0.1:" + ports[2], "tcp://127.0.0.1:" + ports[3]}});
-  const auto sessions =
-      watcher.open<hearsay::or_map<std::string, hearsay::lww_field<std::string>>>("sessions");
+  const auto sessions = watcher.open<::sessions>("sessions");
   const auto in_time = [](const auto& done) {  // each request waits for its answer
     for (const auto end = std::chrono::steady_clock::now() + 60s; std::chrono::steady_clock::now() < end;) {
       if (done()) return true;
@@ -53,12 +53,34 @@ TEST_CASE("web servers share the sessions of their users") {
   CHECK(two.Post("/logout", session, "", "text/plain"));
   CHECK(in_time([&] { return !here(one, session); }));
 
+  // The third node extends a session as a server does, and has not heard that the user has signed out.
+  const auto late = sign_in();
+  const std::string late_id = late.begin()->second.substr(std::string("session=").size());
+  REQUIRE(watcher.wait_for(60s, [&] {
+    if (!sessions.contains(late_id)) return false;
+    watcher.set_online(false);
+    return true;
+  }));
+  auto writable = sessions;
+  writable.update([&](auto& all, auto& me) {
+    if (!all.contains(late_id)) return;  // a very slow machine has let it end
+    all.update(me, late_id, [&](auto& extended) {
+      extended.update(me, &::session::active,
+                      [&](auto& active) { active.set(me, true, me.time().after(1h)); });
+    });
+  });
+  CHECK(one.Post("/logout", late, "", "text/plain"));
+  watcher.set_online(true);
+  CHECK(watcher.wait_for(60s, [&] { return !sessions.contains(late_id); }));
+  CHECK(!here(one, late));
+
   const auto forgotten = sign_in();
   CHECK(in_time([&] { return here(two, forgotten); }));
   const std::string id = forgotten.begin()->second.substr(std::string("session=").size());
   const auto ends = [&] {
     return sessions.read([&](const auto& all) {
-      return all.contains(id) ? all.get(id)->until() : hearsay::deadline::from_milliseconds(0);
+      return all.contains(id) ? all.get(id)->get(&::session::active).until()
+                              : hearsay::deadline::from_milliseconds(0);
     });
   };
   REQUIRE(watcher.wait_for(60s, [&] { return sessions.contains(id); }));
