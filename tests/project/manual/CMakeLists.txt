@@ -2,6 +2,7 @@
 if(HEARSAY_WITH_NODE)
   hearsay_test_page(docs/reference/types)
   hearsay_test_page(docs/guide/recipes)
+  hearsay_test_page(docs/guide/files)
 endif()
 if(NOT HEARSAY_TEST_ALL)
   return()
