@@ -77,7 +77,7 @@ if(HEARSAY_WITH_NODE)
   target_include_directories(bench_anti_entropy PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(bench_anti_entropy PRIVATE hearsay::node hearsay::sim)
 
-  foreach(name load members updates)
+  foreach(name load members updates through_a_node)
     add_executable(bench_${name} ${name}.cpp)
     hearsay_program(bench_${name})
     target_include_directories(bench_${name} PRIVATE ${PROJECT_SOURCE_DIR})

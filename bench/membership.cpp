@@ -4,7 +4,7 @@
 //
 // bench_membership [HOURS [PART [KILLS]]]
 //   HOURS  length of the run without deaths (24)
-//   PART   run only one part: 16, 128, 1000, join, starved or loss
+//   PART   run only one part: 16, 128, 1000, join, starved, survivors or loss
 //   KILLS  number of nodes killed in the cluster of 1000 (100)
 #include <fmt/format.h>
 
@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include <hearsay/crdt/g_counter.hpp>
 #include <hearsay/sim.hpp>
 
 namespace {
@@ -215,6 +216,24 @@ std::pair<std::size_t, std::size_t> starved(bool lifeguard, std::uint64_t seed) 
   return {died, rightly};
 }
 
+double time_to_survivors(std::uint64_t seed) {
+  constexpr std::size_t nodes = 200, survivors = 20;
+  group all(seed);
+  all.grow(nodes, 1s);
+  all.run_for(20s);
+  for (std::size_t i = survivors; i < nodes; ++i) all.crash(i);
+  const instant begin = all.now();
+  all[1].update(
+      all[1].open<hearsay::g_counter>("count"), [](auto& count, auto& me) { count.increment(me); }, begin);
+  std::size_t reached = 0;
+  all.run_until(begin + 1min, [&] {
+    const auto value = [](const auto& count) { return count.value(); };
+    while (reached < survivors && all[reached].open<hearsay::g_counter>("count")->read(value) == 1) ++reached;
+    return reached == survivors;
+  });
+  return seconds(all.now() - begin);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -243,6 +262,12 @@ int main(int argc, char** argv) {
     row("  the same without Lifeguard's parts", fmt::format("{}", without), ">= 50 times");
     row("  deaths of starved nodes, with / without Lifeguard",
         fmt::format("{} / {}", with_slow, without_slow), "");
+  }
+  if (part("survivors")) {
+    std::vector<double> times;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) times.push_back(time_to_survivors(seed));
+    row("180 of 200 die at once: an update is at all survivors, s (median, slowest)",
+        fmt::format("{:.2f}, {:.2f}", at(times, 0.5), at(times, 1)), "<= 1");
   }
   if (part("loss")) no_deaths(128, hours);
 }

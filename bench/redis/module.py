@@ -62,3 +62,11 @@ with servers() as (plain, shared, peer):
     print(f"memory with a million keys, times redis-server's: {memory(shared) / memory(plain):.1f}")
     for name, each in (("redis-server", plain), ("with the module", shared)):
         print(f"longest wait of a GET, {name}: {benchmark(each, '-c 1 -r 1000000 -n 200000 -t GET'):.1f} ms")
+
+with servers() as (plain, shared, peer):
+    empty = [memory(plain), memory(shared)]
+    for each in (plain, shared):
+        benchmark(each, "-P 16 -r 100000000 -n 200000 HSET user:__rand_int__ name ada role admin visits 1")
+    deliver(shared, peer)
+    ratio = (memory(shared) - empty[1]) / (memory(plain) - empty[0])
+    print(f"memory for 200,000 hashes of three fields, times redis-server's: {ratio:.1f}")
