@@ -19,7 +19,9 @@ std::size_t dot_index::seek(const std::vector<chunk>& chunks, std::uint64_t numb
 
 void dot_index::insert(replica_id by, interval dots, slot_number slot) {
   for (auto counter = dots.lo; counter - 1 != dots.hi; ++counter) {
-    auto& chunks = blocks_[{by, counter / block_size}];
+    const dot block{by, counter / block_size};
+    if (last_.at == nullptr || last_.at->first != block) last_.at = &*blocks_.try_emplace(block).first;
+    auto& chunks = last_.at->second;
     auto at = chunks.begin() + static_cast<std::ptrdiff_t>(seek(chunks, counter / 64));
     if (at == chunks.end() || at->number != counter / 64) at = chunks.insert(at, chunk{counter / 64});
     at->insert(static_cast<int>(counter % 64), slot);
@@ -39,6 +41,7 @@ void dot_index::erase(replica_id by, interval dots) noexcept {
       size_ -= static_cast<std::size_t>(std::popcount(gone));
       at = at->live == 0 ? chunks.erase(at) : std::next(at);
     }
+    if (chunks.empty()) last_.at = nullptr;
     block = chunks.empty() ? blocks_.erase(block) : std::next(block);
   }
 }
@@ -65,6 +68,8 @@ void dot_index::chunk::insert(int i, slot_number slot) {
   if (slots.size() == 64) {
     slots[static_cast<std::size_t>(i)] = slot;
   } else {
+    // A writer fills a chunk in ascending order. Growing in steps would take seven allocations.
+    if (i == 8 && live == 0xff) slots.reserve(64);
     slots.insert(slots.begin() + place(i), slot);
   }
   live |= std::uint64_t{1} << i;

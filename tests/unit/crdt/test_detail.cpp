@@ -209,8 +209,8 @@ void check_keys(Make make, std::uint64_t seeds = 20, std::uint64_t keys = 100, s
     CAPTURE(seed);
     choices choose(seed);
     slot_table<Entry> table;
-    key_index index;
-    const auto find = [](const key_index& in, const slot_table<Entry>& slots, const auto& key) {
+    key_index<false> index;
+    const auto find = [](const key_index<false>& in, const slot_table<Entry>& slots, const auto& key) {
       return in.find(fingerprint(key), [&](slot_number slot) { return slots[slot].key == key; });
     };
     std::map<decltype(Entry::key), slot_number> model;

@@ -243,4 +243,21 @@ TEST_CASE("damaged bytes are refused, or are the encoding of another map") {
   CHECK(refused != 0);
 }
 
+TEST_CASE("a small set in a map has no indexes, and gets them when it grows") {
+  auto alice = replica_with_id(1);
+  or_map<std::string, or_set<int>> sets;
+  const auto add = [&](int key, int element) {
+    sets.update(alice, std::to_string(key), [&](auto& one) { one.add(alice, element); });
+  };
+  for (int element = 0; element < 3; ++element) {
+    for (int key = 0; key < 1000; ++key) add(key, element);
+  }
+  CHECK(sets.metrics().bytes < 1000 * 400);
+  for (int element = 0; element < 20; ++element) {
+    add(7, element);
+    CHECK(sets.get("7")->size() == static_cast<std::size_t>(std::max(3, element + 1)));
+    CHECK(wire::decode<decltype(sets)>(wire::encode(sets)) == sets);
+  }
+}
+
 }  // namespace or_map_test

@@ -20,6 +20,9 @@ namespace hearsay::detail {
 ///
 /// A hash table moves everything when it grows. So that no insertion takes long, a large index consists of
 /// many tables, which grow one at a time.
+///
+/// `Hashed` is true if the fingerprints are keyed hashes already. Those of numbers have to be hashed here.
+template <bool Hashed>
 class key_index {
  public:
   key_index();
@@ -30,7 +33,7 @@ class key_index {
   /// The slot with this fingerprint for which `matches(slot)` is true, or no_slot. O(1).
   template <class Matches>
   slot_number find(std::uint64_t code, const Matches& matches) const {
-    const std::uint64_t hashed = keyed_hash(code);
+    const std::uint64_t hashed = hash_of(code);
     const refs& some = const_cast<key_index&>(*this).refs_of(hashed);
     const auto found = some.find(wanted<Matches>{code, hashed, matches});
     return found == some.end() ? no_slot : found->slot;
@@ -48,6 +51,8 @@ class key_index {
   static std::size_t heap(slot_number slots) noexcept;
 
  private:
+  static std::uint64_t hash_of(std::uint64_t code) { return Hashed ? code : keyed_hash(code); }
+
   struct ref {
     ref(std::uint64_t code, slot_number s) : halves(std::bit_cast<decltype(halves)>(code)), slot(s) {}
     std::uint64_t code() const noexcept { return std::bit_cast<std::uint64_t>(halves); }
@@ -64,7 +69,7 @@ class key_index {
   struct hash {
     using is_avalanching = void;
     using is_transparent = void;
-    std::size_t operator()(const ref& key) const { return static_cast<std::size_t>(keyed_hash(key.code())); }
+    std::size_t operator()(const ref& key) const { return static_cast<std::size_t>(hash_of(key.code())); }
     template <class Matches>
     std::size_t operator()(const wanted<Matches>& key) const {
       return static_cast<std::size_t>(key.hashed);
@@ -91,5 +96,7 @@ class key_index {
   refs few_;
   std::vector<refs> many_;  // instead, once there were too many for one table
 };
+extern template class key_index<false>;
+extern template class key_index<true>;
 
 }  // namespace hearsay::detail

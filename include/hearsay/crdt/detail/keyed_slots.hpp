@@ -18,7 +18,7 @@
 namespace hearsay::detail {
 
 /// A hash map whose entries keep their slots. A single entry is stored in place, in slot 0, so that a delta
-/// allocates no memory.
+/// allocates no memory. There is no index until more than `few_slots` are needed.
 ///
 /// An `Entry` is constructed from a key and other arguments, and has the key as its member `key`. Iterators
 /// visit the entries that are `live()` and return `shown()`.
@@ -87,7 +87,8 @@ class keyed_slots {
   bool empty() const noexcept { return !one_ && !many_; }
   /// Heap memory in bytes, without what the entries own.
   std::size_t heap() const noexcept {
-    return many_ ? sizeof *many_ + many_->slots.heap() + key_index::heap(many_->slots.end()) : 0;
+    if (!many_) return 0;
+    return sizeof *many_ + many_->slots.heap() + index::heap(many_->slots.end());
   }
 
   const_iterator begin() const { return {this, next_live(0)}; }
@@ -151,50 +152,72 @@ class keyed_slots {
     }
   }
 
+  /// The result of a search, with which `add` need not search again.
+  struct spot {
+    slot_number slot = no_slot;  ///< of the key, if it has an entry
+    std::uint64_t code = 0;      ///< its fingerprint, if there is an index
+  };
+  /// Searches for a key. O(1).
+  template <class Key>
+  spot locate(const Key& key) const {
+    if (!many_) return {one_ && detail::same(one_->key, key) ? 0 : no_slot};
+    if (!many_->keys) return {many_->search(key)};
+    const std::uint64_t code = fingerprint(key);
+    return {many_->find(key, code), code};
+  }
   /// The slot of a key, or no_slot. O(1).
   template <class Key>
   slot_number find(const Key& key) const {
-    if (many_) return many_->find(key, fingerprint(key));
-    return one_ && detail::same(one_->key, key) ? 0 : no_slot;
+    return locate(key).slot;
   }
 
-  /// Adds an entry, unless its key has one. Returns the slot of the key, and whether it was added. Strong
-  /// exception guarantee. O(1).
-  template <class K, class... Content>
-  std::pair<slot_number, bool> emplace(K&& key, Content&&... content) {
-    if (!many_) {
-      if (one_ && detail::same(one_->key, key)) return {0, false};
-      if (!one_) {
-        one_.emplace(key_type(std::forward<K>(key)), std::forward<Content>(content)...);
-        return {0, true};
-      }
-      grow();
+  /// Adds an entry for a key that `locate` has just not found. Strong exception guarantee. O(1).
+  template <class... Content>
+  slot_number add(spot missing, key_type&& key, Content&&... content) {
+    if (empty()) {
+      one_.emplace(std::move(key), std::forward<Content>(content)...);
+      return 0;
     }
+    if (!many_) grow();
     auto& [slots, keys, order] = *many_;
-    const auto code = fingerprint(key);
-    const slot_number found = many_->find(key, code);
-    if (found != no_slot) return {found, false};
-    const slot_number slot = slots.emplace(key_type(std::forward<K>(key)), std::forward<Content>(content)...);
+    if (!keys && slots.size() == few_slots) {
+      many_->make_index();
+      missing.code = fingerprint(key);
+    }
+    const slot_number slot = slots.emplace(std::move(key), std::forward<Content>(content)...);
     try {
-      keys.insert(code, slot);
+      if (keys) keys->insert(missing.code, slot);
     } catch (...) {
       slots.erase(slot);
       throw;
     }
     order.added(slots, slot);
-    return {slot, true};
+    return slot;
+  }
+  /// Adds an entry, unless its key has one. Returns the slot of the key, and whether it was added. Strong
+  /// exception guarantee. O(1).
+  template <class K, class... Content>
+  std::pair<slot_number, bool> emplace(K&& key, Content&&... content) {
+    const spot found = locate(key);
+    if (found.slot != no_slot) return {found.slot, false};
+    if constexpr (std::is_same_v<K, key_type>) {
+      return {add(found, std::forward<K>(key), std::forward<Content>(content)...), true};
+    } else {
+      return {add(found, key_type(std::forward<K>(key)), std::forward<Content>(content)...), true};
+    }
   }
 
   /// Makes room in the index for more keys, so that it grows only once.
   void reserve(std::size_t more) {
-    if (size() + more <= 1) return;
+    if (size() + more <= few_slots) return;
     if (!many_) grow();
-    many_->keys.reserve(size() + more);
+    if (!many_->keys) many_->make_index();
+    many_->keys->reserve(size() + more);
   }
 
   void erase(slot_number slot) noexcept {
     if (many_) {
-      many_->keys.erase(fingerprint(many_->slots[slot].key), slot);
+      if (many_->keys) many_->keys->erase(fingerprint(many_->slots[slot].key), slot);
       many_->order.erased(slot);
       many_->slots.erase(slot);
       if (many_->slots.size() == 0) many_.reset();
@@ -214,14 +237,28 @@ class keyed_slots {
   }
 
  private:
+  using index = key_index<!std::is_integral_v<key_type> && !std::is_enum_v<key_type>>;
   struct body {
     template <class Key>
     slot_number find(const Key& key, std::uint64_t code) const {
-      return keys.find(code, [&](slot_number slot) { return exact || detail::same(slots[slot].key, key); });
+      return keys->find(code, [&](slot_number slot) { return exact || detail::same(slots[slot].key, key); });
+    }
+    template <class Key>
+    slot_number search(const Key& key) const {
+      auto slot = slots.next_alive(0);
+      while (slot != no_slot && !detail::same(slots[slot].key, key)) slot = slots.next_alive(slot + 1);
+      return slot;
+    }
+    [[gnu::noinline]] void make_index() {
+      boxed<index> made;
+      made.make();
+      for (auto slot = slots.next_alive(0); slot != no_slot; slot = slots.next_alive(slot + 1))
+        made->insert(fingerprint(slots[slot].key), slot);
+      keys = std::move(made);
     }
 
     slot_table<Entry> slots;
-    key_index keys;
+    boxed<index> keys;
     key_order order;
   };
   // Whether different keys have different fingerprints.
@@ -237,11 +274,8 @@ class keyed_slots {
 
   void grow() {
     boxed<body> grown;
-    auto& [slots, keys, order] = grown.make();
-    if (one_) {
-      keys.insert(fingerprint(one_->key), 0);
-      slots.emplace(std::move(*one_));  // throws before it moves the entry, or not at all
-    }
+    grown.make();
+    if (one_) grown->slots.emplace(std::move(*one_));
     many_ = std::move(grown);
     one_.reset();
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -11,14 +12,27 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/crdt/detail/boxed.hpp>
+
 namespace hearsay::detail {
 
 /// Numbers a slot; `no_slot` is none.
 using slot_number = std::uint32_t;
 inline constexpr slot_number no_slot = std::numeric_limits<slot_number>::max();
 
+/// This many entries are searched one by one. A small set in a map would spend more memory on indexes than on
+/// its elements.
+inline constexpr slot_number few_slots = 4;
+
+/// What a slot_table keeps on the heap. It does not name the type of the values, so all tables share its
+/// code.
+struct slot_blocks {
+  std::vector<void*> blocks;         // of the slots after the first few
+  std::vector<std::uint64_t> alive;  // a bit for each slot after the first 64
+};
+
 /// Values in numbered slots. Nothing moves when the table grows, and the last erased slot is used again
-/// first.
+/// first. The first `few_slots` are stored in place.
 template <class T>
 class slot_table {
  public:
@@ -40,7 +54,8 @@ class slot_table {
 
   ~slot_table() {
     for (auto i = next_alive(0); i != no_slot; i = next_alive(i + 1)) std::destroy_at(&at(i).value);
-    for (void* each : blocks_) delete[] static_cast<storage*>(each);
+    for (std::size_t i = 0; rest_ && i < rest_->blocks.size(); i += blocks_together(i))
+      delete[] static_cast<storage*>(rest_->blocks[i]);
   }
 
   T& operator[](slot_number i) noexcept { return at(i).value; }
@@ -73,7 +88,7 @@ class slot_table {
   /// O(1).
   void erase(slot_number slot) noexcept {
     std::destroy_at(&at(slot).value);
-    alive_[slot / 64] &= ~bit(slot);
+    alive_word(slot / 64) &= ~bit(slot);
     --size_;
     at(slot).next_free = std::exchange(free_, slot);
   }
@@ -81,8 +96,8 @@ class slot_table {
   /// The first slot from `from` on that has a value, or no_slot.
   slot_number next_alive(slot_number from) const noexcept {
     auto left = ~std::uint64_t{0} << from % 64;
-    for (std::size_t word = from / 64; word < alive_.size(); ++word, left = ~std::uint64_t{0}) {
-      const auto found = alive_[word] & left;
+    for (std::size_t word = from / 64; word * 64 < used_; ++word, left = ~std::uint64_t{0}) {
+      const auto found = alive_word(word) & left;
       if (found != 0)
         return static_cast<slot_number>(word * 64) + static_cast<slot_number>(std::countr_zero(found));
     }
@@ -91,8 +106,9 @@ class slot_table {
 
   /// Heap memory in bytes.
   std::size_t heap() const noexcept {
-    return blocks_.size() * block * sizeof(storage) + blocks_.capacity() * sizeof(blocks_[0]) +
-           alive_.capacity() * sizeof(alive_[0]);
+    if (!rest_) return 0;
+    return sizeof *rest_ + rest_->blocks.size() * block * sizeof(storage) +
+           rest_->blocks.capacity() * sizeof(void*) + rest_->alive.capacity() * sizeof(std::uint64_t);
   }
 
  private:
@@ -102,34 +118,51 @@ class slot_table {
     slot_number next_free;
     T value;
   };
-  static constexpr slot_number block = 8;  // slots that are allocated together
+  static constexpr slot_number block = 8;  // slots
+  // How many blocks are allocated at once, from this one on: an eighth of the table at most. On all threads
+  // but the first, glibc makes a system call for each small allocation that needs a new page.
+  static constexpr std::size_t blocks_together(std::size_t first) noexcept {
+    return std::clamp<std::size_t>(std::bit_floor(first) / 8, 1, 128);
+  }
 
-  storage& at(slot_number i) noexcept { return static_cast<storage*>(blocks_[i / block])[i % block]; }
-  const storage& at(slot_number i) const noexcept {
-    return static_cast<storage*>(blocks_[i / block])[i % block];
+  storage& at(slot_number i) noexcept {
+    if (i < few_slots) return first_[i];
+    return static_cast<storage*>(rest_->blocks[(i - few_slots) / block])[(i - few_slots) % block];
+  }
+  const storage& at(slot_number i) const noexcept { return const_cast<slot_table&>(*this).at(i); }
+  std::uint64_t& alive_word(std::size_t i) noexcept { return i == 0 ? first_alive_ : rest_->alive[i - 1]; }
+  std::uint64_t alive_word(std::size_t i) const noexcept {
+    return const_cast<slot_table&>(*this).alive_word(i);
   }
   static constexpr std::uint64_t bit(slot_number i) noexcept { return std::uint64_t{1} << i % 64; }
-  bool alive(slot_number i) const noexcept { return (alive_[i / 64] & bit(i)) != 0; }
+  bool alive(slot_number i) const noexcept { return (alive_word(i / 64) & bit(i)) != 0; }
 
   void add_slot() {
     if (used_ == no_slot) throw std::length_error("hearsay: more than 2^32 - 1 items in one state");
-    if (used_ % 64 == 0) alive_.resize(used_ / 64 + 1);
-    if (used_ / block == blocks_.size()) blocks_.push_back(nullptr);
-    if (blocks_.back() == nullptr) blocks_.back() = new storage[block];
+    if (used_ % 64 == 0 && used_ != 0) rest_->alive.resize(used_ / 64);
+    if (used_ >= few_slots && (used_ - few_slots) / block == rest_.make().blocks.size()) add_blocks();
     ++used_;
+  }
+  [[gnu::noinline]] void add_blocks() {
+    std::vector<void*>& blocks = rest_->blocks;
+    const std::size_t count = blocks_together(blocks.size());
+    blocks.reserve(std::bit_ceil(blocks.size() + count));
+    auto* const made = new storage[count * block];
+    for (std::size_t i = 0; i < count; ++i) blocks.push_back(made + i * block);
   }
   template <class... Args>
   void make(slot_number i, Args&&... args) {
     ::new (&at(i).value) T(std::forward<Args>(args)...);
-    alive_[i / 64] |= bit(i);
+    alive_word(i / 64) |= bit(i);
     ++size_;
   }
 
-  std::vector<void*> blocks_;  // arrays of `storage`. Without their type, all tables share the vector's code.
-  std::vector<std::uint64_t> alive_;  // one bit a slot
-  std::size_t size_ = 0;
+  boxed<slot_blocks> rest_;
+  std::uint64_t first_alive_ = 0;  // a bit for each of the first 64 slots
+  slot_number size_ = 0;
   slot_number used_ = 0;
   slot_number free_ = no_slot;  // the erased slots: each holds the number of the next one
+  storage first_[few_slots];
 };
 
 }  // namespace hearsay::detail

@@ -43,6 +43,12 @@ template <class Fields, std::size_t... I>
 inline constexpr bool causal_fields<Fields, std::index_sequence<I...>> =
     (causal_type<field_type<I, Fields>> && ...);
 
+/// A store whose encoding goes on after its last leaf.
+template <class S, class Archive>
+concept ends_later = requires(typename S::loaded so_far, Archive& in, S& into) {
+  so_far.finish(in, into);
+};
+
 /// The stores of the fields of a record, as one store. All fields share a context. A field takes memory only
 /// while it is not empty.
 /// A map from field numbers to a variant would take more memory and a second index.
@@ -262,7 +268,7 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   };
   struct loaded {
     template <class Archive>
-    void finish(Archive& in, dot_fields& into) {
+    void finish(Archive& in, dot_fields& into) requires((ends_later<inner<I>, Archive> || ...)) {
       (finish_field(in, std::get<I>(fields), std::get<I>(into.all_)), ...);
     }
 

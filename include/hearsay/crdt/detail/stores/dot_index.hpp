@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <iterator>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include <hearsay/crdt/detail/slot_table.hpp>
@@ -101,6 +102,16 @@ class dot_index {
 
   std::map<dot, std::vector<chunk>> blocks_;  // by replica and counter / block_size
   std::uint64_t size_ = 0;
+  // The block of the last insertion, or null. Most insertions continue there.
+  struct last_block {
+    last_block() = default;
+    last_block(const last_block&) noexcept {}
+    last_block(last_block&& other) noexcept { other.at = nullptr; }
+    last_block& operator=(const last_block&) noexcept { return at = nullptr, *this; }
+    last_block& operator=(last_block&& other) noexcept { return at = other.at = nullptr, *this; }
+    ~last_block() = default;
+    std::pair<const dot, std::vector<chunk>>* at = nullptr;
+  } last_;
 };
 
 }  // namespace hearsay::detail

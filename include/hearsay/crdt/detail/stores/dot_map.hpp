@@ -5,6 +5,7 @@
 #include <cereal/cereal.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -24,6 +25,7 @@
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/detail/stores/dot_values.hpp>
+#include <hearsay/crdt/detail/stores/key_numbers.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 
@@ -41,9 +43,9 @@ struct unordered {
 ///
 /// `Order` can keep the keys in another order. It learns of every entry that changes or goes.
 ///
-/// An index finds the key of a dot. There is none while there is a single key, so that a delta allocates no
-/// memory. There is also none after a change without memory for the index; lookups are then slower until the
-/// next change.
+/// An index finds the key of a dot. There is none until there are more than `few_slots` keys, so that
+/// deltas and small sets take little memory. There is also none after a change without memory for the index;
+/// lookups are then slower until the next change.
 template <class Key, class Cell, class Order = unordered>
 class dot_map {
   static_assert(std::is_nothrow_move_constructible_v<Key>,
@@ -258,6 +260,7 @@ class dot_map {
       });
     };
     if (!dots_ && size() <= 1) return size() == 0 || in_cell(within, entries_.next(0));
+    if (!dots_ && size() <= few_slots) return for_each_of_few(by, within, in_cell);
     boxed<index> temporary;
     if (!dots_) temporary.make() = indexed();
     return (dots_ ? *dots_ : *temporary).for_each(by, within, in_cell);
@@ -319,7 +322,7 @@ class dot_map {
   leaf insert(replica_id by, interval run, const leaf& from) {
     typename store::leaf inner;
     const auto slot =
-        add(by, run, from.at->key, [&](store& cell) { inner = cell.insert(by, run, from.inner); });
+        add(by, run, reach(from.at->key), [&](store& cell) { inner = cell.insert(by, run, from.inner); });
     return {slot, &entries_[slot], inner};
   }
   void erase(replica_id by, interval run, const leaf& at) {
@@ -368,7 +371,7 @@ class dot_map {
       for (const auto& cell : cells) cell.finish(out);
     }
 
-    few<std::size_t> numbers{};  // by slot
+    key_numbers numbers{};
     few<typename store::saved> cells{};
   };
   struct loaded {
@@ -377,27 +380,25 @@ class dot_map {
       cell.finish(in, to);
     }
     {
-      for (auto& [key, cell] : cells) cell.finish(in, store_of(into.entries_[into.entries_.find(key)].cell));
+      for (slot_number slot = 0; auto& cell : cells) cell.finish(in, store_of(into.entries_[slot++].cell));
       into.dots_.reset();
       into.keep_index([](index&) {});
     }
 
-    few<std::pair<Key, typename store::loaded>> cells{};
+    few<typename store::loaded> cells{};  // by slot, since the map is new
   };
   template <class Archive>
   static void save_leaf(Archive& out, saved& so_far, interval run, const leaf& at) {
     if constexpr (bare) {
       out(at.at->key);
     } else {
-      if (so_far.numbers.size() <= at.slot) so_far.numbers.resize(at.slot + std::size_t{1});
-      auto& number = so_far.numbers[at.slot];
-      const bool first = number == 0;
+      const std::size_t number = so_far.numbers.of(at.slot);
+      const bool first = number > so_far.cells.size();
       out(with_fields{[&](auto& fields) {
-        fields(cereal::make_nvp("key_number", static_cast<std::uint64_t>(number)));
+        fields(cereal::make_nvp("key_number", static_cast<std::uint64_t>(first ? 0 : number)));
         if (first) {
           fields(cereal::make_nvp("key", at.at->key));
           so_far.cells.emplace_back();
-          number = so_far.cells.size();
         }
         store::save_leaf(fields, so_far.cells[number - 1], run, at.inner);
       }});
@@ -409,7 +410,7 @@ class dot_map {
       Key key{};
       in(key);
       run.hi = run.lo;
-      add(by, run, std::move(key), [&](store& cell) { cell.insert(dot{by, run.lo}, {}); });
+      add(by, run, reach(std::move(key)), [&](store& cell) { cell.insert(dot{by, run.lo}, {}); });
     } else {
       in(with_fields{[&](auto& fields) {
         std::uint64_t number = 0;
@@ -417,13 +418,14 @@ class dot_map {
         if (number == 0) {
           Key key{};
           fields(CEREAL_NVP(key));
-          if (find(key) != no_slot) throw decode_error("causal state: a key comes twice");
-          so_far.cells.emplace_back(std::move(key), typename store::loaded());
+          if (!reach(std::move(key)).second) throw decode_error("causal state: a key comes twice");
+          so_far.cells.emplace_back();
           number = so_far.cells.size();
         }
         if (number > so_far.cells.size()) throw decode_error("causal state: no such key so far");
-        auto& at = so_far.cells[static_cast<std::size_t>(number - 1)];
-        add(by, run, at.first, [&](store& cell) { run.hi = cell.load_leaf(fields, at.second, by, run); });
+        const auto slot = static_cast<slot_number>(number - 1);
+        add(by, run, {slot, false},
+            [&](store& cell) { run.hi = cell.load_leaf(fields, so_far.cells[slot], by, run); });
       }});
     }
     return run.hi;
@@ -435,11 +437,11 @@ class dot_map {
   /// @}
 
  private:
-  // Adds a run of dots under a key: `fill(store)` puts them into the cell, and may shorten the run. Strong
-  // exception guarantee.
-  template <class K, class Fill>
-  slot_number add(replica_id by, const interval& run, K&& key, Fill&& fill) {
-    const auto [slot, added] = reach(std::forward<K>(key));
+  // Adds a run of dots to the result of `reach`: `fill(store)` puts them into the cell, and may shorten the
+  // run. Strong exception guarantee.
+  template <class Fill>
+  slot_number add(replica_id by, const interval& run, std::pair<slot_number, bool> reached, Fill&& fill) {
+    const auto [slot, added] = reached;
     touch(slot, added);
     try {
       fill(store_of(entries_[slot].cell));
@@ -502,6 +504,28 @@ class dot_map {
     if (entries_.empty()) dots_.reset();
   }
 
+  // Does the work of the index: calls `f(interval, slot)` for intervals in which only this cell has dots.
+  template <class F>
+  bool for_each_of_few(replica_id by, interval within, const F& f) const {
+    std::array<std::pair<std::uint64_t, slot_number>, few_slots> next;  // the next dot of each cell
+    std::size_t left = 0;
+    const auto look = [&](slot_number slot, std::uint64_t from) {
+      store_of(entries_[slot].cell).for_each(by, {from, within.hi}, [&](interval run, const auto&) {
+        std::size_t at = left++;  // the smallest dot comes last
+        for (; at != 0 && next[at - 1].first < run.lo; --at) next[at] = next[at - 1];
+        next[at] = {run.lo, slot};
+        return false;
+      });
+    };
+    for (auto slot = entries_.next(0); slot != no_slot; slot = entries_.next(slot + 1)) look(slot, within.lo);
+    while (left != 0) {
+      const auto [from, slot] = next[--left];
+      const std::uint64_t last = left == 0 ? within.hi : next[left - 1].first - 1;
+      if (!f(interval{from, last}, slot)) return false;
+      if (left != 0) look(slot, last + 1);
+    }
+    return true;
+  }
   [[gnu::noinline]] index indexed() const {
     index made;
     for (auto slot = entries_.next(0); slot != no_slot; slot = entries_.next(slot + 1)) {
@@ -517,7 +541,7 @@ class dot_map {
     try {
       if (dots_) {
         update(*dots_);
-      } else if (size() > 1) {
+      } else if (size() > few_slots) {
         dots_.make() = indexed();
       }
     } catch (const std::bad_alloc&) {
