@@ -16,7 +16,7 @@ std::uint64_t causal_context::dots() const {
   return sum;
 }
 
-void causal_context::merge(const causal_context& other) {
+void causal_context::merge_many(const causal_context& other) {
   if (this == &other) return;
   if (other.replicas() > 1) {  // one by one, each new replica would cost O(n)
     entries all;

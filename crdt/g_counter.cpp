@@ -17,7 +17,8 @@ g_counter g_counter::increment(replica& by, detail::amount amount) {
   if (sums_.total() + more > detail::max_sum)
     throw std::overflow_error("g_counter: the value would exceed 2^64 - 1");
   delta.sums_.append(by.id(), sums_.add(by.id(), more));
-  return report(*this, std::move(delta));
+  detail::report_in_place(*this, delta);
+  return delta;
 }
 
 hearsay::metrics g_counter::metrics() const {

@@ -76,7 +76,8 @@ pn_counter pn_counter::add(replica& by, bool down, std::uint64_t amount) {
     throw std::overflow_error("pn_counter: the value or a sum would not fit into 64 bits");
   }
   (down ? delta.sums_.down : delta.sums_.up).append(by.id(), sums.add(by.id(), amount));
-  return report(*this, std::move(delta));
+  detail::report_in_place(*this, delta);
+  return delta;
 }
 
 }  // namespace hearsay

@@ -132,7 +132,7 @@ keyspace keyspace::apply(replica& me, const std::string& key, const change& what
     failure = inside::change(now, context_, news, write, most);
     delta.context_ = std::move(inside::context(news));
   });
-  delta = hearsay::report(*this, std::move(delta));
+  hearsay::detail::report_in_place(*this, delta);
   if (failure) std::rethrow_exception(failure);
   return delta;
 }

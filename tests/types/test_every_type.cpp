@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/gossip/detail/any_value.hpp>
+#include <hearsay/gossip/detail/slice.hpp>
 #include <hearsay/laws.hpp>
 #include <hearsay/laws/catch2.hpp>
 
@@ -140,6 +142,43 @@ TEMPLATE_LIST_TEST_CASE("every type: an update notices all changes, merges and a
     if (changes) there.merge(*changes);
     CHECK(there == here);
     CHECK(detail::journal::running() == false);
+  }
+}
+
+TEMPLATE_LIST_TEST_CASE("every type: the dots of deltas stand for their join", "[report]", listed) {
+  using T = typename TestType::type;
+  CHECK(gossip::sliceable<T> == detail::causal_type<T>);
+  if constexpr (gossip::sliceable<T>) {
+    auto alice = replica_with_id(98);
+    for (std::uint64_t seed = 0; seed < 200; ++seed) {
+      CAPTURE(seed);
+      auto choices = laws::source::random(seed);
+      choices.elements(10);
+      T state = random_states<T>(seed, 10).front(), deltas, parts;
+      for (auto left = choices.below(20); left != 0; --left)
+        deltas.merge(laws::mutate<T>::apply(state, alice, choices));
+      const gossip::slice<T> all{state, deltas.context()};
+      CHECK(wire::encode(all) == wire::encode(deltas));
+      for (const causal_context& each : all.parts(1 + choices.below(100)))
+        parts.merge(wire::decode<T>(wire::encode(gossip::slice<T>{state, each})));
+      CHECK(parts == deltas);
+    }
+  }
+}
+
+TEMPLATE_LIST_TEST_CASE("every type: a merge without a result still tells whether it has changed the state",
+                        "", listed) {
+  using T = typename TestType::type;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    CAPTURE(seed);
+    const std::vector<T> states = random_states<T>(seed);
+    T state = states.front();
+    for (T other : states) {
+      const T expected = joined(state, other);
+      const bool news = !(expected == state);
+      CHECK(gossip::merge_and_tell(state, other) == news);
+      CHECK(state == expected);
+    }
   }
 }
 

@@ -24,12 +24,17 @@ object_state::object_state(any_value* state, const any_value::traits& type)
 object_state::~object_state() = default;
 
 void object_state::gather() {
+  copy_noted();
   if (!has_recent()) return;
   if (!pending_.joined) pending_.joined = state_.blank();
   take_recent(*pending_.joined);
 }
 
-void object_state::gather_with_receipt() {
+void object_state::close_delta(std::size_t max_bytes, const wire::limits& limits) {
+  if (!noted_.empty() && !has_recent() && !pending_.joined) {
+    pending_.receipt.merge(receipts_.issue());
+    if (pending_.encode_slice(state_, noted_, max_bytes, limits)) noted_ = {};
+  }
   gather();
   if (pending_.joined) pending_.receipt.merge(receipts_.issue());
 }
@@ -51,6 +56,7 @@ void object_state::rename_foreign() {
 }
 
 bool object_state::update_itself(hearsay::detail::function_ref<void(any_value&)> make) {
+  copy_noted();
   const value_ptr delta = state_.blank();
   listeners_.observe(state_.address(), true, [&] {
     make(*delta);
@@ -64,6 +70,7 @@ bool object_state::update_itself(hearsay::detail::function_ref<void(any_value&)>
 
 object::merged object_state::merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget,
                                    const causal_context& receipt) {
+  copy_noted();  // now, because a reader may merge the parts, at the same time as a flush
   if (parts.empty() && !receipt.empty()) parts.emplace_back();
   for (auto& each : parts) arriving_.push_back({std::move(each), !receipt.empty()});
   if (!receipt.empty()) arriving_.back().receipt = receipt;
@@ -89,7 +96,14 @@ void object_state::merge_part(any_value& part, bool with_receipt) {
     erased_again_ ? erased_again_->merge(*tombstones) : void(erased_again_ = tombstones->copy());
   }
   ended_.on_delta(part);
-  change([&](any_value& changes) { state_.absorb(part, changes); });
+  if (!listeners_.empty()) return change([&](any_value& changes) { state_.absorb(part, changes); });
+  assert(noted_.empty() && "a flush would send what this part changes");
+  ++version_;  // in case of an exception
+  if (state_.merge_news(part)) {
+    outcome_.changed = true;
+  } else {
+    --version_;
+  }
 }
 
 void object_state::merge_arriving(std::size_t budget) {
@@ -116,6 +130,7 @@ void object_state::merge_arriving(std::size_t budget) {
 }
 
 void object_state::change(hearsay::detail::function_ref<void(any_value&)> make) {
+  copy_noted();
   const value_ptr changes = state_.blank();
   const std::uint64_t before = version_++;
   listeners_.observe(state_.address(), false, [&] {
@@ -140,7 +155,7 @@ bool object_state::knows(const object::decoded& delta) const {
 }
 
 bool object_state::empty() const { return state_.is_bottom(); }
-bool object_state::has_pending() const { return has_recent() || !pending_.empty(); }
+bool object_state::has_pending() const { return has_recent() || !noted_.empty() || !pending_.empty(); }
 
 void object_state::restart(any_value& fresh) {
   assert(arriving_.empty() && "nobody may see half a delta");
@@ -164,6 +179,7 @@ void object_state::add_all_to_pending() {
   gather();
   for (const auto& each : std::exchange(pending_.deltas, {})) pending_.receipt.merge(each.receipt);
   pending_.joined = std::move(all);
+  pending_.whole_state = true;
 }
 
 std::unique_ptr<object::decoded> object_state::part(cursor& at, std::size_t max_bytes,
@@ -253,6 +269,7 @@ void object_state::confirm_endings(std::uint64_t wall) {
 
 void object_state::undo_endings(std::uint64_t wall) {
   assert(arriving_.empty() && "nobody may see half a delta");
+  copy_noted();
   ended_.hide(state_, wall);
   ended_.drop([wall](std::uint64_t until) { return until > wall; });
   ++version_;
@@ -262,6 +279,7 @@ std::vector<ended_note> object_state::endings() const { return ended_.saved(); }
 
 void object_state::restore(const ended_note& note) {
   const value_ptr removals = state_.parse(note.removals, wire::limits::none());
+  copy_noted();
   ended_.add(note.until, *removals);
   state_.merge(*removals);
   ++version_;

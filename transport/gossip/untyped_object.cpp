@@ -46,14 +46,15 @@ void untyped_object::begin_writer(replica& writer) {
   receipts_.begin(writer);
 }
 
-void untyped_object::after_update(std::exception_ptr& failure) {
+void untyped_object::after_update(bool full, std::exception_ptr& failure) {
   constexpr std::size_t most_encoded = 8;  // deltas that wait for a flush
   if (updating_ != 0) return;              // the outer update is not whole yet
-  // The writer encodes a large delta itself. The node's thread would neglect all other objects meanwhile.
+  // The writer encodes a large delta itself, while the entries are in the cache of its processor. The node's
+  // thread would neglect all other objects meanwhile.
   // If nobody flushes, because the node has stopped, it goes on joining: a join is never larger than the
   // state.
-  if (pending_.written >= update_bytes_ / 16 && pending_.deltas.size() < most_encoded) {
-    gather_with_receipt();
+  if (full && pending_.deltas.size() < most_encoded) {
+    close_delta(part_bytes_, most_);
     pending_.encode(part_bytes_, update_bytes_, most_);
   }
   if (!listeners_.collect(true)) return;
@@ -73,7 +74,7 @@ const object::tied_objects& untyped_object::ties() const { return ties_; }
 
 std::unique_ptr<object::taken_updates> untyped_object::take() {
   assert(updating_ == 0 && "a flush never takes half an update");
-  gather_with_receipt();
+  close_delta(part_bytes_, wire_);
   auto taken = std::make_unique<pending_updates>();
   std::swap(*taken, pending_);
   ties_.clear();

@@ -39,6 +39,9 @@ namespace hearsay {
 namespace detail {
 struct causal_access;
 
+/// The estimated size of an encoded interval: an id, or two long varints.
+inline constexpr std::size_t interval_bytes = 12;
+
 /// Calls `f(writer, interval)` for the dots of a context within a range, in dot order, until it returns
 /// false. Returns false if that happened.
 bool for_each_interval(const causal_context& context, const range& within,
@@ -154,13 +157,12 @@ class causal : public detail::assignable<Self>, public Contents {
   /// Returns the next part in dot order; see hearsay::part. The cursor holds the replica id and the counter
   /// of the next dot. The smallest part is one dot, alive or dead. The events in `seen` are left out.
   Self part(cursor& at, std::size_t max_bytes, const causal_context& seen = {}) const {
-    constexpr std::size_t interval_bytes = 12;  // an id, or two long varints
     Self out;
     detail::size_counter size;
     std::size_t intervals = 0;
     const auto take = [&](replica_id by, interval within) {
       std::tie(at.first, at.second) = std::pair(by.value, within.lo);
-      if (intervals != 0 && size.bytes() + intervals * interval_bytes >= max_bytes) return false;
+      if (intervals != 0 && size.bytes() + intervals * detail::interval_bytes >= max_bytes) return false;
       ++intervals;
       const auto last = std::exchange(within.hi, max_bytes == 0 ? within.lo : within.hi);
       store_.for_each(by, within, [&](interval run, const auto& leaf) {
@@ -346,32 +348,7 @@ class causal : public detail::assignable<Self>, public Contents {
   /// that of live dots, possibly 0.
   template <class Archive>
   void save(Archive& archive) const {
-    const auto save_runs = [&](auto& out) {
-      context_.for_each_interval([&](replica_id by, interval within) {
-        interval alive{within.lo, within.lo - 1};  // the last run of live dots
-        store_.for_each(by, within, [&](interval run, const auto&) {
-          if (run.lo - 1 != alive.hi) {
-            out(alive.hi + 1 - alive.lo, run.lo - 1 - alive.hi);
-            alive.lo = run.lo;
-          }
-          alive.hi = run.hi;
-          return true;
-        });
-        out(alive.hi + 1 - alive.lo);
-        if (alive.hi != within.hi) out(within.hi - alive.hi);
-      });
-    };
-    typename store::saved saved;
-    const auto save_items = [&](auto& out) {
-      for_each_leaf([&](replica_id, interval run, const auto& leaf) {
-        store::save_leaf(out, saved, run, leaf);
-        return true;
-      });
-    };
-    archive(cereal::make_nvp("context", context_));
-    archive(cereal::make_nvp("alive_dead", detail::saved_sequence{0, save_runs, true}));
-    archive(cereal::make_nvp("items", detail::saved_sequence{leaves(), save_items}));
-    if constexpr (requires { saved.finish(archive); }) saved.finish(archive);
+    save_slice(archive, context_);
   }
 
   /// Decodes a state with cereal. If that throws, this state is unchanged.
@@ -433,6 +410,39 @@ class causal : public detail::assignable<Self>, public Contents {
 
   const Self& self() const noexcept { return static_cast<const Self&>(*this); }
 
+  // Encodes what `restrict(dots)` would return, for dots that this state has seen.
+  template <class Archive>
+  void save_slice(Archive& archive, const causal_context& dots) const {
+    std::size_t leaves = 0;
+    const auto save_runs = [&](auto& out) {
+      dots.for_each_interval([&](replica_id by, interval within) {
+        interval alive{within.lo, within.lo - 1};  // the last run of live dots
+        store_.for_each(by, within, [&](interval run, const auto&) {
+          if (run.lo - 1 != alive.hi) {
+            out(alive.hi + 1 - alive.lo, run.lo - 1 - alive.hi);
+            alive.lo = run.lo;
+          }
+          alive.hi = run.hi;
+          ++leaves;
+          return true;
+        });
+        out(alive.hi + 1 - alive.lo);
+        if (alive.hi != within.hi) out(within.hi - alive.hi);
+      });
+    };
+    typename store::saved saved;
+    const auto save_items = [&](auto& out) {
+      for_each_leaf(dots, [&](replica_id, interval run, const auto& leaf) {
+        store::save_leaf(out, saved, run, leaf);
+        return true;
+      });
+    };
+    archive(cereal::make_nvp("context", dots));
+    archive(cereal::make_nvp("alive_dead", detail::saved_sequence{0, save_runs, true}));
+    archive(cereal::make_nvp("items", detail::saved_sequence{leaves, save_items}));
+    if constexpr (requires { saved.finish(archive); }) saved.finish(archive);
+  }
+
   // Counters, texts and entries with deadlines are hashed one by one. A step takes less than a millisecond.
   static constexpr std::size_t leaves_at_once = 1024;
 
@@ -466,12 +476,24 @@ class causal : public detail::assignable<Self>, public Contents {
   // that happened.
   template <class F>
   bool for_each_leaf(F&& f) const {
+    return for_each_leaf(context_, f);
+  }
+  template <class F>
+  bool for_each_leaf(const causal_context& among, F&& f) const {
     bool go_on = true;
-    context_.for_each_interval([&](replica_id by, interval within) {
+    among.for_each_interval([&](replica_id by, interval within) {
       go_on = go_on &&
               store_.for_each(by, within, [&](interval run, const auto& leaf) { return f(by, run, leaf); });
     });
     return go_on;
+  }
+  // See `any_value::merge_news`. A type with its own `absorb` relies on being asked.
+  template <std::same_as<Self> T>
+  friend bool merge_news(
+      T& state, const T& delta) requires std::same_as<decltype(&T::absorb), Self (causal::*)(const Self&)> {
+    causal_context changes;
+    static_cast<causal&>(state).join(delta, &changes);
+    return !changes.empty();
   }
   friend void check_values(const causal& state, const detail::component_limits& most) {
     constexpr std::size_t stamp_bytes =
@@ -602,6 +624,10 @@ namespace detail {
 struct causal_access {
   static auto& context(auto& x) noexcept { return x.context_; }
   static auto& store(auto& x) noexcept { return x.store_; }
+  static auto restrict(const auto& x, const causal_context& dots) { return x.restrict(dots); }
+  static void save_slice(const auto& x, auto& archive, const causal_context& dots) {
+    x.save_slice(archive, dots);
+  }
 
   /// Calls `f(inner)` while a causal type has the context of the one that contains it. Sets `delta` to what
   /// has changed, and returns the exception that ended `f`. `most` are the limits of `inner`.
@@ -612,8 +638,8 @@ struct causal_access {
     struct loan {
       causal_context& from;
       causal_context& to;
-      loan(causal_context& a, causal_context& b) noexcept : from(a), to(b) { std::swap(from, to); }
-      ~loan() { std::swap(from, to); }
+      loan(causal_context& a, causal_context& b) noexcept : from(a), to(b) { to = std::move(from); }
+      ~loan() { from = std::move(to); }
     } const lent(outer, context(inner));
     std::optional<T> changes;
     auto failure = journal_of<T>(inner, changes, false, most).run(f);

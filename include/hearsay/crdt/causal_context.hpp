@@ -104,7 +104,11 @@ class causal_context {
 
   /// Adds all dots of `other`. O(m log n) for m intervals of `other`, and O(n + m log n) if it has new
   /// replicas.
-  void merge(const causal_context& other);
+  void merge(const causal_context& other) {
+    if (other.body_) return merge_many(other);
+    if (!other.empty())
+      add(other.single_.by, load_alone(other.single_.counters.lo), other.single_.counters.hi);
+  }
 
   /// Whether this context contains all dots of `other`. O(m log n) for m intervals of `other`.
   bool covers(const causal_context& other) const { return other.minus(*this).empty(); }
@@ -302,6 +306,7 @@ class causal_context {
     add_anywhere(at, by, lo, hi);
   }
 
+  void merge_many(const causal_context& other);
   void add_anywhere(std::size_t at, replica_id by, std::uint64_t lo, std::uint64_t hi);
   // Makes room for more than one interval and keeps the content.
   body& make_body();

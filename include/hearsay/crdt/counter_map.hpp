@@ -167,7 +167,7 @@ class counter_map : public causal<counter_map<K>, counter_map_contents<K>> {
         cell.count(this->context_, by, amount, down, until, delta.context_, news);
       });
     }
-    detail::journal::tell(*this, delta, false);  // as `report`, without moving the delta
+    detail::report_in_place(*this, delta);
     return delta;
   }
 };

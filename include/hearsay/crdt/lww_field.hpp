@@ -130,7 +130,8 @@ class lww_field : public causal<lww_field<T>, lww_field_contents<T>> {
     const bool wrong = replaced > by.time().last() && by.time().is_future(replaced);
     detail::field_write<T> write{std::move(value), by.time().now(wrong ? timestamp{} : replaced), until};
     this->store_.write(this->context_, by.id(), std::move(write), delta.context_, delta.store_);
-    return report(*this, std::move(delta));
+    detail::report_in_place(*this, delta);
+    return delta;
   }
 
   /// Removes the value. Returns the delta, which is bottom if there is none. Strong exception guarantee.

@@ -237,8 +237,8 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     delta.entries_.for_each([&](const entry& theirs) {
       const auto next = rule({{theirs.written, theirs.live()}, write_in(entries_.find(theirs.key)), field});
       if (next)
-        out.set(detail::no_slot, K(theirs.key), std::optional<V>(next->live ? theirs.value : std::nullopt),
-                next->written);
+        out.set(out.entries_.locate(theirs.key), K(theirs.key),
+                std::optional<V>(next->live ? theirs.value : std::nullopt), next->written);
     });
     return out;
   }
@@ -254,7 +254,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
       if (size.bytes() + stamp_bytes * out.entries_.size() >= std::max<std::size_t>(1, max_bytes))
         return false;
       if (seen.contains(next.event())) return true;
-      out.set(detail::no_slot, K(next.key), std::optional<V>(next.value), next.written);
+      out.copy_in(next);
       size(next.key, next.value);
       return true;
     });
@@ -292,8 +292,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     lww_map out;
     some_entries(at, [&](const entry& e) {
       const auto piece = e.counts(tombstones_from) ? all.find(e.written.by, e.event().counter) : std::nullopt;
-      if (piece && unequal[*piece].wants(e.hash(key)))
-        out.set(detail::no_slot, K(e.key), std::optional<V>(e.value), e.written);
+      if (piece && unequal[*piece].wants(e.hash(key))) out.copy_in(e);
       return true;
     });
     return out;
@@ -306,7 +305,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
       const auto slot = entries_.find(theirs.key);
       if (slot == detail::no_slot) return;
       const entry& mine = entries_[slot];
-      out.set(detail::no_slot, K(mine.key), std::optional<V>(mine.value), mine.written);
+      out.copy_in(mine);
     });
     return out;
   }
@@ -327,9 +326,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
   /// See hearsay::part. O(n).
   lww_map part(const range& within, const summary_key&) const {
     lww_map out;
-    for_each_within(within, [&](const entry& e) {
-      out.set(detail::no_slot, K(e.key), std::optional<V>(e.value), e.written);
-    });
+    for_each_within(within, [&](const entry& e) { out.copy_in(e); });
     return out;
   }
 
@@ -422,13 +419,15 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     };
     const auto load_keys = [&](auto& in, std::uint64_t size) {
       require(size == written.size());
+      fresh.entries_.reserve(written.size());
       for (std::size_t i = 0; i < written.size(); ++i) {
         K key{};
         in(key);
-        require(fresh.entries_.find(key) == detail::no_slot);
+        const auto found = fresh.entries_.locate(key);
+        require(found.slot == detail::no_slot);
         if (i != 0 && written[i - 1] == written[i])
           require(detail::ascending()(fresh.entries_[static_cast<slot_number>(i - 1)].key, key));
-        fresh.set(detail::no_slot, std::move(key), std::move(values[i]), written[i]);
+        fresh.set(found, std::move(key), std::move(values[i]), written[i]);
       }
     };
     archive(cereal::make_nvp("newest", latest));
@@ -467,11 +466,13 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     all.reserve(entries_.size());
     entries_.for_each([&](const entry& e) { all.push_back(&e); });
     if (all.size() <= 1) return all;
-    std::ranges::sort(all, [](const entry* a, const entry* b) {
+    const auto in_order = [](const entry* a, const entry* b) {
       if (a->written.by != b->written.by) return a->written.by < b->written.by;
       if (a->written.time != b->written.time) return a->written.time > b->written.time;
       return detail::ascending()(a->key, b->key);
-    });
+    };
+    std::ranges::reverse(all);  // new keys of one writer are then in order
+    if (!std::ranges::is_sorted(all, in_order)) std::ranges::sort(all, in_order);
     return all;
   }
 
@@ -489,32 +490,47 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     });
   }
 
+  // See `any_value::merge_news`.
+  template <std::same_as<lww_map> T>
+  friend bool merge_news(T& state, T& delta) {
+    const std::uint64_t before = state.writes_;
+    state.join(delta, nullptr);
+    return state.writes_ != before;
+  }
+
   friend void check_values(const lww_map& state, const detail::component_limits& most) {
     state.entries_.for_each([&](const entry& e) { most.check(2, e.key, e.value); });
   }
 
   lww_map write(replica& by, K key, std::optional<V> value) {
     detail::journal::require_sendable<2>(this, key, value);
-    const auto old = entries_.find(key);
+    const auto found = entries_.locate(key);
+    const slot_number old = found.slot;
     const bool known = old != detail::no_slot;
     const stamp written{by.time().now(known ? entries_[old].written.time : timestamp{}), by.id()};
     lww_map delta;
-    delta.set(detail::no_slot, known ? std::move(key) : K(key), std::optional<V>(value), written);
+    delta.set({}, known ? std::move(key) : K(key), std::optional<V>(value), written);
     if (const auto* const observer = detail::write_observer::of(this))
       observer->tell({{written, value.has_value()}, write_in(old)});
-    set(old, std::move(key), std::move(value), written);
-    return report(*this, std::move(delta));
+    set(found, std::move(key), std::move(value), written);
+    detail::report_in_place(*this, delta);
+    return delta;
   }
 
-  // Overwrites the entry in the slot `old`, or adds a new one if there is none. Strong exception guarantee.
-  void set(slot_number old, K&& key, std::optional<V>&& value, stamp written) {
+  void copy_in(const entry& e) {
+    set(entries_.locate(e.key), K(e.key), std::optional<V>(e.value), e.written);
+  }
+
+  // Overwrites the entry that was found, or adds a new one if there is none. Strong exception guarantee.
+  void set(typename table::spot found, K&& key, std::optional<V>&& value, stamp written) {
+    const slot_number old = found.slot;
     const bool live = value.has_value();
     if (const auto* const collector = detail::key_collector::of(this)) {
       const bool known = old != detail::no_slot;
       collector->touch(known ? entries_[old].key : key, known && entries_[old].live());
     }
     if (old == detail::no_slot) {
-      entries_.emplace(std::move(key), std::move(value), written);
+      entries_.add(found, std::move(key), std::move(value), written);
     } else {
       entry& e = entries_[old];
       live_ -= e.live() ? 1 : 0;
@@ -531,7 +547,8 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
   void join(Other& other, lww_map* changes) {
     const auto* const observer = detail::write_observer::of(this);
     other.entries_.for_each([&](const entry& theirs) {
-      const auto slot = entries_.find(theirs.key);
+      const auto found = entries_.locate(theirs.key);
+      const slot_number slot = found.slot;
       const entry* const mine = slot == detail::no_slot ? nullptr : &entries_[slot];
       if (mine && mine->written >= theirs.written) {
         if (mine->written != theirs.written || detail::same(mine->value, theirs.value)) return;
@@ -541,10 +558,9 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
                         mine->written));
       }
       if (observer != nullptr) observer->tell({{theirs.written, theirs.live()}, write_in(slot)});
-      if (changes != nullptr)
-        changes->set(detail::no_slot, K(theirs.key), std::optional<V>(theirs.value), theirs.written);
+      if (changes != nullptr) changes->copy_in(theirs);
       std::conditional_t<std::is_const_v<Other>, entry, entry&> from = const_cast<entry&>(theirs);
-      set(slot, std::move(from.key), std::move(from.value), theirs.written);
+      set(found, std::move(from.key), std::move(from.value), theirs.written);
     });
   }
 

@@ -214,9 +214,9 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
       failure = change(value, news, most);
       delta.context_ = std::move(context_of(news));
     });
-    if (!failure) return report(*this, std::move(delta));
-    report(*this, std::move(delta));
-    std::rethrow_exception(failure);
+    detail::report_in_place(*this, delta);
+    if (failure) std::rethrow_exception(failure);
+    return delta;
   }
 
   static causal_context& context_of(V& value) { return detail::causal_access::context(value); }

@@ -94,7 +94,8 @@ class or_set : public causal<or_set<T>, or_set_contents<T>> {
     this->store_.edit(std::move(element), delta.context_, delta.store_, [&](auto& cell, auto& news) {
       cell.write(this->context_, by.id(), {}, delta.context_, news);
     });
-    return report(*this, std::move(delta));
+    detail::report_in_place(*this, delta);
+    return delta;
   }
 
   /// Removes an element. Returns the delta, which is bottom if the element is not in the set. O(1). Strong

@@ -34,7 +34,7 @@ void edit_field(T& all, Change& change, T& delta, const auto& begin) {
       return ended;
     });
   });
-  if (!delta.is_bottom()) journal::tell(all, delta, false);
+  report_in_place(all, delta);
   if (failure) std::rethrow_exception(failure);
 }
 

@@ -8,6 +8,16 @@
 #include <hearsay/crdt/detail/journal.hpp>
 
 namespace hearsay {
+namespace detail {
+
+/// The work of `report`, for a mutator that returns its delta itself. That saves moving the delta, which
+/// takes as long as a small mutation.
+template <class T>
+void report_in_place(const T& state, const T& delta) {
+  if (journal::may_run() && !hearsay::is_bottom(delta)) journal::tell(state, delta, false);
+}
+
+}  // namespace detail
 
 /// The last line of a mutator whose callers may ignore the delta: reports the delta to the update that runs
 /// on the calling thread, and returns it. Declare `reports_changes` in the type if all its mutators do this:
@@ -32,7 +42,7 @@ template <crdt T>
 T report(const T& state, std::type_identity_t<T>&& delta) {
   static_assert(reports_changes<T>,
                 "hearsay: a type whose mutators call `report` declares `using reports_changes = T;`");
-  if (detail::journal::may_run() && !is_bottom(delta)) detail::journal::tell(state, delta, false);
+  detail::report_in_place<T>(state, delta);
   return std::move(delta);
 }
 /// The same, and leaves the delta as it is.

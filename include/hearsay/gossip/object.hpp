@@ -57,7 +57,7 @@ class replicated final : public untyped_object {
   /// `writer` is the node's replica, or a function that returns it. Pass a function if another thread runs
   /// the engine: the node can take a new id until the object is locked.
   ///
-  /// Returns true if it is time for a flush: 100 entries are pending, after as many updates.
+  /// Returns true if it is time for a flush: the pending entries nearly fill a batch.
   ///
   /// Exceptions of `change` and of listeners are passed on. All changes that were made before are pending. A
   /// mutator throws, and changes nothing, if a value cannot be sent.
@@ -199,21 +199,23 @@ class replicated final : public untyped_object {
       if (!receipts_.writes_as(me.id())) begin_writer(me);
     }
     ++version_;
-    const bool waiting = recent_.has_value();
+    const bool waiting = has_unsent();
     const bool observed = !listeners_.empty() && listeners_.collect(true);
-    std::exception_ptr failure = observed ? observe(change, me) : record(change, me, recent_);
+    std::exception_ptr failure = observed ? observe(change, me) : record(change, me, recent_, noted());
     ++pending_.updates;
-    if (!waiting && recent_) notify();
+    if (!waiting && has_unsent()) notify();
     if (value_of<T>::facts.restampable && updating_ == 0) rename_foreign();
-    if (pending_.written >= update_bytes_ / 16 || !listeners_.empty()) after_update(failure);
+    const bool full =
+        (pending_.written >= pending_.next_look || pending_.updates % 1000 == 0) && fills_batch();
+    if (full || !listeners_.empty()) after_update(full, failure);
     if (failure) std::rethrow_exception(failure);
-    return time_for_flush();
+    return full || !pending_.deltas.empty();
   }
-  // Calls `change`, and joins what it changes into `changes`.
+  // Calls `change`, and joins what it changes into `changes`, or notes its `dots`.
   [[gnu::always_inline]] std::exception_ptr record(const any_change& change, replica& me,
-                                                   std::optional<T>& changes) {
+                                                   std::optional<T>& changes, causal_context* dots) {
     const counted running(updating_);
-    hearsay::detail::journal_of<T> journal(typed_.value, changes, true, &limits_);
+    hearsay::detail::journal_of<T> journal(typed_.value, changes, true, &limits_, dots);
     const auto call = [&](T& state) {
       change(&state, me, [&](const void* delta) { journal.take(*static_cast<const T*>(delta)); });
     };
@@ -230,25 +232,42 @@ class replicated final : public untyped_object {
     std::optional<T> changes;
     std::exception_ptr failure;
     listeners_.observe(&typed_.value, true, [&] {
-      failure = record(change, me, changes);
+      failure = record(change, me, changes, nullptr);
       return changes ? &*changes : nullptr;
     });
     if (changes) recent_ ? recent_->merge(*changes) : void(recent_.emplace(*changes));
     return failure;
   }
 
-  // Counts the entries at every tenth update only.
-  bool time_for_flush() const {
-    constexpr std::size_t most_entries = 100;
-    if (!pending_.deltas.empty()) return true;
-    if (pending_.updates < most_entries || pending_.updates % 10 != 0 || !recent_) return false;
+  bool has_unsent() const { return recent_ || !noted_.empty(); }
+  causal_context* noted() { return value_of<T>::sliced ? &noted_ : nullptr; }
+
+  // True if the recent updates should leave now. Those of a writer that keeps changing the same few entries
+  // should not, because later ones replace them.
+  [[gnu::noinline]] bool fills_batch() {
+    constexpr std::size_t few_entries = 100;
+    const std::size_t step = std::min(part_bytes_ / 8 * 7, update_bytes_ / 16);
+    if (pending_.written >= update_bytes_ / 16) return true;
+    pending_.next_look = pending_.written + step;
+    if (pending_.written < step && pending_.updates < 1000) return false;
+    std::size_t entries = noted_.intervals();  // removals leave only intervals
+    if constexpr (value_of<T>::sliced) entries += slice<T>{typed_.value, noted_}.leaves(few_entries);
+    if (!recent_) return entries >= few_entries;
     if constexpr (requires { recent_->metrics(); }) {
       const hearsay::metrics size = recent_->metrics();
-      return size.dots + size.intervals >= most_entries;  // removals leave only intervals
+      return entries + size.dots + size.intervals >= few_entries;
     }
     return true;  // a type of the program that does not report its size
   }
 
+  void copy_noted() override {
+    if constexpr (value_of<T>::sliced) {
+      if (noted_.empty()) return;
+      T deltas = slice<T>{typed_.value, noted_}.copy();
+      recent_ ? recent_->merge(deltas) : void(recent_.emplace(std::move(deltas)));
+      noted_ = {};
+    }
+  }
   bool has_recent() const override { return recent_.has_value(); }
   void take_recent(any_value& into) override {
     if (into.is_bottom()) {

@@ -97,7 +97,7 @@ TEST_CASE("a writer learns of many additions or removals that wait for a flush, 
   gossip::replicated<hearsay::g_counter, gossip::no_mutex> counter("n");
   const auto tells = [&](auto& object, const auto& change) {
     bool told = false;
-    for (int i = 0; i < 400; i += 2)
+    for (int i = 0; i < 2000; i += 2)
       told |= object.update(
           me, [&](auto& all, auto& by) { change(all, by, i); }, [] {});
     return told;
@@ -106,6 +106,55 @@ TEST_CASE("a writer learns of many additions or removals that wait for a flush, 
   CHECK(tells(words, [](auto& all, auto& by, int i) { all.add(by, i), all.add(by, i + 1); }));
   words.try_flush()->take();
   CHECK(tells(words, [](auto& all, auto& by, int i) { all.remove(by, i); }));
+  words.try_flush()->take();
+  CHECK_FALSE(tells(words, [](auto& all, auto& by, int i) { all.add(by, 5000 + i % 20); }));
+}
+
+// The object sends its delta out of its state, where the merge has changed the same sum.
+TEST_CASE("a delta does not contain what was merged between its update and its flush") {
+  using counters = counter_map<std::string>;
+  pair_of<counters> both;
+  both.update([](auto& all, auto& me) { all.increment(me, "a", 5), all.increment(me, "b", 7); });
+  counters elsewhere = both.sent();
+  both.update([](auto& all, auto& me) { all.increment(me, "a"); });
+  replica other;
+  both.here.try_turn()->merge({both.here.decode(wire::encode(elsewhere.clear(other)), {})}, 0);
+  REQUIRE(both.here.read([](const counters& all) { return all.value("a"); }) == 1);
+  send(both.here, both.there);
+  CHECK(both.there.read([](const counters& all) { return fmt::to_string(all); }) == "{a: 6, b: 7}");
+}
+
+TEST_CASE("a delta does not remove an entry that has ended only by the writer's clock") {
+  using sessions = or_map<int, lww_field<int>>;
+  pair_of<sessions> both;
+  both.update([](sessions& all, replica& me) {
+    all.update(me, 1, [&](auto& one) { one.set(me, 7, deadline::from_milliseconds(1000)); });
+  });
+  both.here.try_turn()->expire(2000);
+  REQUIRE(both.here.read([](const sessions& all) { return all.empty(); }));
+  send(both.here, both.there);
+  CHECK(both.there.read([](const sessions& all) { return all.contains(1); }));
+}
+
+// A node of version 0.2 merges each part as it arrives.
+TEST_CASE("the parts of a large delta have the new values before the removals of the old ones") {
+  constexpr int keys = 20'000;
+  pair_of<or_set<int>> both;
+  const auto write = [](auto& all, auto& me) {
+    for (int i = 0; i < keys; ++i) all.add(me, i);
+  };
+  both.update(write);
+  or_set<int> old_node = both.sent();
+  both.update(write);
+  const auto taken = both.here.try_flush()->take();
+  REQUIRE(taken->deltas.size() == 1);
+  CHECK(taken->deltas[0].parts.size() > 2);
+  for (const bytes& each : taken->deltas[0].parts) {
+    CHECK(each.size() <= gossip::options().flush_bytes);
+    old_node.merge(wire::decode<or_set<int>>(each));
+    CHECK(old_node.size() == keys);
+  }
+  CHECK(both.here.read([&](const auto& all) { return all == old_node; }));
 }
 
 TEST_CASE("an update sends every change, and returns nothing", "[update]") {

@@ -84,7 +84,7 @@ class journal {
     if (const thread_state* const known = known_thread_state) [[likely]] {
       journal* const last = known->top_journal;
       if (last == nullptr) return;
-      if (last->begin_ == &state && last->type_ == &typeid(type_mark<T>)) return last->add(&change);
+      if (last->begin_ == &state && last->type_ == &typeid(type_mark<T>)) return last->add(&change, merged);
     }
     tell_any(&state, typeid(type_mark<T>), &change, merged);
   }
@@ -131,7 +131,7 @@ class journal {
         outer_(std::exchange(top_, this)) {}
   ~journal() { top_ = outer_; }
 
-  virtual void add(const void* change) = 0;
+  virtual void add(const void* change, bool merged) = 0;
   virtual void keep() = 0;
 
   // Changes states without a note in any journal.
@@ -203,8 +203,12 @@ class journal_of final : journal {
  public:
   /// Joins all changes into `changes`. `whole` is true if the state can be sent as a whole, which the value
   /// of a map cannot. `most` are the limits of the state.
-  journal_of(T& state, std::optional<T>& changes, bool whole, const component_limits& most)
-      : journal(state, most), state_(state), changes_(changes), whole_(whole) {
+  ///
+  /// With `noted`, the mutators of a causal type leave only the dots of their deltas there; see
+  /// `gossip::slice`.
+  journal_of(T& state, std::optional<T>& changes, bool whole, const component_limits& most,
+             causal_context* noted = nullptr)
+      : journal(state, most), state_(state), changes_(changes), noted_(noted), whole_(whole) {
     if (whole) mark_.emplace(fingerprint_of(state));
 #ifndef NDEBUG  // nothing else may depend on it, because a program can mix code with and without it
     if constexpr (of_program) {
@@ -241,17 +245,20 @@ class journal_of final : journal {
           "hearsay: the function that was passed to `update` has changed a copy of the state. Take the state "
           "by reference, as in [](auto& set, auto& me)");
     }
-    if (!empty) add(&delta);
+    if (!empty) add(&delta, true);
     told_ = true;
   }
 
  private:
-  void add(const void* change) override {
+  void add(const void* change, bool merged) override {
     if (before_) return;  // `settle` compares
     const T& delta = *static_cast<const T*>(change);
     const pause quietly(*this);
     try {
-      if (changes_) {
+      // A merged state can contain what this one has removed. Its dots would stand for those removals.
+      if (noted_ != nullptr && !merged) {
+        if constexpr (requires { noted_->merge(delta.context()); }) noted_->merge(delta.context());
+      } else if (changes_) {
         changes_->merge(delta);
       } else {
         changes_.emplace(delta);
@@ -321,12 +328,13 @@ class journal_of final : journal {
       return std::current_exception();
     }
     before_.reset();
-    if (!is_bottom(*delta)) add(&*delta);
+    if (!is_bottom(*delta)) add(&*delta, true);
     return nullptr;
   }
 
   T& state_;
   std::optional<T>& changes_;
+  causal_context* noted_;
   bool whole_;
   bool told_ = false;    // there was a report, or a returned delta
   bool missed_ = false;  // a change is not in `changes_`

@@ -13,6 +13,7 @@
 #include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/crdt/detail/restamping.hpp>
 #include <hearsay/gossip/detail/object_interface.hpp>
+#include <hearsay/gossip/detail/slice.hpp>
 #include <hearsay/wire/codec.hpp>
 
 namespace hearsay::gossip {
@@ -64,9 +65,18 @@ class any_value : public object::decoded {
   virtual bool is_bottom() const = 0;
   virtual void merge(const any_value& other) = 0;
   virtual void absorb(const any_value& delta, any_value& result) = 0;
+  /// Like `absorb`, but returns only whether anything was new. May move the content out of `delta`.
+  virtual bool merge_news(any_value& delta) = 0;
   virtual void part(cursor& at, std::size_t max_bytes, const causal_context& seen,
                     any_value& result) const = 0;
   virtual void take_removals(any_value& result) = 0;
+
+  /// @name For types that have a `slice`
+  /// @{
+  virtual bytes encode_slice(const causal_context& dots, const wire::limits& limits) const = 0;
+  virtual std::vector<causal_context> divide_slice(const causal_context& dots,
+                                                   std::size_t max_bytes) const = 0;
+  /// @}
 
   virtual summary summary_of(cursor& at, const range& within, const summary_key& key) const = 0;
   virtual void add_events(cursor& at, causal_context& to) const = 0;
@@ -91,11 +101,22 @@ class any_value : public object::decoded {
   virtual void transfer_all(replica& by, replica_id to, any_value& result) = 0;
 };
 
+/// See `any_value::merge_news`. The types of the library can do without the result of `absorb`.
+template <crdt T>
+bool merge_and_tell(T& state, T& delta) {
+  if constexpr (requires { merge_news(state, delta); }) {
+    return merge_news(state, delta);
+  } else {
+    return !hearsay::is_bottom(hearsay::absorb(state, delta));
+  }
+}
+
 /// A value of type `T` behind that interface.
 template <crdt T>
 class value_of final : public any_value {
  public:
   static constexpr bool ends = requires(T & x) { x.expire(std::uint64_t{0}); };
+  static constexpr bool sliced = sliceable<T>;
   static constexpr traits facts{ends, keeps_tombstones<T>, hearsay::detail::restampable<T>,
                                 hearsay::detail::contains_sums<T>, holds_rights<T>};
 
@@ -121,11 +142,23 @@ class value_of final : public any_value {
   void absorb(const any_value& delta, any_value& result) override {
     set(result, hearsay::absorb(value, typed(delta)));
   }
+  bool merge_news(any_value& delta) override { return merge_and_tell(value, typed(delta)); }
   void part(cursor& at, std::size_t max_bytes, const causal_context& seen, any_value& result) const override {
     set(result,
         seen.empty() ? hearsay::part(value, at, max_bytes) : hearsay::part(value, at, max_bytes, seen));
   }
   void take_removals(any_value& result) override { set(result, hearsay::take_removals(value)); }
+
+  bytes encode_slice([[maybe_unused]] const causal_context& dots,
+                     [[maybe_unused]] const wire::limits& limits) const override {
+    if constexpr (sliced) return wire::encode(slice<T>{value, dots}, limits);
+    return {};
+  }
+  std::vector<causal_context> divide_slice([[maybe_unused]] const causal_context& dots,
+                                           [[maybe_unused]] std::size_t max_bytes) const override {
+    if constexpr (sliced) return slice<T>{value, dots}.parts(max_bytes);
+    return {};
+  }
 
   summary summary_of(cursor& at, const range& within, const summary_key& key) const override {
     return hearsay::summary_of(value, at, within, key);

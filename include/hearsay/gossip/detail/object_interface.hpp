@@ -238,6 +238,7 @@ class object {
   void adopt(const options& sizes) {
     part_bytes_ = sizes.flush_bytes;
     update_bytes_ = sizes.update_bytes;
+    wire_ = sizes.wire;
     private_turn()->adopt(sizes.keep_removals);
   }
 
@@ -282,8 +283,9 @@ class object {
   object_key key_;
   std::string type_name_;
   bool ends_;
-  std::size_t part_bytes_ = 32 * 1024;   // see `options::flush_bytes`
-  std::size_t update_bytes_ = 16 << 20;  // see `options::update_bytes`
+  std::size_t part_bytes_ = 32 * 1024;        // see `options::flush_bytes`
+  std::size_t update_bytes_ = 16 << 20;       // see `options::update_bytes`
+  wire::limits wire_ = wire::limits::none();  // see `options::wire`
 };
 
 }  // namespace hearsay::gossip

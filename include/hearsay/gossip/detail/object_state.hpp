@@ -33,10 +33,15 @@ class object_state : public object::content {
   virtual bool has_recent() const = 0;
   /// Joins these updates into a delta, and forgets them. If that throws, they remain.
   virtual void take_recent(any_value& into) = 0;
+  /// Copies the deltas for which `noted_` stands out of the state. Anything but an update has to call this
+  /// before it changes the state. A flush reads the state without its lock, so the first call after an update
+  /// has to come from the engine.
+  virtual void copy_noted() = 0;
   /// Moves these updates to `pending_`, if there are any.
   void gather();
-  /// The same, and adds their receipt. Call it before `pending_` is encoded.
-  void gather_with_receipt();
+  /// The same, and adds their receipt. Call it before `pending_` is encoded. Deltas that are only noted are
+  /// encoded at once, in parts of about `max_bytes`.
+  void close_delta(std::size_t max_bytes, const wire::limits& limits);
   /// Ends an update of a type with lww_map entries; see `receipts::rename`.
   void rename_foreign();
   /// Calls `make(delta)`, which changes the state as this node, outside of the program's updates. Returns
@@ -53,6 +58,7 @@ class object_state : public object::content {
   any_value& state_;
   std::uint64_t version_ = 0;  // rises with each change of the state
   pending_updates pending_;
+  causal_context noted_;  // the dots of recent updates whose deltas were not copied; see `slice`
   struct arriving_part {
     std::shared_ptr<object::decoded> part;  // null if a delta has only a receipt
     bool with_receipt = false;              // true if its delta has one

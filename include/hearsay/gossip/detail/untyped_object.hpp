@@ -80,8 +80,9 @@ class untyped_object : public object, protected object_state, private object::up
   }
   /// Begins the receipts of another writer, before its first update.
   void begin_writer(replica& writer);
-  /// Encodes a large delta, and wakes the listeners. Sets `failure` if it is null and a listener has thrown.
-  void after_update(std::exception_ptr& failure);
+  /// Encodes the delta if it is `full`, and wakes the listeners. Sets `failure` if it is null and a listener
+  /// has thrown.
+  void after_update(bool full, std::exception_ptr& failure);
 
   const wire::limits most_;
   hearsay::detail::size_limits limits_;
