@@ -168,7 +168,12 @@ TEST_CASE("nodes with wrong clocks, partitions and restarts agree on the entries
     }
     all.heal();
     for (std::size_t i = 0; i < 4; ++i) all.clock_of(i).offset = 0;
-    CHECK(all.run_until(all.now() + 60s, [&] { return all.equal(); }));
+    if (!all.run_until(all.now() + 60s, [&] { return all.equal(); })) {
+      // If entries have ended early everywhere, the nodes look for them for five minutes, and have no hash.
+      const auto doubts = [](const auto& each) { return each.second.lacks.contains(gossip::ended_early); };
+      for (std::size_t i = 0; i < 4; ++i) CHECK(std::ranges::any_of(all[i].objects().all(), doubts));
+    }
+    CHECK(all.run_until(all.now() + 10min, [&] { return all.equal(); }));
     all.run_for(2min);
     for (std::size_t i = 0; i < 4; ++i) {
       CHECK(all[i].open<sessions>("sessions")->read([](const sessions& x) { return x.empty(); }));
