@@ -18,14 +18,17 @@ constexpr duration flush_again = std::chrono::milliseconds(2);  // after an obje
 
 }  // namespace
 
+// The first update after a pause leaves at once. Those that follow it closely share a batch.
+void ledger::schedule_flush(instant now) { flush_at_ = std::min(flush_at_, std::max(now, next_flush_)); }
+
 void ledger::touched(std::shared_ptr<object> object, instant now) {
   touched_.insert(std::move(object));
-  flush_at_ = std::min(flush_at_, now + options_.flush_delay);
+  schedule_flush(now);
 }
 
 void ledger::erase(const std::string& name, instant now) {
   erased_.insert(objects_.erase(name, self().time(), now));
-  flush_at_ = std::min(flush_at_, now + options_.flush_delay);
+  schedule_flush(now);
 }
 
 // This node has opened an object after its erasure, and has learned of the erasure only after its updates.
@@ -61,6 +64,7 @@ void ledger::take_over(std::vector<object_delta> parts, instant now) {
 }
 
 void ledger::flush(instant now) {
+  if (!touched_.empty() || !erased_.empty()) next_flush_ = now + options_.flush_delay;
   flush_at_ = instant::max();
   // The order is by key and not by address, so that a simulation depends only on its seed.
   std::map<object_key, std::shared_ptr<object>> ordered;

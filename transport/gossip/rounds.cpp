@@ -12,8 +12,6 @@
 namespace hearsay::gossip {
 namespace {
 
-constexpr unsigned search_after = 4;  // contacts without any frame until hellos are sent
-constexpr unsigned alone_after = 7;   // contacts without any frame until most peers are assumed to be gone
 constexpr duration time_per_byte = std::chrono::microseconds(16);  // on a slow link
 constexpr duration clock_pause = std::chrono::seconds(2);  // between two digests with this node's clock
 constexpr int growth = 4;  // factor by which the pause between rounds grows when there are no changes
@@ -25,6 +23,9 @@ constexpr std::uint64_t backlog = std::numeric_limits<std::uint64_t>::max();
 constexpr std::size_t run_overhead = 24;
 constexpr std::size_t batch_overhead = 8;
 constexpr std::size_t announcement_bytes = 64;  // of a frame that announces a large batch
+
+constexpr std::size_t most_unasked = 4096;   // bytes of a batch; half of the smallest demand
+constexpr std::size_t worth_a_round = 8192;  // bytes of new batches of this node
 
 // The wishes in this node's digests.
 constexpr std::uint8_t wishes_of(mode mode) {
@@ -56,6 +57,7 @@ rounds::rounds(const resources& shared, gossip::comparison& compared, instant no
     : shared_(shared),
       comparison_(compared),
       audit_(shared, compared, now),
+      search_(shared),
       interval_(shared.options.round_min),
       next_round_(now),
       next_clock_(now + clock_pause) {}
@@ -63,7 +65,7 @@ rounds::rounds(const resources& shared, gossip::comparison& compared, instant no
 void rounds::wake(instant now) {
   interval_ = shared_.options.round_min;
   // Contact log2 of the peers. If all nodes with the changes do the same, hardly any node is left out.
-  quick_contacts_ = static_cast<unsigned>(std::bit_width(shared_.peers.known()));
+  quick_contacts_ = std::max(quick_contacts_, static_cast<unsigned>(std::bit_width(shared_.peers.known())));
   acked_hash_ = 0;
   next_round_ = std::min(next_round_, std::max(now, soonest_round_));
 }
@@ -72,15 +74,48 @@ void rounds::notice(instant now) {
   const std::uint64_t before = std::exchange(noticed_, shared_.ledger.versions().hash());
   if (before == noticed_) return;
   if (contact_ && !expects_answer(now)) contact_->until = now;
+  const dot own{shared_.ledger.self().id(), shared_.ledger.versions().at(shared_.ledger.self().id())};
+  const std::uint64_t own_before = std::exchange(noticed_own_, own.counter);
+  const bool ends_pause = own.counter > own_before && interval_ > shared_.options.round_min;
+  if (ends_pause) fresh_contacts_ = 2;
+  if (ends_pause || fills_answer()) soonest_round_ = now;
   wake(now);
+  // This takes the place of the first round, and leaves the updates that follow closely a round of their own.
+  if (ends_pause && own.counter == own_before + 1 && send_unasked(own, before, now)) {
+    next_round_ = now + shared_.options.round_min;
+    retries_left_ = 0;  // of the last round before the pause
+  }
 }
 
-void rounds::on_frame() {
-  if (silent_contacts_ < alone_after) silent_contacts_ = 0;
+// Sends the first batch after a pause to one peer, which saves the round trip of a digest. No other node has
+// this batch, and the peer has had the version vector from `before` it.
+bool rounds::send_unasked(dot batch, std::uint64_t before, instant now) {
+  const bytes* const body = shared_.ledger.log().find(batch.by, batch.counter);
+  if (shared_.options.mode == mode::pull || body == nullptr || body->size() > most_unasked) return false;
+  if (!shared_.peers.knows_trip()) return false;  // only the answer to a digest measures it
+  const peer* last = nullptr;
+  for (const auto& [endpoint, each] : shared_.peers.all()) {
+    const bool fits = each.agreed == before && each.id != replica_id{} && each.unanswered == 0 &&
+                      !each.closed && each.sent.until <= now;
+    if (fits && (last == nullptr || last->last_heard < each.last_heard)) last = &each;
+  }
+  if (last == nullptr ||
+      body->size() + run_overhead + batch_overhead > room_for(peer_table::demand_for(*last, now)))
+    return false;
+  peer* const to = shared_.peers.find(last->id);
+  exchange unasked;
+  unasked.runs.push_back({batch.by, batch.counter, {*body}});
+  send(*to, unasked, now);
+  to->agreed = noticed_;
+  unasked_bytes_ += body->size();
+  return true;
 }
+
+// The pause between rounds lets small batches share an answer. A peer would be idle while large ones wait.
+bool rounds::fills_answer() const { return shared_.stats.flushed_bytes - flushed_bytes_ >= worth_a_round; }
 
 void rounds::on_hello(replica_id peer) {
-  if (silent_contacts_ + 1 >= alone_after) shared_.peers.prefer(peer);  // one of the few that are left
+  if (search_.on_hello(peer)) ++quick_contacts_;
 }
 
 void rounds::answered_by(const peer& from) {
@@ -90,7 +125,7 @@ void rounds::answered_by(const peer& from) {
 void rounds::tick(instant now) {
   notice(now);
   audit_.tick(now);
-  if (contact_ && contact_->until <= now) end_contact();
+  if (contact_ && contact_->until <= now) end_contact(now);
   if (next_round_ <= now) {
     contacts_left_ = compared(now) ? 0 : std::max(1u, shared_.options.fanout);
     retries_left_ = shared_.options.retries;
@@ -99,7 +134,8 @@ void rounds::tick(instant now) {
     const auto after = [&](duration pause) { return now + pause * 7 / 8 + pause * jitter / 4096; };
     next_round_ = after(interval_);
     soonest_round_ = after(shared_.options.round_min);
-    if (quick_contacts_ == 0 && silent_contacts_ < search_after) {
+    flushed_bytes_ = shared_.stats.flushed_bytes;
+    if (quick_contacts_ == 0 && !search_.active()) {
       interval_ =
           std::min(interval_ * growth, std::max(shared_.options.round_min, shared_.options.round_max));
     }
@@ -114,7 +150,9 @@ void rounds::tick(instant now) {
 
 instant rounds::next() const {
   const bool changed = noticed_ != shared_.ledger.versions().hash();
-  instant next = std::min(audit_.next(), changed ? std::min(next_round_, soonest_round_) : next_round_);
+  const instant soonest =
+      fills_answer() || interval_ > shared_.options.round_min ? instant{0} : soonest_round_;
+  instant next = std::min(audit_.next(), changed ? std::min(next_round_, soonest) : next_round_);
   if (contacts_left_ > 0) {
     instant free = contact_ ? contact_->until : instant{0};
     for (const auto& [origin, asked] : claims_) free = std::max(free, asked.until);
@@ -155,7 +193,7 @@ void rounds::begin_contact(instant now) {
     contacts_left_ = 0;
     return;
   }
-  search(now);
+  search_.on_contact(now);
   --contacts_left_;
   digest body = digest_for(*to, wishes_of(shared_.options.mode), now);
   body.states = audit_.take(now);
@@ -164,13 +202,15 @@ void rounds::begin_contact(instant now) {
     next_clock_ = now + clock_pause;
   }
   contact_ = contact{to->id, body.demand.time, now + shared_.peers.wait_for(*to), body.hash};
+  if (to->agreed == body.hash) silent_hash_ = body.hash;  // it has just had the same vector
+  contact_->fresh = fresh_contacts_ > 0 && fresh_contacts_-- > 0;
   ++shared_.stats.rounds;
   if (now < introduce_until_) shared_.out.send(to->endpoint, hello{shared_.options.endpoint, true});
   shared_.out.send(to->endpoint, body);
 }
 
 // Ends a contact without an answer. The digest or its answer was lost, or the version vectors are equal.
-void rounds::end_contact() {
+void rounds::end_contact(instant now) {
   // A peer that has had changes meanwhile comes next. Updates spread faster, for a few repeated batches.
   if (peer* const other = shared_.peers.find(contact_->next_peer)) {
     other->agreed = 0;
@@ -178,8 +218,8 @@ void rounds::end_contact() {
     ++contacts_left_;
   }
   silent_hash_ = contact_->hash;
+  search_.on_silence(contact_->fresh, now);
   contact_.reset();
-  if (silent_contacts_ < search_after) ++silent_contacts_;
   if (may_retry()) try_another();
 }
 
@@ -193,22 +233,6 @@ void rounds::try_another() {
   if (--retries_left_ == 0)
     spread_hash_ = shared_.ledger.versions().hash();  // the vectors are probably equal
   ++contacts_left_;
-}
-
-// If digests get no answers, all version vectors are equal or most peers are gone. A hello is always
-// answered. So each contact sends hellos to more peers until a frame arrives. If the first few peers are
-// silent, too, this continues until every peer got a hello. The rounds then know which peers are left.
-void rounds::search(instant now) {
-  if (silent_contacts_ < search_after) return;
-  for (unsigned left = 1u << 2 * std::min(silent_contacts_++ - search_after, 3u); left > 0; --left) {
-    peer* const remote = shared_.peers.draw(shared_.random, shared_.ledger.versions().hash(), now);
-    if (!remote || remote->unanswered != 0) {
-      silent_contacts_ = 0;
-      return;
-    }
-    shared_.peers.hello_sent(*remote, shared_.random, now);
-    shared_.out.send(remote->endpoint, hello{shared_.options.endpoint, false});
-  }
 }
 
 // True if an ack has recently shown that another member has the same version vector. Then a digest is not
@@ -250,8 +274,26 @@ void rounds::on_digest(peer& from, const digest& body, instant now) {
     respond(from, *theirs, body.wishes, body.demand, true, now);
     return;
   }
+  if (only_backlog(body, from, now))
+    return;  // the answer to a vector would repeat batches that are on their way
   ++shared_.stats.full_vectors;
   send_vector(from, answered(body.wishes), now);
+}
+
+// True if another peer is sending a backlog, and the digest lists no other news. The backlog explains why
+// this node cannot read the digest.
+bool rounds::only_backlog(const digest& body, const peer& from, instant now) const {
+  const version_vector& versions = shared_.ledger.versions();
+  const auto coming = [&](replica_id origin) {
+    return requested(origin, backlog, from, now) && claims_.at(origin).peer != from.id;
+  };
+  const auto no_news = [&](const vector_sketch::entry& told) {
+    if (told.rank >= versions.entries().size()) return false;
+    const auto& [origin, own] = versions.entries()[told.rank];
+    return vector_sketch::resolve(told, own) <= own || coming(origin);
+  };
+  return body.hot.origins_tag == versions.origins_tag() && std::ranges::all_of(body.hot.entries, no_news) &&
+         std::ranges::any_of(claims_, [&](const auto& each) { return coming(each.first); });
 }
 
 // Tells a peer the whole version vector. A node that looks ahead, or has a part of a train, asks for the
@@ -401,6 +443,7 @@ bool rounds::add_run(exchange& body, const peer& to, const demand& demand, versi
     const std::size_t size = next->size() + batch_overhead + (run.batches.empty() ? run_overhead : 0);
     if (size > left && !(body.runs.empty() && run.batches.empty())) {
       ++shared_.stats.partial_answers;
+      left_out_ = std::max(left_out_, shared_.ledger.versions().at(origin) - known - run.batches.size());
       break;
     }
     left -= std::min(size, left);

@@ -12,8 +12,7 @@
 namespace hearsay::transport {
 
 mailbox::mailbox(const node_options& options)
-    : flush_delay_(options.gossip.flush_delay),
-      signals_(make_signal_context()),
+    : signals_(make_signal_context()),
       receiver_(make_socket(*signals_, role::signal, options)),
       sender_(make_socket(*signals_, role::signal, options)) {
   const std::string endpoint = internal_endpoint();
@@ -38,7 +37,7 @@ void mailbox::touched(const std::shared_ptr<gossip::object>& object) {
   const instant now = steady_now();
   if (updates_.objects.empty()) updates_.since = now;
   updates_.objects.insert(object);
-  if (wakes_at_ > now + flush_delay_) signal();
+  if (wakes_at_ > std::max(now, collects_until_)) signal();
 }
 
 void mailbox::take_updates(gossip::engine& engine) {
@@ -126,9 +125,10 @@ void mailbox::answer(const std::vector<call*>& calls, gossip::engine& engine) {
   changed_.notify_all();
 }
 
-gossip::instant mailbox::sleep(instant until) {
+gossip::instant mailbox::sleep(instant until, instant collects_until) {
   const std::lock_guard lock(mutex_);
-  if (!updates_.objects.empty()) until = std::min(until, updates_.since + flush_delay_);
+  if (!updates_.objects.empty()) until = std::min(until, std::max(updates_.since, collects_until));
+  collects_until_ = collects_until;
   wakes_at_ = until;
   return until;
 }

@@ -39,7 +39,7 @@ class mailbox {
   /// Waits until the node's thread has done this work, and rethrows what it throws. Returns false, without
   /// doing it, if that thread has ended.
   bool run(const work& what);
-  /// Reports an update. The node's thread takes it after `flush_delay` at the latest.
+  /// Reports an update. The node's thread takes it when a flush can be due.
   void touched(const std::shared_ptr<gossip::object>& object);
   /// Tells the engine which objects were updated. Requires the lock of the engine.
   void take_updates(gossip::engine& engine);
@@ -70,7 +70,8 @@ class mailbox {
   /// Readable when there is something to take.
   void* handle() { return receiver_.handle(); }
   /// Call this before and after sleeping. Returns when the sleep has to end, which is `until` at the latest.
-  instant sleep(instant until);
+  /// Updates do not end it before `collects_until`; see `gossip::engine::collects_until`.
+  instant sleep(instant until, instant collects_until);
   void wake_up();
   /// Does the work that waits, and refuses more.
   void close(gossip::engine& engine, std::exception_ptr error);
@@ -92,7 +93,6 @@ class mailbox {
   void answer(const std::vector<call*>& calls, gossip::engine& engine);
   void signal();  // requires `mutex_`
 
-  const gossip::duration flush_delay_;
   std::shared_ptr<zmq::context_t> signals_;
   zmq::socket_t receiver_;
 
@@ -102,6 +102,7 @@ class mailbox {
   bool signalled_ = false;
   updates updates_;
   instant wakes_at_{0};  // when the node's thread stops sleeping; earlier than now while it is awake
+  instant collects_until_{0};
   std::vector<call*> calls_;
   std::uint64_t activity_ = 0;  // counts the calls of `notify`
   bool stopping_ = false;

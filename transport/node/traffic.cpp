@@ -16,7 +16,13 @@ namespace {
 
 constexpr std::size_t frames_per_turn = 256;
 constexpr gossip::duration receive_per_turn = std::chrono::milliseconds(10);
-constexpr gossip::duration backlog_time = std::chrono::milliseconds(10);  // see `pace_writer`
+
+// How long `pace_writer` holds writers back if a peer lacks so many batches. A few have to wait, or the peer
+// and the writers would work by turns. Many would delay the updates of other objects.
+gossip::duration pause_for(std::uint64_t backlog) {
+  constexpr std::uint64_t wanted = 4, most = wanted + 10;
+  return std::chrono::milliseconds(std::clamp(backlog, wanted, most) - wanted);
+}
 
 }  // namespace
 
@@ -67,15 +73,14 @@ bool runner::receive() {
   const instant start = steady_now();
   instant now = start;
   std::size_t received = 0;
-  const std::uint64_t partial = engine_.stats().partial_answers;
   while (network_ && received < frames_per_turn && now - start < receive_per_turn &&
          network_->receive(now, [&](const inbox::message& each) { on_frame(each, now); })) {
     ++received;
     send(now);
     now = steady_now();
   }
-  if (engine_.stats().partial_answers != partial) {
-    backlog_until_ = now + backlog_time;
+  if (const std::uint64_t backlog = engine_.take_backlog(); backlog != 0) {
+    backlog_until_ = now + pause_for(backlog);
     exchanges_before_ =
         exchanges();  // `stop` must not end in the middle of a train, which the peer would drop
   }
@@ -129,7 +134,7 @@ bool runner::sleep(instant until, std::unique_lock<std::mutex>& engine) {
   const bool searches = seeds_.handle() >= 0;
   if (searches) items_.push_back({nullptr, seeds_.handle(), ZMQ_POLLIN, 0});
   if (network_) until = std::min(until, network_->add_to(items_, steady_now()));
-  until = mail_->sleep(until);
+  until = mail_->sleep(until, engine_.collects_until());
   const auto left =
       std::clamp<gossip::duration>(until - std::min(steady_now(), until), {}, std::chrono::hours(1));
   const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(left).count();

@@ -126,6 +126,14 @@ class engine {
   void take_over(object_delta part, instant now) { take_over(std::vector{std::move(part)}, now); }
   /// Schedules the flush of an updated object, within `options::flush_delay`.
   void touched(std::shared_ptr<object> object, instant now) { ledger_.touched(std::move(object), now); }
+  /// The part of `counters::payload_out` that peers have asked for. The rest may have gone to a peer that is
+  /// dead, so a node must not stop because of it.
+  std::uint64_t requested_bytes() const { return rounds_.requested_bytes(); }
+  /// By how many batches the slowest peer was still behind after an answer, since the last call. A transport
+  /// slows the writers with this.
+  std::uint64_t take_backlog() { return rounds_.take_backlog(); }
+  /// No flush is due before this time, so `touched` can wait until then. After it, a flush is due at once.
+  instant collects_until() const { return ledger_.collects_until(); }
 
   /// Processes a frame from the network. Returns a fault if the frame was refused because of its envelope. A
   /// body that cannot be read causes the event `refused`. If the transport knows who sent the frame, it

@@ -63,7 +63,8 @@ struct options {
   duration round_min = std::chrono::milliseconds(10);
   /// The pause between rounds while the cluster is idle.
   duration round_max = std::chrono::seconds(1);
-  /// The time from the first update to the flush that puts it into a batch.
+  /// The shortest time between two flushes, which put updates into batches. An update after a pause leaves at
+  /// once, and those that follow within this time share a batch.
   duration flush_delay = std::chrono::milliseconds(3);
   /// The round-trip time assumed until one has been measured.
   duration first_rtt = std::chrono::milliseconds(25);

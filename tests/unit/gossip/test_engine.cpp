@@ -55,6 +55,63 @@ TEST_CASE("an update reaches every engine, and is rarely repeated if no frame is
   CHECK(repeated <= 15);  // of 100
 }
 
+TEST_CASE("the first update after a pause takes one trip, and those that follow share a batch") {
+  network net(2);
+  for (std::size_t i = 0; i < 2; ++i) net.add(network::defaults(2));
+  auto here = net[0].open<g_counter>("c"), there = net[1].open<g_counter>("c");
+  net.run_for(1s);
+  for (int i = 0; i < 2; ++i) {  // these rounds measure the trip
+    net[0].update(here, one_more, net.now());
+    net.run_for(1s);
+  }
+  for (std::uint64_t before = 2; before < 30; before += 3) {
+    net.run_for(300ms);
+    const std::uint64_t flushed = net[0].stats().flushed;
+    net[0].update(here, one_more, net.now());
+    net.run_for(1100us);
+    CHECK(there->read(value) == before + 1);
+    net[0].update(here, one_more, net.now());
+    net.run_for(1ms);
+    net[0].update(here, one_more, net.now());
+    net.run_for(5ms);  // the rest of `flush_delay` and three trips, but less than `round_min`
+    CHECK(there->read(value) == before + 3);
+    CHECK(net[0].stats().flushed == flushed + 2);
+  }
+  CHECK(net[1].stats().repeated == 0);
+
+  // A node stops when a peer has requested its last batch. This one has reached nobody.
+  net.run_for(300ms);
+  net.cut(0, 1);
+  const std::uint64_t requested = net[0].requested_bytes(), sent = net[0].stats().payload_out;
+  net[0].update(here, one_more, net.now());
+  net.run_for(1ms);
+  CHECK(net[0].stats().payload_out > sent);
+  CHECK(net[0].requested_bytes() == requested);
+  net.heal();
+  net.run_for(20ms);
+  CHECK(there->read(value) == 33);
+}
+
+TEST_CASE("an update reaches the survivors within a second when nine of ten peers are gone") {
+  constexpr std::size_t nodes = 200;
+  const std::size_t survivors = GENERATE(20u, 200u);
+  for (std::uint64_t seed = 1; seed <= (survivors == nodes ? 1 : 3); ++seed) {
+    CAPTURE(seed, survivors);
+    network net(seed, {.latency_max = 5ms});
+    for (std::size_t i = 0; i < nodes; ++i) net.add(network::defaults(nodes));
+    net.run_for(3s);
+    for (std::size_t i = survivors; i < nodes; ++i) net.crash(i);
+    const auto hellos = [&] {
+      return net[0].stats().frames_out[static_cast<std::size_t>(gossip::kind::hello)];
+    };
+    const std::uint64_t before = hellos();
+    net[0].update(net[0].open<g_counter>("c"), one_more, net.now());
+    net.run_for(1s);
+    for (std::size_t i = 0; i < survivors; ++i) CHECK(net[i].open<g_counter>("c")->read(value) == 1);
+    if (survivors == nodes) CHECK(hellos() - before < 20);  // a sample at most
+  }
+}
+
 TEST_CASE("a million increments between two flushes are one batch of a few bytes") {
   network net(2);
   for (std::size_t i = 0; i < 2; ++i) net.add(network::defaults(2));

@@ -107,6 +107,8 @@ class ledger {
   [[nodiscard]] object::turn sealed_turn(const std::shared_ptr<object>& state, instant now);
   /// When `flush` must be called next. `instant::max()` if no update is pending.
   instant flush_at() const { return flush_at_; }
+  /// Until this time, updates wait for more.
+  instant collects_until() const { return next_flush_; }
   /// True while updates wait for a flush.
   bool pending() const { return flush_at_ != instant::max(); }
   /// The number of this node's batches that the storage has not confirmed. Peers do not see these yet.
@@ -253,6 +255,7 @@ class ledger {
   /// True if the version vector has an entry of `origin`, or room for it.
   bool has_room(replica_id origin) const;
   void tidy(const std::shared_ptr<object>& state, object::content& locked, instant now);
+  void schedule_flush(instant now);
   /// Puts parts into a batch or a train, or into several if they exceed `update_bytes`.
   void seal(std::vector<object_delta> parts, instant now);
   /// Takes the updates of an object and of those that are tied to it. Each element of the result has to
@@ -296,6 +299,7 @@ class ledger {
   std::set<object_key> erased_;  // since the last flush
   std::map<object_key, std::string> unsent_;
   instant flush_at_ = instant::max();
+  instant next_flush_ = instant::min();  // the earliest time for it
 
   struct unconfirmed_batch {
     dot name;

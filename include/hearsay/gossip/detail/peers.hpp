@@ -106,6 +106,8 @@ class peer_table {
     }
   }
 
+  /// True once any round trip has been measured.
+  bool knows_trip() const { return usual_trip_ > duration{0}; }
   /// A random peer that has answered its last hello, or null if there is none. O(n).
   const peer* random_peer(generator& random, instant now) const;
 

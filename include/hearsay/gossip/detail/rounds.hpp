@@ -5,10 +5,12 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include <hearsay/gossip/detail/auditor.hpp>
 #include <hearsay/gossip/detail/comparison.hpp>
+#include <hearsay/gossip/detail/peer_search.hpp>
 #include <hearsay/gossip/detail/resources.hpp>
 #include <hearsay/gossip/fragment.hpp>
 #include <hearsay/gossip/message.hpp>
@@ -44,7 +46,7 @@ class rounds {
   /// Calls `wake` if the version vector has changed since the last call. `tick` does this by itself.
   void notice(instant now);
   /// Notes that a frame of any kind arrived, so some peer is alive.
-  void on_frame();
+  void on_frame() { search_.on_frame(); }
   /// Notes that a peer said hello.
   void on_hello(replica_id peer);
   /// The peers that know later batches of this node than it has made. Either another process uses this node's
@@ -62,6 +64,11 @@ class rounds {
   /// The short hash of this node's version vector.
   std::uint32_t short_hash() const { return static_cast<std::uint32_t>(shared_.ledger.versions().hash()); }
 
+  /// The part of `counters::payload_out` that peers have asked for.
+  std::uint64_t requested_bytes() const { return shared_.stats.payload_out - unasked_bytes_; }
+  /// The most batches of an origin for which an answer has had no room, since the last call.
+  std::uint64_t take_backlog() { return std::exchange(left_out_, 0); }
+
   /// Begins the rounds that are due.
   void tick(instant now);
   /// When `tick` must be called next. A change of the version vector makes it earlier.
@@ -74,6 +81,7 @@ class rounds {
     instant until;
     std::uint64_t hash;      // in the digest
     replica_id next_peer{};  // a peer with newer batches, contacted next if no answer comes
+    bool fresh = false;      // true if hardly any peer can have the latest batch of this node
   };
   struct claim {  // batches of an origin that were requested
     std::uint64_t sequence;
@@ -83,11 +91,13 @@ class rounds {
   };
 
   digest digest_for(const peer& to, std::uint8_t wishes, instant now);
+  bool send_unasked(dot batch, std::uint64_t before, instant now);
+  bool only_backlog(const digest& body, const peer& from, instant now) const;
+  bool fills_answer() const;
   void offer_own(const peer& to, instant now);
   void begin_contact(instant now);
-  void end_contact();
+  void end_contact(instant now);
   bool expects_answer(instant now) const;
-  void search(instant now);
   bool has_changes() const { return shared_.ledger.versions().hash() != spread_hash_; }
   bool may_retry() const { return has_changes() && retries_left_ > 0; }
   void try_another();
@@ -108,6 +118,7 @@ class rounds {
   resources shared_;
   gossip::comparison& comparison_;
   auditor audit_;
+  peer_search search_;
 
   duration interval_;
   unsigned quick_contacts_ = 0;  // contacts until the interval grows
@@ -115,13 +126,17 @@ class rounds {
   instant next_clock_;        // earliest digest with this node's wall clock
   instant soonest_round_{0};  // earliest round because of changes
   instant introduce_until_{0};
-  std::uint64_t offered_ = 0;      // this node's sequence in the last `offer_own`
-  std::uint64_t noticed_ = 0;      // hash of the version vector at the last `notice`
-  std::uint64_t spread_hash_ = 0;  // hash of the last version vector that a peer is assumed to have
+  std::uint64_t flushed_bytes_ = 0;  // of this node, at the last round
+  std::uint64_t unasked_bytes_ = 0;  // see `requested_bytes`
+  std::uint64_t left_out_ = 0;       // see `take_backlog`
+  std::uint64_t noticed_own_ = 0;    // this node's sequence at the last `notice`
+  std::uint64_t offered_ = 0;        // this node's sequence in the last `offer_own`
+  std::uint64_t noticed_ = 0;        // hash of the version vector at the last `notice`
+  std::uint64_t spread_hash_ = 0;    // hash of the last version vector that a peer is assumed to have
   std::optional<std::uint64_t> silent_hash_;  // in the last digest that got no answer
   std::uint64_t acked_hash_ = 0;              // hash of the last version vector that an ack confirmed
   instant acked_at_{0};                       // when it did
-  unsigned silent_contacts_ = 0;              // contacts in a row without a frame from any peer
+  unsigned fresh_contacts_ = 0;               // the next contacts that are `fresh`
   unsigned contacts_left_ = 0;
   unsigned retries_left_ = 0;
   std::optional<contact> contact_;
