@@ -124,6 +124,15 @@ void node::set_tags(const membership::tag_map& tags) {
 }
 
 bool node::leave() {
+  // A node that has not heard from its seeds yet would take itself for the last member.
+  wait_for(std::chrono::seconds(1), [&] {
+    bool known = false;
+    core_->run([&](const gossip::engine& engine) {
+      known = !engine.options().members || engine.members().size() > 1 || engine.caught_up() ||
+              transport::is_alone(engine);
+    });
+    return known;
+  });
   const bool files_held = hand_over_files(*core_);
   std::chrono::nanoseconds most{};
   core_->run([&](gossip::engine& engine) {

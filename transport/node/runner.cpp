@@ -14,6 +14,15 @@
 
 namespace hearsay::transport {
 
+bool is_alone(const gossip::engine& engine) {
+  constexpr unsigned first_hellos = 3;  // they take less than a second
+  const auto may_answer = [](const auto& each) {
+    const gossip::peer& remote = each.second;
+    return remote.seed && remote.unanswered <= first_hellos && !remote.closed && remote.failure.empty();
+  };
+  return engine.peers().known() == 0 && std::ranges::none_of(engine.peers().all(), may_answer);
+}
+
 runner::runner(node_options options)
     : options_(std::move(options)),
       keys_(options_.key ? std::make_unique<security>(*options_.key, options_.trusted) : nullptr),
@@ -311,8 +320,8 @@ gossip::duration runner::loop() {
     busy |= send(now);
     busy |= publish_events(now);
     if (busy) mail_->notify();
-    const bool delivered = engine_.published() && (versions_hash_ == 0 || exchanges() > exchanges_before_ ||
-                                                   engine_.peers().known() == 0);
+    const bool delivered =
+        engine_.published() && (versions_hash_ == 0 || exchanges() > exchanges_before_ || is_alone(engine_));
     if (end && (delivered || now >= *end)) return *end - now;
     const instant links_due =
         network_ ? std::min({network_->next_tick(), seeds_.next(), address_.next()}) : instant::max();
@@ -354,8 +363,8 @@ void runner::report_shared_key(replica_id member, instant now) {
 }
 
 std::uint64_t runner::exchanges() const {
-  // Grows when this node sends batches to a peer, and when a peer turns out to have the same batches.
-  return engine_.stats().payload_out + engine_.stats().equal_digests;
+  // Grows when this node sends batches that a peer asks for, and when a peer turns out to have the same ones.
+  return engine_.requested_bytes() + engine_.stats().equal_digests;
 }
 
 void runner::note_versions() {

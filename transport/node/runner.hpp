@@ -131,4 +131,8 @@ class runner {
   std::thread thread_;
 };
 
+/// True if the node has no peer, and no seed that is still likely to answer. A node that has just started is
+/// not alone, although it knows nobody yet.
+bool is_alone(const gossip::engine& engine);
+
 }  // namespace hearsay::transport

@@ -54,6 +54,23 @@ TEST_CASE("stop() sends pending updates, and the objects remain usable locally",
   CHECK_FALSE(here.error());
 }
 
+TEST_CASE("a program that makes one update and ends at once delivers it to its seed", "[node]") {
+  const bool leaves = GENERATE(false, true);
+  auto options = quick_options();
+  if (leaves) options.name = "seed";
+  hearsay::node there(options);
+  auto theirs = there.open<hearsay::g_counter>("n");
+  options.seeds = {there.endpoint()};
+  options.stop_timeout = 10s;  // for slow machines
+  for (int i = 0; i < 10; ++i) {
+    if (leaves) options.name = "short " + std::to_string(i);
+    hearsay::node here(options);
+    here.open<hearsay::g_counter>("n").update(plus(1));
+    if (leaves) CHECK(here.leave());
+  }
+  CHECK(there.wait_for(deadline, [&] { return theirs.value() == 10; }));
+}
+
 TEST_CASE("stop() waits for a silent peer, but no longer than `stop_timeout`", "[node]") {
   auto there = std::make_unique<hearsay::node>(quick_options());
   auto options = quick_options({there->endpoint()});
