@@ -122,6 +122,7 @@ class runner {
   std::uint64_t exchanges_before_ = 0;  // the result of `exchanges` when that hash last changed
   instant next_refusal_{0};             // earliest next report of a peer that refuses this node's key
   std::vector<zmq_pollitem_t> items_;
+  instant crowded_until_{};               // until then, other nodes count as busy writers
   std::atomic<instant> backlog_until_{};  // see `pace_writer`
 
   shared_runs save_{[this] { disk_->sync(*flush(instant::max())); }};
