@@ -211,11 +211,11 @@ const peer* peer_table::random_peer(generator& random, instant now) const {
   return fit.empty() ? nullptr : fit[random() % fit.size()];
 }
 
-const peer* peer_table::latest() const {
+const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) const {
   const peer* found = nullptr;
   for (const auto& [id, remote] : by_id_) {
-    if (remote->unanswered == 0 && !remote->closed && (!found || found->last_heard < remote->last_heard))
-      found = remote;
+    if (remote->unanswered != 0 || remote->closed || (fits && !fits(*remote))) continue;
+    if (!found || found->last_heard < remote->last_heard) found = remote;
   }
   return found;
 }

@@ -93,12 +93,8 @@ bool rounds::send_unasked(dot batch, std::uint64_t before, instant now) {
   const bytes* const body = shared_.ledger.log().find(batch.by, batch.counter);
   if (shared_.options.mode == mode::pull || body == nullptr || body->size() > most_unasked) return false;
   if (!shared_.peers.knows_trip()) return false;  // only the answer to a digest measures it
-  const peer* last = nullptr;
-  for (const auto& [endpoint, each] : shared_.peers.all()) {
-    const bool fits = each.agreed == before && each.id != replica_id{} && each.unanswered == 0 &&
-                      !each.closed && each.sent.until <= now;
-    if (fits && (last == nullptr || last->last_heard < each.last_heard)) last = &each;
-  }
+  const peer* const last =
+      shared_.peers.latest([&](const peer& each) { return each.agreed == before && each.sent.until <= now; });
   if (last == nullptr ||
       body->size() + run_overhead + batch_overhead > room_for(peer_table::demand_for(*last, now)))
     return false;
@@ -443,7 +439,6 @@ bool rounds::add_run(exchange& body, const peer& to, const demand& demand, versi
     const std::size_t size = next->size() + batch_overhead + (run.batches.empty() ? run_overhead : 0);
     if (size > left && !(body.runs.empty() && run.batches.empty())) {
       ++shared_.stats.partial_answers;
-      left_out_ = std::max(left_out_, shared_.ledger.versions().at(origin) - known - run.batches.size());
       break;
     }
     left -= std::min(size, left);
@@ -451,7 +446,10 @@ bool rounds::add_run(exchange& body, const peer& to, const demand& demand, versi
   }
   assert((run.batches.empty() || known + run.batches.size() <= shared_.ledger.versions().at(origin)) &&
          "a peer never gets a batch that the disk has not confirmed");
-  if (!run.batches.empty()) body.runs.push_back(std::move(run));
+  if (run.batches.empty()) return true;
+  if (origin == shared_.ledger.self().id())
+    own_sent_ = {origin, std::max(own_sent(), known + run.batches.size())};
+  body.runs.push_back(std::move(run));
   return true;
 }
 

@@ -115,8 +115,12 @@ void runner::run(const mailbox::work& what) {
 }
 
 void runner::pace_writer() {
-  run([](gossip::engine& engine) { engine.flush(steady_now()); });
-  std::this_thread::sleep_for(backlog_until_.load() - steady_now());
+  std::uint64_t made = 0;
+  run([&](gossip::engine& engine) {
+    engine.flush(steady_now());
+    made = engine.versions().at(self().id());
+  });
+  pacer_.wait(made, steady_now());
 }
 
 void runner::save() {

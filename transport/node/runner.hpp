@@ -19,6 +19,7 @@
 #include "transport/node/file_service.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/own_address.hpp"
+#include "transport/node/pacer.hpp"
 #include "transport/node/publisher.hpp"
 #include "transport/node/seed_sources.hpp"
 #include "transport/node/shared_runs.hpp"
@@ -51,9 +52,7 @@ class runner {
   /// Does some work with the engine on the node's thread, and waits for it. Does it on the calling thread if
   /// the node's thread has ended. Rethrows what it throws.
   void run(const mailbox::work& what);
-  /// Waits until the node's thread has taken all updates. Waits up to 10 ms longer if that thread has just
-  /// sent a part of a backlog, behind which all other updates queue. Peers that are slow or gone ask for few
-  /// parts or none, so they do not hold up writers.
+  /// Waits until the node's thread has taken all updates. Waits longer if peers are behind; see `pacer`.
   void pace_writer();
   /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
   void save();
@@ -122,8 +121,7 @@ class runner {
   std::uint64_t exchanges_before_ = 0;  // the result of `exchanges` when that hash last changed
   instant next_refusal_{0};             // earliest next report of a peer that refuses this node's key
   std::vector<zmq_pollitem_t> items_;
-  instant crowded_until_{};               // until then, other nodes count as busy writers
-  std::atomic<instant> backlog_until_{};  // see `pace_writer`
+  pacer pacer_;
 
   shared_runs save_{[this] { disk_->sync(*flush(instant::max())); }};
   std::shared_ptr<detail::callback> taker_;  // calls `take_found`

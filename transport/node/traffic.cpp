@@ -16,18 +16,7 @@ namespace {
 
 constexpr std::size_t frames_per_turn = 256;
 constexpr gossip::duration receive_per_turn = std::chrono::milliseconds(10);
-
-constexpr std::uint64_t much_payload = 8192;  // bytes in one turn, which show that a peer writes much, too
-constexpr gossip::duration crowded_time = std::chrono::milliseconds(500);
-
-// How long `pace_writer` holds writers back if a peer lacks so many batches. A single writer may be a few
-// batches ahead, or it and its peer would work by turns. Among several busy nodes, each one has to merge more
-// than it writes, and any backlog grows and delays the updates of other objects.
-gossip::duration pause_for(std::uint64_t backlog, bool crowded) {
-  constexpr std::uint64_t ahead = 4, most = 10;
-  if (crowded) return std::chrono::milliseconds(10 * std::min(backlog, most));
-  return std::chrono::milliseconds(std::clamp(backlog, ahead, ahead + most) - ahead);
-}
+constexpr std::uint64_t much_payload = 4096;  // bytes in one turn, which show that a peer writes much
 
 }  // namespace
 
@@ -78,16 +67,17 @@ bool runner::receive() {
   const instant start = steady_now();
   instant now = start;
   std::size_t received = 0;
-  const std::uint64_t payload = engine_.stats().payload_in;
+  const std::uint64_t partial = engine_.stats().partial_answers, payload = engine_.stats().payload_in;
   while (network_ && received < frames_per_turn && now - start < receive_per_turn &&
          network_->receive(now, [&](const inbox::message& each) { on_frame(each, now); })) {
     ++received;
     send(now);
     now = steady_now();
   }
-  if (engine_.stats().payload_in - payload >= much_payload) crowded_until_ = now + crowded_time;
-  if (const std::uint64_t backlog = engine_.take_backlog(); backlog != 0) {
-    backlog_until_ = now + pause_for(backlog, now < crowded_until_);
+  if (engine_.stats().payload_in - payload >= much_payload) pacer_.merged(now - start, now);
+  pacer_.sent(engine_.own_sent(), now);
+  if (engine_.stats().partial_answers != partial) {
+    pacer_.left_backlog(now);
     exchanges_before_ =
         exchanges();  // `stop` must not end in the middle of a train, which the peer would drop
   }

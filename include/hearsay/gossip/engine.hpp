@@ -129,9 +129,9 @@ class engine {
   /// The part of `counters::payload_out` that peers have asked for. The rest may have gone to a peer that is
   /// dead, so a node must not stop because of it.
   std::uint64_t requested_bytes() const { return rounds_.requested_bytes(); }
-  /// By how many batches the slowest peer was still behind after an answer, since the last call. A transport
-  /// slows the writers with this.
-  std::uint64_t take_backlog() { return rounds_.take_backlog(); }
+  /// The highest sequence of this node's own batches that it has put into an answer. A transport holds back
+  /// writers that are far ahead of it.
+  std::uint64_t own_sent() const { return rounds_.own_sent(); }
   /// No flush is due before this time, so `touched` can wait until then. After it, a flush is due at once.
   instant collects_until() const { return ledger_.collects_until(); }
 

@@ -244,7 +244,7 @@ class replicated final : public untyped_object {
 
   // True if the recent updates should leave now. Those of a writer that keeps changing the same few entries
   // should not, because later ones replace them.
-  [[gnu::noinline]] bool fills_batch() {
+  [[gnu::cold, gnu::noinline]] bool fills_batch() {
     constexpr std::size_t few_entries = 100;
     const std::size_t step = std::min(part_bytes_ / 8 * 7, update_bytes_ / 16);
     if (pending_.written >= update_bytes_ / 16) return true;
@@ -260,7 +260,7 @@ class replicated final : public untyped_object {
     return true;  // a type of the program that does not report its size
   }
 
-  void copy_noted() override {
+  [[gnu::cold]] void copy_noted() override {
     if constexpr (value_of<T>::sliced) {
       if (noted_.empty()) return;
       T deltas = slice<T>{typed_.value, noted_}.copy();

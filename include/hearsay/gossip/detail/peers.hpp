@@ -111,8 +111,8 @@ class peer_table {
   /// A random peer that has answered its last hello, or null if there is none. O(n).
   const peer* random_peer(generator& random, instant now) const;
 
-  /// The peer that has sent a frame last, or null if none answers. O(n).
-  const peer* latest() const;
+  /// The peer that has sent a frame last, of those that answer and `fits` accepts, or null. O(n).
+  const peer* latest(const std::function<bool(const peer&)>& fits = {}) const;
 
   /// The latest time that most clocks have passed: `own`, and those of the peers that have sent a digest in
   /// the last ten minutes. 0 if there is no such peer. O(n log n).

@@ -66,8 +66,10 @@ class rounds {
 
   /// The part of `counters::payload_out` that peers have asked for.
   std::uint64_t requested_bytes() const { return shared_.stats.payload_out - unasked_bytes_; }
-  /// The most batches of an origin for which an answer has had no room, since the last call.
-  std::uint64_t take_backlog() { return std::exchange(left_out_, 0); }
+  /// See `engine::own_sent`.
+  std::uint64_t own_sent() const {
+    return own_sent_.by == shared_.ledger.self().id() ? own_sent_.counter : 0;
+  }
 
   /// Begins the rounds that are due.
   void tick(instant now);
@@ -128,7 +130,7 @@ class rounds {
   instant introduce_until_{0};
   std::uint64_t flushed_bytes_ = 0;  // of this node, at the last round
   std::uint64_t unasked_bytes_ = 0;  // see `requested_bytes`
-  std::uint64_t left_out_ = 0;       // see `take_backlog`
+  dot own_sent_{};                   // the latest batch of this node that a peer has been sent
   std::uint64_t noticed_own_ = 0;    // this node's sequence at the last `notice`
   std::uint64_t offered_ = 0;        // this node's sequence in the last `offer_own`
   std::uint64_t noticed_ = 0;        // hash of the version vector at the last `notice`
