@@ -43,9 +43,14 @@ fmt::appender print_unit(fmt::appender out, std::intmax_t numerator, std::intmax
   return detail::format_to(out, "[{}/{}]s", numerator, denominator);
 }
 
+fmt::appender print_date(fmt::appender out, std::chrono::year_month_day date) {
+  return detail::format_to(out, "{:04}-{:02}-{:02}", int{date.year()}, unsigned{date.month()},
+                           unsigned{date.day()});
+}
+
 fmt::appender print_time(fmt::appender out, std::int64_t day,
                          std::optional<std::chrono::nanoseconds> of_day) {
-  out = print_standard(out, std::chrono::year_month_day(std::chrono::sys_days(std::chrono::days(day))));
+  out = print_date(out, std::chrono::year_month_day(std::chrono::sys_days(std::chrono::days(day))));
   if (!of_day) return out;
   const std::int64_t seconds = of_day->count() / 1'000'000'000;
   std::string fraction = fmt::format(".{:09}", of_day->count() % 1'000'000'000);

@@ -106,7 +106,7 @@ class causal : public detail::assignable<Self>, public Contents {
 
   /// The size of the state. O(n).
   hearsay::metrics metrics() const {
-    return {store_.size(), leaves(), context_.replicas(), context_.intervals(),
+    return {store_.size(), count_leaves().leaves, context_.replicas(), context_.intervals(),
             sizeof(Self) + context_.heap() + store_.heap()};
   }
 
@@ -116,15 +116,7 @@ class causal : public detail::assignable<Self>, public Contents {
 
   /// Whether both states have seen the same events and hold the same items. O(n).
   friend bool operator==(const causal& a, const causal& b) {
-    const auto live_dots = [](const causal& state) {
-      std::uint64_t sum = 0;
-      state.for_each_leaf([&](replica_id, interval run, const auto&) {
-        sum += run.hi - run.lo + 1;
-        return true;
-      });
-      return sum;
-    };
-    if (a.context_ != b.context_ || live_dots(a) != live_dots(b)) return false;
+    if (a.context_ != b.context_ || a.count_leaves().dots != b.count_leaves().dots) return false;
     return a.for_each_leaf([&](replica_id by, interval run, const auto& mine) {
       bool same = false;
       b.store_.for_each(by, run, [&](interval here, const auto& theirs) {
@@ -507,10 +499,17 @@ class causal : public detail::assignable<Self>, public Contents {
       return true;
     });
   }
-  std::size_t leaves() const {
-    std::size_t count = 0;
-    for_each_leaf([&](replica_id, interval, const auto&) { return ++count != 0; });
-    return count;
+  struct leaf_count {
+    std::size_t leaves = 0;
+    std::uint64_t dots = 0;  // that are alive
+  };
+  [[gnu::noinline]] leaf_count count_leaves() const {
+    leaf_count found;
+    for_each_leaf([&](replica_id, interval run, const auto&) {
+      found = {found.leaves + 1, found.dots + (run.hi - run.lo + 1)};
+      return true;
+    });
+    return found;
   }
 
   // The dots in an interval that are dead. Nothing if these are more than `most` + 1 runs.
@@ -657,8 +656,15 @@ concept causal_type = requires(const V& value) {
   made_of<V>(value);
 };
 
-/// The store of a causal type.
-template <causal_type T>
+/// Stands for a causal type as a field or a value of another store, and saves the memory of its context. It
+/// has no mutators, so the type that owns it changes the store.
+template <class Store>
+struct without_context {
+  Store store_;
+};
+
+/// The store of a causal type, or of what stands for one.
+template <class T>
 using store_of = std::remove_cvref_t<decltype(causal_access::store(std::declval<T&>()))>;
 
 /// Whether an erase leaves something in a type.

@@ -125,6 +125,11 @@ struct list_edit {
   friend bool operator==(const list_edit&, const list_edit&) = default;
 };
 
+namespace detail {
+/// The steps that remove the elements at some old positions, and insert elements at some new ones.
+std::vector<list_edit> list_steps(std::vector<std::size_t> removed, std::vector<std::size_t> inserted);
+}  // namespace detail
+
 /// The readable part of a list. Below, n is the number of elements.
 template <class T>
 class list_contents {
@@ -363,24 +368,7 @@ class list : public causal<list<T>, list_contents<T>> {
       const auto position = this->position(id);
       if (position && !before.contains(id)) inserted.push_back(*position);
     }
-    std::ranges::sort(removed, std::greater());
-    std::ranges::sort(inserted);
-    std::vector<list_edit> steps;
-    for (const auto position : removed) {
-      if (!steps.empty() && steps.back().position == position + 1) {
-        steps.back() = {position, steps.back().removed + 1, 0};
-      } else {
-        steps.push_back({position, 1, 0});
-      }
-    }
-    for (const auto position : inserted) {
-      if (!steps.empty() && steps.back().position + steps.back().inserted == position) {
-        ++steps.back().inserted;
-      } else {
-        steps.push_back({position, 0, 1});
-      }
-    }
-    return steps;
+    return detail::list_steps(std::move(removed), std::move(inserted));
   }
 
  private:

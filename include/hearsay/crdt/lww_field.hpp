@@ -30,6 +30,9 @@ struct field_write {
   timestamp written{};
   deadline until{};
 
+  /// Of concurrent writes, the greatest one counts.
+  auto rank() const noexcept { return std::tie(until, written); }
+
   using own_equality = void;
   friend bool operator==(const field_write& a, const field_write& b) {
     return a.written == b.written && a.until == b.until && detail::same(a.value, b.value);
@@ -41,20 +44,29 @@ struct field_write {
 };
 
 /// The store of an lww_field: the concurrent writes.
-template <class T>
-struct dot_writes : dot_values<field_write<T>> {
+template <class Write>
+struct dot_writes : dot_values<Write> {
+  /// Stamps a write, which replaces the others. `seen` and `delta` are the context and the store of the
+  /// delta.
+  void set(causal_context& context, replica& by, Write made, causal_context& seen, dot_writes& delta) {
+    // The write replaces the others whatever its stamp is, so it need not follow a wrong clock.
+    const timestamp replaced = newest();
+    const bool wrong = replaced > by.time().last() && by.time().is_future(replaced);
+    made.written = by.time().now(wrong ? timestamp{} : replaced);
+    this->write(context, by.id(), std::move(made), seen, delta);
+  }
+
   /// The write that counts, or null.
-  const field_write<T>* winner() const noexcept {
-    const field_write<T>* best = nullptr;
-    this->for_each([&](dot, const field_write<T>& each) {
-      if (best == nullptr || std::tie(best->until, best->written) <= std::tie(each.until, each.written))
-        best = &each;
+  const Write* winner() const noexcept {
+    const Write* best = nullptr;
+    this->for_each([&](dot, const Write& each) {
+      if (best == nullptr || best->rank() <= each.rank()) best = &each;
     });
     return best;
   }
   timestamp newest() const noexcept {
     timestamp latest;
-    this->for_each([&](dot, const field_write<T>& each) { latest = std::max(latest, each.written); });
+    this->for_each([&](dot, const Write& each) { latest = std::max(latest, each.written); });
     return latest;
   }
 };
@@ -91,7 +103,7 @@ class lww_field_contents {
   }
 
  protected:
-  detail::dot_writes<T> store_;
+  detail::dot_writes<detail::field_write<T>> store_;
 };
 
 /// A register in which the last writer wins, as a field of a `record` or a value of an or_map. In contrast to
@@ -125,11 +137,7 @@ class lww_field : public causal<lww_field<T>, lww_field_contents<T>> {
   lww_field set(replica& by, T value, deadline until = {}) {
     detail::journal::require_sendable<3>(this, value);
     lww_field delta;
-    // The write replaces the others whatever its stamp is, so it need not follow a wrong clock.
-    const timestamp replaced = this->store_.newest();
-    const bool wrong = replaced > by.time().last() && by.time().is_future(replaced);
-    detail::field_write<T> write{std::move(value), by.time().now(wrong ? timestamp{} : replaced), until};
-    this->store_.write(this->context_, by.id(), std::move(write), delta.context_, delta.store_);
+    this->store_.set(this->context_, by, {std::move(value), {}, until}, delta.context_, delta.store_);
     detail::report_in_place(*this, delta);
     return delta;
   }

@@ -249,7 +249,7 @@ class keyed_slots {
       while (slot != no_slot && !detail::same(slots[slot].key, key)) slot = slots.next_alive(slot + 1);
       return slot;
     }
-    [[gnu::noinline]] void make_index() {
+    [[gnu::cold, gnu::noinline]] void make_index() {
       boxed<index> made;
       made.make();
       for (auto slot = slots.next_alive(0); slot != no_slot; slot = slots.next_alive(slot + 1))

@@ -62,6 +62,8 @@ fmt::appender format_to(fmt::appender out, fmt::format_string<T...> text, T&&...
 
 /// Prints the unit of a duration, such as "ms".
 fmt::appender print_unit(fmt::appender out, std::intmax_t numerator, std::intmax_t denominator);
+/// Prints a date in the form of ISO 8601, also if it does not exist.
+fmt::appender print_date(fmt::appender out, std::chrono::year_month_day date);
 /// Prints a date and a time of day in the form of ISO 8601. `day` counts from 1970.
 fmt::appender print_time(fmt::appender out, std::int64_t day, std::optional<std::chrono::nanoseconds> of_day);
 
@@ -108,7 +110,7 @@ fmt::appender print_standard(fmt::appender out, const T& x) {
       return print_time(out, day.count(), std::nullopt);
     return print_time(out, day.count(), std::chrono::duration_cast<std::chrono::nanoseconds>(since - day));
   } else if constexpr (std::same_as<T, std::chrono::year_month_day>) {
-    return detail::format_to(out, "{:04}-{:02}-{:02}", int{x.year()}, unsigned{x.month()}, unsigned{x.day()});
+    return print_date(out, x);
   } else {
     return print_value(out, standard_form<T>::stored(x));
   }

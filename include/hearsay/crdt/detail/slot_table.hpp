@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
 #include <memory>
 #include <new>
-#include <stdexcept>
 #include <utility>
 #include <vector>
 
@@ -27,8 +25,19 @@ inline constexpr slot_number few_slots = 4;
 /// What a slot_table keeps on the heap. It does not name the type of the values, so all tables share its
 /// code.
 struct slot_blocks {
+  static constexpr slot_number block = 8;  // slots
+
+  slot_blocks() = default;
+  slot_blocks(const slot_blocks&) = delete;
+  slot_blocks& operator=(const slot_blocks&) = delete;
+  ~slot_blocks();
+
+  /// Makes room for the slot after the last one. Throws std::length_error if it would be `no_slot`.
+  static void make_room(boxed<slot_blocks>& in, slot_number slot, std::size_t size, std::size_t alignment);
+
   std::vector<void*> blocks;         // of the slots after the first few
   std::vector<std::uint64_t> alive;  // a bit for each slot after the first 64
+  std::align_val_t aligned{};        // of the blocks
 };
 
 /// Values in numbered slots. Nothing moves when the table grows, and the last erased slot is used again
@@ -39,7 +48,8 @@ class slot_table {
   slot_table() = default;
 
   /// Every value keeps its number.
-  slot_table(const slot_table& other) : slot_table() {  // so that the destructor cleans up if a copy throws
+  // It delegates, so that the destructor cleans up if a copy throws.
+  [[gnu::noinline]] slot_table(const slot_table& other) : slot_table() {
     for (slot_number i = 0; i < other.end(); ++i) {
       add_slot();
       if (other.alive(i)) {
@@ -52,10 +62,8 @@ class slot_table {
   }
   slot_table& operator=(const slot_table&) = delete;
 
-  ~slot_table() {
+  [[gnu::noinline]] ~slot_table() {
     for (auto i = next_alive(0); i != no_slot; i = next_alive(i + 1)) std::destroy_at(&at(i).value);
-    for (std::size_t i = 0; rest_ && i < rest_->blocks.size(); i += blocks_together(i))
-      delete[] static_cast<storage*>(rest_->blocks[i]);
   }
 
   T& operator[](slot_number i) noexcept { return at(i).value; }
@@ -118,12 +126,7 @@ class slot_table {
     slot_number next_free;
     T value;
   };
-  static constexpr slot_number block = 8;  // slots
-  // How many blocks are allocated at once, from this one on: an eighth of the table at most. On all threads
-  // but the first, glibc makes a system call for each small allocation that needs a new page.
-  static constexpr std::size_t blocks_together(std::size_t first) noexcept {
-    return std::clamp<std::size_t>(std::bit_floor(first) / 8, 1, 128);
-  }
+  static constexpr slot_number block = slot_blocks::block;
 
   storage& at(slot_number i) noexcept {
     if (i < few_slots) return first_[i];
@@ -138,17 +141,8 @@ class slot_table {
   bool alive(slot_number i) const noexcept { return (alive_word(i / 64) & bit(i)) != 0; }
 
   void add_slot() {
-    if (used_ == no_slot) throw std::length_error("hearsay: more than 2^32 - 1 items in one state");
-    if (used_ % 64 == 0 && used_ != 0) rest_->alive.resize(used_ / 64);
-    if (used_ >= few_slots && (used_ - few_slots) / block == rest_.make().blocks.size()) add_blocks();
+    if (used_ >= few_slots) slot_blocks::make_room(rest_, used_, sizeof(storage), alignof(storage));
     ++used_;
-  }
-  [[gnu::noinline]] void add_blocks() {
-    std::vector<void*>& blocks = rest_->blocks;
-    const std::size_t count = blocks_together(blocks.size());
-    blocks.reserve(std::bit_ceil(blocks.size() + count));
-    auto* const made = new storage[count * block];
-    for (std::size_t i = 0; i < count; ++i) blocks.push_back(made + i * block);
   }
   template <class... Args>
   void make(slot_number i, Args&&... args) {

@@ -22,6 +22,7 @@
 #include <hearsay/crdt/detail/function_ref.hpp>
 #include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
+#include <hearsay/crdt/detail/plain_values.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/detail/stores/dot_values.hpp>
@@ -50,7 +51,7 @@ template <class Key, class Cell, class Order = unordered>
 class dot_map {
   static_assert(std::is_nothrow_move_constructible_v<Key>,
                 "elements and keys must move without throwing: make their move constructor noexcept");
-  static constexpr bool nested = causal_type<Cell>;
+  static constexpr bool nested = causal_type<Cell> || is_a<Cell, without_context>;
   static constexpr bool bare = std::is_same_v<Cell, dot_values<>> && !std::is_empty_v<Key>;  // only keys
 
   static auto& store_of(auto& cell) noexcept {
@@ -81,7 +82,7 @@ class dot_map {
       }
     }
     decltype(auto) shown() const {
-      if constexpr (nested) {
+      if constexpr (causal_type<Cell>) {
         return std::pair<const Key&, const typename Cell::contents&>(key, cell);
       } else if constexpr (requires { cell.value(); }) {
         return std::pair<const Key&, decltype(cell.value())>(key, cell.value());
