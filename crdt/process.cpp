@@ -27,9 +27,13 @@ const hash_secret& own_secret() {
 
 }  // namespace
 
+struct marked_state : process_state {
+  const void* self;  // tells it from other memory
+};
+
 extern "C" {
-[[gnu::used, gnu::visibility("hidden")]] constinit process_state hearsay_own_state{own_thread_state,
-                                                                                   own_secret};
+[[gnu::used, gnu::visibility("hidden")]] constinit marked_state hearsay_own_state{
+    {own_thread_state, own_secret}, &hearsay_own_state};
 }
 
 #ifdef __ELF__
@@ -42,16 +46,17 @@ extern "C" {
 // clang-format off
 __asm__(".pushsection .note.hearsay, \"a\", %note\n"
         ".balign 4\n"
-        ".long 8, 4, " HEARSAY_QUOTE_VALUE(HEARSAY_NOTE_TYPE) "\n"
+        ".long 8, 8, " HEARSAY_QUOTE_VALUE(HEARSAY_NOTE_TYPE) "\n"
         ".asciz \"hearsay\"\n"
-        ".long hearsay_own_state - .\n"
+        ".hidden __ehdr_start\n"
+        ".long hearsay_own_state - ., __ehdr_start - .\n"
         ".popsection");
 // clang-format on
 
 namespace {
 
 struct state_note {
-  std::uint32_t name_size = 8, content_size = 4, type = HEARSAY_NOTE_TYPE;
+  std::uint32_t name_size = 8, content_size = 8, type = HEARSAY_NOTE_TYPE;
   char name[8] = "hearsay";
 };
 
@@ -60,17 +65,38 @@ struct first_module {
   const char* file = "";  // empty for the program itself
 };
 
+// Null unless the module has its state at this address.
+marked_state* state_at(const dl_phdr_info& module, std::uintptr_t at) {
+  for (std::size_t i = 0; i < module.dlpi_phnum && at % alignof(marked_state) == 0; ++i) {
+    const auto& segment = module.dlpi_phdr[i];
+    const std::uintptr_t begin = module.dlpi_addr + segment.p_vaddr, end = begin + segment.p_memsz;
+    if (segment.p_type != PT_LOAD || (segment.p_flags & PF_W) == 0 || at < begin ||
+        at > end - sizeof(marked_state))
+      continue;
+    auto* const found = reinterpret_cast<marked_state*>(at);
+    return found->self == found ? found : nullptr;
+  }
+  return nullptr;
+}
+
 int find_state_note(dl_phdr_info* module, std::size_t, void* result) {
   constexpr state_note wanted;
   for (std::size_t i = 0; i < module->dlpi_phnum; ++i) {
     const auto& segment = module->dlpi_phdr[i];
     if (segment.p_type != PT_NOTE) continue;
     const std::uintptr_t begin = module->dlpi_addr + segment.p_vaddr, end = begin + segment.p_memsz;
-    for (std::uintptr_t at = begin; at + sizeof wanted + sizeof(std::int32_t) <= end; at += 4) {
+    for (std::uintptr_t at = begin; at + sizeof wanted + wanted.content_size <= end; at += 4) {
       if (std::memcmp(reinterpret_cast<const void*>(at), &wanted, sizeof wanted) != 0) continue;
-      at += sizeof wanted;
-      at += static_cast<std::uintptr_t>(*reinterpret_cast<const std::int32_t*>(at));
-      *static_cast<first_module*>(result) = {reinterpret_cast<process_state*>(at), module->dlpi_name};
+      const auto target = [content = at + sizeof wanted](std::size_t word) {
+        const auto* const offset = reinterpret_cast<const std::int32_t*>(content) + word;
+        return reinterpret_cast<std::uintptr_t>(offset) + static_cast<std::uintptr_t>(*offset);
+      };
+      // patchelf moves notes, and leaves their content as it is. The distance from the ELF header stays
+      // right.
+      marked_state* found = state_at(*module, module->dlpi_addr + target(0) - target(1));
+      if (found == nullptr) found = state_at(*module, target(0));  // a program at a fixed address
+      if (found == nullptr) continue;
+      *static_cast<first_module*>(result) = {found, module->dlpi_name};
       return 1;
     }
   }
