@@ -2,19 +2,22 @@
 #
 # find_package(hearsay REQUIRED COMPONENTS crdt)
 #
-# Components: crdt, laws, gossip, sim, node; each is a target hearsay::<component>, and only the dependencies of those asked
-# for are looked up. Without COMPONENTS: crdt.
+# Components: crdt, laws, gossip, sim, node, dynamic; each is a target hearsay::<component>, and only the dependencies of those
+# asked for are looked up. Without COMPONENTS: crdt.
 include(CMakeFindDependencyMacro)
 
 set(_hearsay_needed ${hearsay_FIND_COMPONENTS})
 if(NOT _hearsay_needed)
   set(_hearsay_needed crdt)
 endif()
+if("dynamic" IN_LIST _hearsay_needed)
+  list(APPEND _hearsay_needed node)
+endif()
 if("node" IN_LIST _hearsay_needed OR "sim" IN_LIST _hearsay_needed)
   list(APPEND _hearsay_needed gossip)
 endif()
 # In the order of the layers: an export file needs those below it.
-foreach(_hearsay_component IN ITEMS crdt laws gossip sim node)
+foreach(_hearsay_component IN ITEMS crdt laws gossip sim node dynamic)
   if(NOT _hearsay_component STREQUAL "crdt" AND NOT _hearsay_component IN_LIST _hearsay_needed)
     continue()
   endif()
@@ -37,6 +40,8 @@ foreach(_hearsay_component IN ITEMS crdt laws gossip sim node)
       set(hearsay_NOT_FOUND_MESSAGE "hearsay::node needs libsodium (Debian: libsodium-dev).")
       return()
     endif()
+  elseif(_hearsay_component STREQUAL "dynamic")
+    find_dependency(nlohmann_json 3.11)
   endif()
   include("${_hearsay_targets}")
   set(hearsay_${_hearsay_component}_FOUND TRUE)

@@ -2,7 +2,7 @@
 #
 # The libraries that only programs and examples need.
 find_package(CLI11 QUIET)
-find_package(nlohmann_json QUIET)
+find_package(nlohmann_json 3.11 QUIET)
 find_package(PkgConfig QUIET)
 if(PKG_CONFIG_FOUND)
   pkg_check_modules(httplib QUIET IMPORTED_TARGET GLOBAL cpp-httplib)

@@ -18,6 +18,7 @@
 #include <stdexcept>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -140,6 +141,7 @@ class agent {
 
   static reply refusal(std::string why) {
     reply made;
+    made.version = with_counters;  // which programs of release 0.2.0 can read, too
     made.result = result::refused;
     made.text = std::move(why);
     return made;
@@ -147,7 +149,7 @@ class agent {
 
   static bool send(const channel& client, const reply& answer) { return client.send(encoded(answer)); }
 
-  /// Leaves out sets and maps that are too large for a reply, so that they do not hide the rest.
+  /// Leaves out the largest objects if a reply is too large, so that they do not hide the rest.
   static hearsay::bytes encoded(const reply& answer) {
     std::string why = "it is too large for a reply";
     try {
@@ -158,25 +160,27 @@ class agent {
       why = error.what();
     }
     reply rest = answer;
-    auto& [counter, set, map, counters] = rest.found;
-    if (counters) {
-      counters.reset();
-      rest.cannot_show("counters", why);
-    } else if (set && (!map || set->size() >= map->size())) {
-      set.reset();
-      rest.cannot_show("set", why);
-    } else if (map) {
-      map.reset();
-      rest.cannot_show("map", why);
-    } else {
-      throw std::length_error("cannot show the answer: " + why);
-    }
+    const auto for_each_object = [&found = rest.found](const auto& use) {
+      use("counters", found.counters), use("set", found.set), use("map", found.map);
+      use("text", found.text), use("expiring_map", found.expiring_map);
+    };
+    std::pair<std::size_t, std::string_view> largest;
+    for_each_object([&](std::string_view kind, const auto& object) {
+      if (object)
+        largest =
+            std::max(largest, {hearsay::wire::encode(*object, hearsay::wire::limits::none()).size(), kind});
+    });
+    if (largest.second.empty()) throw std::length_error("cannot show the answer: " + why);
+    for_each_object([&](std::string_view kind, auto& object) {
+      if (kind == largest.second) object.reset();
+    });
+    rest.cannot_show(largest.second, why);
     return encoded(rest);
   }
 
   /// Serves one request, which has to begin within `patience`. False if no other follows.
   bool serve(const channel& client, std::chrono::milliseconds patience) {
-    std::uint8_t version = protocol_version;
+    std::uint8_t version = with_counters;  // of a refusal that comes before the request is known
     const auto answer = [&](reply made) {
       made.version = version;
       return send(client, made);
@@ -186,15 +190,15 @@ class agent {
       const auto bytes = client.receive(request_limits.frame_bytes);
       if (!bytes) return false;
       const auto wanted = decode_message<request>(*bytes, request_limits);
-      version = wanted.version;
+      version = wanted.version_of_reply();
       if (node_.error() && wanted.command != operation::leave) std::rethrow_exception(node_.error());
       if (wanted.wait != copies::none && options_.settings.node.data_dir.empty())
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
       if (wanted.command == operation::send_export) return send_export(client, answer);
       if (wanted.command == operation::take_import) return answer(take_import(client, wanted));
-      if (wanted.command >= operation::put_file) return serve_files(client, wanted, answer);
+      if (is_for_files(wanted.command)) return serve_files(client, wanted, answer);
       if (wanted.command != operation::watch) return answer(with_copies(wanted, reply_to(wanted)));
-      watch(client, wanted.name, answer);
+      watch(client, wanted, answer);
       return false;
     } catch (const timed_out&) {
       return false;
@@ -261,15 +265,23 @@ class agent {
     return found != 0 && ready[0].revents == 0 && (!changes || ready[1].revents == 0);
   }
 
-  void watch(const channel& client, const std::string& name, const std::function<bool(reply)>& answer) {
-    const data::watcher changes(data_, name);
-    reply last = data_.get(name, true);
+  /// The objects of a name, without those that the client does not know.
+  reply objects_for(const request& wanted) {
+    reply made = data_.get(wanted.name, wanted.command == operation::watch);
+    if (wanted.version_of_reply() < with_texts) made.found.text.reset(), made.found.expiring_map.reset();
+    return made;
+  }
+
+  void watch(const channel& client, const request& wanted, const std::function<bool(reply)>& answer) {
+    const data::watcher changes(data_, wanted.name);
+    reply last = objects_for(wanted);
+    if (last.found == objects{} && last.text.empty()) last.text = data_.other_types(wanted.name);
     while (answer(last)) {
       reply next;
       do {
         if (!wait_for(client, &changes, forever)) return;
         changes.clear();
-        next = data_.get(name, true);
+        next = objects_for(wanted);
       } while (next.found == last.found && next.text == last.text);
       last = std::move(next);
     }
@@ -325,7 +337,7 @@ class agent {
         made.found.counter = data_.incr(wanted.name, wanted.amount);
         break;
       case operation::count:
-        made.found.counter = data_.incr(wanted.name, key, wanted.amount);
+        made.found.counter = data_.incr(wanted.name, key, wanted.amount, wanted.lifetime);
         break;
       case operation::add:
         made.changed = data_.add(wanted.name, key);
@@ -335,8 +347,16 @@ class agent {
         if (!made.changed) made.result = result::missing;
         break;
       case operation::put:
-        data_.put(wanted.name, key, wanted.value);
+        data_.put(wanted.name, key, wanted.value, wanted.lifetime);
         made.changed = true;
+        break;
+      case operation::append:
+        data_.append(wanted.name, wanted.value);
+        made.changed = !wanted.value.empty();
+        break;
+      case operation::replace:
+        data_.replace(wanted.name, wanted.position, wanted.amount, wanted.value);
+        made.changed = wanted.amount != 0 || !wanted.value.empty();
         break;
       case operation::erase:
         made.changed = data_.erase(wanted.name, key);
@@ -375,7 +395,7 @@ class agent {
       case operation::get:
       case operation::watch:
         if (!wanted.key) {
-          made = data_.get(wanted.name);
+          made = objects_for(wanted);
         } else if (auto value = data_.get(wanted.name, key)) {
           made.found.map.emplace().emplace(key, std::move(*value));
         } else {
@@ -384,6 +404,8 @@ class agent {
         if (made.found == objects{} && made.text.empty()) made.result = result::missing;
         break;
     }
+    if (made.result == result::missing && wanted.command != operation::revoke)
+      made.text = data_.other_types(wanted.name);
     return made;
   }
 

@@ -58,6 +58,8 @@ void keep_missing(objects& now, const objects& before) {
   if (!now.set) now.set = before.set;
   if (!now.map) now.map = before.map;
   if (!now.counters) now.counters = before.counters;
+  if (!now.text) now.text = before.text;
+  if (!now.expiring_map) now.expiring_map = before.expiring_map;
 }
 
 }  // namespace
@@ -144,7 +146,7 @@ void client::finish() {
   }
   switch (answer.result) {
     case result::missing:
-      throw command_failed(missing(wanted), exit_refused);
+      throw command_failed(answer.text.empty() ? missing(wanted) : answer.text, exit_refused);
     case result::late:
       throw command_failed(
           answer.text.empty() ? "the agent left, but not enough members have its last updates" : answer.text,

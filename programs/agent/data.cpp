@@ -1,23 +1,72 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "data.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <exception>
 #include <stdexcept>
-#include <type_traits>
+#include <utility>
 
 namespace program {
+namespace {
 
-template <class T>
-hearsay::shared<T> data::open(const std::string& name) {
+using nlohmann::json;
+
+json set_operation(const std::string& key, json value) {
+  return {{"do", "set"}, {"key", key}, {"value", std::move(value)}};
+}
+
+json with_lifetime(json operation, std::optional<std::int64_t> lifetime) {
+  if (lifetime) operation["lifetime"] = *lifetime;
+  return operation;
+}
+
+/// Stores a value of `any_object` in the member of its kind.
+void fill(objects& found, hearsay::kind type, const json& value) {
+  const auto into = [&]<class T>(std::optional<T>& member) { member = value.get<T>(); };
+  switch (type) {
+    case hearsay::kind::counter:
+      return into(found.counter);
+    case hearsay::kind::counters:
+      return into(found.counters);
+    case hearsay::kind::set:
+      return into(found.set);
+    case hearsay::kind::map:
+      return into(found.map);
+    case hearsay::kind::text:
+      return into(found.text);
+    case hearsay::kind::expiring_map:
+      return into(found.expiring_map);
+  }
+}
+
+}  // namespace
+
+hearsay::any_object data::open(kind type, const std::string& name) {
   const std::lock_guard lock(opening_);
   if (const auto found = open_.find(name); found != open_.end()) {
-    if (const auto& known = std::get<opened<T>>(found->second)) return known->object;
+    if (const auto known = found->second.find(type); known != found->second.end())
+      return known->second.object;
   }
-  auto fresh = node_.open<T>(name);
-  auto changes = fresh.on_change([this, name](const T&) { wake(name); }, {.local = true});
-  std::get<opened<T>>(open_[name]) = with_changes<T>{fresh, std::move(changes)};
+  hearsay::any_object fresh(node_, type, name);
+  auto changes = fresh.on_change([this, name] { wake(name); });
+  open_[name].emplace(type, opened{fresh, std::move(changes)});
   return fresh;
+}
+
+bool data::exists(kind type, const std::string& name) const {
+  return hearsay::any_object::exists(node_, type, name);
+}
+
+json data::at(kind type, const std::string& name, const std::string& key) {
+  return exists(type, name) ? open(type, name).at(key) : json();
+}
+
+bool data::remove(kind type, const std::string& name, const std::string& key) {
+  // A map notes this also without a value here, so that an older one cannot arrive later.
+  return exists(type, name) && open(type, name).apply(set_operation(key, nullptr)).existed;
 }
 
 void data::wake(const std::string& name) {
@@ -27,111 +76,99 @@ void data::wake(const std::string& name) {
 }
 
 std::int64_t data::incr(const std::string& name, std::int64_t amount) {
-  std::int64_t count = 0;
-  open<counter>(name).update([&](counter& state, hearsay::replica& me) {
-    const auto size = static_cast<std::uint64_t>(amount);
-    amount < 0 ? state.decrement(me, 0 - size) : state.increment(me, size);
-    count = state.value();
-  });
-  return count;
+  return open(kind::counter, name).apply({{"do", "add"}, {"by", amount}}).value.get<std::int64_t>();
 }
 
-std::int64_t data::incr(const std::string& name, const std::string& key, std::int64_t amount) {
-  std::int64_t count = 0;
-  open<counters>(name).update([&](counters& state, hearsay::replica& me) {
-    const auto size = static_cast<std::uint64_t>(amount);
-    amount < 0 ? state.decrement(me, key, 0 - size) : state.increment(me, key, size);
-    count = state.value(key);
-  });
-  return count;
+std::int64_t data::incr(const std::string& name, const std::string& key, std::int64_t amount,
+                        std::optional<std::int64_t> lifetime) {
+  const json operation = with_lifetime({{"do", "add"}, {"key", key}, {"by", amount}}, lifetime);
+  const json total = open(kind::counters, name).apply(operation).value;
+  return total.is_null() ? 0 : total.get<std::int64_t>();  // adding 0 creates no key
 }
 
 bool data::add(const std::string& name, const std::string& element) {
-  bool added = false;
-  open<set>(name).update([&](set& state, hearsay::replica& me) {
-    added = !state.contains(element);
-    state.add(me, element);
-  });
-  return added;
+  return !open(kind::set, name).apply(set_operation(element, true)).existed;
 }
 
 bool data::has(const std::string& name, const std::string& element) {
-  return node_.exists<set>(name) && open<set>(name).contains(element);
+  return !at(kind::set, name, element).is_null();
 }
 
 bool data::remove(const std::string& name, const std::string& element) {
-  if (!node_.exists<set>(name)) return false;
-  bool found = false;
-  open<set>(name).update([&](set& state, hearsay::replica& me) {
-    found = state.contains(element);
-    state.remove(me, element);
-  });
-  return found;
+  return remove(kind::set, name, element);
 }
 
-void data::put(const std::string& name, const std::string& key, const std::string& value) {
-  open<map>(name).update([&](map& state, hearsay::replica& me) { state.put(me, key, value); });
+void data::put(const std::string& name, const std::string& key, const std::string& value,
+               std::optional<std::int64_t> lifetime) {
+  if (lifetime && !at(kind::map, name, key).is_null()) {
+    throw std::invalid_argument(fmt::format(
+        "the key '{}' of {} has a value without a TTL, which would hide this one: erase the key first", key,
+        name));
+  }
+  open(lifetime ? kind::expiring_map : kind::map, name)
+      .apply(with_lifetime(set_operation(key, value), lifetime));
+}
+
+void data::append(const std::string& name, const std::string& text) {
+  open(kind::text, name).apply({{"do", "append"}, {"text", text}});
+}
+
+void data::replace(const std::string& name, std::int64_t position, std::int64_t count,
+                   const std::string& text) {
+  open(kind::text, name).apply({{"do", "replace"}, {"at", position}, {"count", count}, {"text", text}});
 }
 
 bool data::erase(const std::string& name, const std::string& key) {
   bool found = false;
-  const auto erase_from = [&]<class T>(std::type_identity<T>) {
-    if (!node_.exists<T>(name)) return;
-    open<T>(name).update([&](T& state, hearsay::replica& me) {
-      found = found || state.contains(key);
-      state.erase(me, key);  // also without a value here, so that an older one cannot arrive later
-    });
-  };
-  erase_from(std::type_identity<map>());
-  erase_from(std::type_identity<counters>());
+  for (const kind each : {kind::map, kind::expiring_map, kind::counters})
+    found = remove(each, name, key) || found;
   return found;
 }
 
 std::optional<std::string> data::get(const std::string& name, const std::string& key) {
-  return node_.exists<map>(name) ? open<map>(name).get(key) : std::nullopt;
+  for (const kind each : {kind::map, kind::expiring_map}) {
+    if (const json value = at(each, name, key); !value.is_null()) return value.get<std::string>();
+  }
+  return std::nullopt;
 }
 
 std::optional<std::int64_t> data::count(const std::string& name, const std::string& key) {
-  if (!node_.exists<counters>(name)) return std::nullopt;
-  return open<counters>(name).read([&](const counters& state) { return state.get(key); });
+  const json total = at(kind::counters, name, key);
+  return total.is_null() ? std::nullopt : std::optional(total.get<std::int64_t>());
 }
 
 reply data::get(const std::string& name, bool watched) {
   reply made;
-  objects& found = made.found;
-  const auto try_to_show = [&]<class T>(const char* kind, std::type_identity<T>, const auto& show) {
-    if (!watched && !node_.exists<T>(name)) return;
+  for (const kind each : hearsay::all_kinds) {
+    if (!watched && !exists(each, name)) continue;
     try {
-      show();
+      if (const auto object = open(each, name); !object.is_bottom()) fill(made.found, each, object.value());
     } catch (const std::invalid_argument&) {  // the name is wrong for all of them
       throw;
     } catch (const std::exception& error) {
-      made.cannot_show(kind, error.what());
+      made.cannot_show(to_string(each), error.what());
     }
-  };
-  try_to_show("counter", std::type_identity<counter>(), [&] {
-    open<counter>(name).read([&](const counter& state) {
-      if (!state.is_bottom()) found.counter = state.value();
-    });
-  });
-  try_to_show("set", std::type_identity<set>(), [&] {
-    open<set>(name).read([&](const set& state) {
-      if (!state.is_bottom()) found.set.emplace(state.begin(), state.end());
-    });
-  });
-  try_to_show("map", std::type_identity<map>(), [&] {
-    open<map>(name).read([&](const map& state) {
-      if (!state.is_bottom()) found.map.emplace();
-      for (const auto& [key, value] : state) found.map->emplace(key, value);
-    });
-  });
-  try_to_show("counters", std::type_identity<counters>(), [&] {
-    open<counters>(name).read([&](const counters& state) {
-      if (!state.is_bottom()) found.counters.emplace(state.begin(), state.end());
-    });
-  });
-  if (found.set) std::ranges::sort(*found.set);
+  }
   return made;
+}
+
+std::string data::other_types(const std::string& name) {
+  {  // A missing key should not cost a list of all objects.
+    const std::lock_guard lock(opening_);
+    const auto found = open_.find(name);
+    const auto written = [](const auto& each) { return !each.second.object.is_bottom(); };
+    if (found != open_.end() && std::ranges::any_of(found->second, written)) return {};
+  }
+  std::vector<std::string> types;
+  for (const auto& each : node_.objects()) {
+    if (each.name != name) continue;
+    if (hearsay::kind_of_type(each.type)) return {};
+    types.push_back(each.type.empty() ? "(not known yet)" : each.type);
+  }
+  if (types.empty()) return {};
+  return fmt::format(
+      "{} has the type {}, which this command cannot read; it knows the types in hearsay/common.hpp", name,
+      fmt::join(types, " and "));
 }
 
 bool data::drop(const std::string& name) {

@@ -6,13 +6,9 @@
 #include <mutex>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
-#include <hearsay/crdt/counter_map.hpp>
-#include <hearsay/crdt/lww_map.hpp>
-#include <hearsay/crdt/or_set.hpp>
-#include <hearsay/crdt/pn_counter.hpp>
+#include <hearsay/dynamic.hpp>
 #include <hearsay/node.hpp>
 
 #include "common/system.hpp"
@@ -20,28 +16,35 @@
 
 namespace program {
 
-/// The objects of an agent. Each name has a counter, a set, a map and counters by key, which are opened when a
-/// command first uses them. Reading a name that does not exist opens nothing. Any thread may call.
+/// The objects of an agent. Each name has one of each `hearsay::kind`, which is opened when a command first
+/// uses it. Reading a name that does not exist opens nothing. Any thread may call.
 class data {
  public:
   explicit data(hearsay::node& node) : node_(node) {}
 
-  /// @name Commands. Each throws what `node::open` and the mutator throw.
+  /// @name Commands. Each throws what `any_object` throws.
   /// @{
 
   /// Returns the new count.
   std::int64_t incr(const std::string& name, std::int64_t amount);
   /// The same for a counter under a key.
-  std::int64_t incr(const std::string& name, const std::string& key, std::int64_t amount);
+  std::int64_t incr(const std::string& name, const std::string& key, std::int64_t amount,
+                    std::optional<std::int64_t> lifetime);
   /// Returns whether the set has changed.
   bool add(const std::string& name, const std::string& element);
   /// Returns whether the set has the element.
   bool has(const std::string& name, const std::string& element);
   /// Returns whether the set had the element.
   bool remove(const std::string& name, const std::string& element);
-  void put(const std::string& name, const std::string& key, const std::string& value);
-  /// Erases the value and the counter under a key. Returns whether there were any.
+  /// With a lifetime, in milliseconds, writes to the expiring map. Throws `std::invalid_argument` if `get`
+  /// would find the key in the other map instead.
+  void put(const std::string& name, const std::string& key, const std::string& value,
+           std::optional<std::int64_t> lifetime);
+  void append(const std::string& name, const std::string& text);
+  void replace(const std::string& name, std::int64_t position, std::int64_t count, const std::string& text);
+  /// Erases the values and the counter under a key. Returns whether there were any.
   bool erase(const std::string& name, const std::string& key);
+  /// The value in the map, or else in the expiring map.
   std::optional<std::string> get(const std::string& name, const std::string& key);
   std::optional<std::int64_t> count(const std::string& name, const std::string& key);
   /// Returns the objects of a name. One that cannot be read does not hide the others; see `reply::text`. With
@@ -52,6 +55,9 @@ class data {
   /// All objects with content that this node knows, of any type, in the order of their names.
   std::vector<name_row> names() const;
   /// @}
+
+  /// If a name has only objects of types that are no kind, a message that says so. Otherwise empty.
+  std::string other_types(const std::string& name);
 
   /// Takes the event that another node has erased the objects of a name.
   void dropped(const std::string& name);
@@ -75,27 +81,25 @@ class data {
   };
 
  private:
-  using counter = hearsay::pn_counter;
-  using set = hearsay::or_set<std::string>;
-  using map = hearsay::lww_map<std::string, std::string>;
-  using counters = hearsay::counter_map<std::string>;
-  template <class T>
-  struct with_changes {
-    hearsay::shared<T> object;
+  using kind = hearsay::kind;
+  struct opened {
+    hearsay::any_object object;
     hearsay::subscription changes;
   };
-  template <class T>
-  using opened = std::optional<with_changes<T>>;
 
-  template <class T>
-  hearsay::shared<T> open(const std::string& name);
+  hearsay::any_object open(kind type, const std::string& name);
+  bool exists(kind type, const std::string& name) const;
+  /// Null if there is no such object or key.
+  nlohmann::json at(kind type, const std::string& name, const std::string& key);
+  /// Returns whether the key was there.
+  bool remove(kind type, const std::string& name, const std::string& key);
   void wake(const std::string& name);
 
   hearsay::node& node_;
   std::mutex watching_;
   std::multimap<std::string, const wakeup*> watchers_;
   std::mutex opening_;
-  std::map<std::string, std::tuple<opened<counter>, opened<set>, opened<map>, opened<counters>>> open_;
+  std::map<std::string, std::map<kind, opened>> open_;
 };
 
 }  // namespace program

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -109,6 +110,37 @@ void add_wait(CLI::App& command, program::request& wanted) {
       ->check(CLI::IsMember({"disk", "majority"}));
 }
 
+void add_ttl(CLI::App& command, program::request& wanted, const char* about) {
+  const auto set_lifetime = [&wanted](const std::string& text) {
+    const auto seconds = parse_number<double>(text);
+    if (!seconds || !(*seconds >= 0.001 && *seconds <= 1e10))
+      throw std::invalid_argument(fmt::format("--ttl must be 0.001 to 10000000000 seconds, not '{}'", text));
+    wanted.lifetime = std::llround(*seconds * 1000);
+  };
+  command.add_option_function<std::string>("--ttl", set_lifetime, about)->type_name("SECONDS");
+}
+
+void add_texts(CLI::App& app, arguments& given) {
+  auto& wanted = given.wanted;
+  auto& append = add_command(app, given, "append", operation::append, "Add to the end of a text");
+  auto& replace = add_command(app, given, "replace", operation::replace, "Replace characters of a text");
+  for (CLI::App* const command : {&append, &replace})
+    command->add_option("NAME", wanted.name, "Name of a text with marks, as web pages have it")->required();
+  const auto add_size = [&replace](const char* name, std::int64_t& size, const char* about) {
+    const auto set_size = [name, &size](const std::string& text) {
+      size = parse_amount(text);
+      if (size < 0) throw std::invalid_argument(fmt::format("{} must be 0 or more, not {}", name, text));
+    };
+    replace.add_option_function<std::string>(name, set_size, about)->required();
+  };
+  add_size("POSITION", wanted.position, "Number of characters before them");
+  add_size("COUNT", wanted.amount, "Number of characters to erase; 0 only inserts");
+  for (CLI::App* const command : {&append, &replace}) {
+    command->add_option("STRING", wanted.value, "What to insert, in UTF-8")->required();
+    add_wait(*command, wanted);
+  }
+}
+
 void add_keys(CLI::App& app, arguments& given) {
   auto& keys = *app.add_subcommand("keys", "Let only trusted machines into the cluster");
   keys.require_subcommand(1);
@@ -173,6 +205,7 @@ void add_commands(CLI::App& app, arguments& given) {
   };
   incr.add_option_function<std::string>("KEY", set_key, "Needs an amount");
   incr.add_option_function<std::string>("AMOUNT", set_amount, "May be negative; default: 1");
+  add_ttl(incr, wanted, "With a key that is new: erase it after this time");
   incr.callback([&wanted, &incr, set_amount] {
     wanted.command = wanted.key ? operation::count : operation::incr;
     if (!wanted.key || incr.count("AMOUNT") != 0) return;
@@ -190,12 +223,15 @@ void add_commands(CLI::App& app, arguments& given) {
   auto& put = add_command(app, given, "put", operation::put, "Set the value of a key in a map");
   auto& erase = add_command(app, given, "erase", operation::erase, "Erase a key of a map");
   for (CLI::App* const command : {&put, &erase}) {
-    command->add_option("MAP", wanted.name, "Name of an lww_map of strings")->required();
+    command->add_option("MAP", wanted.name, "Name of an lww_map of strings, or of an expiring map")
+        ->required();
     command->add_option_function<std::string>("KEY", set_key)->required();
   }
   put.add_option("VALUE", wanted.value)->required();
+  add_ttl(put, wanted, "Write to the expiring map of this name, and erase the key after this time");
   for (CLI::App* const command : {&incr, &add, &remove, &put, &erase}) add_wait(*command, wanted);
-  auto& get = add_command(app, given, "get", operation::get, "Print the counter, set and map of a name");
+  add_texts(app, given);
+  auto& get = add_command(app, given, "get", operation::get, "Print the objects of a name");
   get.add_option("NAME", wanted.name)->required();
   get.add_option_function<std::string>("KEY", set_key, "Print only the value of this key of the map");
   get.add_flag("--raw", wanted.raw, "Print text as it is, for programs");
@@ -229,7 +265,14 @@ void send_command(program::client& client, arguments& given) {
     const auto [key, value] = parse_tag(text);
     given.wanted.tags.insert_or_assign(key, value);
   }
-  client.send(given.wanted);
+  program::request& wanted = given.wanted;
+  if (wanted.lifetime && !wanted.key)
+    throw std::invalid_argument(
+        "only a counter under a key can have a TTL: write incr NAME KEY AMOUNT --ttl SECONDS");
+  if (wanted.reads_objects()) wanted.all = true;
+  if (wanted.lifetime || wanted.command == operation::append || wanted.command == operation::replace)
+    wanted.version = program::with_texts;
+  client.send(wanted);
 }
 
 /// Runs `action`, which returns an exit code, and turns what it throws into a message and a code.
@@ -406,7 +449,7 @@ int main(int argc, char** argv) {
       return program::exit_done;
     }
     given.client.timeout = std::chrono::milliseconds(static_cast<int>(given.seconds * 1000));
-    if (given.wanted.command >= operation::put_file)
+    if (is_for_files(given.wanted.command))
       return program::run_file_command(given.client, given.wanted), program::exit_done;
     program::client client(given.client);
     if (given.mode == arguments::batch) return run_batch(client, given);

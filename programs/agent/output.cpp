@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <cstring>
 #include <ctime>
+#include <functional>
 #include <iterator>
 #include <sstream>
 #include <stdexcept>
@@ -45,6 +46,14 @@ json_value to_json(const member_row& one) {
           {"status", one.status},
           {"incarnation", std::to_string(one.incarnation)},
           {"tags", one.tags}};
+}
+
+/// Escapes all but the ends of lines, and ends the last one.
+std::string visible_lines(const std::string& text) {
+  std::istringstream lines(text);
+  std::string out;
+  for (std::string line; std::getline(lines, line);) out += visible(line) + '\n';
+  return out;
 }
 
 std::vector<std::string> difference(const std::vector<std::string>& a, const std::vector<std::string>& b) {
@@ -124,13 +133,16 @@ void print_objects(const request& wanted, const objects& found, bool json) {
       if (found.set) all["set"] = *found.set;
       if (found.map) all["map"] = *found.map;
       if (found.counters) all["counters"] = *found.counters;
+      if (found.text) all["text"] = *found.text;
+      if (found.expiring_map) all["expiring_map"] = *found.expiring_map;
     }
     return print(all);
   }
   const auto shown = [&](const std::string& text) { return wanted.raw ? text : visible(text); };
   if (wanted.key && found.map) return print(stdout, shown(found.map->at(*wanted.key)) + '\n');
   const bool several = int{found.counter.has_value()} + found.set.has_value() + found.map.has_value() +
-                           found.counters.has_value() >
+                           found.counters.has_value() + found.text.has_value() +
+                           found.expiring_map.has_value() >
                        1;
   const auto heading = [&](const char* kind) {
     if (several) print(stdout, fmt::format("{}:\n", kind));
@@ -143,15 +155,17 @@ void print_objects(const request& wanted, const objects& found, bool json) {
     heading("set");
     for (const auto& element : *found.set) print(stdout, shown(element) + '\n');
   }
-  if (found.map) {
-    heading("map");
-    for (const auto& [key, value] : *found.map)
-      print(stdout, fmt::format("{} = {}\n", shown(key), shown(value)));
-  }
-  if (found.counters) {
-    heading("counters");
-    for (const auto& [key, value] : *found.counters)
-      print(stdout, fmt::format("{} = {}\n", shown(key), value));
+  const auto entries = [&](const char* kind, const auto& map, const auto& show) {
+    if (!map) return;
+    heading(kind);
+    for (const auto& [key, value] : *map) print(stdout, fmt::format("{} = {}\n", shown(key), show(value)));
+  };
+  entries("map", found.map, shown);
+  entries("counters", found.counters, std::identity());
+  entries("expiring_map", found.expiring_map, shown);
+  if (found.text) {  // the last one, since it has any lines
+    heading("text");
+    print(stdout, wanted.raw ? *found.text : visible_lines(*found.text));
   }
 }
 
@@ -206,6 +220,11 @@ void print_changes(const std::string& name, const objects& before, const objects
   };
   compare("map", now.map, before.map, visible);
   compare("counters", now.counters, before.counters, [](std::int64_t value) { return value; });
+  compare("expiring_map", now.expiring_map, before.expiring_map, visible);
+  if (const auto text = now.text.value_or(""); text != before.text.value_or("")) {
+    all["text"] = text;
+    lines += visible(text) + '\n';
+  }
   if (all.size() == 1) return;
   if (json) return print(all);
   print(stdout, lines);
@@ -216,10 +235,7 @@ void print_has(bool json) {
   print(stdout, "yes\n");
 }
 
-void print_help(const std::string& text) {
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) print(stdout, visible(line) + '\n');
-}
+void print_help(const std::string& text) { print(stdout, visible_lines(text)); }
 
 void print_left(bool json) {
   if (json) print({{"left", true}});

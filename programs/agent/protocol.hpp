@@ -10,6 +10,7 @@
 #include <cereal/types/string.hpp>
 #include <cereal/types/vector.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -28,16 +29,22 @@ namespace program {
 
 /// Changes with the layout of a request or a reply. It is the first byte of both, which either side compares
 /// before it decodes the rest. An agent answers each program in the program's version.
-inline constexpr std::uint8_t protocol_version = 5;
+inline constexpr std::uint8_t protocol_version = 6;
+/// From this version on, requests have a `lifetime` and a `position`, and replies have `objects::text` and
+/// `objects::expiring_map`. Only requests that need it have this version, so that all others still work with
+/// an agent of release 0.2.0.
+inline constexpr std::uint8_t with_texts = 6;
 /// From this version on, replies have `objects::counters`.
 inline constexpr std::uint8_t with_counters = 5;
 /// The version of release 0.1.0. Its requests are the same, and its replies begin without a version.
 inline constexpr std::uint8_t first_version = 3;
 
-/// The largest messages that either side accepts. Strings and elements have the wire's default limits.
+/// The largest messages that either side accepts. Strings and elements have the wire's default limits, but a
+/// text can fill a reply.
 inline constexpr hearsay::wire::limits request_limits{.frame_bytes = std::size_t{1} << 18};
 inline constexpr std::size_t file_piece = std::size_t{1} << 17;  ///< of a file, in one message
-inline constexpr hearsay::wire::limits reply_limits{.frame_bytes = std::size_t{1} << 26};
+inline constexpr hearsay::wire::limits reply_limits{.frame_bytes = std::size_t{1} << 26,
+                                                    .string_bytes = std::size_t{1} << 26};
 
 enum class operation : std::uint8_t {
   members,
@@ -66,31 +73,46 @@ enum class operation : std::uint8_t {
   get_file,     ///< replies say how far the file is, until one is `changed`. The file follows like that.
   erase_file,
   list_files,  ///< a `file_row` follows in each message, until one is empty
+  append,
+  replace,  ///< `amount` characters from `position` on
 };
+constexpr bool is_for_files(operation command) {
+  return command >= operation::put_file && command <= operation::list_files;
+}
 /// What a command that writes waits for.
 enum class copies : std::uint8_t { none, disk, majority };
 enum class result : std::uint8_t {
   done,
-  missing,  ///< the name, key or element does not exist
+  missing,  ///< the name, key or element does not exist, or `text` says that the name has another type
   refused,  ///< `text` says why
   late,     ///< it took too long
 };
 
 struct request {
-  std::uint8_t version = protocol_version;
+  std::uint8_t version = with_counters;
   operation command = operation::members;
   std::string name{};                ///< of the object, of the node to revoke, or of a file
   std::optional<std::string> key{};  ///< of a map, or an element of a set
   std::string value{};
   std::int64_t amount = 1;
   std::map<std::string, std::optional<std::string>> tags{};  ///< tags to set, and without a value, to remove
-  bool all = false;  ///< includes members that are dead, gone or refused
+  /// Includes members that are dead, gone or refused. With `get` and `watch`, it includes texts and expiring
+  /// maps: the reply then has at least the version `with_texts`, unless the agent is older.
+  bool all = false;
   copies wait = copies::none;
-  bool raw = false;  ///< prints text as it is; stays in this process
+  std::optional<std::int64_t> lifetime{};  ///< of a key, in milliseconds
+  std::int64_t position = 0;               ///< in a text
+  bool raw = false;                        ///< prints text as it is; stays in this process
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(version, command, name, key, value, amount, tags, all, wait);
+    if (version >= with_texts) archive(lifetime, position);
+  }
+
+  bool reads_objects() const { return command == operation::get || command == operation::watch; }
+  std::uint8_t version_of_reply() const {
+    return all && reads_objects() ? std::max(version, with_texts) : version;
   }
 };
 
@@ -120,13 +142,14 @@ struct name_row {
   }
 };
 
-/// The contents of a name's counter, set, map and counters by key. An object that was never written to is
-/// absent.
+/// The contents of a name's objects. An object that was never written to is absent.
 struct objects {
   std::optional<std::int64_t> counter;
   std::optional<std::vector<std::string>> set;  ///< ascending
   std::optional<std::map<std::string, std::string>> map;
   std::optional<std::map<std::string, std::int64_t>> counters;
+  std::optional<std::string> text;
+  std::optional<std::map<std::string, std::string>> expiring_map;
 
   bool operator==(const objects&) const = default;
 
@@ -147,7 +170,7 @@ struct reply {
   std::map<std::string, std::string> tags;
   objects found;
 
-  /// Says why `found` lacks the counter, set or map of a name.
+  /// Says why `found` lacks an object of a name.
   void cannot_show(std::string_view kind, std::string_view why) {
     if (!text.empty()) text += "; ";
     text.append("cannot show the ").append(kind).append(": ").append(why);
@@ -157,13 +180,14 @@ struct reply {
   void serialize(Archive& archive) {
     archive(version, result, text, changed, members, names, keys, tags, found);
     if (version >= with_counters) archive(found.counters);
+    if (version >= with_texts) archive(found.text, found.expiring_map);
   }
 };
 
 /// Decodes a request or a reply. Throws `std::runtime_error` if it has another version.
 template <class Message>
 Message decode_message(const hearsay::bytes& data, const hearsay::wire::limits& most) {
-  constexpr std::uint8_t oldest = std::is_same_v<Message, request> ? first_version : protocol_version;
+  constexpr std::uint8_t oldest = std::is_same_v<Message, request> ? first_version : with_counters;
   if (!data.empty() && (data.front() < std::byte{oldest} || data.front() > std::byte{protocol_version})) {
     throw std::runtime_error(
         "the agent and this program are of different versions: restart the agent after an upgrade");
@@ -175,7 +199,7 @@ Message decode_message(const hearsay::bytes& data, const hearsay::wire::limits& 
 
 template <>
 struct hearsay::wire::enum_range<program::operation> {
-  static constexpr auto first = program::operation::members, last = program::operation::list_files;
+  static constexpr auto first = program::operation::members, last = program::operation::replace;
 };
 template <>
 struct hearsay::wire::enum_range<program::copies> {

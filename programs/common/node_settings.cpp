@@ -124,6 +124,7 @@ bool node_settings::set(std::string_view name, const std::string& value) {
 }
 
 void node_settings::read_environment() {
+  uses_environment_ = true;
   for (const option& each : options()) {
     // HEARSAY_KEYS names the folder of the agent, which no other program on its machine may share.
     if (given_.contains(each.name) || each.name == "keys") continue;
@@ -144,7 +145,8 @@ void node_settings::read_environment() {
 
 std::string node_settings::secret() const {
   if (!secret_file.empty()) return hearsay::load_secret(secret_file);
-  if (const char* const text = std::getenv("HEARSAY_SECRET")) {
+  if (!node.secret.empty()) return node.secret;
+  if (const char* const text = uses_environment_ ? std::getenv("HEARSAY_SECRET") : nullptr) {
     if (*text == '\0')
       throw std::invalid_argument("HEARSAY_SECRET is empty: set it to the output of hearsay keys secret");
     return text;

@@ -52,6 +52,7 @@ class node_settings {
   void use_invitations();
 
   std::set<std::string_view> given_;
+  bool uses_environment_ = false;
 };
 
 /// Errors of the library name members of `node_options`. Returns the text with the options of the programs.

@@ -667,6 +667,107 @@ TEST_CASE("counters by key") {
   CHECK(one({"get", "stock", "apples"}).code == 1);
 }
 
+TEST_CASE("commands write, print and watch a text") {
+  const testing::folder home;
+  const agent one(home.path("a"));
+  CHECK(one({"append", "note", "The 🦊\njumps"}).code == 0);
+  testing::program lines_of(command(one.ipc(), {"watch", "note"}));
+  testing::program json_of(command(one.ipc(), {"--json", "watch", "note"}));
+  CHECK(lines_of.read_until("The 🦊\\njumps\n"));
+  CHECK(one.ask({"replace", "note", "4", "1", "\x1b"}) == json{{"name", "note"}, {"changed", true}});
+  CHECK(json_of.read_until("{\"name\":\"note\",\"text\":\"The \\u001b\\njumps\"}\n"));
+  CHECK(one({"get", "note"}).text == "The \\x1b\njumps\n");
+  CHECK(one({"replace", "note", "9", "3", ""}).text ==
+        "hearsay: text: cannot replace 3 characters at position 9, since there are only 11\n");
+  CHECK(one({"replace", "note", "-1", "0", "x"}).code == 2);
+  CHECK(one({"append", "note", "\xff"}).code == 1);
+  CHECK(one({"get", "note", "--raw"}).text == "The \x1b\njumps");
+  CHECK(one({"incr", "note"}).code == 0);
+  CHECK(one({"get", "note"}).text == "counter:\n1\ntext:\nThe \\x1b\njumps\n");
+  CHECK(one({"drop", "note"}).code == 0);
+  CHECK(json_of.read_until("\"text\":\"\"}\n"));
+
+  const std::string piece(60'000, 'x');  // two are more than the longest string of a request
+  for (int i = 0; i < 2; ++i) CHECK(one({"append", "long", piece}).code == 0);
+  CHECK(one({"get", "long", "--raw"}).text.size() == 2 * piece.size());
+}
+
+TEST_CASE("commands write keys with a TTL") {
+  const testing::folder home;
+  const agent one(home.path("a"));
+  CHECK(one({"put", "sessions", "ann", "1", "--ttl", "3600"}).code == 0);
+  testing::program watch(command(one.ipc(), {"--json", "watch", "sessions"}));
+  CHECK(watch.read_until(R"({"name":"sessions","expiring_map":{"put":{"ann":"1"},"erased":[]}})"));
+  CHECK(one({"get", "sessions"}).text == "ann = 1\n");
+  CHECK(one({"get", "sessions", "ann"}).text == "1\n");
+  CHECK(one({"put", "sessions", "ann", "1", "--ttl", "0.05"}).code == 0);
+  CHECK(watch.read_until(R"("erased":["ann"])"));
+  CHECK(one({"get", "sessions", "ann"}).code == 1);
+
+  CHECK(one({"put", "sessions", "bob", "1", "--ttl", "3600"}).code == 0);
+  CHECK(one({"put", "sessions", "bob", "2"}).code == 0);
+  CHECK(one({"get", "sessions", "bob"}).text == "2\n");
+  CHECK(one({"put", "sessions", "bob", "3", "--ttl", "3600"}).code == 1);  // `get` would still print 2
+  CHECK(one({"erase", "sessions", "bob"}).code == 0);
+  CHECK(one({"get", "sessions", "bob"}).code == 1);
+
+  CHECK(one({"incr", "requests", "ann", "2", "--ttl", "0.05"}).text == "2\n");
+  CHECK(in_time(60s, [&] { return one({"get", "requests", "ann"}).code == 1; }));
+  CHECK(one({"incr", "requests", "ann", "0"}).text == "0\n");
+  CHECK(one({"incr", "requests", "2", "--ttl", "1"}).code == 2);
+  for (const char* wrong : {"0", "-1", "nan", "1e11", "1s"})
+    CHECK(one({"put", "sessions", "ann", "1", "--ttl", wrong}).code == 2);
+}
+
+TEST_CASE("commands read what a program of release 0.2.0 has stored, or name its type") {
+  const testing::folder home;
+  const agent one(home.path("a"));
+  REQUIRE(one({"import", RELEASED "/0.2/data/export.sqlite"}).code == 0);
+  REQUIRE(one({"import", RELEASED "/0.2/data-0.1/export.sqlite"}).code == 0);
+  CHECK(one({"get", "marks"}).text == "The uick fox.A azy dog.\n");
+  const std::string why =
+      "hearsay: g_counter has the type g_counter, which this command cannot read; it knows the types in "
+      "hearsay/common.hpp\n";
+  for (const words& each :
+       {words{"get", "g_counter"}, {"get", "g_counter", "k"}, {"has", "g_counter", "k"}}) {
+    const auto [code, text] = one(each);
+    CHECK(code == 1);
+    CHECK(text == why);
+  }
+  CHECK(testing::program(command(one.ipc(), {"watch", "g_counter"})).read_until(why));
+  CHECK(one({"get", "marks", "k"}).text == "hearsay: the map marks has no key 'k'\n");
+}
+
+TEST_CASE("a program and an agent work together if one of them is of release 0.2.0") {
+  using program::operation;
+  const testing::folder home;
+  SECTION("the program") {
+    const agent one(home.path("a"));
+    REQUIRE(one({"append", "note", "x"}).code == 0);
+    REQUIRE(one({"incr", "note", "7"}).code == 0);
+    const auto socket = program::channel::connect(one.ipc(), 60s);
+    REQUIRE(socket.send(
+        hearsay::wire::encode(program::request{.version = 5, .command = operation::get, .name = "note"})));
+    const auto answer = hearsay::wire::decode<program::reply>(socket.receive(1 << 20).value());
+    CHECK(answer.version == 5);
+    CHECK(answer.found.counter == 7);
+  }
+  SECTION("the agent") {
+    program::listener old(home.path("a"));
+    for (const words& each : {words{"get", "visits"}, {"incr", "visits"}, {"watch", "visits"}}) {
+      testing::program client(command(home.path("a"), each));
+      std::optional<program::channel> socket;
+      REQUIRE(in_time(60s, [&] { return (socket = old.accept()).has_value(); }));
+      CHECK(hearsay::wire::decode<program::request>(socket->receive(1 << 20).value()).version == 5);
+      program::reply answer;
+      answer.version = 5;
+      answer.found.counter = 7;
+      REQUIRE(socket->send(hearsay::wire::encode(answer)));
+      CHECK(client.read_until("7\n"));
+    }
+  }
+}
+
 TEST_CASE("agents share files, also with one that no command has asked") {
   const testing::folder home;
   const std::string content = std::string(700'000, 'x') + std::string(1, '\0') + "end",

@@ -7,6 +7,9 @@ list(FILTER headers EXCLUDE REGEX "/detail/|/laws/types/")  # the latter are par
 if(NOT HEARSAY_WITH_NODE)
   list(FILTER headers EXCLUDE REGEX "^hearsay/node")
 endif()
+if(NOT TARGET hearsay_dynamic)
+  list(FILTER headers EXCLUDE REGEX "^hearsay/dynamic")
+endif()
 if(HEARSAY_TEST_CI)
   list(FILTER headers EXCLUDE REGEX "/.*/")  # leaves the header of each module
 endif()
@@ -20,13 +23,14 @@ add_library(hearsay_headers OBJECT ${sources})
 set_target_properties(hearsay_headers PROPERTIES UNITY_BUILD OFF)
 hearsay_warnings(hearsay_headers)
 target_compile_options(hearsay_headers PRIVATE -O0 -g0)
-target_link_libraries(hearsay_headers PRIVATE hearsay_laws hearsay_sim Catch2::Catch2)
+target_link_libraries(hearsay_headers PRIVATE hearsay_laws hearsay_sim Catch2::Catch2 $<TARGET_NAME_IF_EXISTS:nlohmann_json::nlohmann_json>)
 
 # If another compiler is used and Clang is installed, Clang also checks the whole library, and the laws of every type.
 # They form one source, for speed.
 find_program(HEARSAY_CLANG clang++ DOC "Checks the library if another compiler builds it")
 if(HEARSAY_CLANG AND HEARSAY_WITH_NODE AND NOT CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   file(GLOB_RECURSE all CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/crdt/*.cpp ${PROJECT_SOURCE_DIR}/transport/*.cpp)
+  list(FILTER all EXCLUDE REGEX "/transport/dynamic/") # it is optional, and the preset clang compiles it
   list(APPEND all ${PROJECT_SOURCE_DIR}/tests/fuzz/fuzz_laws.cpp)
   list(TRANSFORM all REPLACE "(.+)" "#include \"\\1\"")
   list(JOIN all "\n" all)

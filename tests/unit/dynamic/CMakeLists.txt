@@ -1,0 +1,7 @@
+# SPDX-License-Identifier: BSL-1.0
+if(NOT TARGET hearsay_dynamic)
+  return()
+endif()
+
+hearsay_add_unit_test(unit_dynamic hearsay::dynamic)
+target_compile_definitions(unit_dynamic PRIVATE RELEASED="${PROJECT_SOURCE_DIR}/tests/released")

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <type_traits>
+#include <vector>
+
+#include <hearsay/dynamic/any_object.hpp>
+
+#include "carry_out.hpp"
+#include "operation.hpp"
+
+namespace hearsay {
+namespace dynamic {
+namespace {
+
+using json = any_object::json;
+using news_listener = std::function<void(const json&)>;
+
+/// The one key of a counter and of a text.
+constexpr std::string_view only_key = "value";
+
+template <class T>
+concept single_value = std::same_as<T, common::counter> || std::same_as<T, common::text>;
+
+/// Returns `use(std::type_identity<T>())` for the type of a kind.
+template <class Use>
+auto with_type(kind of, const Use& use) {
+  switch (of) {
+    case kind::counter:
+      return use(std::type_identity<common::counter>());
+    case kind::counters:
+      return use(std::type_identity<common::counters>());
+    case kind::set:
+      return use(std::type_identity<common::set>());
+    case kind::map:
+      return use(std::type_identity<common::map>());
+    case kind::text:
+      return use(std::type_identity<common::text>());
+    case kind::expiring_map:
+      return use(std::type_identity<common::expiring_map>());
+  }
+  throw std::invalid_argument(fmt::format("there is no kind with the number {}", static_cast<int>(of)));
+}
+
+// Reading.
+
+template <class Value>
+json entry_json(const Value& value) {
+  if constexpr (requires { value.until(); }) {
+    return value.empty() ? json() : json(*value.get());
+  } else {
+    return value;
+  }
+}
+
+json whole_json(const common::counter& state) { return state.value(); }
+json whole_json(const common::text& state) { return state->text.str(); }
+json whole_json(const common::set& state) {
+  std::vector<std::string_view> elements(state.begin(), state.end());
+  std::ranges::sort(elements);
+  return elements;
+}
+template <class Map>
+json whole_json(const Map& state) {
+  auto all = json::object();
+  for (const auto& [key, value] : state) all[key] = entry_json(value);
+  return all;
+}
+
+template <class T>
+json json_at(const T& state, std::string_view key) {
+  if constexpr (single_value<T>) {
+    return key == only_key ? whole_json(state) : json();
+  } else if constexpr (std::same_as<T, common::set>) {
+    return state.contains(key) ? json(true) : json();
+  } else {
+    const auto found = state.get(key);
+    return found ? entry_json(*found) : json();
+  }
+}
+
+// Writing.
+
+template <class T>
+any_object::outcome apply_to(shared<T>& object, const operation& wanted) {
+  any_object::outcome result{.existed = true};
+  object.update([&](T& state, replica& me) {
+    if constexpr (!single_value<T>) result.existed = state.contains(wanted.key);
+    carry_out(state, me, wanted);
+    if constexpr (!std::same_as<T, common::text>)
+      result.value = json_at(state, single_value<T> ? only_key : wanted.key);
+  });
+  return result;
+}
+
+// Listening.
+
+json news_json(bool all, json values) {
+  json made{{"all", all}};
+  made["values"] = std::move(values);
+  return made;
+}
+
+/// Notes that a counter or a text has changed. The value is read when the listener is called.
+template <single_value T>
+class value_inbox final : public gossip::inbox_of<T> {
+ public:
+  value_inbox() : gossip::inbox_of<T>(gossip::inbox::kind::entries, true) {}
+
+  void note(const T&, const T&, const gossip::touched_keys<T>&) override { changed_ = true; }
+  void restart(const T&, const T&) override { changed_ = true; }
+  bool complete() override { return changed_; }
+  void clear() override { changed_ = true; }
+
+  std::optional<json> take(const T& state) {
+    if (!changed_) return std::nullopt;
+    json values;
+    try {
+      values[only_key] = whole_json(state);
+    } catch (const std::overflow_error&) {
+      values[only_key] = fmt::format("{}", state);
+    }
+    changed_ = false;
+    return std::optional<json>(std::in_place, news_json(true, std::move(values)));
+  }
+
+ private:
+  bool changed_ = true;
+};
+
+/// Selects the two specializations below.
+struct value_listener {
+  news_listener listen;
+};
+
+}  // namespace
+}  // namespace dynamic
+
+// `on_change` has no first call, and the general `watch` refuses a counter and copies the state of a text.
+template <>
+template <>
+subscription shared<common::counter>::watch(dynamic::value_listener listen, watch_options) {
+  return subscribe(std::make_shared<dynamic::value_inbox<common::counter>>(), std::move(listen.listen));
+}
+template <>
+template <>
+subscription shared<common::text>::watch(dynamic::value_listener listen, watch_options) {
+  return subscribe(std::make_shared<dynamic::value_inbox<common::text>>(), std::move(listen.listen));
+}
+
+namespace dynamic {
+namespace {
+
+template <class T>
+subscription watch_as_json(shared<T>& object, news_listener listen) {
+  if constexpr (single_value<T>) {
+    return object.watch(value_listener{std::move(listen)});
+  } else {
+    return object.watch([listen = std::move(listen)](const news<T>& changed) {
+      auto values = json::object();
+      for (const auto& each : changed.entries) {
+        json& value = values[each.key];
+        if (each.value) value = std::same_as<T, common::set> ? json(true) : entry_json(*each.value);
+      }
+      listen(news_json(changed.again, std::move(values)));
+    });
+  }
+}
+
+}  // namespace
+}  // namespace dynamic
+
+std::optional<kind> kind_of_type(std::string_view type) {
+  for (const kind each : all_kinds) {
+    if (dynamic::with_type(each, []<class T>(std::type_identity<T>) { return type_name<T>(); }) == type)
+      return each;
+  }
+  return std::nullopt;
+}
+
+any_object::any_object(node& of, kind type, const std::string& name)
+    : handle_(dynamic::with_type(
+          type, [&]<class T>(std::type_identity<T>) { return detail::any_handle(of.open<T>(name)); })) {}
+
+bool any_object::exists(const node& in, kind type, const std::string& name) {
+  return dynamic::with_type(type, [&]<class T>(std::type_identity<T>) { return in.exists<T>(name); });
+}
+
+const std::string& any_object::name() const {
+  return std::visit([](const auto& object) -> const std::string& { return object.name(); }, handle_);
+}
+
+any_object::json any_object::value() const {
+  const auto look = [](const auto& state) { return dynamic::whole_json(state); };
+  return std::visit([&](const auto& object) { return object.read(look); }, handle_);
+}
+
+any_object::json any_object::at(std::string_view key) const {
+  const auto look = [&](const auto& state) { return dynamic::json_at(state, key); };
+  return std::visit([&](const auto& object) { return object.read(look); }, handle_);
+}
+
+bool any_object::is_bottom() const {
+  const auto look = [](const auto& state) { return state.is_bottom(); };
+  return std::visit([&](const auto& object) { return object.read(look); }, handle_);
+}
+
+any_object::outcome any_object::apply(const json& operation) {
+  const auto wanted = dynamic::parse_operation(type(), operation);
+  return std::visit([&](auto& object) { return dynamic::apply_to(object, wanted); }, handle_);
+}
+
+subscription any_object::watch(std::function<void(const json& news)> listen) {
+  return std::visit([&](auto& object) { return dynamic::watch_as_json(object, std::move(listen)); }, handle_);
+}
+
+subscription any_object::on_change(std::function<void()> listen) {
+  return std::visit(
+      [&]<class T>(shared<T>& object) {
+        return object.on_change([listen = std::move(listen)](const T&) { listen(); }, {.local = true});
+      },
+      handle_);
+}
+
+void any_object::require(kind wanted) const {
+  if (wanted == type()) return;
+  throw std::invalid_argument(
+      fmt::format("'{}' was opened with the kind {}, not {}", name(), to_string(type()), to_string(wanted)));
+}
+
+}  // namespace hearsay
