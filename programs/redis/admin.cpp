@@ -4,8 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <future>
+#include <map>
+#include <mutex>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include "numbers.hpp"
@@ -13,7 +17,45 @@
 namespace redis {
 namespace {
 
-constexpr int most_waiting = 256;
+constexpr std::size_t most_waiting = 256;
+
+// The clients that have a thread. Redis gives the callback for a closed connection no data of the module.
+struct waiting_clients {
+  std::mutex mutex;
+  std::map<api::blocked*, std::stop_source> clients;
+};
+waiting_clients& waiting() {
+  static auto* const all = new waiting_clients;  // the threads may outlive `main`
+  return *all;
+}
+
+void on_disconnect(api::context*, api::blocked* client) {
+  const std::lock_guard lock(waiting().mutex);
+  if (const auto found = waiting().clients.find(client); found != waiting().clients.end())
+    found->second.request_stop();
+}
+
+// Like `node::sync`, in short steps. Each of them also waits for the writes that were made meanwhile, so the
+// acknowledgements of the earlier ones are counted here.
+std::size_t wait_for_copies(const hearsay::node& node, std::size_t copies, std::chrono::milliseconds most,
+                            const std::stop_token& stop) {
+  using steady = std::chrono::steady_clock;
+  const auto end = steady::now() + most;
+  std::size_t saved = node.sync(1, most).members;
+  if (saved == 0 || saved >= copies) return saved;
+  const hearsay::replica_id writer = node.id();
+  const std::uint64_t made = node.stats().gossip.flushed;
+  for (;;) {
+    const auto until = std::min(end, steady::now() + std::chrono::milliseconds(500));
+    saved = std::max(saved, node.sync(copies, until - steady::now()).members);
+    if (saved >= copies || steady::now() < until) return saved;  // early, if it cannot hear of so many
+    const hearsay::node_stats stats = node.stats();
+    const auto others = std::ranges::count_if(
+        stats.unacknowledged, [&](const auto& each) { return each.second <= stats.gossip.flushed - made; });
+    if (node.id() == writer) saved = std::max(saved, 1 + static_cast<std::size_t>(others));
+    if (saved >= copies || until == end || stop.stop_requested()) return saved;
+  }
+}
 
 void require_usage(bool valid, const char* usage) {
   if (!valid) throw std::invalid_argument(fmt::format("write {}", usage));
@@ -39,6 +81,29 @@ void reply_error(api::context* client, const std::exception& error) {
   api::ReplyWithError(client, one_line(fmt::format("ERR hearsay: {}", error.what())).c_str());
 }
 
+bool may_administer(api::context* client) {
+  const bool has_user = (api::GetContextFlags(client) & api::in_script) != 0 ||
+                        api::GetClientInfoById(nullptr, api::GetClientId(client)) == api::ok;
+  if (!has_user) return true;  // another module
+  api::string* const name = api::GetCurrentUserName(client);
+  if (name == nullptr) return false;
+  const std::unique_ptr<api::user, int (*)(api::user*)> user(api::GetModuleUserFromUserName(name),
+                                                             api::FreeModuleUser);
+  api::FreeString(client, name);
+  if (!user) return false;
+  const owned_string rules(api::GetModuleUserACLString(user.get()));
+  if (view(rules.get()).find("+@all") == std::string_view::npos) return true;  // so it was allowed by name
+  const auto may_run = [&](const std::vector<std::string_view>& command) {
+    std::vector<owned_string> owned;
+    std::vector<api::string*> words;
+    for (const std::string_view each : command) words.push_back(owned.emplace_back(own(each)).get());
+    return api::ACLCheckCommandPermissions(user.get(), words.data(), static_cast<int>(words.size())) ==
+           api::ok;
+  };
+  // Whoever can change users can get any right. If ACL was renamed, another command of @admin stands for it.
+  return may_run({"acl", "setuser", "name"}) || (errno == ENOENT && may_run({"lastsave"}));
+}
+
 admin::admin(bridge& shared) : shared_(shared), keys_(shared.given().keep_keys(shared.node())) {}
 
 void admin::save() {
@@ -46,39 +111,46 @@ void admin::save() {
 }
 
 // Other clients go on meanwhile.
-void admin::answer_later(api::context* client, std::function<void(api::context*)> answer) {
+void admin::answer_later(api::context* client, answer later) {
   if ((api::GetContextFlags(client) & api::cannot_block) != 0)
     throw std::invalid_argument("this command waits: send it outside of a transaction or script");
-  if (waiting_ >= most_waiting)
+  const std::lock_guard lock(waiting().mutex);
+  if (waiting().clients.size() >= most_waiting)
     throw std::runtime_error(fmt::format("{} clients wait already: try again later", most_waiting));
-  std::promise<api::blocked*> blocked;  // only once there is a thread to unblock it
-  std::thread([this, answer = std::move(answer), later = blocked.get_future()]() mutable {
-    api::blocked* const waits = later.get();
-    api::context* const to = api::GetThreadSafeContext(waits);
+  const std::stop_source left;
+  std::promise<std::pair<api::blocked*, api::context*>> blocked;  // only once there is a thread to unblock it
+  std::thread([later = std::move(later), stop = left.get_token(), begun = blocked.get_future()]() mutable {
+    const auto [waits, to] = begun.get();
     try {
-      answer(to);
+      later(to, stop);
     } catch (const std::exception& error) {
       reply_error(to, error);
     }
     api::FreeThreadSafeContext(to);
-    --waiting_;
+    {
+      const std::lock_guard ending(waiting().mutex);
+      waiting().clients.erase(waits);
+    }
     api::UnblockClient(waits, nullptr);
   }).detach();
-  ++waiting_;
-  blocked.set_value(api::BlockClient(client, nullptr, nullptr, nullptr, 0));
+  api::blocked* const waits = api::BlockClient(client, nullptr, nullptr, nullptr, 0);
+  api::SetDisconnectCallback(waits, on_disconnect);
+  waiting().clients.emplace(waits, left);
+  blocked.set_value({waits, api::GetThreadSafeContext(waits)});
 }
 
 void admin::members(api::context* client, const words& given) {
   require_usage(given.empty(), "HEARSAY.MEMBERS");
-  std::map<std::string, words> by_name;  // a server that has restarted has several entries
-  for (const auto& [id, member] : shared_.node().known_members()) {
-    words& row = by_name[member.profile.name];
-    if (row.empty() || member.here())
-      row = {member.profile.name, member.profile.endpoint, std::string(to_string(member.status))};
-  }
   std::vector<words> rows;
-  for (auto& [name, row] : by_name) rows.push_back(std::move(row));
+  for (const auto& [name, server] : shared_.cluster().all())
+    rows.push_back({name, server.latest.profile.endpoint, std::string(to_string(server.latest.status))});
   reply_rows(client, rows);
+}
+
+void admin::forget(api::context* client, const words& given) {
+  require_usage(given.size() == 1, "HEARSAY.FORGET NAME");
+  shared_.cluster().forget(given[0]);
+  api::ReplyWithSimpleString(client, "OK");
 }
 
 void admin::online(api::context* client, const words& given) {
@@ -94,9 +166,10 @@ void admin::sync(api::context* client, const words& given) {
                 "HEARSAY.SYNC SERVERS MILLISECONDS, with 1 to 3600000 milliseconds");
   if ((api::GetContextFlags(client) & api::cannot_block) == 0) shared_.end_window();
   answer_later(client, [this, copies = static_cast<std::size_t>(number(0)),
-                        most = std::chrono::milliseconds(number(1))](api::context* to) {
+                        most = std::chrono::milliseconds(number(1))](api::context* to,
+                                                                     const std::stop_token& left) {
     shared_.flush();
-    api::ReplyWithLongLong(to, static_cast<long long>(shared_.node().sync(copies, most).members));
+    api::ReplyWithLongLong(to, static_cast<long long>(wait_for_copies(shared_.node(), copies, most, left)));
   });
 }
 
@@ -109,7 +182,7 @@ void admin::keys(api::context* client, const words& given) {
   if (!keys_)
     throw std::runtime_error(
         "this server has no list of keys: load the module with 'keys FOLDER', and without a secret");
-  answer_later(client, [this, verb, given](api::context* to) {
+  answer_later(client, [this, verb, given](api::context* to, const std::stop_token&) {
     if (verb == "list") {
       std::vector<words> rows;
       for (const program::key_row& each : keys_->list()) rows.push_back({each.name, each.key, each.status});
@@ -147,6 +220,7 @@ void admin::info(api::info* to) {
   add("members", members.size());
   add("members_behind",
       std::ranges::count_if(stats.unacknowledged, [](const auto& each) { return each.second != 0; }));
+  add("stored_keys", shared_.stored_keys());
   add("copying", stats.transferring ? 1 : 0);
   add("bytes_sent", stats.transport.bytes_sent);
   add("bytes_received", stats.transport.bytes_received);

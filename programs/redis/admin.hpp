@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <memory>
+#include <stop_token>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "bridge.hpp"
@@ -15,6 +14,9 @@ namespace redis {
 
 /// Answers a client with the message of an exception.
 void reply_error(api::context* client, const std::exception& error);
+/// Whether a client may use an administrator's command that its ACL allows. Redis 7.0 puts the commands of
+/// modules into no category, so `+@all -@admin` allows them all.
+bool may_administer(api::context* client);
 
 /// The commands `HEARSAY.*`, and `INFO hearsay`. They take the words after their name, and throw what is
 /// wrong.
@@ -25,6 +27,7 @@ class admin {
   explicit admin(bridge& shared);
 
   void members(api::context* client, const words& given);
+  void forget(api::context* client, const words& given);
   void online(api::context* client, const words& given);
   void sync(api::context* client, const words& given);
   void keys(api::context* client, const words& given);
@@ -33,11 +36,12 @@ class admin {
   void save();
 
  private:
-  void answer_later(api::context* client, std::function<void(api::context*)> answer);
+  using answer = std::function<void(api::context*, const std::stop_token& left)>;
+
+  static void answer_later(api::context* client, answer later);
 
   bridge& shared_;
   const std::unique_ptr<program::cluster_keys> keys_;
-  std::atomic<int> waiting_ = 0;  // clients in `answer_later`
 };
 
 }  // namespace redis

@@ -23,7 +23,7 @@ std::vector<std::string> saved_prefixes(const settings& given) {
 }
 
 bool can_share(const database& redis, const std::string& key) {
-  if (!redis.type_of(key)) return redis.call("exists", {key}).integer() == 0;
+  if (!redis.type_of(key)) return !redis.exists(key);
   return std::ranges::all_of(redis.read(key), [&](const change& each) {
     return std::max({key.size(), each.text.size(), each.at.member.size()}) <= longest_word;
   });

@@ -18,16 +18,8 @@ constexpr std::size_t most_behind = 4;
 constexpr std::size_t slots_at_once = 4096;
 constexpr auto sweep_pause = 100ms;
 constexpr std::int64_t keep_ended = 60'000;  // ms, for extensions that are on their way, and for other clocks
-
-// Whether a member may have writes that it cannot deliver. A server that has restarted has several entries.
-bool any_cut_off(const hearsay::node& node) {
-  using hearsay::membership::status;
-  std::set<std::string> silent, heard;
-  for (const auto& [id, member] : node.known_members())
-    (member.status == status::alive || member.status == status::left ? heard : silent)
-        .insert(member.profile.name);
-  return !std::ranges::includes(heard, silent);
-}
+constexpr auto disk_patience = 30s;
+constexpr std::string_view slow_disk = "the disk does not answer";  // the node says so after a second
 
 }  // namespace
 
@@ -40,20 +32,51 @@ bridge::bridge(const settings& given, std::function<void()> schedule)
       }),
       node_(with_events()),
       state_(node_.open<keyspace>("redis")),
+      servers_(node_),
+      deliveries_(given_, node_, servers_, state_),
       worker_([this](const std::stop_token& stop) { work(stop); }) {}
 
 hearsay::node_options bridge::with_events() {
   using hearsay::gossip::event_kind;
   hearsay::node_options options = given_.node;
   options.on_event = [this](const hearsay::gossip::event& event) {
-    if (event.kind == event_kind::storage_failed) fail(event.text);
-    if (event.kind == event_kind::storage_recovered) fail({});
+    if (event.kind == event_kind::storage_failed || event.kind == event_kind::storage_recovered)
+      on_storage_event(event.kind == event_kind::storage_failed, event.text);
   };
   return options;
 }
 
+void bridge::on_storage_event(bool failed, const std::string& text) {
+  const bool slow = failed && text.ends_with(slow_disk);
+  {
+    const std::lock_guard lock(mutex_);
+    slow_since_ = slow ? std::optional(steady::now()) : std::nullopt;
+  }
+  if (!slow) fail(failed ? text : std::string());
+}
+
 void bridge::wake() {
-  if (!scheduled_.exchange(true)) schedule_();
+  if (scheduled_.exchange(true)) return;
+  scheduled_at_ = steady::now();
+  schedule_();
+}
+
+bool bridge::overdue() const {
+  return clock_went_back() || (scheduled_ && steady::now() > scheduled_at_.load() + given_.delay + 50ms);
+}
+
+bool bridge::clock_went_back() const { return api::Milliseconds() + clock_tolerance < hidden_until_; }
+
+std::size_t bridge::stored_keys() const {
+  return state_.read([](const keyspace& state) { return state.size(); });
+}
+
+bool bridge::has_peers() const {
+  return std::ranges::any_of(given_.node.seeds, [&](const auto& each) { return each != node_.endpoint(); }) ||
+         std::ranges::any_of(servers_.all(), [&](const auto& each) {
+           return each.first != given_.node.name &&
+                  each.second.latest.status != hearsay::membership::status::left;
+         });
 }
 
 void bridge::fail(std::string why) {
@@ -71,10 +94,12 @@ void bridge::require_working() {
 
 void bridge::start(const database& redis) {
   started_ = true;
-  const auto adopted =
-      std::exchange(adopted_, true) ? std::vector<std::string>() : keys_to_adopt(given_, redis);
-  // A key that the cluster has stays as it is. The copy of a counter would add to the original.
-  if (!adopted.empty() && !given_.node.seeds.empty()) node_.catch_up(3s, 1h);
+  const bool first = !std::exchange(adopted_, true);
+  const auto adopted = first ? keys_to_adopt(given_, redis) : std::vector<std::string>();
+  // Others may have deleted the keys of the folder. And a key that the cluster has stays as it is, since the
+  // adopted copy of a counter would add to the original.
+  if (first && (!adopted.empty() || stored_keys() != 0) && has_peers())
+    node_.catch_up(3s, adopted.empty() ? 30s : 1h);
   settled([&](keyspace& state, hearsay::replica& me) {
     for (const std::string& key : adopted) {
       if (state.type_of(key)) continue;
@@ -90,40 +115,63 @@ void bridge::start(const database& redis) {
 void bridge::stop(bool within_script) {
   if (within_script) open_ = {};
   settled([](keyspace&, hearsay::replica&) {});
-  node_.leave();
   worker_ = {};
+  node_.leave();
 }
 
 void bridge::add(std::string_view key, change what) {
-  if (open_.size() == 0) wake();
+  if (open_.size() == 0) {
+    open_since_ = trusted_time();
+    wake();
+  }
   open_.add(std::string(key), std::move(what));
 }
 
 void bridge::drop_all() {
-  settled([&](keyspace& state, hearsay::replica&) {
-    for (const auto& [key, content] : state) {
+  std::vector<std::string> written;
+  for (const auto& [key, changes] : open_) written.push_back(key);
+  for (const std::string& key : written) add(key, {change::drop});
+  with_state([&](keyspace& state, hearsay::replica&) {
+    state.for_each_key([&](const std::string& key) {
       if (given_.shares(key)) add(key, {change::drop});
-    }
+    });
   });
   evicted_.clear();
 }
 
-void bridge::restore(const database& redis, std::string_view key) {
-  if (!evicted_.contains(key)) return;
-  settled([&, name = std::string(key)](keyspace& state, hearsay::replica&) {
-    show(redis, state, name, {});
-    unshown_.shown(name);
+// Redis evicts between two commands. `restore` may run within a transaction, where no window can end.
+void bridge::evicted(std::string_view key) {
+  evicted_.emplace(key);
+  if (open_.contains(key)) end_window();
+}
+
+void bridge::restore(const database& redis, std::string_view key, bool overwrites) {
+  const std::int64_t trusted = trusted_time(), now = api::Milliseconds();
+  const bool ahead = now > trusted + clock_tolerance, was_ahead = now + clock_tolerance < hidden_until_;
+  const bool may_be_hidden = (ahead || was_ahead) && !open_.contains(key) && !redis.exists(key);
+  if (!may_be_hidden && !evicted_.contains(key)) return;
+  bool hidden = false;
+  with_state([&, name = std::string(key)](keyspace& state, hearsay::replica&) {
+    show_whole(redis, state, name);
+    hidden =
+        ahead && state.type_of(name) && trusted < state.deadline_of(name) && state.deadline_of(name) < now;
   });
+  if (hidden && !overwrites)  // the write would begin a new key on all servers
+    throw std::runtime_error(
+        fmt::format("this server's clock has jumped {} s ahead, past the TTL of '{}': set the clock, or try "
+                    "again in a minute",
+                    (now - trusted) / 1000, key.substr(0, 64)));
 }
 
 void bridge::tick(const database& redis) {
   scheduled_ = false;
   end_window();
-  if (!news_) return;
+  if (!news_ && !clock_went_back()) return;
   if (api::AvoidReplicaTraffic() != 0) return wake();  // CLIENT PAUSE: nothing may be written
   settled([&](keyspace& state, hearsay::replica&) {
     news_ = false;
     if (unshown_.take_replaced()) show_all(redis, state);
+    if (clock_went_back()) show_hidden(redis, state);
     const auto most = slots_at_once * static_cast<std::size_t>(1 + given_.delay / 20ms);
     unshown_.take(most, [&](const auto& key, const auto& slots) { show(redis, state, key, slots); });
   });
@@ -135,6 +183,7 @@ void bridge::end_window() {
   std::unique_lock lock(mutex_);
   changed_.wait(lock, [&] { return behind_ < most_behind || failing_; });
   windows_.push_back(std::exchange(open_, {}));
+  open_since_ = never;
   ++behind_;
   lock.unlock();
   changed_.notify_all();
@@ -142,7 +191,7 @@ void bridge::end_window() {
 }
 
 void bridge::flush() {
-  state_.update([&](keyspace& state, hearsay::replica& me) { apply_windows(state, me); });
+  with_state([](keyspace&, hearsay::replica&) {});
 }
 
 void bridge::apply_windows(keyspace& state, hearsay::replica& me) {
@@ -156,10 +205,15 @@ void bridge::apply_windows(keyspace& state, hearsay::replica& me) {
   }
 }
 
-// Calls `then` with a state that has all changes of Redis. Within a read, an update waits neither for the
-// disk nor for the node's thread.
+// Calls `then` with a state that has all changes of Redis. Only between two commands.
 void bridge::settled(const step& then) {
   end_window();
+  with_state(then);
+}
+
+// The same without the open window. Within a read, an update waits neither for the disk nor for the node's
+// thread.
+void bridge::with_state(const step& then) {
   state_.read([&](const keyspace&) {
     state_.update([&](keyspace& state, hearsay::replica& me) {
       apply_windows(state, me);
@@ -175,6 +229,7 @@ void bridge::show(const database& redis, const keyspace& state, const std::strin
   evicted_.erase(key);
   const auto type = state.type_of(key);
   const std::int64_t deadline = state.deadline_of(key);
+  if (deadline != never) expired();  // or it is about to
   if (!type || deadline < api::Milliseconds()) return redis.erase(key);
   if (type == kind::string) {
     redis.write(key, {}, state.text_of(key, {}));
@@ -193,16 +248,29 @@ void bridge::show_all(const database& redis, const keyspace& state) {
   redis.for_each_key([&](const std::string& key) {
     if (given_.shares(key)) redis.erase(key);
   });
-  for (const auto& [key, content] : state) {
-    show(redis, state, key, {});
-    unshown_.shown(key);
-  }
+  state.for_each_key([&](const std::string& key) { show_whole(redis, state, key); });
+}
+
+// Brings back the keys that have expired early, because the clock was ahead.
+void bridge::show_hidden(const database& redis, const keyspace& state) {
+  const std::int64_t now = api::Milliseconds(), until = std::exchange(hidden_until_, now);
+  state.for_each_key([&](const std::string& key) {
+    const std::int64_t deadline = state.deadline_of(key);
+    if (now <= deadline && deadline <= until && !evicted_.contains(key) && !redis.exists(key))
+      show_whole(redis, state, key);
+  });
+}
+
+// For a key that Redis lacks.
+void bridge::show_whole(const database& redis, const keyspace& state, const std::string& key) {
+  show(redis, state, key, {});
+  unshown_.shown(key);
 }
 
 // The rest runs on the worker.
 
 void bridge::work(const std::stop_token& stop) {
-  for (auto sweep = std::chrono::steady_clock::now() + 5s; !stop.stop_requested();) {
+  for (auto sweep = steady::now() + 5s; !stop.stop_requested();) {
     std::unique_lock lock(mutex_);
     changed_.wait_until(lock, stop, sweep, [&] { return behind_ != 0; });
     behind_ = 0;
@@ -210,10 +278,11 @@ void bridge::work(const std::stop_token& stop) {
     lock.unlock();
     changed_.notify_all();
     try {
-      const auto now = std::chrono::steady_clock::now();
+      const auto now = steady::now();
       const bool sweeps = now >= sweep;
       if (sweeps) sweep = now + sweep_pause;
-      if (any || !sweeps) flush();  // also without a window, to wait for a slow disk
+      watch_disk();
+      if (any || !sweeps) flush_with_room(stop);  // also without a window, to wait for a slow disk
       if (sweeps) remove_ended();
       if (const auto error = node_.error()) std::rethrow_exception(error);
     } catch (const hearsay::gossip::storage_error&) {  // an event reports it, and the windows wait
@@ -223,18 +292,52 @@ void bridge::work(const std::stop_token& stop) {
   }
 }
 
+// Waits while too much is unsaved. Four windows later, the serving thread waits, too.
+void bridge::flush_with_room(const std::stop_token& stop) {
+  for (;; watch_disk()) {
+    try {
+      return state_.update([&](keyspace& state, hearsay::replica& me) { apply_windows(state, me); });
+    } catch (const hearsay::gossip::storage_error&) {
+      std::unique_lock lock(mutex_);
+      if (changed_.wait_for(lock, stop, 20ms, [&] { return failing_.load(); }) || stop.stop_requested())
+        throw;
+    }
+  }
+}
+
+void bridge::watch_disk() {
+  const std::lock_guard lock(mutex_);
+  if (failing_ || !slow_since_ || steady::now() < *slow_since_ + disk_patience) return;
+  failure_ = fmt::format("updates cannot be saved: {}", slow_disk);
+  failing_ = true;
+  changed_.notify_all();
+}
+
 // Redis hides a key at its deadline. Its content stays while another server may have extended it.
 void bridge::remove_ended() {
-  const std::int64_t before = api::Milliseconds() - keep_ended;
+  const std::int64_t now = std::min(trusted_time(), open_since_.load());
+  flush();  // so the state has all writes until then
+  std::optional<std::int64_t> before;
   for (int steps = 0; steps < 16; ++steps) {
-    const auto ended = state_.read([&](const keyspace& state) { return state.ended(swept_, before); });
-    if (ended.empty() || any_cut_off(node_)) return;
+    std::int64_t latest = -never;
+    const auto ended = state_.read([&](const keyspace& state) {
+      auto found = state.ended(swept_, now - keep_ended);
+      for (const std::string& key : found) latest = std::max(latest, state.deadline_of(key));
+      return found;
+    });
+    deliveries_.announce(now, latest + keep_ended);
+    if (ended.empty()) return;
+    if (!before) before = std::min(now, deliveries_.complete_until()) - keep_ended;
+    bool removed = false;
     state_.update([&](keyspace& state, hearsay::replica& me) {
       apply_windows(state, me);
       for (const std::string& key : ended) {
-        if (!unshown_.contains(key) && state.deadline_of(key) < before) state.apply(me, key, {change::drop});
+        if (unshown_.contains(key) || state.deadline_of(key) >= *before) continue;
+        state.apply(me, key, {change::drop});
+        removed = true;
       }
     });
+    if (!removed) return;
   }
 }
 

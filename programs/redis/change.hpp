@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <limits>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <hearsay/crdt/detail/hash.hpp>
@@ -63,6 +64,7 @@ class window {
     earlier.push_back(std::move(next));
   }
 
+  bool contains(std::string_view key) const { return keys_.contains(std::string(key)); }
   std::size_t size() const { return keys_.size(); }
   void reserve(std::size_t keys) { keys_.reserve(keys); }
   auto begin() const { return keys_.begin(); }

@@ -1,21 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "database.hpp"
 
+#include <fmt/format.h>
+
 #include <span>
 #include <stdexcept>
 #include <utility>
 
 namespace redis {
 namespace {
-
-struct free_string {
-  void operator()(api::string* text) const { api::FreeString(nullptr, text); }
-};
-using owned_string = std::unique_ptr<api::string, free_string>;
-
-owned_string own(std::string_view text) {
-  return owned_string(api::CreateString(nullptr, text.data(), text.size()));
-}
 
 std::string text_in(api::reply* raw) {
   std::size_t size = 0;
@@ -36,6 +29,10 @@ std::unique_ptr<api::key, void (*)(api::key*)> peek(api::context* context, std::
 }
 
 }  // namespace
+
+owned_string own(std::string_view text) {
+  return owned_string(api::CreateString(nullptr, text.data(), text.size()));
+}
 
 std::string_view view(const api::string* text) {
   std::size_t size = 0;
@@ -68,6 +65,12 @@ reply database::call(const char* command, const std::vector<std::string_view>& w
   return made;
 }
 
+bool database::exists(std::string_view key) const { return api::KeyType(peek(context_, key).get()) != 0; }
+
+std::size_t database::length_of(std::string_view key) const {
+  return api::ValueLength(peek(context_, key).get());
+}
+
 std::optional<kind> database::type_of(std::string_view key) const {
   switch (api::KeyType(peek(context_, key).get())) {
     case api::string_key:
@@ -89,19 +92,30 @@ std::int64_t database::deadline_of(std::string_view key) const {
   return at < 0 ? never : at;
 }
 
-// Not with StringDMA, which frees a value that the running command may still use.
+// Never within a notification: StringDMA can free a value that the running command still uses.
 std::optional<std::string> database::text_of(std::string_view key, const slot& at) const {
-  const reply found = at.type == kind::string
-                          ? call("get", {key})
-                          : call(at.type == kind::hash ? "hget" : "zscore", {key, at.member});
-  return found.null() || found.failed() ? std::nullopt : std::optional(found.text());
+  if (type_of(key) != at.type) return std::nullopt;
+  const auto found = peek(context_, key);
+  if (at.type == kind::string) {
+    std::size_t size = 0;
+    const char* const text = api::StringDMA(found.get(), &size, api::read_access);
+    return std::string(text, size);
+  }
+  const owned_string member = own(at.member);
+  if (double score = 0; at.type == kind::scores) {
+    if (api::ZsetScore(found.get(), member.get(), &score) != api::ok) return std::nullopt;
+    return fmt::to_string(score);
+  }
+  api::string* value = nullptr;
+  api::HashGet(found.get(), 0, member.get(), &value, nullptr);
+  return value == nullptr ? std::nullopt : std::optional(std::string(view(owned_string(value).get())));
 }
 
 std::vector<change> database::read(std::string_view key) const {
   std::vector<change> all{{change::drop}};
   const auto type = type_of(key);
   if (type == kind::string) {
-    all.push_back({change::put, {}, call("get", {key}).text()});
+    all.push_back({change::put, {}, text_of(key, {}).value_or("")});
   } else if (type == kind::set) {
     for (std::string& member : call("smembers", {key}).texts())
       all.push_back({change::put, {*type, std::move(member)}});

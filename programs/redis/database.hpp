@@ -14,6 +14,12 @@
 
 namespace redis {
 
+struct free_string {
+  void operator()(api::string* text) const { api::FreeString(nullptr, text); }
+};
+using owned_string = std::unique_ptr<api::string, free_string>;
+
+owned_string own(std::string_view text);
 std::string_view view(const api::string* text);
 std::string lower(std::string_view text);
 
@@ -37,13 +43,17 @@ class reply {
 };
 
 /// The keys as Redis has them. For the serving thread only. It uses ordinary commands, so replicas, the
-/// append-only file, WATCH and notifications learn of all writes.
+/// append-only file, WATCH and notifications learn of all writes. It reads without commands where it can,
+/// since those count as hits and misses.
 class database {
  public:
   explicit database(api::context* context) : context_(context) {}
 
   reply call(const char* command, const std::vector<std::string_view>& words) const;
 
+  bool exists(std::string_view key) const;
+  /// The bytes of a string, or the members of another type.
+  std::size_t length_of(std::string_view key) const;
   /// Nothing if there is no such key, or it has a type that does not merge.
   std::optional<kind> type_of(std::string_view key) const;
   std::int64_t deadline_of(std::string_view key) const;

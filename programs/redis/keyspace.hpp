@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -8,49 +9,28 @@
 #include <utility>
 #include <vector>
 
-#include <hearsay/crdt/lww_field.hpp>
-#include <hearsay/crdt/mv_register.hpp>
-#include <hearsay/crdt/or_counter.hpp>
-#include <hearsay/crdt/or_map.hpp>
-#include <hearsay/crdt/record.hpp>
+#include <hearsay/crdt/causal.hpp>
 
 #include "change.hpp"
+#include "entry.hpp"
 
 namespace redis {
 
-/// A field or a member. Its value is the last text, plus the increments that the writer of the text has not
-/// seen.
-struct cell {
-  hearsay::lww_field<std::string> text;
-  hearsay::or_counter count;
-};
-
-/// A deadline. It is none of hearsay, which would remove content that another server has extended meanwhile.
-struct ending {
-  std::int64_t at = never;
-  hearsay::timestamp
-      of_text{};  ///< the string that its writer saw. A concurrent SET without a deadline stays
-
-  friend auto operator<=>(const ending&, const ending&) = default;
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(at, of_text);
+/// The readable part of a keyspace.
+class keys {
+ public:
+  /// O(1).
+  std::size_t size() const noexcept { return store_.shown(); }
+  void for_each_key(const std::function<void(const std::string&)>& visit) const {
+    store_.for_each_key(visit);
   }
-};
 
-/// A key. It begins like a cell.
-struct entry {
-  using cells = hearsay::or_map<std::string, hearsay::record<cell>>;
-
-  hearsay::lww_field<std::string> text;
-  hearsay::or_counter count;
-  hearsay::mv_register<ending> ends;
-  cells hash, set, scores;
+ protected:
+  hearsay::detail::dot_map<std::string, hearsay::detail::without_context<entry>> store_;
 };
 
 /// The shared keys of Redis as a data type: a map of records that can tell which slots a delta will change.
-class keyspace
-    : public hearsay::causal<keyspace, hearsay::or_map_contents<std::string, hearsay::record<entry>>> {
+class keyspace : public hearsay::causal<keyspace, keys> {
  public:
   using reports_changes = keyspace;
   using slot_visitor = std::function<void(const std::string& key, const slot& at)>;
@@ -87,6 +67,8 @@ class keyspace
   /// Looks at up to 1024 events from a dot on, which it advances, and returns their keys whose deadline is
   /// before a time. After the last event, the dot returns to its default.
   std::vector<std::string> ended(hearsay::dot& from, std::int64_t before) const;
+  /// How many events of a writer have arrived, also if they were removed since.
+  std::uint64_t events_of(hearsay::replica_id writer) const;
 
  private:
   struct link {
@@ -99,6 +81,7 @@ class keyspace
     watcher* to = nullptr;
   };
 
+  const entry* find(const std::string& key) const;
   void for_each_slot(const hearsay::causal_context& dots, const slot_visitor& visit) const;
 
   link link_;

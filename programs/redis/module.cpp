@@ -72,6 +72,7 @@ void on_event(api::context* context, api::event event, std::uint64_t step, void*
   if (event.id == api::event_loop.id && step == api::before_sleep && !loaded->shared.started() &&
       api::AvoidReplicaTraffic() == 0)
     start(context);
+  if (event.id == api::cron.id && loaded->shared.overdue()) api::CreateTimer(detached, 0, on_tick, nullptr);
   if (event.id == api::loading.id && step == api::loading_ended) loaded->shared.reloaded();
   if (event.id == api::shutdown.id) {
     loaded->commands.save();
@@ -82,6 +83,11 @@ void on_event(api::context* context, api::event event, std::uint64_t step, void*
 int on_evicted(api::context* context, int, const char*, api::string* key) {
   if (api::GetSelectedDb(context) == 0 && loaded->shared.given().shares(view(key)))
     logging_errors([&] { loaded->shared.evicted(view(key)); });
+  return api::ok;
+}
+
+int on_expired(api::context*, int, const char*, api::string*) {
+  loaded->shared.expired();
   return api::ok;
 }
 
@@ -100,15 +106,23 @@ int answering_errors(api::context* client, const auto& work) noexcept {
   return api::ok;
 }
 
+template <bool MayGrow>
 int on_write(api::context* client, api::string** words, int count) {
   start(client);
-  return answering_errors(client, [&] { loaded->written.run(client, {words + 1, words + count}); });
+  return answering_errors(client, [&] { loaded->written.run(client, {words + 1, words + count}, MayGrow); });
 }
 
 template <auto Command>
 int on_admin(api::context* client, api::string** words, int count) {
   return answering_errors(client,
                           [&] { (loaded->commands.*Command)(client, texts_of(words + 1, words + count)); });
+}
+
+template <auto Command>
+int for_administrators(api::context* client, api::string** words, int count) {
+  if (may_administer(client)) return on_admin<Command>(client, words, count);
+  return api::ReplyWithError(client,
+                             "NOPERM hearsay: this command is for administrators: use a user with +@admin");
 }
 
 void load(api::context* context, const std::vector<std::string>& arguments) {
@@ -121,19 +135,22 @@ void load(api::context* context, const std::vector<std::string>& arguments) {
   settings given(arguments);
   given.node.log = [](std::string_view line) { warn(std::string(line).c_str()); };
   loaded = new parts(context, given);
-  api::CreateCommand(context, "hearsay.write", on_write, "write deny-oom no-monitor no-slowlog", 0, 0, 0);
-  api::CreateCommand(context, "hearsay.remove", on_write, "write no-monitor no-slowlog", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.write", on_write<true>, "write deny-oom no-monitor no-slowlog", 0, 0,
+                     0);
+  api::CreateCommand(context, "hearsay.remove", on_write<false>, "write no-monitor no-slowlog", 0, 0, 0);
   api::CreateCommand(context, "hearsay.members", on_admin<&admin::members>, "", 0, 0, 0);
   api::CreateCommand(context, "hearsay.sync", on_admin<&admin::sync>, "", 0, 0, 0);
-  api::CreateCommand(context, "hearsay.online", on_admin<&admin::online>, "admin", 0, 0, 0);
-  api::CreateCommand(context, "hearsay.keys", on_admin<&admin::keys>, "admin", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.online", for_administrators<&admin::online>, "admin", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.keys", for_administrators<&admin::keys>, "admin", 0, 0, 0);
+  api::CreateCommand(context, "hearsay.forget", for_administrators<&admin::forget>, "admin", 0, 0, 0);
   api::RegisterCommandFilter(
       context, [](api::filter* command) noexcept { loaded->written.filter(command); }, api::not_own_calls);
   api::RegisterInfoFunc(context, [](api::info* to, int crashed) {
     if (crashed == 0) logging_errors([&] { loaded->commands.info(to); });
   });
   api::SubscribeToKeyspaceEvents(context, api::evictions, on_evicted);
-  for (const api::event each : {api::event_loop, api::loading, api::shutdown})
+  api::SubscribeToKeyspaceEvents(context, api::expirations, on_expired);
+  for (const api::event each : {api::event_loop, api::cron, api::loading, api::shutdown})
     api::SubscribeToServerEvent(context, each, on_event);
   api::Log(context, "notice", "sharing keys as %s at %s", given.node.name.c_str(),
            loaded->shared.node().endpoint().c_str());
@@ -154,6 +171,7 @@ extern "C" [[gnu::visibility("default")]] int RedisModule_OnLoad(redis::api::con
   api::SetModuleAttribs(context, "hearsay",
                         HEARSAY_VERSION_MAJOR * 10'000 + HEARSAY_VERSION_MINOR * 100 + HEARSAY_VERSION_PATCH,
                         1);
+  api::SetModuleOptions(context, api::closing_modifies_nothing);
   detached = api::GetDetachedThreadSafeContext(context);
   logging_errors([&] { load(context, texts_of(words, words + count)); });
   return loaded == nullptr ? api::failed : api::ok;

@@ -127,13 +127,19 @@ void set(write_command& c) {
   if (!c.exists() || c.redis.deadline_of(c[1]) != never) tell_deadline(c);
 }
 
+void set_with_deadline(write_command& c) {
+  if (!c.run()) return;
+  c.tell({change::put, {}, std::string(c[3])});
+  tell_deadline(c);
+}
+
 void rewrite(write_command& c) {
   if (c.run()) tell_whole(c, 1);
 }
 
 void extend(write_command& c) {
-  const std::int64_t from =
-      c.size() == 3 ? c.redis.call("strlen", {c[1]}).integer() : to_integer(c[2]).value_or(0);
+  const std::size_t length = c.redis.type_of(c[1]) == kind::string ? c.redis.length_of(c[1]) : 0;
+  const std::int64_t from = c.size() == 3 ? static_cast<std::int64_t>(length) : to_integer(c[2]).value_or(0);
   if (std::cmp_greater(from, longest_word - c[c.size() - 1].size()))
     throw std::length_error(
         fmt::format("the value would exceed the {} bytes of a shared key: split it", longest_word));
@@ -277,8 +283,8 @@ const std::map<std::string_view, rule> all{
     {"getset", get_and<set_many>},
     {"mset", set_many},
     {"msetnx", set_many},
-    {"setex", rewrite},
-    {"psetex", rewrite},
+    {"setex", set_with_deadline},
+    {"psetex", set_with_deadline},
     {"incrbyfloat", rewrite},
     {"append", extend},
     {"setrange", extend},

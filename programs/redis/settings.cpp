@@ -69,6 +69,7 @@ settings::settings(const std::vector<std::string>& words) {
   complete();
   node.name = machine_name();
   set_limits(node);
+  node.gossip.members->tags[delivered_tag] = "0";
   node.gossip.members->tags["prefixes"] =
       std::to_string(hearsay::wire::hash(hearsay::wire::encode(prefixes)));
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,10 @@ namespace redis {
 
 /// The limit of a shared key, member or value, in bytes.
 inline constexpr std::size_t longest_word = std::size_t{4} << 20;
+/// Smaller steps of a clock do not count as jumps, in milliseconds.
+inline constexpr std::int64_t clock_tolerance = hearsay::wall_clock::tolerance;
+/// The tag of a member that `deliveries` maintains.
+inline constexpr const char* delivered_tag = "delivered";
 
 inline bool begins_with_any(std::string_view key, const std::vector<std::string>& prefixes) {
   return std::ranges::any_of(prefixes, [&](const std::string& each) { return key.starts_with(each); });

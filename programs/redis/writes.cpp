@@ -59,6 +59,9 @@ writes::writes(api::context* context, bridge& to)
         .arity = number(arity_at),
         .merges = rule_of(name)};
   }
+  for (const char* name : {"del", "unlink", "set", "setex", "psetex", "mset"}) {
+    if (commands_.contains(name)) commands_[name].overwrites = true;
+  }
   for (const char* name : {"flushall", "flushdb", "swapdb", "replicaof", "slaveof", "failover"}) {
     if (!commands_.contains(name)) continue;
     commands_[name].writes = commands_[name].whole_database = true;
@@ -102,10 +105,10 @@ void writes::filter(api::filter* command) const {
     api::CommandFilterArgInsert(command, 0, api::HoldString(nullptr, known.grows ? write_ : remove_));
 }
 
-void writes::run(api::context* context, std::span<api::string*> words) const {
+void writes::run(api::context* context, std::span<api::string*> words, bool may_grow) const {
   const description known = words.empty() ? description{.writes = false} : describe(words[0]);
-  if (!known.writes || !known.fits(words.size()))
-    throw std::invalid_argument("hearsay.write is for the module itself");
+  if (!known.writes || !known.fits(words.size()) || (known.grows && !may_grow))
+    throw std::invalid_argument("hearsay.write and hearsay.remove are for the module itself: leave them out");
   write_command command(context, words, shared_);
   const auto refuse = [&](std::string_view why) {
     throw std::invalid_argument(fmt::format("{} {}", lower(command[0].substr(0, 64)), why));
@@ -129,7 +132,8 @@ void writes::run(api::context* context, std::span<api::string*> words) const {
                          longest_word));
   }
   shared_.require_working();
-  for (const std::size_t key : keys_of(known, words)) shared_.restore(command.redis, command[key]);
+  for (const std::size_t key : keys_of(known, words))
+    shared_.restore(command.redis, command[key], known.overwrites);
   known.merges(command);
 }
 

@@ -23,7 +23,7 @@ class write_command {
   std::string_view operator[](std::size_t i) const { return view(words_[i]); }
   /// Whether one of these words is an option, given in lower case.
   bool has(std::string_view option, std::size_t from, std::size_t to) const;
-  bool exists(std::size_t key = 1) const { return api::KeyExists(context_, words_[key]) != 0; }
+  bool exists(std::size_t key = 1) const { return redis.exists((*this)[key]); }
 
   /// Lets Redis run it, with the rights of the client, and answers the client. False after an error.
   bool run() { return run_as((*this)[0].data(), size() - 1); }
@@ -61,13 +61,15 @@ class writes {
   writes(api::context* context, bridge& to);
 
   void filter(api::filter* command) const;
-  /// Runs the words after `hearsay.write`. Throws if it refuses them.
-  void run(api::context* context, std::span<api::string*> words) const;
+  /// Runs the words after `hearsay.write`, which may grow, or after `hearsay.remove`. Throws if it refuses
+  /// them.
+  void run(api::context* context, std::span<api::string*> words, bool may_grow) const;
 
  private:
   struct description {
     bool writes = true;
-    bool grows = false;  // and so maxmemory refuses it
+    bool grows = false;       // and so maxmemory refuses it
+    bool overwrites = false;  // its keys, whatever they have
     bool whole_database = false;
     bool single_key = false;  // in word 1
     long long arity = -1;     // negative: at least so many words

@@ -1,12 +1,19 @@
 # SPDX-License-Identifier: BSL-1.0
-if(NOT TARGET hearsay_redis OR NOT TARGET hearsay)
+if(NOT TARGET hearsay_redis OR NOT TARGET hearsay OR NOT HEARSAY_INSTALL)
   return()
 endif()
-hearsay_add_test(redis_keyspace SOURCES test_keyspace.cpp ../../../programs/redis/keyspace.cpp ../../../programs/redis/unshown.cpp
-                 LIBS hearsay::sim)
+hearsay_add_test(redis_keyspace SOURCES test_keyspace.cpp ../../../programs/redis/entry.cpp ../../../programs/redis/keyspace.cpp
+                 ../../../programs/redis/unshown.cpp LIBS hearsay::sim)
 
-add_dependencies(programs_tests hearsay hearsay_redis)
-set(parts rules operating random)
+add_library(redis_faults MODULE faults.cpp)
+hearsay_warnings(redis_faults)
+
+foreach(program IN ITEMS hearsay hearsay-pages hearsay-sim hearsay_redis) # ../installed needs them all
+  if(TARGET ${program})
+    add_dependencies(programs_tests ${program})
+  endif()
+endforeach()
+set(parts rules operating trouble random)
 if(HEARSAY_TEST_ALL)
   list(APPEND parts clients)
 endif()
@@ -14,6 +21,9 @@ foreach(server IN ITEMS redis valkey)
   find_program(HEARSAY_${server} ${server}-server DOC "Loads the module in its tests")
   if(NOT HEARSAY_${server})
     continue()
+  endif()
+  if(server STREQUAL valkey)
+    list(REMOVE_ITEM parts trouble) # Valkey binds a module to the C library itself, past LD_PRELOAD
   endif()
   foreach(part IN LISTS parts)
     add_test(NAME ${server}.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${HEARSAY_${server}} ${PROJECT_BINARY_DIR} test_${part})

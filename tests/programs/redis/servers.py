@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: BSL-1.0
-"""Real servers with the module, on loopback. REDIS_SERVER and REDIS_MODULE name the files."""
+"""Real servers with the module, on loopback. REDIS_SERVER, REDIS_MODULE and REDIS_FAULTS name the files."""
 import os
 import pathlib
 import random
 import socket
+import struct
 import subprocess
 import tempfile
 import time
@@ -38,7 +39,7 @@ def until(look, wanted=True):
 
 
 class Server:
-    def __init__(self, *arguments, config=(), module=True):
+    def __init__(self, *arguments, config=(), module=True, faults=False):
         self.temporary = tempfile.TemporaryDirectory(prefix="hearsay-test-")
         self.folder = pathlib.Path(self.temporary.name)
         self.port, self.endpoint = free_port(), f"tcp://127.0.0.1:{free_port()}"
@@ -47,16 +48,28 @@ class Server:
         self.client = redis.Redis("127.0.0.1", self.port, decode_responses=True, socket_timeout=120)
         self.raw = redis.Redis("127.0.0.1", self.port, decode_responses=True, socket_timeout=120)
         self.raw.response_callbacks.clear()
+        self.preload = os.environ.get("REDIS_PRELOAD", "")
+        if faults:
+            self.preload += " " + os.environ["REDIS_FAULTS"]
+            (self.folder / "faults").write_bytes(bytes(24))
+
+    def faults(self, clock=0, slept=0, disk_hangs=False):
+        """Sets the lead of its clock and the time that it has slept, in seconds, and stops its disk; see faults.cpp."""
+        with open(self.folder / "faults", "r+b") as file:
+            file.write(struct.pack("qqq", clock, slept, disk_hangs))
 
     def start(self):
+        self.launch()
+        until(self.answers)
+        return self
+
+    def launch(self):
         command = [os.environ["REDIS_SERVER"], "--bind", "127.0.0.1", "--port", str(self.port), "--save", "", *self.config]
         if self.module:
             command += ["--loadmodule", os.environ["REDIS_MODULE"], "listen", self.endpoint, *self.arguments]
         with open(self.folder / "log", "w") as log:
             self.process = subprocess.Popen(command, cwd=self.folder, stdout=log, stderr=log,
-                                            env={**os.environ, "LD_PRELOAD": os.environ.get("REDIS_PRELOAD", "")})
-        until(self.answers)
-        return self
+                                            env={**os.environ, "LD_PRELOAD": self.preload})
 
     def answers(self):
         if self.process.poll() is not None:
@@ -73,7 +86,7 @@ class Server:
             self.process.kill()
             self.process.wait()
             self.process = None
-            assert not code, (self.folder / "log").read_text()
+            assert not code, f"status {code}: " + (self.folder / "log").read_text()
         self.client.connection_pool.disconnect()
         self.raw.connection_pool.disconnect()
 

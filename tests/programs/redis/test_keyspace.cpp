@@ -5,8 +5,11 @@
 #include <random>
 #include <set>
 #include <string>
+#include <tuple>
 
+#include <hearsay/crdt.hpp>
 #include <hearsay/sim.hpp>
+#include <hearsay/wire.hpp>
 
 #include "programs/redis/unshown.hpp"
 #include "tests/catch.hpp"
@@ -79,6 +82,39 @@ TEST_CASE("a command removes nothing that Redis has not shown") {
   CHECK_FALSE(waiting.take_replaced());
   here = there;
   CHECK(waiting.take_replaced());
+}
+
+// Earlier releases have stored and sent this type.
+using released_cell = record<std::tuple<lww_field<std::string>, or_counter>>;
+using released_cells = or_map<std::string, released_cell>;
+using released_keyspace =
+    or_map<std::string, record<std::tuple<lww_field<std::string>, or_counter, mv_register<redis::ending>,
+                                          released_cells, released_cells, released_cells>>>;
+
+TEST_CASE("a keyspace merges and is encoded like a map of records, and its deltas hold all changes") {
+  for (const std::uint64_t seed : sim::seeds(20, 1000)) {
+    INFO("replay: " << sim::replay(seed));
+    std::mt19937_64 random(seed);
+    replica writers[2];
+    keyspace states[2];
+    released_keyspace twins[2];
+    for (int step = 0; step < 200; ++step) {
+      const std::size_t i = random() % 2;
+      if (random() % 10 == 0) {
+        states[i].merge(states[1 - i]);
+        twins[i].merge(twins[1 - i]);
+      } else {
+        change what{static_cast<change::verb>(random() % 5), {static_cast<kind>(random() % 4)}, "7"};
+        if (what.does == change::drop || what.does == change::expire) what.at = {};
+        if (what.at.type != kind::string) what.at.member = std::to_string(random() % 7);
+        what.number = random() % 4 == 0 ? redis::never : static_cast<std::int64_t>(random() % 5) - 2;
+        const keyspace delta = states[i].apply(writers[i], std::to_string(random() % 2), what);
+        twins[i].merge(wire::decode<released_keyspace>(wire::encode(delta)));
+      }
+      REQUIRE(wire::encode(states[i]) == wire::encode(twins[i]));
+      REQUIRE(states[i].size() == twins[i].size());
+    }
+  }
 }
 
 TEST_CASE("a walk in steps finds all keys that have ended") {

@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: BSL-1.0
 """Restarts, files, replicas and keys."""
+import contextlib
 import os
+import re
 import shutil
+import signal
 import socket
 import subprocess
 import tempfile
 
+import redis
 from servers import Case, until
 
 
@@ -23,6 +27,46 @@ class Operating(Case):
             self.assertEqual(a.start()("MGET here n"), [None, "2"])
             self.settle(both)
             self.assertEqual(a("KEYS *"), ["n"])
+
+    def test_a_server_that_returns_catches_up_before_it_answers(self):
+        a = self.server()
+        b = self.server("seed", a.endpoint)
+        for returning, other in ((b, a), (a, b)):  # with a seed, and without
+            other("SET login ada")
+            self.settle([a, b])
+            self.assertEqual(other("HEARSAY.SYNC 2 60000"), 2)
+            returning.kill()
+            other("DEL login")
+            self.assertEqual(other("HEARSAY.SYNC 1 60000"), 1)
+            other.process.send_signal(signal.SIGSTOP)
+            returning.launch()
+            until(lambda: "eady to accept" in (returning.folder / "log").read_text())
+            with socket.create_connection(("127.0.0.1", returning.port)) as early:
+                early.sendall(b"EXISTS login\r\n")
+                other.process.send_signal(signal.SIGCONT)
+                self.assertEqual(early.recv(100), b":0\r\n")
+
+    def test_clients_that_leave_a_sync_free_their_places(self):
+        a = self.server()
+        with contextlib.ExitStack() as clients:
+            for _ in range(256):
+                clients.enter_context(socket.create_connection(("127.0.0.1", a.port))).sendall(b"HEARSAY.SYNC 2 3600000\r\n")
+            until(lambda: a.client.info("clients")["blocked_clients"], 256)
+            self.assertIn("256 clients", a("HEARSAY.SYNC 1 1000"))
+        until(lambda: a("HEARSAY.SYNC 1 1000"), 1)
+
+    def test_only_administrators_administer(self):
+        a = self.server()
+        for rules, allowed in (("+@all -@admin -@dangerous", False), ("(+@all -@admin)", False), ("+@all", True),
+                               ("+hearsay.keys +hearsay.online +hearsay.forget +eval", True)):
+            self.assertEqual(a("ACL", "SETUSER", "ada", "reset", "on", ">pw", *([rules] if "(" in rules else rules.split())), "OK")
+            with redis.Redis("127.0.0.1", a.port, username="ada", password="pw") as ada:
+                for line in ("HEARSAY.KEYS INVITE", "HEARSAY.ONLINE maybe", "HEARSAY.FORGET x"):
+                    for words in (line.split(), ["EVAL", "return redis.call(unpack(ARGV))", 0, *line.split()]):
+                        with self.assertRaises(redis.ResponseError) as error:
+                            ada.execute_command(*words)
+                        refused = re.search("administrators|permission|can't run", str(error.exception))
+                        self.assertEqual(not refused, allowed, (rules, error.exception))
 
     def test_a_server_that_shuts_down_keeps_its_last_write(self):
         a = self.server("delay", "1000", "keep-removals", "30")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSL-1.0
 """The rules of docs/operating/redis.md, one by one."""
+import socket
 import threading
 
 import redis
@@ -122,10 +123,55 @@ class Rules(Case):
         a("CONFIG SET maxmemory-policy allkeys-random maxmemory 1")
         until(lambda: a("DBSIZE"), 0)
         self.assertIn("maxmemory", a("SET other 1"))
+        self.assertIn("for the module itself", a("HEARSAY.REMOVE SET other 1"))
         self.assertEqual(a("EVAL", "redis.call('del', 'k') return redis.call('set', 'k', 1)", 0), "OK")  # no script stops halfway
         a("CONFIG SET maxmemory 0")
         self.assertEqual(a("INCR n"), 42)
         until(lambda: b("GET n"), "42")
+
+    def test_an_evicted_key_or_a_flush_splits_no_script(self):
+        for step in ("'incr', 'evicted'", "'flushall'"):
+            a = self.server("flush", "yes", "delay", "1000", config=["--busy-reply-threshold", "500"])
+            a("INCRBY evicted 41")
+            a("CONFIG SET maxmemory-policy allkeys-random maxmemory 1")
+            until(lambda: a("DBSIZE"), 0)
+            a("CONFIG SET maxmemory 0")
+            self.assertEqual(a("INCR evicted"), 42)  # also if the first write has not left its window
+            a("CONFIG SET maxmemory 1")
+            until(lambda: a("DBSIZE"), 0)
+            a("CONFIG SET maxmemory 0")
+            self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
+            with socket.create_connection(("127.0.0.1", a.port)) as stuck:
+                stuck.sendall(f"""EVAL "redis.call('incr', 'half') redis.call({step}) while true do end" 0\r\n""".encode())
+                until(lambda: "BUSY" in a("PING"))
+                a.kill()
+            self.assertEqual(a.start()("MGET half evicted"), [None, "42"])
+
+    def test_statistics_and_notifications_are_those_of_plain_redis(self):
+        def play(server):
+            server("CONFIG SET notify-keyspace-events EAm")
+            with server.client.pubsub() as listener:
+                listener.psubscribe("__keyevent*")
+                listener.get_message(timeout=120)
+                for line in ("GET k;SET k 1 EX 600;SETEX k 600 2;GET k;INCR n;INCRBYFLOAT n 0.5;APPEND k x;EXPIRE n 600;HSET h a 1;"
+                             "HSETNX h b 1;HINCRBYFLOAT h a 1;SADD s a;SREM s a;ZADD z GT 1 a;ZINCRBY z 1 a;RENAME k l;DEL l;"
+                             "PUBLISH __keyevent end").split(";"):
+                    server(line)
+                events = []
+                while (message := listener.get_message(timeout=120))["data"] != "end":
+                    events.append((message["channel"], message["data"]))
+            stats = server.client.info("stats")
+            return stats["keyspace_hits"], stats["keyspace_misses"], events
+        self.assertEqual(play(self.server()), play(self.server(module=False)))
+
+    def test_a_write_that_changes_nothing_aborts_no_transaction(self):
+        a = self.server()
+        a("SET k 1")
+        with a.client.pipeline() as watching:
+            watching.watch("k")
+            self.assertIsNone(a("SET k 2 NX"))
+            watching.multi()
+            self.assertEqual(watching.incr("k").execute(), [2])
 
     def test_rights_of_users_hold(self):
         a = self.server()

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "deliveries.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+namespace redis {
+
+deliveries::deliveries(const settings& given, hearsay::node& node, const servers& others,
+                       hearsay::shared<keyspace> state)
+    : given_(given), node_(node), servers_(others), state_(std::move(state)) {}
+
+void deliveries::announce(std::int64_t now, std::int64_t needed) {
+  constexpr std::size_t most_processes = 16;  // tags are short
+  const auto steady = std::chrono::steady_clock::now();
+  if (steady < next_announcement_ || (needed < announced_ && announced_ <= now + clock_tolerance)) return;
+  next_announcement_ = steady + std::chrono::seconds(2);
+  std::string text = std::to_string(now);
+  std::size_t named = 0;
+  const servers::server own = servers_.all()[given_.node.name];
+  for (const hearsay::replica_id each : own.processes) {
+    const std::uint64_t events = state_.read([&](const keyspace& state) { return state.events_of(each); });
+    if (events != 0 && named++ < most_processes) text += fmt::format(" {} {}", each.value, events);
+  }
+  hearsay::membership::tag_map tags = given_.node.gossip.members->tags;
+  tags[delivered_tag] = text;
+  node_.set_tags(tags);
+  announced_ = now;
+}
+
+std::int64_t deliveries::complete_until() const {
+  std::int64_t until = announced_;
+  for (const auto& [name, server] : servers_.all()) until = std::min(until, delivered_by(server.latest));
+  return until;
+}
+
+std::int64_t deliveries::delivered_by(const hearsay::membership::member& server) const {
+  using hearsay::membership::status;
+  if (server.status == status::left) return never;  // it has handed over its writes
+  const auto tag = server.profile.tags.find(delivered_tag);
+  if (tag == server.profile.tags.end())  // another program, or the module of version 0.2
+    return server.status == status::alive ? never : 0;
+  std::istringstream words(tag->second);
+  std::int64_t time = 0;
+  words >> time;
+  hearsay::replica_id process;
+  for (std::uint64_t events = 0; words >> process.value >> events;) {
+    if (state_.read([&](const keyspace& state) { return state.events_of(process); }) < events) return 0;
+  }
+  return time;
+}
+
+}  // namespace redis

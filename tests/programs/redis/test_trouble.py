@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: BSL-1.0
+"""Wrong clocks, slow disks, and servers that are away."""
+import os
+import signal
+import threading
+import time
+
+from servers import Case, until
+
+
+def stored(server):
+    return server.client.info("hearsay")["hearsay_stored_keys"]
+
+
+def statuses(server):
+    return {name: status for name, _, status in server("HEARSAY.MEMBERS")}
+
+
+class Trouble(Case):
+    def test_keys_return_when_a_clock_has_been_ahead(self):
+        a, b = both = self.cluster(2, faults=True)
+        a("HSET session user ada"), a("EXPIRE session 1800"), a("SET login ada EX 1800")
+        self.settle(both)
+        before = a.content()
+        b.faults(clock=3600)
+        self.assertEqual(b("EXISTS session login"), 0)
+        self.assertIn("clock has jumped", b("HSET session seen 1"))
+        self.assertEqual(b("SET other 1"), "OK")
+        b("DEL other")
+        b.faults(clock=0)
+        self.settle(both)
+        self.assertEqual(b.content(), before)
+
+    def test_a_clock_that_stays_ahead_removes_only_what_has_expired_everywhere(self):
+        a, b = both = self.cluster(2, faults=True)
+        a("SET short 1 EX 600"), a("SET long 1 EX 3000")
+        self.settle(both)
+        a.faults(slept=1000), b.faults(slept=4000)
+        until(lambda: stored(b) < 2)
+        self.assertEqual((a("GET long"), stored(b)), ("1", 1))
+
+    def test_a_server_that_was_frozen_waits_for_extensions(self):
+        a, b = both = self.cluster(2, faults=True)
+        a("SET login ada EX 600"), a("SET early 1 EX 100")
+        self.settle(both)
+        a.faults(slept=200), b.faults(slept=200)
+        until(lambda: (stored(a), stored(b)), (1, 1))
+        a.process.send_signal(signal.SIGSTOP)
+        b("HEARSAY.ONLINE no")
+        b("EXPIRE login 3600")
+        a.faults(slept=1000), b.faults(slept=1000)
+        a.process.send_signal(signal.SIGCONT)
+        until(lambda: "dead" in statuses(a).values())
+        self.settle(both)
+        self.assertEqual(a("GET login"), "ada")
+
+    def test_a_server_that_is_gone_is_forgotten_until_it_returns(self):
+        a = self.server("name", "a", faults=True)
+        b = self.server("name", "b", "seed", a.endpoint, faults=True)
+        gone = self.server("name", "gone", "seed", a.endpoint, faults=True)
+        a("SET k 1 EX 600")
+        self.settle([a, b, gone])
+        self.assertIn("no server 'nobody'", a("HEARSAY.FORGET nobody"))
+        self.assertIn("stop it", a("HEARSAY.FORGET a"))
+        gone.kill()
+        a.faults(slept=1000), b.faults(slept=1000)
+        until(lambda: statuses(a)["gone"], "dead")
+        self.assertEqual(stored(b), 1)
+        until(lambda: a("HEARSAY.FORGET gone"), "OK")
+        until(lambda: (sorted(statuses(b)), stored(b)), (["a", "b"], 0))
+        gone.faults(slept=1000)
+        gone.start()
+        until(lambda: statuses(b).get("gone"), "alive")
+
+    def test_sharing_goes_on_when_a_clock_is_set_back(self):
+        a, b = both = self.cluster(2, "delay", "300", faults=True)
+        self.settle(both)
+        b("SET first 1"), b("PING"), b("PING")  # its timer runs now
+        b.faults(clock=-3600)
+        b("INCR there"), a("INCR here")
+        until(lambda: (a("GET there"), b("GET here")), ("1", "1"))
+
+    def test_writers_wait_for_a_slow_disk(self):
+        a = self.server(faults=True)
+        self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
+        a.faults(disk_hangs=True)
+        a("INCR n")
+        until(lambda: "disk does not answer" in (a.folder / "log").read_text())
+        self.assertEqual((a("INCR n"), a("HEARSAY.SYNC 1 50")), (2, 0))
+        answers = []
+        writer = threading.Thread(target=lambda: answers.extend(a("SET", f"large{i}", f"{i:01000000}") for i in range(100)))
+        writer.start()
+        writer.join(3)
+        waited = writer.is_alive()
+        a.faults(disk_hangs=False)
+        writer.join()
+        self.assertEqual((waited, answers, a("HEARSAY.SYNC 1 60000")), (True, ["OK"] * 100, 1))
+
+    def test_a_long_sync_counts_only_servers_that_have_saved(self):
+        a, b = both = self.cluster(2, faults=True)
+        self.settle(both)
+        self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+        b.faults(disk_hangs=True)
+        a("INCR n")
+        self.assertLess(a("HEARSAY.SYNC 2 1200"), 2)
+        b.faults(disk_hangs=False)
+        self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+
+    def test_a_disk_that_stays_silent_ends_the_wait(self):
+        if os.environ.get("HEARSAY_NIGHTLY") != "1":
+            self.skipTest("takes more than 30 s")
+        a = self.server(faults=True)
+        a.faults(disk_hangs=True)
+        until(lambda: "disk does not answer" in a("SET", time.time_ns(), "x" * 100000))
+        a.faults(disk_hangs=False)
+        until(lambda: a("SET k 1"), "OK")
