@@ -28,6 +28,7 @@ const move = (key, x, y) => change("move", key, { x: Math.round(x), y: Math.roun
 const circles = new Map();  // by key
 let dragged = "";           // the key of a circle that follows the pointer
 let moved = false;
+let grip = { x: 0, y: 0 };  // from the pointer to the centre of that circle
 
 /** @param {string} key */
 function draw(key) {
@@ -58,12 +59,15 @@ const key_of = (event) => /** @type {Element} */ (event.target).closest("g")?.da
 canvas.addEventListener("pointerdown", (event) => {
   dragged = key_of(event);
   moved = false;
-  if (dragged) canvas.setPointerCapture(event.pointerId);
+  if (!dragged) return;
+  canvas.setPointerCapture(event.pointerId);
+  const { x, y } = shapes.get(dragged);
+  grip = { x: x - event.offsetX, y: y - event.offsetY };
 });
 canvas.addEventListener("pointermove", ({ offsetX, offsetY }) => {
   if (!dragged) return;
   moved = true;
-  circles.get(dragged)?.setAttribute("transform", `translate(${offsetX} ${offsetY})`);
+  circles.get(dragged)?.setAttribute("transform", `translate(${offsetX + grip.x} ${offsetY + grip.y})`);
 });
 canvas.addEventListener("pointerup", ({ offsetX, offsetY }) => {
   const key = dragged;
@@ -73,7 +77,7 @@ canvas.addEventListener("pointerup", ({ offsetX, offsetY }) => {
     move(fresh, offsetX, offsetY);
     change("paint", fresh, { colour: colours[Math.floor(Math.random() * colours.length)] });
   } else if (moved) {
-    move(key, offsetX, offsetY);
+    move(key, offsetX + grip.x, offsetY + grip.y);
   } else {
     change("like", key);
   }

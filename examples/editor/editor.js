@@ -74,15 +74,19 @@ function tell(message = "") {
   if ($("notice").textContent !== shown) $("notice").textContent = shown;
   show_saved();
 }
-const show_saved = () => $("saved").textContent = node.saved ? "Saved" : node.connected ? "Saving…" : "Kept in this browser";
+const show_saved = () => $("saved").textContent = node.saved ? "Saved" : node.connected ? "Saving…" : node.kept ? "Kept in this browser" : "Not saved";
 
-name.value = localStorage.name ?? "";
-name.onchange = () => node.here(localStorage.name = name.value.trim());
+try {  // a browser may have no storage
+  name.value = localStorage.name ?? "";
+  name.addEventListener("change", () => localStorage.name = name.value.trim());
+} catch { /* the name lasts until the page is closed */ }
+name.onchange = () => node.here(name.value.trim());
 node.addEventListener("progress", show_saved);
 node.addEventListener("refused", ({ detail }) => {
   tell(detail.message);
   if (detail.mark) comments.take_back(detail.mark);
 });
+node.addEventListener("delayed", ({ detail }) => node.connected && detail.status !== 0 && tell(detail.message));
 node.addEventListener("lost", () => tell());
 node.addEventListener("found", () => {
   tell();

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// hearsay-pages: a node that serves a folder, and shares texts, counters and maps with its pages. See
-// web/README.md.
+// hearsay-pages: a node that serves a folder, and shares objects with its pages. See
+// docs/operating/pages.md.
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <exception>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -21,7 +23,10 @@ namespace {
 
 struct arguments {
   std::string folder;
-  std::vector<std::string> texts, counters, maps;
+  std::map<hearsay::kind, std::vector<std::string>> named;
+  bool opens = false;
+  std::size_t documents = 10'000;
+  std::string auth;
   program::node_settings settings;
   web::pages_options pages;
   web::server_options server;
@@ -40,7 +45,7 @@ void check(const arguments& given) {
                       hidden, given.folder));
   }
   std::set<std::string> names;
-  for (const auto& some : {given.texts, given.counters, given.maps}) {
+  for (const auto& [kind, some] : given.named) {
     for (const std::string& name : some) {
       if (!names.insert(name).second)
         throw std::invalid_argument(fmt::format("'{}' is shared twice: give each object its own name", name));
@@ -53,13 +58,15 @@ void run(arguments& given) {
   check(given);
   given.settings.complete();
   given.pages.save = !given.settings.node.data_dir.empty();
+  given.pages.documents = given.opens ? given.documents : 0;
+  const auto check_access = given.auth.empty() ? web::access_check() : web::ask_application(given.auth);
   hearsay::node node(given.settings.node);
   const auto keys = given.settings.keep_keys(node);
   web::pages pages(node, given.pages);
-  for (const auto& name : given.texts) pages.share(name, node.open<web::document>(name));
-  for (const auto& name : given.counters) pages.share(name, node.open<hearsay::pn_counter>(name));
-  for (const auto& name : given.maps)
-    pages.share(name, node.open<hearsay::lww_map<std::string, std::string>>(name));
+  pages.on_access(check_access);
+  for (const auto& [kind, some] : given.named) {
+    for (const std::string& name : some) pages.share(name, hearsay::any_object(node, kind, name));
+  }
   if (!given.pages.save && !given.settings.node.seeds.empty()) node.catch_up(std::chrono::seconds(3));
 
   web::server server(pages, given.server);
@@ -76,10 +83,20 @@ int main(int argc, char** argv) try {
                                                 HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH));
   arguments given;
   app.add_option("folder", given.folder, "Folder with index.html. Pages can read all its files")->required();
-  app.add_option("--text", given.texts, "Shares a text with its marks; may be repeated")
-      ->allow_extra_args(false);
-  app.add_option("--counter", given.counters, "The same for a counter")->allow_extra_args(false);
-  app.add_option("--map", given.maps, "The same for a map of strings")->allow_extra_args(false);
+  for (const hearsay::kind kind : hearsay::all_kinds) {
+    std::string option = fmt::format("--{}", to_string(kind));
+    std::ranges::replace(option, '_', '-');
+    app.add_option(option, given.named[kind],
+                   fmt::format("Shares the {} with this name; may be repeated", to_string(kind)))
+        ->allow_extra_args(false);
+  }
+  auto* const opens = app.add_flag("--open", given.opens, "Lets pages open and create objects of any name");
+  app.add_option("--documents", given.documents, "Maximum number of objects that pages open with --open")
+      ->check(CLI::Range(1, 60'000))
+      ->needs(opens)
+      ->capture_default_str();
+  app.add_option("--auth", given.auth, "URL at which your application says who may read or write an object")
+      ->check([](const std::string& url) { return url.empty() ? "it is empty; name a URL" : ""; });
   app.add_option("--name", given.pages.name, "Name of people who have not entered one")
       ->capture_default_str();
   web::add_options(app, given.settings, given.server);

@@ -2,8 +2,8 @@
 // Edits a text of a node in CodeMirror 6, with its marks, the cursors of the others, and undo of one's own steps.
 //
 //     new EditorView({ parent: document.body, extensions: shared(node.text("note")) });
-import { EditorState, Prec, Transaction } from "@codemirror/state";
-import { Decoration, EditorView, ViewPlugin, WidgetType, keymap } from "@codemirror/view";
+import { EditorSelection, EditorState, Prec, Transaction } from "@codemirror/state";
+import { Decoration, EditorView, RectangleMarker, ViewPlugin, keymap, layer } from "@codemirror/view";
 import { difference } from "./difference.js";
 import { colour_of } from "./field.js";
 
@@ -12,6 +12,7 @@ import { colour_of } from "./field.js";
 /** @typedef {import("./codemirror.js").Style} Style */
 
 const pause = 50;  // ms until a moved cursor is sent
+const moving = ["delete.cut", "input.paste", "input.drop", "move"];  // kinds of transactions
 
 /** @type {Style} */
 const by_name = ({ name }) => ({ class: "hearsay-" + name.split(" ")[0] });
@@ -24,6 +25,8 @@ export function shared(text, { style = by_name } = {}) {
     EditorState.lineSeparator.of("\n"),  // so that a \r keeps its position
     EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, "\n")),
     ViewPlugin.define((view) => new Binding(view, text, style), { decorations: (binding) => binding.decorations }),
+    // In a layer, because an element between two letters would let the line wrap there.
+    layer({ above: true, class: "hearsay-cursors", update: () => true, markers: (view) => cursors(view, text) }),
     Prec.highest([
       keymap.of([{ key: "Mod-z", run: undo, shift: redo }, { key: "Mod-y", run: redo }]),
       EditorView.domEventHandlers({
@@ -40,6 +43,8 @@ class Binding {
   #end = new AbortController();
   #alarm = 0;
   #equal;  // whether the view shows the text
+  #taking = false;  // whether the view is the source of the edit that the text reports
+  #release;
 
   /** @param {EditorView} view @param {Text} text @param {Style} style */
   constructor(view, text, style) {
@@ -47,13 +52,19 @@ class Binding {
     this.text = text;
     this.style = style;
     this.#equal = view.state.doc.toString() === text.value;
+    this.#release = text.bind();
     const { signal } = this.#end;
-    text.addEventListener("change", ({ detail }) => this.#receive(detail.steps, detail.cursor), { signal });
+    text.addEventListener("change", ({ detail }) => this.#taking || this.#receive([...detail.steps, ...detail.own], detail.cursor), { signal });
     text.addEventListener("marks", () => this.#show_soon(), { signal });  // also when people have moved
     // A change beside an unfinished composition would double it. CodeMirror reads its result a moment after its end.
     const release = () => window.setTimeout(() => view.compositionStarted && view.hasFocus || text.hold(false), pause);
-    view.contentDOM.addEventListener("compositionstart", () => text.hold(true), { signal });
-    for (const type of ["compositionend", "blur"]) view.contentDOM.addEventListener(type, release, { signal });
+    view.contentDOM.addEventListener("blur", release, { signal });
+    queueMicrotask(() => {  // on Android, CodeMirror makes an EditContext after its plugins, which gets these events instead
+      const { editContext } = /** @type {{ editContext?: EventTarget }} */ (view.contentDOM);
+      const source = editContext ?? view.contentDOM;
+      source.addEventListener("compositionstart", () => text.hold(true), { signal });
+      source.addEventListener("compositionend", release, { signal });
+    });
     this.#show_soon();
   }
 
@@ -64,7 +75,9 @@ class Binding {
       /** @type {Step[]} */
       const steps = [];
       each.changes.iterChanges((from, to, _, __, inserted) => steps.unshift([from, to - from, inserted.toString()]));
-      for (const step of steps) this.text.edit(...step);
+      this.#taking = true;
+      this.text.apply(steps, { moves: moving.some((kind) => each.isUserEvent(kind)) });
+      this.#taking = false;
     }
     this.#equal = update.state.doc.toString() === this.text.value;
     if (!this.#equal) this.#show_soon();  // an edit did not fit, or had half a character
@@ -76,6 +89,7 @@ class Binding {
     this.#end.abort();
     clearTimeout(this.#alarm);
     this.text.hold(false);
+    this.#release();
   }
 
   /** @param {Step[]} steps @param {number} [cursor] */
@@ -103,37 +117,49 @@ class Binding {
   }
 
   #draw() {
-    const { marks, others, value } = this.text;
+    const { marks, others } = this.text;
     const all = marks.flatMap((mark) => {
       const look = this.style(mark);
       return look ? Decoration.mark(look).range(mark.from, mark.to) : [];
     });
-    for (const { key, name, from, to } of others) {
+    for (const { key, from, to } of others) {
       const style = `--person: ${colour_of(key)}`;
       if (from < to) all.push(Decoration.mark({ class: "hearsay-selection", attributes: { style } }).range(from, to));
-      const place = value.slice(Math.max(to - 8, 0), to) + (to - from);
-      all.push(Decoration.widget({ widget: new Cursor(name, style, place), side: 1 }).range(to));
     }
     return Decoration.set(all, true);
   }
 }
 
+/** The cursors of the others that are within the viewport. @param {EditorView} view @param {Text} text */
+function cursors(view, text) {
+  const { doc } = view.state;
+  return text.others.filter(({ to }) => to <= doc.length).flatMap(({ key, name, from, to }) => {
+    const place = doc.sliceString(Math.max(to - 8, 0), to) + (to - from);
+    return RectangleMarker.forRange(view, "", EditorSelection.cursor(to)).map((box) => new Cursor(key, name, place, box));
+  });
+}
+
 /** The cursor of another person. Their name covers the line above, so it shows only for a moment at each new place. */
-class Cursor extends WidgetType {
-  /** @param {string} name @param {string} style @param {string} place */
-  constructor(name, style, place) {
-    super();
+class Cursor {
+  /** @param {string} key @param {string} name @param {string} place @param {RectangleMarker} box */
+  constructor(key, name, place, { left, top, height }) {
     this.name = name;
-    this.style = style;
     this.place = place;
+    this.style = `--person: ${colour_of(key)}; left: ${left}px; top: ${top}px; height: ${height}px`;
   }
   /** @param {Cursor} other */
   eq(other) { return other.name === this.name && other.style === this.style && other.place === this.place; }
-  toDOM() {
-    const element = Object.assign(document.createElement("span"), { className: "hearsay-cursor", ariaHidden: "true" });
+  draw() {
+    const element = Object.assign(document.createElement("span"), { className: "hearsay-cursor" });
     element.style.cssText = this.style;
     element.dataset.name = this.name;
     return element;
+  }
+  /** Moves the element of a cursor that has only moved with its words. @param {HTMLElement} element @param {Cursor} old */
+  update(element, old) {
+    if (old.name !== this.name || old.place !== this.place) return false;
+    element.style.cssText = this.style;
+    return true;
   }
 }
 
@@ -143,7 +169,8 @@ const theme = EditorView.baseTheme({
   ".hearsay-link": { color: "LinkText", textDecoration: "underline" },
   ".hearsay-comment": { background: "#ffc80040" },
   ".hearsay-selection": { background: "color-mix(in srgb, var(--person) 20%, transparent)" },
-  ".hearsay-cursor": { position: "relative", margin: "0 -1px", borderLeft: "2px solid var(--person)" },
+  ".hearsay-cursors": { pointerEvents: "none" },
+  ".hearsay-cursor": { marginLeft: "-1px", borderLeft: "2px solid var(--person)" },
   ".hearsay-cursor::after": {
     content: "attr(data-name)", position: "absolute", left: "-2px", bottom: "100%", padding: "0 .35em", borderRadius: "3px 3px 3px 0",
     background: "var(--person)", color: "light-dark(#fff, #000)", font: "600 .7rem/1.3 system-ui, sans-serif", whiteSpace: "nowrap",

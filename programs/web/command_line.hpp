@@ -3,6 +3,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <sys/resource.h>
 
 #include <csignal>
 #include <cstdio>
@@ -25,13 +26,19 @@ inline void add_options(CLI::App& app, program::node_settings& node, server_opti
       ->capture_default_str();
   app.add_option("--host", server.hosts, "Host name under which the page is reached, if not on loopback");
   app.add_option("--pages", server.pages, "Maximum number of open pages")
-      ->check(CLI::Range(1, 64))
+      ->check(CLI::Range(1, 4096))
       ->capture_default_str();
+  app.add_option("--content-security-policy", server.policy,
+                 "Replaces this header of the page, which allows only its own files; empty for none");
 }
 
 /// Prints the address of the page and the endpoint of its node, and runs the server until SIGINT or SIGTERM.
 inline void serve(server& pages, const std::string& endpoint) {
   std::signal(SIGPIPE, SIG_IGN);
+  if (rlimit files{}; getrlimit(RLIMIT_NOFILE, &files) == 0) {  // each page needs one, and 1024 are usual
+    files.rlim_cur = files.rlim_max;
+    setrlimit(RLIMIT_NOFILE, &files);
+  }
   program::catch_end_signals();
   fmt::print("{}\n{}\n", pages.address(), endpoint);
   std::fflush(stdout);

@@ -8,6 +8,7 @@
 import { difference } from "./difference.js";
 
 const pause = 50;  // ms until a moved cursor is sent
+const moving = ["deleteByCut", "deleteByDrag", "insertFromPaste", "insertFromDrop"];  // kinds of input
 
 /** The colour of a person, by their key. Text on it can be white, or black if the page is dark. */
 export function colour_of(key) {
@@ -25,16 +26,20 @@ export function edit(text, field, history = text) {
   const on = (target, type, listener) => target.addEventListener(type, listener, { signal: end.signal });
   const cursors = new Cursors(field);
   const draw = () => cursors.draw(text.others, shown(text.value));
+  const release = text.bind();
   let composing = false;
+  let taking = false;  // whether the field is the source of the edit that the text reports
   let start;  // of the selection before an input
   let alarm;
 
-  const take = () => {
+  const take = (event) => {
     const before = shown(text.value);
     if (!composing) {
       if (field.value !== before) {
         const [at, removed, inserted] = difference(before, field.value, start, field.selectionEnd);
-        text.edit(at, removed, typed(inserted));
+        taking = true;
+        text.apply([[at, removed, typed(inserted)]], { moves: moving.includes(event?.inputType) });
+        taking = false;
         if (field.value !== shown(text.value)) {  // it was refused, or had half a character
           const [from, count, kept] = difference(field.value, shown(text.value), at);
           field.setRangeText(kept, from, from + count, "end");
@@ -50,14 +55,23 @@ export function edit(text, field, history = text) {
     start = field.selectionStart;
     text.hold(true);  // a change of the field would end the composition
   });
-  on(field, "compositionend", () => {
+  const end_composition = () => {
     composing = false;
     take();
     text.hold(false);
-  });
+  };
+  on(field, "compositionend", end_composition);
 
-  on(text, "change", ({ detail: { steps, cursor } }) => {
-    for (const [at, removed, inserted] of steps) field.setRangeText(shown(inserted), at, at + removed, "preserve");
+  on(text, "change", ({ detail: { steps, own, cursor } }) => {
+    if (taking) return;
+    // Only code of this page changes the text during a composition, whose letters the text does not have yet.
+    const composed = composing ? field.value.length - own.reduce((size, [, removed, inserted]) => size + removed - inserted.length, text.value.length) : 0;
+    for (const [at, removed, inserted] of [...steps, ...own]) {
+      const from = composing && at > start ? at + composed : at;
+      field.setRangeText(shown(inserted), from, from + removed, "preserve");
+      if (composing && at <= start) start = Math.max(start - removed, at) + inserted.length;
+    }
+    if (composing) return end_composition();  // the browser has ended it
     const now = shown(text.value);
     if (field.value !== now) field.value = now;
     if (cursor !== undefined) field.setSelectionRange(cursor, cursor);
@@ -87,19 +101,15 @@ export function edit(text, field, history = text) {
 
   field.value = shown(text.value);
   text.ready().then(() => {
-    if (field.selectionEnd === 0) field.setSelectionRange(field.value.length, field.value.length);
+    if (!end.signal.aborted && field.selectionEnd === 0) field.setSelectionRange(field.value.length, field.value.length);
   });
   draw();
   return () => {
-    if (composing) {
-      composing = false;
-      take();
-      text.hold(false);
-    }
+    if (composing) end_composition();
     end.abort();
     clearTimeout(alarm);
     cursors.remove();
-    text.leave();
+    release();
   };
 }
 

@@ -16,14 +16,15 @@ std::string url_host(const std::string& address);
 class guard {
  public:
   /// `hosts` are the names and addresses under which the page is reached, as `url_host` returns them.
-  guard(std::set<std::string> hosts, int port);
+  /// Ports do not matter, because a proxy has another one.
+  explicit guard(const std::set<std::string>& hosts);
 
   /// Returns why a request is refused, or an empty text if it is allowed. The arguments are the headers
   /// `Host`, `Origin` and `Sec-Fetch-Site`, empty if the request has none.
   std::string refusal(std::string_view host, std::string_view origin, std::string_view site) const;
 
  private:
-  std::set<std::string, std::less<>> hosts_;  // as in the header `Host`: name:port
+  std::set<std::string, std::less<>> hosts_;  // without ports
 };
 
 }  // namespace web

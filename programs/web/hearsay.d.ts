@@ -2,14 +2,29 @@
 import type { Emits, Mark, Text } from "./text.js";
 export type { Mark, Person, Step, Text } from "./text.js";
 
-/** Connects to the node that has served this page. */
-export function connect(): Node;
+/**
+ * Connects to a node. Each call makes a connection of its own, which the node counts as one page.
+ *
+ * `url` is the address of the node within the origin of the page, such as "/notes/". Requests go to `hearsay/` under it, and a `url` that
+ * ends in `/hearsay/` names that folder itself. The default is the node that has served this module, also under a path prefix. For a
+ * bundle or any other copy of the module, the default is "/". Throws a TypeError for another origin.
+ */
+export function connect(url?: string | URL): Node;
 
-/** A request that the node has refused, with its reason and an HTTP status. */
+/** A request whose content was refused, with the reason and an HTTP status. Sending it again would not help. */
 export class Refused extends Error {
   status: number;
   /** The mark that was refused, if it was one. */
   mark?: Mark;
+}
+
+/** Why something has to wait. The page keeps it, and tries again every two seconds. */
+export interface Delay {
+  /** The HTTP status from the node or a gateway: 401 or 403 if a login is missing, 302 for any redirect, and 0 without an answer. */
+  status: number;
+  message: string;
+  /** The object that could not be read or written, if it concerns one. */
+  object?: string;
 }
 
 /** A connection to a node. Requests wait until the node answers, and each is carried out once. */
@@ -17,9 +32,14 @@ export interface Node extends Emits<{
   /** The connection has broken, or is there again. */
   lost: Event;
   found: Event;
-  /** An edit or a mark was refused, or the node has no object with a name. */
+  /** An attempt to connect, read or write has failed. Nothing is taken back. Show a login if the status is 401. */
+  delayed: CustomEvent<Delay>;
+  /**
+   * A write was refused and taken back, or the node has no object with a name. With the status 500, the node could not store an edit of a
+   * text, and the page keeps it.
+   */
   refused: CustomEvent<Refused>;
-  /** `saved` may have changed. */
+  /** `saved` or `kept` may have changed. */
   progress: Event;
 }> {
   /** The key of this page among the people at a text. */
@@ -30,30 +50,93 @@ export interface Node extends Emits<{
   readonly connected: boolean;
   /** Whether the node has all that was done at this page. */
   readonly saved: boolean;
+  /**
+   * Whether the browser has stored all that is not saved, so that a later page can send it. False if there is such work and the storage is
+   * full or switched off.
+   */
+  readonly kept: boolean;
 
-  /** Opens a text. `known` is shown until it arrives. */
+  /**
+   * Opens a text. `known` is shown until it arrives.
+   *
+   * This function and the next five return the same object for the same name. It stays open until its `close()` was called as often. They
+   * throw a TypeError if the name is open as another kind.
+   */
   text(name: string, known?: string): Text;
-  map<Value = any>(name: string): Values<Value>;
   counter(name: string): Counter;
-  /** Shows others the name of the person at this page, and what they have open. */
+  counters(name: string): Counters;
+  set(name: string): Elements;
+  /** The values are strings, unless a C++ program shares a map of its own. */
+  map<Value = any>(name: string): Values<Value>;
+  expiring_map(name: string): ExpiringValues;
+
+  /** Shows others the name of the person at this page, and what they have open. The page repeats it after a restart of the node. */
   here(name: string, place?: string): Promise<unknown>;
-  /** Sends a request to the program, or what a function returns when its turn comes. Can fail with Refused. */
+  /**
+   * Sends a request to the program, or what a function returns when its turn comes. Can fail with Refused, also if 10,000 requests wait
+   * already. A later page sends what has no answer yet, except the requests of functions.
+   */
   ask<Answer = any>(request: object | (() => object)): Promise<Answer>;
+  /**
+   * Disconnects as soon as all is saved. May be called at any time, and more than once. Later writes are still sent, and opening an object
+   * or binding a text connects again.
+   */
+  close(): void;
+  /** Drops all that this page and closed tabs have not sent, as a logout should, and ends this connection for good. */
+  discard(): void;
   /** A random id. */
   new_id(): string;
 }
 
-/** Values by key. */
-export interface Values<Value> extends Emits<{ change: CustomEvent<{ keys: string[]; first: boolean }> }> {
+/**
+ * What all objects but texts have in common. A write shows at once, with the event "change". Its promise is fulfilled when the node has it.
+ * If the node refuses it, it is taken back, the promise fails with Refused, and the node has the event "refused".
+ */
+export interface Keyed<Value> extends Emits<{
+  /** `first` is true when the values of the node arrive for the first time, and `own` during a write of this page. */
+  change: CustomEvent<{ keys: string[]; first: boolean; own: boolean }>;
+}> {
+  /** Always the same Map, which changes. */
   readonly values: ReadonlyMap<string, Value>;
+  /** Waits until the values of the node have arrived. */
+  ready(): Promise<void>;
+  /** Ends what one call of the node's function has begun. After the last one, no changes arrive. Writes are still sent. */
+  close(): void;
+}
+
+/** Values by key. Of concurrent writes to a key, the one that a node receives last wins. */
+export interface Values<Value> extends Keyed<Value> {
   get(key: string): Value | undefined;
   set(key: string, value: Value): Promise<unknown>;
   delete(key: string): Promise<unknown>;
 }
 
-export interface Counter extends Emits<{ change: Event }> {
+/** Strings by key, which can expire. */
+export interface ExpiringValues extends Values<string> {
+  /** `lifetime` is in milliseconds, from when the node receives the write. */
+  set(key: string, value: string, options?: { lifetime?: number }): Promise<unknown>;
+}
+
+export interface Counter extends Keyed<number | string> {
   /** A text, if the number exceeds 64 bits. */
   readonly value: number | string;
   /** Adds a whole number, by default 1. */
   add(by?: number): Promise<unknown>;
+}
+
+/** Counters by key. */
+export interface Counters extends Keyed<number | string> {
+  /** 0 for a key that is absent. A text, if the number exceeds 64 bits. */
+  get(key: string): number | string;
+  /** Adds a whole number, by default 1. `lifetime` is in milliseconds, from when the node receives the write. */
+  add(key: string, by?: number, options?: { lifetime?: number }): Promise<unknown>;
+  delete(key: string): Promise<unknown>;
+}
+
+/** A set of strings. */
+export interface Elements extends Keyed<true>, Iterable<string> {
+  readonly size: number;
+  has(element: string): boolean;
+  add(element: string): Promise<unknown>;
+  delete(element: string): Promise<unknown>;
 }

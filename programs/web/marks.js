@@ -32,6 +32,37 @@ export function at_ends(marks, [at, removed, inserted]) {
   ];
 }
 
+/** @typedef {{ words: string, marks: Mark[] }} Cut removed words without the line ends around them, and their marks from 0 */
+
+/** @param {string} text */
+const without_line_ends = (text) => ({ skipped: text.length - text.replace(/^\n+/, "").length, words: text.replace(/^\n+|\n+$/g, "") });
+
+/**
+ * What a step removes from a text.
+ * @param {string} text
+ * @param {Mark[]} marks
+ * @param {import("./text.js").Step} step
+ * @returns {Cut}
+ */
+export function taken(text, marks, [at, removed]) {
+  const { skipped, words } = without_line_ends(text.slice(at, at + removed));
+  const within = (/** @type {number} */ place) => Math.min(Math.max(place - at - skipped, 0), words.length);
+  return { words, marks: marks.map((each) => ({ ...each, from: within(each.from), to: within(each.to) })).filter(({ from, to }) => from < to) };
+}
+
+/**
+ * The markings for inserted text, if it is what one of the cuts has removed.
+ * @param {Cut[]} cuts
+ * @param {string} inserted
+ * @param {number} at
+ * @returns {Marking[]}
+ */
+export function brought(cuts, inserted, at) {
+  const { skipped, words } = without_line_ends(inserted);
+  const marks = cuts.find((each) => each.words === words)?.marks ?? [];
+  return marks.map((each) => ({ ...each, from: at + skipped + each.from, to: at + skipped + each.to, joins: true }));
+}
+
 /**
  * The marks after some markings, by position.
  * @param {Mark[]} marks

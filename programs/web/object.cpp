@@ -22,6 +22,26 @@ void bell::wait(std::uint64_t& heard, std::chrono::steady_clock::time_point unti
 
 object::object() : begun_(1000 * hearsay::system_milliseconds()) {}  // more than all changes before a restart
 
+void object::attach(bell& to) {
+  const std::lock_guard lock(bells_mutex_);
+  bells_.insert(&to);
+}
+
+void object::detach(bell& from) {
+  const std::lock_guard lock(bells_mutex_);
+  bells_.extract(&from);
+}
+
+bool object::followed() const {
+  const std::lock_guard lock(bells_mutex_);
+  return !bells_.empty();
+}
+
+void object::announce() {
+  const std::lock_guard lock(bells_mutex_);
+  for (bell* const each : bells_) each->ring();
+}
+
 json object::ask(page&, const json&) { throw refused(400, "A page cannot change this object."); }
 
 void values::put(piece& into, json value) {
@@ -50,8 +70,19 @@ void values::retain(const std::function<bool(const std::string& key)>& keep) {
   announce();
 }
 
+std::vector<std::string> values::keys() {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> all;
+  for (const auto& [key, one] : pieces_) {
+    if (!one.value.is_null()) all.push_back(key);
+  }
+  return all;
+}
+
 void values::forget_removed() {
   const auto long_ago = std::chrono::steady_clock::now() - std::chrono::minutes(1);
+  if (swept_ > long_ago) return;
+  swept_ = std::chrono::steady_clock::now();
   std::erase_if(pieces_, [&](const auto& each) {
     const auto& one = each.second;
     if (!one.value.is_null() || one.at > long_ago) return false;

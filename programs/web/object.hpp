@@ -17,6 +17,7 @@
 #include <stdexcept>
 #include <string>
 #include <type_traits>
+#include <vector>
 
 namespace web {
 
@@ -33,13 +34,29 @@ json shown(const Counter& counter) {
   }
 }
 
+/// JSON as text. Bytes that are not UTF-8 become U+FFFD.
+inline std::string dumped(const json& value) {
+  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
 class page;
 
 /// Thrown when a request of a page is refused, with an HTTP status and a message for the user. Nothing has
-/// changed then.
+/// changed then, and the page takes its change back.
 struct refused : std::runtime_error {
   refused(int code, const std::string& why) : std::runtime_error(why), status(code) {}
   int status;
+};
+
+/// Thrown when a request cannot be carried out now, whatever its content. The page keeps it, and asks again.
+struct postponed : refused {
+  using refused::refused;
+};
+
+/// Thrown when the person at a page may not read or write an object. The page keeps the request, too, and
+/// goes on with those for other objects.
+struct denied : postponed {
+  using postponed::postponed;
 };
 
 /// Converts a value of a request. Throws `refused` for a number that an integer type would round or wrap.
@@ -57,7 +74,7 @@ T exactly(const json& given) {
   return given.get<T>();
 }
 
-/// Wakes the event streams after a change.
+/// Wakes the event streams of a connection after a change.
 class bell {
  public:
   void ring();
@@ -87,8 +104,11 @@ class object {
   /// Shows what has changed in the node. Called by pages::refresh.
   virtual void refresh() {}
 
-  /// Has to be called once, before pages follow the object.
-  void attach(bell& to) { bell_ = &to; }
+  /// Lets a bell ring after each change, until `detach`.
+  void attach(bell& to);
+  void detach(bell& from);
+  /// Whether a bell is attached.
+  bool followed() const;
   /// The number of the last change, and the one before the first.
   std::uint64_t version() const noexcept { return version_; }
   std::uint64_t begun() const noexcept { return begun_; }
@@ -96,14 +116,13 @@ class object {
  protected:
   /// Counts a change, and returns its number. `announce` wakes the pages afterwards.
   std::uint64_t count() noexcept { return ++version_; }
-  void announce() {
-    if (auto* const to = bell_.load()) to->ring();
-  }
+  void announce();
 
  private:
   const std::uint64_t begun_;
   std::atomic<std::uint64_t> version_ = begun_;
-  std::atomic<bell*> bell_ = nullptr;
+  mutable std::mutex bells_mutex_;
+  std::multiset<bell*> bells_;
 };
 
 /// JSON values by key. A page receives the current values of the keys that changed. So nothing queues up for
@@ -114,6 +133,8 @@ class values : public object {
   void set(const std::string& key, json value);
   /// Removes all keys but those for which `keep(key)` is true.
   void retain(const std::function<bool(const std::string& key)>& keep);
+  /// The keys that have a value.
+  std::vector<std::string> keys();
   /// Takes over what `watch` reports of a map. `as_json(value)` returns null for a value that pages do not
   /// see.
   void show(const auto& news, const auto& as_json) {
@@ -137,8 +158,9 @@ class values : public object {
   void forget_removed();
 
   std::mutex mutex_;
-  std::map<std::string, piece> pieces_;  // removed keys stay for a minute, with null
-  std::uint64_t removed_until_ = 0;      // a page that has seen less needs all values
+  std::map<std::string, piece> pieces_;            // removed keys stay for a minute, with null
+  std::uint64_t removed_until_ = 0;                // a page that has seen less needs all values
+  std::chrono::steady_clock::time_point swept_{};  // by `forget_removed`
 };
 
 }  // namespace web

@@ -88,6 +88,13 @@ void open_text::catch_up(const hearsay::text& live) {
   }
   if (seen_.fingerprint() == live.fingerprint()) return;
   if (auto steps = seen_.apply(live, text_unit::utf16); !steps.empty()) add("", std::move(steps));
+  if (seen_.fingerprint() == live.fingerprint()) return;
+  // The object was erased, and no merge leads to what it is now. Pages need the whole text.
+  seen_ = live;
+  runs_.update(seen_);
+  entries_.clear();
+  bytes_ = 0;
+  forgotten_ = count();
 }
 
 void open_text::add(std::string request, std::vector<text_edit> steps) {
@@ -212,9 +219,7 @@ json open_text::mark(page& by, const json& request) {
     }
     span.position = in_characters(left.front().position);
     span.count = in_characters(left.back().position + left.back().removed) - span.position;
-    if (adds && spans().dump(-1, ' ', false, json::error_handler_t::replace).size() + span.name.size() +
-                        span.value.size() >
-                    most_mark_bytes)
+    if (adds && dumped(spans()).size() + span.name.size() + span.value.size() > most_mark_bytes)
       throw refused(413, fmt::format("The marks of a text can have {} KiB in all. Remove some.",
                                      most_mark_bytes >> 10));
     by.marks_of(by.who.text).write(marks, live, me, span, adds, joins);
@@ -239,8 +244,10 @@ json open_text::revert(page& by, const json& request) {
     catch_up(live);
     auto steps = seen_.apply(redo ? mine.redo(live, me) : mine.undo(live, me), text_unit::utf16);
     if (steps.empty()) return;
-    by.who.from = by.who.to =
-        seen_.anchor(in_characters(steps.back().position + length(steps.back().inserted)));
+    std::size_t end = 0;  // of all that has changed
+    for (const auto& each : steps)
+      end = std::max(end, each.position + each.removed) - each.removed + length(each.inserted);
+    by.who.from = by.who.to = seen_.anchor(in_characters(end));
     add(request.at("id"), std::move(steps));
   });
   announce();

@@ -4,6 +4,7 @@
 #include <any>
 #include <chrono>
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -35,9 +36,14 @@ class page {
  private:
   friend class pages;
 
+  // A request that the page has given up on can arrive after later ones.
+  bool has_done(const std::string& request) const;
+  void note_done(const std::string& request);
+
   std::mutex asking_;         // one request at a time
   std::string last_request_;  // its id
   json last_answer_;
+  std::deque<std::size_t> done_;  // hashes of the ids of its latest requests
   struct history {
     hearsay::text_history steps{mark_history::most_steps};
     mark_history marks;

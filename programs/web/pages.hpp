@@ -21,6 +21,9 @@
 #include <hearsay/crdt/text.hpp>
 #include <hearsay/node.hpp>
 
+#include "access.hpp"
+#include "catalog.hpp"
+#include "node_objects.hpp"
 #include "object.hpp"
 #include "open_text.hpp"
 #include "page.hpp"
@@ -28,21 +31,18 @@
 
 namespace web {
 
-struct document_fields {
-  hearsay::text text;
-  hearsay::marks marks;
-};
-/// A text that pages can mark.
-using document = hearsay::product<document_fields>;
-
 struct pages_options {
   std::string name = "somebody";  ///< the name of people who have not entered one
-  std::size_t pages = 64;         ///< the most pages to remember; closed ones make room, oldest first
+  std::size_t pages = 4096;       ///< the most pages to remember; closed ones make room, oldest first
   std::size_t name_bytes = 120;   ///< the most bytes in the name of a person
-  std::size_t objects = 256;      ///< the most objects that a page can follow at once
+  std::size_t objects = 4096;     ///< the most objects that a page can follow at once
   std::size_t made = 4096;        ///< the most objects made on demand; unused ones make room, oldest first
   bool save = false;              ///< whether answers wait until the disk of the node has the changes
   std::size_t text = 100'000;     ///< the most characters in a text that a page can type
+  /// The most objects that pages can open in the node, by a kind and a name. With 0, they reach only what the
+  /// program shares. Otherwise they reach all objects of these kinds, unless `on_access` denies it.
+  std::size_t documents = 0;
+  std::chrono::seconds recheck{60};  ///< how long the permission to follow an object lasts
 };
 
 /// Lets pages in browsers read and change objects of a node. hearsay.js is the other side, and
@@ -67,6 +67,9 @@ class pages {
   void share(const std::string& name, hearsay::shared<hearsay::text> text);
   void share(const std::string& name, hearsay::shared<document> text_with_marks);
   void share(const std::string& name, hearsay::shared<hearsay::pn_counter> counter);
+  void share(const std::string& name, hearsay::shared<hearsay::common::map> map);
+  /// An object of any of the kinds that all interfaces have in common.
+  void share(const std::string& name, hearsay::any_object shared);
   /// A map whose values are converted from and to JSON.
   template <class V>
   void share(const std::string& name, hearsay::shared<hearsay::lww_map<std::string, V>> map);
@@ -83,6 +86,9 @@ class pages {
   /// Sets a function for requests that belong to no object. It returns the answer, and can throw `refused`.
   void on_request(std::function<json(page& by, const json& request)> answer) { answer_ = std::move(answer); }
 
+  /// Sets a function that decides about each request for an object.
+  void on_access(access_check check) { check_ = std::move(check); }
+
   /// Sets a function that is called for each new step in a person's undo history of a text.
   void on_step(std::function<void(page& by, const std::string& text)> learn) { step_ = std::move(learn); }
   /// Undoes the last step of a person in a text, or repeats the one that was undone last.
@@ -97,14 +103,17 @@ class pages {
   /// @{
 
   /// Answers a request of a page. Throws `refused`.
-  json ask(std::string_view body);
-  /// Begins an event stream for a page, and returns its number. Throws `refused` if too many pages are open.
-  std::uint64_t open_stream(const std::string& page);
+  json ask(std::string_view body, const credentials& by = {});
+  /// Begins an event stream for a page, and returns its number. The bell rings when the stream may have news.
+  /// Throws `postponed` if too many pages are open.
+  std::uint64_t open_stream(const std::string& page, std::shared_ptr<bell> rings = std::make_shared<bell>());
   void close_stream(std::uint64_t number);
   /// The first event of a stream.
   json hello(std::uint64_t number);
   /// The next event, or nothing if there is none by a time, or after `end`.
   std::optional<std::string> next(std::uint64_t number, std::chrono::steady_clock::time_point until);
+  /// Asks the function of `on_access` again, if that is due. Returns false if the stream has to end.
+  bool recheck(std::uint64_t number);
   /// Ends all streams.
   void end();
   bool ended() const { return ended_; }
@@ -112,39 +121,39 @@ class pages {
 
  private:
   struct followed {
+    address at;
     std::shared_ptr<object> what;
     std::uint64_t seen = 0;
   };
   struct stream {
     std::string page;
-    std::map<std::string, followed> objects;
-  };
-  struct on_demand {
-    std::shared_ptr<object> what;
-    std::chrono::steady_clock::time_point used{};
+    std::shared_ptr<bell> rings;
+    std::map<std::string, followed> objects{};
+    credentials by{};                                 // of its last `follow`
+    std::chrono::steady_clock::time_point checked{};  // all of `objects` were allowed then, or later
   };
 
   std::shared_ptr<page> page_at(const std::string& id);
-  std::shared_ptr<object> find(const std::string& name);
-  void make_room();  // in `made_`
-  json answer(page& by, const json& request);
-  json follow(const json& request);
+  stream copy_of(std::uint64_t number) const;  // without a bell if it is closed
+  json answer_once(const json& request, const credentials& by);
+  json answer(page& by, const json& request, const credentials& sender);
+  json follow(const json& request, const credentials& by);
+  json news_of(std::uint64_t number);
   void publish_people();
+  void publish_own_people();
 
   hearsay::node& node_;
   const pages_options most_;
   const std::uint64_t run_;  // tells pages whether the node was restarted
   hearsay::presence<std::vector<person>> presence_;
-  std::function<std::shared_ptr<object>(const std::string&)> make_;
+  catalog objects_;
+  access_check check_;
   std::function<json(page&, const json&)> answer_;
   std::function<void(page&, const std::string&)> step_;
   std::function<void()> people_changed_;
 
-  bell bell_;
   mutable std::mutex mutex_;  // held only for moments, and never while an object is read or changed
   std::map<std::string, std::shared_ptr<page>> pages_;
-  std::map<std::string, std::shared_ptr<object>> shared_;
-  std::map<std::string, on_demand> made_;
   std::map<std::uint64_t, stream> streams_;
   std::uint64_t last_stream_ = 0;
   std::atomic<bool> ended_ = false;
@@ -152,32 +161,6 @@ class pages {
   std::mutex publishing_;
   std::vector<person> published_;
   std::vector<hearsay::subscription> subscriptions_;
-};
-
-/// A map as an object for pages. They can set and remove keys.
-template <class V>
-class shared_map : public values {
-  using map = hearsay::lww_map<std::string, V>;
-
- public:
-  explicit shared_map(hearsay::shared<map> of) : of_(std::move(of)) {
-    changes_ = of_.watch(
-        [this](const hearsay::news<map>& news) { show(news, [](const V& value) { return json(value); }); });
-  }
-
-  json ask(page&, const json& request) override {
-    const std::string key = request.at("key");
-    const json& value = request.at("value");
-    std::optional<V> wanted;
-    if (!value.is_null()) wanted = exactly<V>(value);
-    of_.update(
-        [&](map& all, hearsay::replica& me) { wanted ? all.put(me, key, *wanted) : all.erase(me, key); });
-    return json::object();
-  }
-
- private:
-  hearsay::shared<map> of_;
-  hearsay::subscription changes_;  // the first to be destroyed
 };
 
 template <class V>

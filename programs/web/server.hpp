@@ -17,11 +17,16 @@ struct server_options {
   std::string address = "127.0.0.1";   ///< at which the page is served
   int port = 0;                        ///< 0 for any free port
   std::set<std::string> hosts{};       ///< names of the page, besides those of loopback
-  std::size_t pages = 16;              ///< maximum number of open pages
+  std::size_t pages = 1024;            ///< maximum number of open pages
   std::size_t body_bytes = 4 << 20;    ///< maximum size of a request
-  std::chrono::seconds body_time{10};  ///< maximum time until a request has arrived
+  std::chrono::seconds body_time{10};  ///< for a request to arrive, and 1 s more for each 4 kB
   std::size_t waiting = 64;            ///< maximum number of accepted connections that wait for a thread
   std::size_t threads = 32;            ///< in addition to one per page
+  /// The header Content-Security-Policy, or empty for none.
+  std::string policy =
+      "default-src 'none'; style-src 'self' 'unsafe-inline'; script-src 'self'; worker-src 'self'; "
+      "connect-src 'self'; img-src 'self' data: blob:; font-src 'self' data:; media-src 'self' data: blob:; "
+      "manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 };
 
 /// A file that the server serves. The text has to exist as long as the server.

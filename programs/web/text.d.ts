@@ -17,8 +17,8 @@ export interface Emits<Events> extends EventTarget {
 
 /** A text that many people edit at once. The page keeps each edit and mark until the node has it. */
 export interface Text extends Emits<{
-  /** Something other than `edit` has changed the text. `cursor` is the place of an undo. */
-  change: CustomEvent<{ steps: Step[]; cursor?: number }>;
+  /** The text has changed: by `own` steps of `edit` or `apply` on this page, or by other `steps`. `cursor` is the place of an undo. */
+  change: CustomEvent<{ steps: Step[]; own: Step[]; cursor?: number }>;
   /** `others` may have changed. */
   people: Event;
   /** `marks` may have changed. */
@@ -38,7 +38,12 @@ export interface Text extends Emits<{
   ready(): Promise<void>;
   /** Replaces a part of the text. An edit that does not fit causes the node's event "refused". */
   edit(at: number, removed: number, inserted: string): void;
-  /** Gives characters a mark. The program has to share the text as a `web::document`. One that `joins` the last step is undone with it. */
+  /**
+   * Makes several edits, one after the other, or refuses all. Words that one of them removes and another inserts keep their marks. With
+   * `moves`, that also holds between two calls, as for cut and paste.
+   */
+  apply(steps: Step[], options?: { moves?: boolean }): void;
+  /** Gives characters a mark. The program has to share the text as a `hearsay::common::text`. One that `joins` the last step is undone with it. */
   mark(from: number, to: number, name: string, options?: { value?: string; grows?: boolean; joins?: boolean }): void;
   unmark(from: number, to: number, name: string, options?: { joins?: boolean }): void;
   /** Undoes or repeats the last step of this page. */
@@ -48,6 +53,10 @@ export interface Text extends Emits<{
   select(from: number, to: number): Promise<void>;
   /** Keeps back the changes of others, for example during a composition. */
   hold(held: boolean): void;
-  /** Says that this page has stopped showing the text. Its changes are still sent. */
+  /** Ends what one call of `node.text` has begun. After the last one, the page stops following the text. Its changes are still sent. */
+  close(): void;
+  /** The same for all calls. */
   leave(): void;
+  /** For bindings: keeps the text open, whoever closes it. Returns a function that ends this, and takes the cursor of this page away. */
+  bind(): () => void;
 }

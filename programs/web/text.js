@@ -3,12 +3,27 @@
 "use strict";
 
 import { differences } from "./difference.js";
-import { at_ends, covered, follow } from "./marks.js";
+import { at_ends, brought, covered, follow, taken } from "./marks.js";
 import { identities, runs_of, steps_between } from "./runs.js";
 
 const characters = (text) => text.length - (text.match(/[\uDC00-\uDFFF]/g)?.length ?? 0);
 /** Replaces each half of a character by U+FFFD. */
 export const well_formed = (text) => text.replace(/\p{Surrogate}/gu, "\ufffd");
+
+// The position behind all that some steps have changed.
+const behind = (steps) => steps.reduce((end, [at, removed, inserted]) => Math.max(end - removed, at) + inserted.length, 0);
+
+// A step that splits no character of a text, and inserts no half of one.
+function whole(value, [at, removed, inserted]) {
+  if (!(Number.isInteger(at) && Number.isInteger(removed) && at >= 0 && removed >= 0))
+    throw new RangeError(`An edit needs a position and a count that are whole numbers from 0, not ${at} and ${removed}.`);
+  at = Math.min(at, value.length);
+  removed = Math.min(removed, value.length - at);
+  const inside = (place) => value.codePointAt(place - 1) > 0xffff;
+  if (inside(at + removed)) inserted += value[at + removed++];
+  if (inside(at)) [at, removed, inserted] = [at - 1, removed + 1, value[at - 1] + inserted];
+  return [at, removed, well_formed(inserted)];
+}
 
 /**
  * A text that many people edit at once. Positions are those of JavaScript strings.
@@ -16,13 +31,16 @@ export const well_formed = (text) => text.replace(/\p{Surrogate}/gu, "\ufffd");
  * The text consists of pieces. Each is in one or more layers: the text of the node (`node`), the same with the changes that were
  * sent (`sent`), and the text of this page (`here`). A page sends its changes when the node has confirmed the last ones.
  *
- * Events: "change", with `detail.steps` for changes by others, "people", when cursors have moved, and "marks".
+ * Events: "change", with `detail.steps` for changes by others and `detail.own` for those of this page, "people", when cursors have
+ * moved, and "marks".
  */
 export class Text extends EventTarget {
-  open = true;        // whether the page shows the text
   seen = 0;           // the version of the layer `node`
   people = [];        // { key, name, from, to }, with positions in the layer `node`
   most = Infinity;    // the number of characters that the text can have
+  #opened = 0;        // how often the text was opened and not closed
+  #bound = new Set(); // the views that show it
+  #cut_out = null;    // the words that were cut last, with their marks
   #pieces = [];
   #runs = null;       // the identities of the characters in the layer `node`, once it has arrived
   #writer = null;     // { writer, written }: the name under which this page writes, and how many characters it has written
@@ -47,7 +65,7 @@ export class Text extends EventTarget {
     if (!saved) return;
     [this.seen, this.#request, this.#pieces, this.#runs, this.#markings = [], this.#marks = []] = saved;
     if (this.#request) this.#deliver();
-    else this.#send();
+    else queueMicrotask(() => this.#send());  // once the node knows this text
   }
 
   /** The number of characters that still fit. */
@@ -61,25 +79,40 @@ export class Text extends EventTarget {
   }
 
   /** Replaces a part of the text. Half a character becomes U+FFFD. An edit that does not fit is refused, and nothing else. */
-  edit(at, removed, inserted) {
-    const { value } = this;
-    const inside = (place) => value.codePointAt(place - 1) > 0xffff;
-    if (inside(at + removed)) inserted += value[at + removed++];
-    if (inside(at)) [at, removed, inserted] = [at - 1, removed + 1, value[at - 1] + inserted];
-    inserted = well_formed(inserted);
-    const [more, room] = [characters(inserted) - characters(value.slice(at, at + removed)), Math.max(this.room, 0)];
+  edit(at, removed, inserted) { this.apply([[at, removed, inserted]]); }
+
+  /**
+   * Makes several edits, one after the other, or refuses all. Words that one of them removes and another inserts keep their marks. With
+   * `moves`, that also holds between two calls, as for cut and paste.
+   */
+  apply(given, { moves = false } = {}) {
+    let { value } = this;
+    const room = Math.max(this.room, 0);
+    const steps = given.map((each) => {
+      const [at, removed, inserted] = whole(value, each);
+      value = value.slice(0, at) + inserted + value.slice(at + removed);
+      return [at, removed, inserted];
+    });
+    const more = characters(value) - characters(this.value);
     if (more > room) return this.node.refuse(`This does not fit: the text has room for ${room} more characters, not for ${more}.`, 413);
-    const markings = at_ends(this.marks, [at, removed, inserted]);
-    const from = this.#cut("here", at);
-    const to = this.#cut("here", at + removed);
-    for (const piece of this.#pieces.slice(from, to)) piece.here = false;
-    if (inserted) this.#pieces.splice(from, 0, { text: inserted, node: false, sent: false, here: true });
-    for (const each of this.#markings) follow(each, [at, removed, inserted]);
-    this.#markings.push(...markings);
+
+    const cuts = moves && this.#cut_out ? [this.#cut_out] : [];
+    const pastes = [];
+    for (const step of steps) {
+      const [at, removed, inserted] = step;
+      const cut = removed !== 0 && (moves || steps.length > 1) && taken(this.value, this.marks, step);
+      if (cut) cuts.unshift(cut);
+      if (cut && moves && inserted === "") this.#cut_out = cut;
+      this.#replace(step);
+      for (const each of pastes) follow(each, step);
+      if (inserted) pastes.push({ from: at, to: at + inserted.length, cut });
+    }
+    for (const { from, to, cut } of pastes) this.#markings.push(...brought(cuts.filter((each) => each !== cut), value.slice(from, to), from));
     this.#selection = null;  // the node puts the cursor behind each change
     this.#reverts = [];
-    this.#tidy();
     this.#send();
+    this.dispatchEvent(new CustomEvent("change", { detail: { steps: [], own: steps } }));
+    this.dispatchEvent(new Event("marks"));
   }
 
   /** The marks, by position. */
@@ -124,13 +157,35 @@ export class Text extends EventTarget {
   async select(from, to) {
     this.#selection = this.#changed() ? { from, to, grows: from === to } : null;
     if (this.#selection || this.seen === 0) return;
-    await this.node.ask(() => ({ do: "select", object: this.name, at: this.seen, from: this.#to("node", from), to: this.#to("node", to) })).catch(() => {});
+    const request = () => ({ do: "select", object: this.name, at: this.seen, from: this.#to("node", from), to: this.#to("node", to) });
+    await this.node.ask(request, "select " + this.name).catch(() => {});
   }
 
-  /** Says that this page does not show the text any more. The changes are still sent. */
-  leave() {
-    this.open = false;
+  /** Whether the page uses the text. It follows the text until that ends and the node has all changes. */
+  get open() { return this.#opened !== 0 || this.#bound.size !== 0; }
+  /** Counts a call of `node.text`. */
+  opened() { ++this.#opened; }
+  /** Ends what one call of `node.text` has begun. The changes are still sent. */
+  close() {
+    this.#opened = Math.max(this.#opened - 1, 0);
     this.#send();
+  }
+  /** The same for all calls. */
+  leave() {
+    this.#opened = 0;
+    this.#send();
+  }
+  /** Keeps the text open for a view. Returns a function that ends this, and takes the cursor of this page away. */
+  bind() {
+    const release = () => {
+      if (!this.#bound.delete(release)) return;
+      if (this.open && this.#bound.size === 0) this.#hide_cursor();
+      this.#send();
+    };
+    this.#bound.add(release);
+    this.node.resume(this, true);
+    this.#send();
+    return release;
   }
 
   /** The people at other pages, with positions in the text of this page. */
@@ -164,9 +219,23 @@ export class Text extends EventTarget {
   #layer(name) { return this.#pieces.filter((each) => each[name]).map((each) => each.text).join(""); }
   #changed() { return this.#request !== null || this.#pieces.some((each) => each.here !== each.node); }
 
+  #hide_cursor() { this.node.ask({ do: "leave", object: this.name }, "leave " + this.name).catch(() => {}); }
+
+  #replace([at, removed, inserted]) {
+    const markings = at_ends(this.marks, [at, removed, inserted]);
+    const from = this.#cut("here", at);
+    const to = this.#cut("here", at + removed);
+    for (const piece of this.#pieces.slice(from, to)) piece.here = false;
+    if (inserted) this.#pieces.splice(from, 0, { text: inserted, node: false, sent: false, here: true });
+    for (const each of this.#markings) follow(each, [at, removed, inserted]);
+    this.#markings.push(...markings);
+    this.#tidy();
+  }
+
   #tell(steps, cursor) {
     for (const step of steps) for (const each of this.#markings.concat(this.#selection ?? [])) follow(each, step);
-    this.dispatchEvent(new CustomEvent("change", { detail: { steps, cursor } }));
+    this.dispatchEvent(new CustomEvent("change", { detail: { steps, own: [], cursor } }));
+    this.node.dispatchEvent(new Event("progress"));
   }
 
   // The position in one of the layers `node` and `here` that corresponds to a position in the other one: before what only that layer
@@ -266,7 +335,7 @@ export class Text extends EventTarget {
             continue;
           }
           for (const step of made) steps.push(...this.#step(step));
-          if (id !== "" && id === this.#undone && made.length !== 0) cursor = this.#to("here", made.at(-1)[0] + made.at(-1)[2].length);
+          if (id !== "" && id === this.#undone && made.length !== 0) cursor = this.#to("here", behind(made));
         }
       }
       this.#tidy();
@@ -305,8 +374,9 @@ export class Text extends EventTarget {
       this.#markings.shift();
       this.dispatchEvent(new Event("marks"));
     }
+    if (this.save() || this.open) this.node.resume(this);
+    else if (this.node.forget(this)) this.#hide_cursor();
     this.node.dispatchEvent(new Event("progress"));
-    if (!this.save() && !this.open && this.node.forget(this)) this.node.ask({ do: "leave", object: this.name }).catch(() => {});
     if (this.#request || this.#asking || this.seen === 0) return;
     if (this.#selection && this.open && !this.#changed()) this.select(this.#selection.from, this.#selection.to);
     if (this.#changed()) this.#deliver();
@@ -319,7 +389,7 @@ export class Text extends EventTarget {
     const request = { do: "mark", object: this.name, at: this.seen, ...this.#markings[0] };
     this.#marked = Infinity;
     try {
-      this.#marked = (await this.node.ask(() => request)).seen;
+      this.#marked = (await this.node.ask(() => request)).seen ?? 0;
     } catch (error) {
       this.#marked = error.status === 409 ? null : 0;
       if (error.status === 409) this.#again();
@@ -332,7 +402,11 @@ export class Text extends EventTarget {
     this.#asking = true;
     this.#accepted = 0;
     try {
-      ({ seen: this.#accepted, writer: this.#identity } = await this.node.ask(() => this.#request ??= this.#changes()));
+      ({ seen: this.#accepted, writer: this.#identity } = await this.node.ask(() => {
+        this.#request ??= this.#changes();
+        this.node.dispatchEvent(new Event("progress"));  // a later page has to send the same request
+        return this.#request;
+      }));
     } catch (error) {
       if (error.status === 409) {
         this.#again();

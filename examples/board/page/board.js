@@ -7,7 +7,7 @@ import { ago, avatar, Cards, name_of } from "./cards.js";
 import { draggable } from "./drag.js";
 import { Editor } from "./editor.js";
 import { make, set_text } from "./make.js";
-import { box_at } from "./markup.js";
+import { box_at, tidy_boxes } from "./markup.js";
 
 const $ = (id) => document.getElementById(id);
 const root = document.documentElement;
@@ -51,6 +51,15 @@ async function act(what, ask = (request) => node.ask(request)) {
 const my_name = () => $("name").value.trim();
 let dragged = "";  // what this page drags, for the others
 
+const ticked = new Set();  // the notes in which this page has changed a check box
+
+async function with_text(note, use) {
+  const text = node.text("text " + note);
+  await text.ready();
+  use(text);
+  text.close();
+}
+
 const acts = {
   open: (id) => editor.open(id),
   here: () => node.here(my_name(), dragged || editor.id || "").catch((error) => tell(error.message)),
@@ -66,13 +75,11 @@ const acts = {
   keep: (note) => act({ do: "keep", note }),
   tag: (note, tag) => act({ do: "tag", note, tag }),
   untag: (note, tag) => act({ do: "untag", note, tag }),
-  async check(note, n, on) {
-    const text = node.text("text " + note);
-    await text.ready();
+  check: (note, n, on) => with_text(note, (text) => {
+    ticked.add(note);
     const at = box_at(text.value, n);
     if (at >= 0) text.edit(at, 1, on ? "x" : " ");
-    if (editor.id !== note) text.leave();
-  },
+  }),
   async remove(note) {
     const name = name_of(cards.notes.get(note) ?? {});
     const on = (visitors.get(note) ?? []).map((each) => each.name).join(", ");
@@ -242,6 +249,7 @@ notes.addEventListener("change", ({ detail: { keys } }) => {
   for (const note of changed) {
     const before = JSON.stringify(cards.notes.get(note.id));
     cards.set(note);
+    if (ticked.has(note.id) && tidy_boxes(note.text).length !== 0) with_text(note.id, (text) => text.apply(tidy_boxes(text.value)));
     if (!known || note.from === node.me || before === JSON.stringify(note)) continue;
     cards.flash(note.id);
     announce(note);
@@ -281,11 +289,11 @@ node.addEventListener("found", () => {
 node.addEventListener("progress", () => set_text($("saved"), node.saved ? "Saved" : "Saving…"));
 node.addEventListener("refused", ({ detail }) => tell(detail.message));
 
-$("name").value = localStorage.name ?? "";
-$("name").addEventListener("change", () => {
-  localStorage.name = my_name();
-  acts.here();
-});
+try {  // a browser may have no storage
+  $("name").value = localStorage.name ?? "";
+  $("name").addEventListener("change", () => localStorage.name = my_name());
+} catch { /* the name lasts until the page is closed */ }
+$("name").addEventListener("change", () => acts.here());
 $("undo").onclick = acts.undo;
 $("redo").onclick = acts.redo;
 $("online").onchange = () => {

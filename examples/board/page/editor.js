@@ -4,7 +4,7 @@
 
 import { edit } from "/field.js";
 import { make, set_text } from "./make.js";
-import { box_at, has_markup, render } from "./markup.js";
+import { has_markup, render } from "./markup.js";
 
 const colours = ["yellow", "orange", "red", "purple", "blue", "green", "grey"];
 
@@ -13,6 +13,7 @@ const $ = (id) => document.getElementById(id);
 export class Editor {
   id = null;
   fresh = null;  // the note that this page has created last
+  #texts;  // of the open note, by field
   #end = [];  // functions that end the editing of the title and the text
 
   /** `act` has a function for each action. */
@@ -27,7 +28,7 @@ export class Editor {
     }
     $("editor").addEventListener("input", ({ target }) => {
       if (!target.matches("textarea") || this.id === null) return;
-      const { room, most } = node.text(`${target.id} ${this.id}`);
+      const { room, most } = this.#texts[target.id];
       set_text($("room"), room < most / 10 ? `The ${target.id} has room for ${Math.max(room, 0)} more characters.` : "");
     });
     $("text").addEventListener("blur", () => this.#show_reading());
@@ -75,8 +76,9 @@ export class Editor {
     $("editor").hidden = false;
     const note = this.cards.notes.get(id);
     const steps = { undo: () => this.act.revert_in(id, "undo"), redo: () => this.act.revert_in(id, "redo") };
-    this.#end = ["title", "text"].map((field) => edit(this.node.text(`${field} ${id}`, note?.[field]), $(field), steps));
-    const text = this.node.text("text " + id);
+    const [title, text] = ["title", "text"].map((field) => this.node.text(`${field} ${id}`, note?.[field]));
+    this.#texts = { title, text };
+    this.#end = Object.entries(this.#texts).flatMap(([field, each]) => [() => each.close(), edit(each, $(field), steps)]);
     const changed = () => this.#show_reading();
     text.addEventListener("change", changed);
     this.#end.push(() => text.removeEventListener("change", changed));
@@ -128,11 +130,7 @@ export class Editor {
   #show_reading() {
     const field = $("text");
     $("reading").hidden = document.activeElement === field || !has_markup(field.value);
-    const check = (n, on) => {
-      const at = box_at(field.value, n);
-      field.setRangeText(on ? "x" : " ", at, at + 1, "end");
-      field.dispatchEvent(new Event("input"));
-    };
+    const check = (n, on) => this.act.check(this.id, n, on);
     if ($("reading").hidden) return;
     // Lines that stay keep a click that has begun, and the focus.
     const [old, now] = [[...$("reading").childNodes], [...render(field.value, check, true).childNodes]];

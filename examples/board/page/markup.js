@@ -4,7 +4,8 @@
 
 import { make } from "./make.js";
 
-const box = /^(\s*)(?:[-*] )?\[([ xX])\] /;
+// People who change a box at the same time each write a character into it. The first one counts.
+const box = /^(\s*)(?:[-*] )?\[([ xX])([ xX]*)\] /;
 const inline = /\*\*(\S(?:.*?\S)?)\*\*|https?:\/\/[^\s<>"]*[^\s<>".,;:!?()'*]/g;
 
 /** Whether a text looks different from how it is typed. */
@@ -45,6 +46,18 @@ export function box_at(text, n) {
     at += line.length + 1;
   }
   return -1;
+}
+
+/** The steps that leave one character in each check box, the last one first. Pages that do this at the same time remove the same ones. */
+export function tidy_boxes(text) {
+  const steps = [];
+  let at = 0;
+  for (const line of text.split("\n")) {
+    const extra = line.match(box)?.[3];
+    if (extra) steps.unshift([at + line.indexOf("[") + 2, extra.length, ""]);
+    at += line.length + 1;
+  }
+  return steps;
 }
 
 function words(line) {

@@ -348,9 +348,12 @@ TEST_CASE("typed and pasted text is kept while events of the node arrive late") 
       node.ask({{"do", "create"}, {"column", node.column()}, {"title", "Note"}, {"text", "()"}}).at("id");
   one.window();
   one.devtools("Page.addScriptToEvaluateOnNewDocument", {{"source", R"(
-    window.EventSource = class extends EventSource {
-      addEventListener(type, listener) { super.addEventListener(type, (event) => setTimeout(listener, 100, event)); }
-      set onmessage(listener) { this.addEventListener("message", listener); }
+    window.SharedWorker = class extends SharedWorker {
+      get port() {
+        const port = super.port;
+        return { postMessage: (data) => port.postMessage(data), close: () => port.close(),
+                 set onmessage(listener) { port.onmessage = listener && ((event) => setTimeout(listener, 100, event)); } };
+      }
     };)"}});
   one.open(node.address());
   one.until(card("Note") + " !== undefined");

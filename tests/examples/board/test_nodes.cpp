@@ -157,12 +157,12 @@ TEST_CASE("invalid and foreign requests are refused with an error, and the node 
   CHECK(status(http.Post("/hearsay/ask", std::string(5'000'000, 'x'), "application/json")) == 413);
   answer = http.Post("/hearsay/ask", {{"Origin", "http://evil.example"}}, good, "application/json");
   CHECK(status(answer) == 403);
-  CHECK(why(answer) == "This request comes from another site.");
+  CHECK(why(answer).starts_with("This request comes from another site"));
   answer = http.Post("/hearsay/ask", {{"Host", "evil.example:" + std::to_string(node.port())}}, good,
                      "application/json");
   CHECK(status(answer) == 403);
   CHECK(status(http.Get("/hearsay/events?page=x", {{"Sec-Fetch-Site", "cross-site"}})) == 403);
-  CHECK(status(http.Get("/hearsay/events")) == 400);
+  CHECK(status(http.Get("/hearsay/events?page=")) == 400);
   CHECK(status(http.Get("/../../etc/passwd")) == 404);
   CHECK(status(http.Post(
             "/hearsay/ask",

@@ -15,8 +15,8 @@ import puppeteer from "puppeteer-core";
 export const { BUILD, TMPDIR } = process.env;
 export const desktop = { width: 1200, height: 760 };
 export const phone = { width: 390, height: 800 };
-export const browser = await puppeteer.launch({ executablePath: process.env.CHROMIUM, pipe: true, timeout: 0,
-  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"] });
+export const browser = await puppeteer.launch({ executablePath: process.env.CHROMIUM, pipe: true, timeout: 0, acceptInsecureCerts: true,
+  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP notes.example 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"] });
 
 const programs = [];
 process.on("exit", () => programs.forEach((each) => each.process.kill("SIGKILL")));
@@ -51,7 +51,7 @@ export async function editors(...names) {
   const [all, seeds] = [[], []];
   for (const name of names) {
     seeds.push(`tcp://127.0.0.1:${await free_port()}`);
-    all.push(await serve(`${BUILD}/examples/pages/hearsay-pages`, `${TMPDIR}/editor`, "--text", "document", "--name", name,
+    all.push(await serve("hearsay-pages", `${TMPDIR}/editor`, "--text", "document", "--name", name,
       "--http", await free_port(), "--data-dir", `${TMPDIR}/${port}`, "--listen", seeds.at(-1), "--seeds", ...seeds));
   }
   return all;

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-// Installs the programs, and follows the README of the package from an empty folder to a shared text.
+// Follows the README of the package from an empty folder to a shared text.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
-import { BUILD, TMPDIR, end, free_port, open, serve, until } from "./browser.mjs";
+import { TMPDIR, end, free_port, open, serve, until } from "./browser.mjs";
 
 const readme = readFileSync("../../../programs/web/README.md", "utf8");
-execFileSync("cmake", ["--install", BUILD, "--component", "programs", "--prefix", `${TMPDIR}/prefix`]);
-process.env.PATH = `${TMPDIR}/prefix/bin:${process.env.PATH}`;
 mkdirSync(`${TMPDIR}/empty`);
 process.chdir(`${TMPDIR}/empty`);
 execFileSync("sh", ["-ec", readme.match(/```sh\n(.*?)```/s)[1]]);

@@ -3,7 +3,7 @@ if(NOT TARGET hearsay_web)
   return()
 endif()
 
-hearsay_add_test(web SOURCES test_guard.cpp test_http_loop.cpp test_objects.cpp test_pages.cpp LIBS hearsay_web)
+hearsay_add_test(web SOURCES test_guard.cpp test_http_loop.cpp test_objects.cpp test_pages.cpp test_server.cpp LIBS hearsay_web)
 if(HEARSAY_BUILD_EXAMPLES)
   hearsay_add_browser_test(web_browser SOURCES test_page.cpp test_canvas.cpp PROGRAMS 06_shared_page 07_shared_canvas)
 endif()

@@ -171,7 +171,9 @@ class browser {
   }
 
  private:
+  // Waits as a person does: a page shows many elements only when the answer of its node has arrived.
   std::string element(const std::string& selector) {
+    until("document.querySelector(arguments[0]).checkVisibility()", {selector});
     const auto found = ask("POST", session_ + "/element", {{"using", "css selector"}, {"value", selector}});
     return session_ + "/element/" + found.begin().value().get<std::string>();
   }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
 //
-// simulation.mjs NODES [SEED]: three pages at two nodes edit one text, while requests and connections are delayed and lost, and pages
-// and nodes restart. Afterwards all have the same text, with each character once that was typed and not deleted. NODES is the program
-// made of simulated_nodes.cpp.
+// simulation.mjs NODES [SEED]: three pages at two nodes edit one text and count, while requests and connections are delayed, lost and
+// turned away by gateways, tabs are closed, frozen and crash, storage is full, and nodes restart. Afterwards all have the same text, with
+// each character once that was typed and not deleted. NODES is the program made of simulated_nodes.cpp.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { Browser, Storage, done } from "./simulated_browser.mjs";
 
 const [program, only] = process.argv.slice(2);
 const nodes = spawn(program, { stdio: ["pipe", "pipe", "inherit"] });
@@ -15,13 +16,6 @@ const answers = createInterface({ input: nodes.stdout })[Symbol.asyncIterator]()
 const ask = async (...request) => {
   nodes.stdin.write(JSON.stringify(request) + "\n");
   return JSON.parse((await answers.next()).value);
-};
-
-globalThis.CustomEvent ??= class extends Event {  // Node.js 18 has none
-  constructor(type, { detail }) {
-    super(type);
-    this.detail = detail;
-  }
 };
 
 let state = 0;
@@ -32,53 +26,39 @@ const random = (below) => {  // an integer; mulberry32 by Tommy Ettinger
   return ((t ^ (t >>> 14)) >>> 0) % below;
 };
 
-// The exports of a module in programs/web, which sees `globals` in place of those of a browser.
-const load = (file, globals) => {
-  const names = [];
-  const source = readFileSync(new URL("../../../programs/web/" + file, import.meta.url), "utf8")
-    .replace(/^import (\{.*\}) from "\.\/(.*)";$/gm, 'const $1 = load("$2");')
-    .replace(/^export (\w+ (\w+))/gm, (_, declaration, name) => (names.push(name), declaration));
-  return new Function("load", ...Object.keys(globals), `${source}\nreturn { ${names} };`)((other) => load(other, globals), ...Object.values(globals));
-};
+const browser_at = (node, options) => Object.assign(new Browser((what, ...more) => ask(what, node, ...more), random, options), { node });
 
-/** A page in a browser whose network, clock and user are simulated. */
+/** A tab whose user is simulated. */
 class Page {
-  storage = {};
-  local = {};
+  session = new Storage();
 
-  constructor(node) {
-    this.node = node;
+  /** Opens it in a browser, or in a new one for a node. */
+  constructor(where) {
+    this.browser = typeof where === "number" ? browser_at(where) : where;
+    this.node = this.browser.node;
     this.load();
   }
 
   load() {
-    const page = this;
-    this.timers = new Map();
-    this.request = this.stream = this.source = this.text = null;
-    this.events = [];
-    const leave = [];
-    this.hide = () => { for (const each of leave) each(); };
-    this.hearsay = load("hearsay.js", {
-      crypto: { getRandomValues: (bytes) => bytes.map(() => random(256)) }, sessionStorage: this.storage, localStorage: this.local,
-      addEventListener: (type, call) => type === "pagehide" && leave.push(call),
-      setTimeout: (call, time) => (this.timers.set(call, time), call),
-      clearTimeout: (call) => this.timers.delete(call),
-      fetch: (_, { body }) => new Promise((done, fail) => { this.request = { body, done, fail }; }),
-      EventSource: class {
-        listeners = {};
-        constructor(url) {
-          page.id = url.split("page=")[1];
-          page.source = this;
-        }
-        addEventListener(name, call) { this.listeners[name] = call; }
-        close() { page.stream = page.source = null; }
-      },
-    }).connect();
+    this.context = this.browser.open(this.session, () => queueMicrotask(() => this.reload()));
+    this.connect();
+  }
+  connect() {
+    this.hearsay = this.context.exports.connect();
+    this.counts = this.hearsay.counters("counts");
     this.open();
   }
 
+  hide() { this.context.dispatchEvent(new Event("pagehide")); }
   reload() {
     this.hide();
+    this.browser.end(this.context);
+    this.load();
+  }
+  /** The tab ends without an event, and the user opens another one. */
+  crash() {
+    this.browser.end(this.context);
+    this.session = new Storage();
     this.load();
   }
 
@@ -87,8 +67,9 @@ class Page {
     if (text === this.text) return;
     this.text = text;
     this.shown = text.value;
-    text.addEventListener("change", ({ detail: { steps } }) => {
-      for (const [at, removed, inserted] of steps) this.shown = this.shown.slice(0, at) + inserted + this.shown.slice(at + removed);
+    text.addEventListener("change", ({ detail: { steps, own } }) => {
+      if (text !== this.text) return;  // of a connection that was closed
+      for (const [at, removed, inserted] of [...steps, ...own]) this.shown = this.shown.slice(0, at) + inserted + this.shown.slice(at + removed);
       assert.equal(this.shown, text.value, "the steps lead to the text");
     });
   }
@@ -108,106 +89,108 @@ class Page {
     if (from === to && !inserted) return;
     this.type(all.slice(0, from).join("").length, inserted, all.slice(from, to).join("").length);
   }
-  type(at, inserted, removed = 0) {
-    this.shown = this.shown.slice(0, at) + inserted + this.shown.slice(at + removed);
-    this.text.edit(at, removed, inserted);
-  }
+  type(at, inserted, removed = 0) { this.text.edit(at, removed, inserted); }
 
-  async receive() {  // the node receives the request
-    if (this.request && !this.request.answer) this.request.answer = await ask("ask", this.node, this.request.body);
-  }
-  stall() {  // only a part of the request arrives, and the node gives up
-    if (this.request) this.request.answer ??= [408, { error: "The request did not arrive in time." }];
-  }
-  answer() {
-    if (!this.request?.answer) return;
-    const { answer: [status, body], done } = this.request;
-    this.request = null;
-    done({ ok: status === 200, status, json: async () => body });
-  }
-  lose() {
-    const lost = this.request;
-    this.request = null;
-    lost?.fail(new TypeError("The connection broke."));
-  }
-  async connect() {
-    if (!this.source || this.stream) return;
-    const hello = await ask("open", this.node, this.id);
-    this.stream = hello.stream;
-    this.source.listeners.hello({ data: JSON.stringify(hello) });
-  }
-  async next() {  // the node sends the next event
-    const event = this.stream && await ask("next", this.node, this.stream);
-    if (event) this.events.push(event);
-  }
-  deliver() {
-    if (this.events.length !== 0) this.source.onmessage({ data: JSON.stringify(this.events.shift()) });
-  }
-  cut() {
-    this.events = [];
-    this.stream = null;
-    this.source?.onerror();
-  }
-  wait(time) {
-    for (const [call, after] of [...this.timers]) if (after <= time && this.timers.delete(call)) call();
-  }
   leave() {
     this.text.leave();
     this.open();
   }
 }
 
-const done = () => new Promise(setImmediate);  // all promises that can be fulfilled are
-
 async function settle(...pages) {
   for (const page of pages) {
     page.text.hold(false);
-    page.wait(1000);
-    await page.connect();
-    for (let step = 0; step < 10; ++step) {
-      for (const what of ["receive", "answer", "next", "deliver"]) await page[what](), await done();
-    }
+    await page.browser.wait(1000);
+    for (let step = 0; step < 10; ++step) await page.browser.flow(page.gateway);
   }
 }
+
+// Answers that say nothing about the content of a request. A gateway can give the first ones after the node has carried it out.
+const gateway_errors = [[502, "<h1>Bad Gateway</h1>"], [503, { message: "busy" }], [504, { error: "timeout" }], [500, null]];
+const obstacles = [...gateway_errors, [200, "<form>"], [400, { error: "bad header" }], [401, { error: "expired" }], [404, ""],
+  [408, { error: "The request did not arrive in time." }], [413, "<h1>Too large</h1>"], [429, { error: "slow down" }],
+  [403, { error: "Log in.", denied: true }]];
 
 async function run(seed) {
   state = seed;
   await ask("reset");
-  const pages = [0, 1, 0].map((node) => new Page(node));
-  const run = { typed: new Map(), deleted: new Set(), restarts: seed % 2 === 0 };
-  const actions = {
-    type_randomly: 30, receive: 15, answer: 12, stall: 1, lose: 3, connect: 5, next: 10, deliver: 12, cut: 2, reload: 1, leave: 1,
-    wait: (page) => page.wait(random(10) === 0 ? 8000 : 1000),
-    hold: (page) => page.text.hold(random(2) === 0),
-    merge: () => ask("merge", ...(random(2) === 0 ? [0, 1] : [1, 0])),
-    restart: async (page) => {
+  const browsers = [0, 1].map((node) => browser_at(node, { locks: random(2) === 0, workers: random(2) === 0 }));
+  const pages = [0, 1, 0].map((node) => new Page(browsers[node]));
+  const run = { typed: new Map(), deleted: new Set(), restarts: seed % 2 === 0, counts: [0, 0] };
+  const any = (all) => all[random(all.length)];
+  const on = (list, act) => ({ browser }) => browser[list].length !== 0 && act(browser, any(browser[list]));
+  const awake = (act) => async (page) => {
+    page.context.thaw();
+    await done();
+    return act(page);
+  };
+  const stored = (act) => awake(async (page) => {  // work that does not fit into the storage ends with its tab
+    page.browser.storage.fill(false);
+    await page.browser.wait(2000);
+    return act(page);
+  });
+  const actions = [
+    [30, awake((page) => page.type_randomly(run))],
+    [4, awake((page) => {
+      const before = page.counts.get("clicks");
+      page.counts.add("clicks");
+      ++run.counts[page.node];
+      assert.equal(page.counts.get("clicks"), before + 1, "a page sees its own write");
+    })],
+    [2, awake((page) => page.text.hold(random(2) === 0))],
+    [1, awake((page) => page.leave())],
+    [1, awake((page) => (page.hearsay.close(), page.text.hold(false), random(2) === 0 ? page.connect() : page.open()))],
+    [1, stored((page) => page.reload())],
+    [1, stored((page) => (random(2) === 0 && page.hide(), page.crash()))],
+    [1, (page) => (page.context.freeze(), random(4) === 0 && page.browser.wait(200_000))],
+    [1, ({ browser }) => browser.storage.fill(browser.locks !== undefined && random(2) === 0)],
+    [1, ({ browser }) => random(3) === 0 && browser.end_worker()],
+    [5, ({ browser }) => browser.wait(random(10) === 0 ? 12_000 : 1000)],
+    [20, ({ browser }) => browser.flow()],
+    [15, on("requests", (browser, request) => browser.receive(request))],
+    [12, on("requests", (browser, request) => browser.answer(request))],
+    [3, on("requests", (browser, request) => browser.answer(request, any(request.answer ? gateway_errors : obstacles)))],
+    [3, on("requests", (browser, request) => browser.lose(request))],
+    [2, on("late", (browser, body) => browser.carry_out(body))],
+    [5, on("connections", (browser, connection) => browser.accept(connection))],
+    [10, on("connections", (browser, connection) => browser.next(connection))],
+    [12, on("connections", (browser, connection) => browser.deliver(connection, random(2) === 0 ? Infinity : 1 + random(300)))],
+    [1, on("connections", (browser, connection) => browser.cut(connection))],
+    [3, () => ask("merge", ...(random(2) === 0 ? [0, 1] : [1, 0]))],
+    [2, async (page) => {
       if (!run.restarts || random(3) !== 0) return;
       if (random(2) === 0) return ask("churn", page.node);
       await ask("restart", page.node);
-      for (const each of pages) if (each.node === page.node) each.lose(), each.cut();
-    },
-  };
-  const urn = Object.entries(actions).flatMap(([name, what]) => Array(typeof what === "number" ? what : 2).fill(name));
-  for (let step = 0; step < 120; ++step) {
-    const page = pages[random(pages.length)];
-    const name = urn[random(urn.length)];
-    await (typeof actions[name] === "number" ? page[name](run) : actions[name](page));
+      page.browser.disconnect();
+    }],
+  ];
+  const urn = actions.flatMap(([count, act]) => Array(count).fill(act));
+  for (let step = 0; step < 200; ++step) {
+    await any(urn)(any(pages));
     await done();
   }
+
+  for (const page of pages) page.context.thaw(), page.browser.storage.fill(false);
   const expected = [...run.typed.keys()].filter((each) => !run.deleted.has(each)).sort().join("");
-  const equal = async () => {
+  const is_over = async () => {
     const text = await ask("text", 0);
-    return text === await ask("text", 1) && pages.every((each) => each.shown === text && each.text.value === text) && text;
+    const counts = [await ask("clicks", 0), await ask("clicks", 1)];
+    const shows_all = (page) => page.shown === text && page.text.value === text && page.counts.get("clicks") === counts[page.node];
+    return text === await ask("text", 1) && pages.every((page) => shows_all(page) && page.hearsay.saved)
+      && browsers.every(({ storage }) => Object.keys(storage).length === 0);
   };
-  for (let round = 0; round < 100; ++round) {
+  for (let round = 0; round < 100 && !await is_over(); ++round) {
     await settle(...pages);
     await ask("merge", 0, 1);
     await ask("merge", 1, 0);
-    const text = await equal();
-    if (text !== false && [...text].sort().join("") === expected) return;
+    if (round % 10 === 9) for (const each of browsers) await each.wait(200_000);  // for the work of a crashed tab, without locks
   }
   assert.equal([...await ask("text", 0)].sort().join(""), expected, "each character is there once");
-  assert.fail("the texts differ");
+  for (const [node, count] of run.counts.entries()) {
+    const counted = await ask("clicks", node);
+    assert(run.restarts ? counted >= count : counted === count, `${count} clicks count as ${counted}`);
+  }
+  assert(await is_over(), "all pages show what their nodes have, and nothing is left");
 }
 
 const cases = {
@@ -231,7 +214,7 @@ const cases = {
     await settle(bob);
     await ask("merge", 0, 1);
     await ask("restart", 0);
-    ann.lose(), ann.cut();
+    ann.browser.disconnect();
     await settle(ann, ann, ann);
     return "Bring bread and butter or rolls, cheese";
   },
@@ -241,7 +224,7 @@ const cases = {
     for (const page of [ann, bob]) page.type(0, "milk ");
     await settle(bob);
     await ask("restart", 0);
-    ann.lose(), ann.cut();
+    ann.browser.disconnect();
     await settle(ann, ann, ann);
     return "milk milk ";
   },
@@ -260,10 +243,9 @@ const cases = {
   async "somebody types the same word while a page is away for long"() {
     const [away, other] = [new Page(0), new Page(0)];
     await settle(away, other);
-    away.cut();
     away.type(0, "milk ");
     await done();
-    away.lose();
+    away.browser.disconnect();
     other.type(0, "Ann has milk already. ");
     await settle(other);
     await ask("churn", 0);
@@ -277,7 +259,7 @@ const cases = {
     first.hearsay.counter("other");
     await done();
     await ask("restart", 0);
-    for (const page of [first, second]) page.lose(), page.cut();
+    for (const page of [first, second]) page.browser.disconnect();
     await settle(second, first);
     const third = new Page(0);
     third.type(0, "one ");
@@ -292,6 +274,7 @@ const cases = {
     await done();
     page.type(4, "two ");
     page.hide();
+    page.context.dispatchEvent(new Event("pageshow"));
     await settle(page, page);
     page.reload();
     await settle(page, page);
@@ -301,29 +284,240 @@ const cases = {
     const [page, other] = [new Page(0), new Page(0)];
     other.type(0, "one two ");
     await settle(other);
-    await page.connect();
+    while (!page.hearsay.connected) await page.browser.flow();
     page.hearsay.counter("other");  // so the page asks for the news twice before it has the text
-    for (const what of ["receive", "answer", "next", "deliver"]) await page[what](), await done();
+    await page.browser.flow();
     page.type(4, "three ");
     other.type(0, "four ", 8);
     await settle(other, page, other);
     assert.equal(page.shown, "three four ");
     return "three four ";
   },
+  async "no answer of a gateway takes anything back, and the page learns its status"() {
+    const page = new Page(0);
+    await settle(page);
+    const statuses = new Set();
+    page.hearsay.addEventListener("delayed", ({ detail }) => statuses.add(detail.status));
+    page.type(0, "one ");
+    page.counts.add("clicks");
+    for (const obstacle of obstacles) {
+      page.gateway = () => obstacle;
+      await settle(page, page);
+      assert(statuses.has(obstacle[0]) && !page.hearsay.saved && page.hearsay.kept);
+      assert.deepEqual([page.shown, page.counts.get("clicks")], ["one ", 1]);
+    }
+    page.gateway = undefined;
+    await settle(page, page);
+    assert.equal(await ask("clicks", 0), 1);
+    return "one ";
+  },
+  async "a denied object holds up no other one, and is sent after a login"() {
+    const page = new Page(0);
+    await settle(page);
+    page.gateway = ({ object }) => object === "counts" ? [401, { error: "Log in.", denied: true }] : undefined;
+    page.counts.add("clicks");
+    page.type(0, "one ");
+    await settle(page);
+    assert.deepEqual([await ask("text", 0), await ask("clicks", 0), page.hearsay.saved], ["one ", 0, false]);
+    page.gateway = undefined;
+    await settle(page, page);
+    assert.deepEqual([await ask("clicks", 0), page.hearsay.saved], [1, true]);
+    return "one ";
+  },
+  async "a click counts once on its page, whether its answer or its event comes first"() {
+    const page = new Page(0);
+    await settle(page);
+    const { browser, counts } = page;
+    const shown = [];
+    counts.addEventListener("change", () => shown.push(counts.get("clicks")));
+    for (const event_first of [true, false]) {
+      counts.add("clicks");
+      await done();
+      await browser.receive(browser.requests[0]);
+      if (event_first) await browser.next(browser.connections[0]), browser.deliver(browser.connections[0]), await done();
+      await settle(page);
+    }
+    await assert.rejects(Promise.all([counts.add("clicks", 0.5), settle(page)]), { status: 400 });
+    await settle(page);
+    assert.deepEqual(shown, [1, 2, 2.5, 2]);
+    return "";
+  },
+  async "a page that is loaded again without its node shows its writes"() {
+    const page = new Page(0);
+    page.counts.add("clicks", 3);
+    page.type(0, "one ");
+    await done();
+    page.reload();
+    assert.deepEqual([page.shown, page.counts.get("clicks"), page.hearsay.saved], ["one ", 3, false]);
+    await settle(page, page);
+    assert.equal(await ask("clicks", 0), 3);
+    return "one ";
+  },
+  async "a page learns that the storage is full, and survives that the site clears it"() {
+    const page = new Page(0);
+    const { storage } = page.browser;
+    storage.fill(true);
+    page.type(0, "one ");
+    await done();
+    assert.equal(page.hearsay.kept, false);
+    storage.fill(false);
+    await page.browser.wait(2000);
+    assert.equal(page.hearsay.kept, true);
+    for (const key of Object.keys(storage)) storage.removeItem(key);
+    await page.browser.wait(2000);
+    page.crash();
+    await settle(page, page, page, page, page, page);
+    return "one ";
+  },
+  async "without locks, a tab that wakes up does not send what another one has sent for it"() {
+    const browser = browser_at(0, { locks: false });
+    const [frozen, other] = [new Page(browser), new Page(browser)];
+    frozen.type(0, "one ");
+    await done();
+    frozen.context.freeze();
+    await browser.wait(200_000);
+    await settle(...Array(15).fill(other));
+    assert.equal(other.shown, "one ");
+    frozen.context.thaw();
+    await settle(frozen, frozen, frozen);
+    assert.equal(frozen.shown, "one ");
+    return "one ";
+  },
+  async "a record that a full storage cannot update is not sent a second time"() {
+    const page = new Page(0);
+    const { browser } = page;
+    page.type(0, "one ");
+    await done();
+    browser.storage.fill(true);
+    while (!browser.requests[0]?.body.includes('"edit"')) await browser.flow();
+    await browser.receive(browser.requests[0]);
+    page.crash();
+    browser.storage.fill(false);
+    await settle(...Array(8).fill(page));
+    return "one ";
+  },
+  async "no tab takes the work of one that is open"() {
+    const page = new Page(0);
+    const [other, { context }] = [new Page(page.browser), page];
+    other.gateway = ({ object }) => object === "note" ? [401, { error: "Log in.", denied: true }] : undefined;
+    page.type(0, "one ");
+    await settle(...Array(10).fill(other));
+    await settle(page, page, page);
+    assert(page.context === context, "the page was not reloaded");
+    return "one ";
+  },
+  async "a request to follow that arrives late takes no object away"() {
+    const [page, other] = [new Page(0), new Page(0)];
+    const { browser } = page;
+    page.counts.close();
+    await settle(page, other);
+    page.hearsay.follow();
+    await done();
+    browser.lose(browser.requests[0]);
+    await done();
+    await settle(page);
+    page.hearsay.counters("counts");
+    await settle(page);
+    await browser.carry_out(browser.late[0]);
+    other.counts.add("clicks");
+    await settle(other, page, page, page);
+    assert.equal(page.counts.get("clicks"), 1);
+    return "";
+  },
+  async "many closed tabs whose work cannot be sent do not hold up another one"() {
+    const page = new Page(0);
+    for (let i = 0; i < 20; ++i) {
+      page.hearsay.text("misspelt").edit(0, 0, "old");
+      await page.browser.wait(10);
+      page.crash();
+    }
+    page.type(0, "one ");
+    await done();
+    page.crash();
+    for (let round = 0; round < 60 && page.shown === ""; ++round) await settle(page);
+    return "one ";
+  },
+  async "objects and connections are closed in any order, and as often as one likes"() {
+    const [page, other] = [new Page(0), new Page(0)];
+    const { hearsay, counts, text, browser } = page;
+    assert.equal(hearsay.counters("counts"), counts);
+    assert.throws(() => hearsay.map("counts"), TypeError);
+    counts.close();
+    other.counts.add("clicks");
+    await settle(other, page);
+    assert.equal(counts.get("clicks"), 1, "opened twice and closed once");
+    for (const each of [hearsay, counts, text, text, hearsay, counts]) each.close();
+    await settle(page);
+    assert.deepEqual([browser.connections, browser.timers.size, browser.locks], [[], 0, []]);
+    page.type(0, "one ");
+    assert.equal(hearsay.saved, false);
+    await settle(page, page, other);
+    assert.deepEqual([other.shown, hearsay.saved, browser.connections], ["one ", true, []]);
+    text.bind();
+    other.type(4, "two ");
+    other.counts.add("clicks");
+    await settle(other, page);
+    assert.deepEqual([page.shown, counts.get("clicks")], ["one two ", 1]);
+    hearsay.counters("counts");
+    await settle(page);
+    assert.equal(counts.get("clicks"), 2);
+    return "one two ";
+  },
+  async "a request without an answer is sent again, and a large one gets more time"() {
+    const page = new Page(0);
+    await settle(page);
+    page.type(0, "x".repeat(60_000));
+    await done();
+    const lasts = async ([request] = page.browser.requests, seconds = 0) => {
+      for (; page.browser.requests.includes(request); ++seconds) {
+        for (const each of page.browser.connections) await page.browser.next(each), page.browser.deliver(each);
+        await page.browser.wait(1000);
+      }
+      await page.browser.wait(1000);
+      return seconds;
+    };
+    assert.deepEqual([await lasts(), await lasts()], [14, 26]);
+    await settle(page);
+    return "x".repeat(60_000);
+  },
+  async "a text that arrives slowly keeps its connection"() {
+    const [writer, page] = [new Page(0), new Page(0)];
+    writer.type(0, "一二三".repeat(1000));
+    await settle(writer);
+    const { browser } = page;
+    while (!page.hearsay.connected) await browser.flow();
+    const [connection] = browser.connections;
+    await browser.receive(browser.requests[0]);
+    browser.answer(browser.requests[0]);
+    await browser.next(connection);
+    while (connection.bytes.length !== 0 && !connection.cut) browser.deliver(connection, 400), await done(), await browser.wait(5000);
+    assert(page.shown === writer.shown && !connection.cut);
+    return writer.shown;
+  },
+  async "a person keeps their name when the node restarts"() {
+    const [zoe, other] = [new Page(0), new Page(0)];
+    zoe.hearsay.here("Zoe");
+    await settle(zoe);
+    await ask("restart", 0);
+    zoe.browser.disconnect();
+    zoe.type(0, "one ");
+    await settle(zoe, zoe, other);
+    assert.deepEqual(other.text.others.map(({ name }) => name), ["Zoe"]);
+    return "one ";
+  },
 };
 for (const [name, make] of Object.entries(only ? {} : cases)) {
   await ask("reset");
-  const expected = await make();
+  const expected = await make().catch((error) => {
+    console.error(`This case fails: ${name}.`);
+    throw error;
+  });
   assert.equal(await ask("text", 0), expected, name);
 }
 
 const first = only ? Number(only) : randomInt(2 ** 31);
-for (let seed = first; seed < first + (only ? 1 : 600); ++seed) {
-  try {
-    await run(seed);
-  } catch (error) {
-    console.error(`The seed ${seed} fails.`);
-    throw error;
-  }
-}
+let seed = only ? first : 1852868554;  // a frozen tab wakes up after another one has taken over its work
+process.on("exit", (code) => code !== 0 && console.error(`The seed ${seed} fails.`));  // also in a listener
+if (!only) await run(seed);
+for (seed = first; seed < first + (only ? 1 : 200); ++seed) await run(seed);
 nodes.stdin.end();
