@@ -2,7 +2,7 @@
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-# Each component is a Debian package: the library, the programs, and the module for Redis.
+# Each component is a Debian package: the library, its C interface with and without the header, the programs, and the module for Redis.
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 
 # Libraries and headers. Each component has an export file of its own, so that using one never needs the dependencies of another.
@@ -13,11 +13,13 @@ foreach(component IN LISTS components)
   install(EXPORT hearsay-${component} FILE hearsay-${component}-targets.cmake NAMESPACE hearsay:: DESTINATION ${config_dir})
 endforeach()
 
-set(without_node REGEX "/hearsay/node(\\.hpp)?$" EXCLUDE)
-if(HEARSAY_WITH_NODE)
-  set(without_node "")
-endif()
-install(DIRECTORY include/ ${forwarding_headers}/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${without_node})
+set(left_out "")
+foreach(component IN ITEMS node dynamic)
+  if(NOT component IN_LIST components)
+    list(APPEND left_out REGEX "/hearsay/${component}(\\.hpp)?$" EXCLUDE)
+  endif()
+endforeach()
+install(DIRECTORY include/ ${forwarding_headers}/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${left_out} PATTERN hearsay.h EXCLUDE)
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # Programs for an earlier release work unchanged (tests/released), also before version 1.
@@ -34,6 +36,10 @@ if(HEARSAY_WITH_NODE)
   set(pc_flags -DHEARSAY_COMPILED_BY_${CMAKE_CXX_COMPILER_ID})
   list(PREPEND pc_libraries -lhearsay_node -pthread)
 endif()
+if(TARGET hearsay_dynamic)
+  string(APPEND pc_requires " nlohmann_json")
+  list(PREPEND pc_libraries -lhearsay_dynamic)
+endif()
 list(JOIN pc_libraries " " pc_libraries)
 configure_file(packaging/pkg-config/hearsay.pc.in hearsay.pc @ONLY)
 install(FILES ${PROJECT_BINARY_DIR}/hearsay.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
@@ -45,6 +51,18 @@ function(find_libraries_from target folder)
     set_property(TARGET ${target} APPEND PROPERTY INSTALL_RPATH "$ORIGIN/${libraries}")
   endif()
 endfunction()
+
+# The C interface has a CMake package and a pkg-config file of its own, so its users need nothing of C++.
+if(TARGET hearsay_c)
+  find_libraries_from(hearsay_c ${CMAKE_INSTALL_LIBDIR})
+  install(TARGETS hearsay_c EXPORT hearsay-c LIBRARY COMPONENT c NAMELINK_COMPONENT c_development)
+  install(EXPORT hearsay-c FILE hearsay-c-config.cmake NAMESPACE hearsay:: DESTINATION ${config_dir}-c COMPONENT c_development)
+  install(FILES ${PROJECT_BINARY_DIR}/hearsay-config-version.cmake RENAME hearsay-c-config-version.cmake DESTINATION ${config_dir}-c
+          COMPONENT c_development)
+  install(FILES include/hearsay.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT c_development)
+  configure_file(packaging/pkg-config/hearsay-c.pc.in hearsay-c.pc @ONLY)
+  install(FILES ${PROJECT_BINARY_DIR}/hearsay-c.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT c_development)
+endif()
 
 # The programs, each with a manual page made from its --help, and completion in Bash.
 find_program(HEARSAY_HELP2MAN help2man DOC "Makes the manual pages")
@@ -90,9 +108,12 @@ if(TARGET hearsay_redis)
   find_libraries_from(hearsay_redis lib/redis/modules)
   install(TARGETS hearsay_redis DESTINATION lib/redis/modules COMPONENT redis # Redis loads only executable modules
           PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
+  foreach(service IN ITEMS redis-server redis-server@ valkey-server valkey-server@)
+    install(FILES packaging/systemd/redis.conf DESTINATION lib/systemd/system/${service}.service.d RENAME hearsay.conf COMPONENT redis)
+  endforeach()
 endif()
 
-# `cpack` in the build folder makes the Debian packages libhearsay-dev, hearsay and hearsay-redis.
+# `cpack` in the build folder makes the Debian packages libhearsay-dev, libhearsay0, libhearsay-c-dev, hearsay and hearsay-redis.
 set(CPACK_GENERATOR DEB)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_PACKAGE_CONTACT "The developers of hearsay")
@@ -106,10 +127,23 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libcereal-dev, libfmt-dev, libboos
 if(HEARSAY_WITH_NODE)
   string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", cppzmq-dev, libzmq3-dev, libsodium-dev, libsqlite3-dev, pkg-config")
 endif()
+if(TARGET hearsay_dynamic)
+  string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", nlohmann-json3-dev")
+endif()
+set(CPACK_DEBIAN_C_PACKAGE_NAME libhearsay0)
+set(CPACK_DEBIAN_C_PACKAGE_SECTION libs)
+set(CPACK_DEBIAN_C_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_C_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/packaging/debian/library/triggers)
+set(CPACK_DEBIAN_C_DEVELOPMENT_PACKAGE_NAME libhearsay-c-dev)
+set(CPACK_DEBIAN_C_DEVELOPMENT_PACKAGE_SECTION libdevel)
+set(CPACK_DEBIAN_C_DEVELOPMENT_PACKAGE_DEPENDS "libhearsay0 (= ${PROJECT_VERSION})")
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_NAME hearsay)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SHLIBDEPS ON) # the dependencies; needs dpkg-dev
-set(CPACK_DEBIAN_PROGRAMS_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/packaging/debian/postinst;${PROJECT_SOURCE_DIR}/packaging/debian/prerm)
+set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS passwd) # useradd
+set(scripts ${PROJECT_SOURCE_DIR}/packaging/debian)
+set(CPACK_DEBIAN_PROGRAMS_PACKAGE_CONTROL_EXTRA ${scripts}/postinst ${scripts}/prerm ${scripts}/postrm)
+set(CPACK_DEBIAN_REDIS_PACKAGE_CONTROL_EXTRA ${scripts}/redis/postinst ${scripts}/postrm)
 set(CPACK_DEBIAN_REDIS_PACKAGE_NAME hearsay-redis)
 set(CPACK_DEBIAN_REDIS_PACKAGE_SECTION database)
 set(CPACK_DEBIAN_REDIS_PACKAGE_SHLIBDEPS ON)

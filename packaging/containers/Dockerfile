@@ -7,7 +7,7 @@ COPY . /source
 WORKDIR /source
 RUN scripts/setup \
  && cmake --preset release -DHEARSAY_BUILD_TESTS=OFF -DHEARSAY_BUILD_BENCH=OFF \
-      -DHEARSAY_BUILD_EXAMPLES=OFF -DHEARSAY_BUILD_PROGRAMS=ON \
+      -DHEARSAY_BUILD_EXAMPLES=OFF -DHEARSAY_BUILD_C=OFF -DHEARSAY_BUILD_PROGRAMS=ON \
  && cmake --build --preset release --parallel 2 \
  && cd build/release && cpack -B /package && mv /package/hearsay_*.deb /hearsay.deb
 

@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/effort.hpp"
+
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
 
 namespace {
@@ -44,13 +46,13 @@ input mutated(input from, const input& other, std::mt19937_64& random) {
 }  // namespace
 
 /// replay FOLDER [MUTATIONS]: runs every file of the folder, and MUTATIONS mutations of each, by default
-/// 5000. The mutations are the same each time. Aborts on the first error.
+/// 5000. HEARSAY_EFFORT scales that number. The mutations are the same each time. Aborts on the first error.
 int main(int argc, char** argv) {
   if (argc < 2) {
     std::fprintf(stderr, "usage: %s FOLDER [MUTATIONS]\n", argv[0]);
     return 2;
   }
-  const unsigned long mutations = argc > 2 ? std::stoul(argv[2]) : 5000;
+  const unsigned long mutations = testing::scaled(argc > 2 ? std::stoul(argv[2]) : 5000);
 
   std::vector<std::filesystem::path> paths;
   for (const auto& file : std::filesystem::directory_iterator(argv[1])) paths.push_back(file.path());

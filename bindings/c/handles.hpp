@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <hearsay.h>
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <hearsay/dynamic.hpp>
+
+#include "common/cluster_keys.hpp"
+#include "node_state.hpp"
+
+struct hearsay_node {
+  std::shared_ptr<hearsay::c::node_state> state = std::make_shared<hearsay::c::node_state>();
+  std::vector<std::string> seeds;
+  hearsay::c::json worker;  ///< the options for the node of a child process, or null
+  std::unique_ptr<hearsay::node> node;
+
+  std::mutex mutex;  ///< for the members below
+  std::map<std::pair<hearsay::kind, std::string>, hearsay::any_object> opened;
+  std::unique_ptr<program::cluster_keys> keys;
+  std::shared_ptr<hearsay::c::item_queue> log;  ///< until a watch takes it
+};
+
+struct hearsay_object {
+  std::shared_ptr<hearsay::c::node_state> state;
+  hearsay::any_object object;
+};

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The functions of hearsay.h for nodes.
+#include <fmt/format.h>
+
+#include <array>
+#include <memory>
+#include <stdexcept>
+#include <string_view>
+
+#include "border.hpp"
+#include "handles.hpp"
+#include "options.hpp"
+
+namespace hearsay::c {
+namespace {
+
+void start(hearsay_node& made, const open_options& given) {
+  node_options options = given.settings.node;
+  options.on_event = [state = made.state](const gossip::event& happened) { state->publish(happened); };
+  if (made.log) options.log = [lines = made.log](std::string_view line) { lines->add({{"text", line}}); };
+  made.node = std::make_unique<node>(std::move(options));
+}
+
+node& running(hearsay_node* handle) {
+  required(handle, "node")->state->require_running();
+  return *handle->node;
+}
+
+// A stopped node would keep a write to itself. Each write checks the state under the lock of its object, so
+// none succeeds after this has had all locks.
+void end_writes(hearsay_node& handle) {
+  handle.state->begin_to_stop();
+  const std::lock_guard lock(handle.mutex);
+  for (auto& [name, object] : handle.opened) object.is_bottom();
+}
+
+// For a wait that has ended without its result.
+[[noreturn]] void give_up(hearsay_node* handle, const std::string& why) {
+  running(handle);
+  throw failure(HEARSAY_TIMEOUT, why);
+}
+
+json members_json(const node& of) {
+  auto all = json::array();
+  for (const auto& [id, member] : of.members()) {
+    all.push_back({{"id", fmt::format("{}", id)},
+                   {"name", member.profile.name},
+                   {"endpoint", member.profile.endpoint},
+                   {"status", to_string(member.status)},
+                   {"tags", member.profile.tags}});
+  }
+  return all;
+}
+
+json objects_json(const node& of) {
+  auto all = json::array();
+  for (const auto& [name, type] : of.objects()) {
+    if (name.starts_with("hearsay.")) continue;
+    const auto known = kind_of_type(type);
+    all.push_back({{"name", name}, {"type", type}, {"kind", known ? json(to_string(*known)) : json()}});
+  }
+  return all;
+}
+
+json health_json(const node& of) {
+  static constexpr std::array subjects{"object", "peer", "member", "clock", "storage"};
+  auto all = json::array();
+  for (const auto& [about, name, text] : of.health())
+    all.push_back({{"about", subjects.at(static_cast<std::size_t>(about))}, {"name", name}, {"text", text}});
+  return all;
+}
+
+json stats_json(const node& of) {
+  const node_stats now = of.stats();
+  return {{"peers", now.peers},
+          {"objects", now.objects},
+          {"log_bytes", now.log_bytes},
+          {"frames_sent", now.transport.frames_sent},
+          {"bytes_sent", now.transport.bytes_sent},
+          {"frames_received", now.transport.frames_received},
+          {"bytes_received", now.transport.bytes_received}};
+}
+
+json info_json(const hearsay_node& handle, std::string_view topic) {
+  if (topic == "worker") return handle.worker;  // it never changes, so a child process can read it
+  handle.state->require_own_process();
+  const node& of = *handle.node;
+  if (topic == "self")
+    return {{"id", fmt::format("{}", of.id())},
+            {"endpoint", of.endpoint()},
+            {"online", of.online()},
+            {"seeds", handle.seeds}};
+  if (topic == "members") return members_json(of);
+  if (topic == "objects") return objects_json(of);
+  if (topic == "health") return health_json(of);
+  if (topic == "stats") return stats_json(of);
+  throw std::invalid_argument(fmt::format(
+      "there is no topic '{:.60}'; the topics are: self members objects health stats worker", topic));
+}
+
+}  // namespace
+}  // namespace hearsay::c
+
+using hearsay::c::guarded;
+using hearsay::c::required;
+using hearsay::c::reset;
+using hearsay::c::running;
+using hearsay::c::timeout_of;
+
+hearsay_status hearsay_node_open(const char* options, hearsay_node** node) {
+  reset(node);
+  return guarded([&] {
+    required(node, "node");
+    hearsay::c::open_options given(options);
+    auto made = std::make_unique<hearsay_node>();
+    if (given.watches_log) made->log = made->state->new_queue(false);
+    while (!made->node) {
+      try {
+        hearsay::c::start(*made, given);
+      } catch (const std::runtime_error&) {
+        if (!given.use_next_port()) throw;
+      }
+    }
+    made->seeds = given.settings.node.seeds;
+    made->keys = given.settings.keep_keys(*made->node);
+    made->worker = given.for_worker(made->node->endpoint());
+    *node = made.release();
+  });
+}
+
+hearsay_status hearsay_node_leave(hearsay_node* node) {
+  return guarded([&] {
+    hearsay::node& leaving = running(node);
+    hearsay::c::end_writes(*node);
+    const std::unique_ptr<hearsay_node, void (*)(hearsay_node*)> stops(node, hearsay_node_stop);
+    // A node that none of its seeds has answered takes itself for the last member, who needs no confirmation.
+    if (leaving.leave() && (node->seeds.empty() || leaving.known_members().size() > 1))
+      return hearsay_status{HEARSAY_OK};
+    return hearsay::c::failed(HEARSAY_TIMEOUT, "no other member has confirmed the last updates of this node");
+  });
+}
+
+void hearsay_node_stop(hearsay_node* node) {
+  if (node == nullptr || node->state->inherited()) return;
+  hearsay::c::end_writes(*node);
+  {
+    const std::lock_guard lock(node->mutex);
+    node->keys.reset();
+  }
+  node->node->stop();
+  node->state->end_queues();
+}
+
+void hearsay_node_close(hearsay_node* node) {
+  // In a child process, the threads that a destructor would wait for do not exist.
+  if (node == nullptr || node->state->inherited()) return;
+  hearsay_node_stop(node);
+  delete node;
+}
+
+hearsay_status hearsay_node_info(hearsay_node* node, const char* topic, char** json) {
+  reset(json);
+  return guarded([&] {
+    required(json, "json");
+    *json = hearsay::c::text_of(hearsay::c::info_json(*required(node, "node"), required(topic, "topic")));
+  });
+}
+
+hearsay_status hearsay_node_add_peer(hearsay_node* node, const char* endpoint) {
+  return guarded([&] { running(node).add_peer(required(endpoint, "endpoint")); });
+}
+
+hearsay_status hearsay_node_set_online(hearsay_node* node, int32_t online) {
+  return guarded([&] { running(node).set_online(online != 0); });
+}
+
+hearsay_status hearsay_node_set_tags(hearsay_node* node, const char* json) {
+  return guarded(
+      [&] { running(node).set_tags(hearsay::c::tags_of(hearsay::c::parse_object(json, "tags"))); });
+}
+
+hearsay_status hearsay_node_erase(hearsay_node* node, const char* name) {
+  return guarded([&] { running(node).erase(required(name, "name")); });
+}
+
+hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t timeout_ms) {
+  return guarded([&] {
+    const auto saved = running(node).sync(copies, timeout_of(timeout_ms));
+    if (saved.enough) return;
+    hearsay::c::give_up(
+        node, fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
+                          copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies)));
+  });
+}
+
+hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64_t timeout_ms) {
+  return guarded([&] {
+    if (!running(node).catch_up(timeout_of(quiet_ms), timeout_of(timeout_ms)))
+      hearsay::c::give_up(node, "no peer has sent all its data in time");
+  });
+}
+
+hearsay_status hearsay_node_export(hearsay_node* node, const char* file) {
+  return guarded([&] { running(node).export_to(required(file, "file")); });
+}
+
+hearsay_status hearsay_node_import(hearsay_node* node, const char* file) {
+  return guarded([&] { running(node).import_from(required(file, "file")); });
+}

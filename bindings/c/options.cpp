@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "options.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <stdexcept>
+#include <string_view>
+#include <vector>
+
+#include "common/system.hpp"
+
+namespace hearsay::c {
+namespace {
+
+void expect(bool holds, std::string_view what, const json& value) {
+  if (holds) return;
+  throw std::invalid_argument(
+      fmt::format("expected {}, but got {}", what, value.is_number() ? value.dump() : value.type_name()));
+}
+
+// An empty string is refused, since it often comes from a variable that is not set.
+const std::string& string_of(const json& value) {
+  expect(value.is_string(), "a string", value);
+  const auto& text = value.get_ref<const std::string&>();
+  if (text.empty() || text.find('\0') != std::string::npos)
+    throw std::invalid_argument("the string is empty or has a zero byte");
+  return text;
+}
+
+bool flag_of(const json& value) {
+  expect(value.is_boolean(), "true or false", value);
+  return value.get<bool>();
+}
+
+std::int64_t number_of(const json& value, std::uint64_t least, std::uint64_t most) {
+  expect(value.is_number_unsigned() && value.get<std::uint64_t>() - least <= most - least,
+         fmt::format("a whole number from {} to {}", least, most), value);
+  return value.get<std::int64_t>();
+}
+
+}  // namespace
+
+membership::tag_map tags_of(const json& given) {
+  expect(given.is_object(), "an object", given);
+  for (const json& each : given) expect(each.is_string(), "a string as the value of a tag", each);
+  return given.get<membership::tag_map>();
+}
+
+open_options::open_options(const char* text)
+    : given_(parse_object(text != nullptr ? text : "{}", "options")) {
+  read();
+}
+
+void open_options::read() {
+  settings = {};
+  node_options& node = settings.node;
+  const auto string = [](std::string& to) { return [&to](const json& value) { to = string_of(value); }; };
+  const auto flag = [](bool& to) { return [&to](const json& value) { to = flag_of(value); }; };
+  const std::map<std::string_view, std::function<void(const json&)>> readers{
+      {"advertise", string(node.advertise)},
+      {"allow_insecure_network", flag(node.allow_insecure_network)},
+      {"cluster", string(node.cluster)},
+      {"data_dir", string(node.data_dir)},
+      {"keep_removals_days",
+       [&](const json& value) {
+         node.gossip.keep_removals = std::chrono::days(number_of(value, 1, 36'500));
+       }},
+      {"keep_writer", flag(node.keep_writer)},
+      {"key_dir", string(settings.keys)},
+      {"listen", string(settings.listen)},
+      {"log",
+       [&](const json& value) {
+         watches_log = string_of(value) == "watch";
+         expect(watches_log || value == "stderr", R"("stderr" or "watch")", value);
+       }},
+      {"name", string(node.name)},
+      {"secret", string(node.secret)},
+      {"secret_file", string(settings.secret_file)},
+      {"seeds",
+       [&](const json& value) {
+         expect(value.is_array(), "an array", value);
+         for (const json& each : value) node.seeds.push_back(string_of(each));
+       }},
+      {"stop_timeout_ms",
+       [&](const json& value) {
+         node.stop_timeout = std::chrono::milliseconds(number_of(value, 0, 3'600'000));
+       }},
+      {"tags", [&](const json& value) { node.gossip.members->tags = tags_of(value); }},
+  };
+  for (auto each = given_.begin(); each != given_.end(); ++each) {
+    const auto found = readers.find(each.key());
+    if (found == readers.end()) {
+      std::string known;
+      for (const auto& reader : readers) known += fmt::format(" {}", reader.first);
+      throw std::invalid_argument(
+          fmt::format("there is no option '{:.60}'; the options are:{}", each.key(), known));
+    }
+    try {
+      found->second(*each);
+    } catch (const std::invalid_argument& error) {
+      throw std::invalid_argument(fmt::format("the option '{}' is not valid: {}", each.key(), error.what()));
+    }
+  }
+  if (given_.count("secret") + given_.count("secret_file") + given_.count("key_dir") > 1)
+    throw std::invalid_argument("set only one of the options 'secret', 'secret_file' and 'key_dir'");
+  settings.complete();
+  // Under the name of its endpoint, a node with any free port would take its last run for another member.
+  if (node.name.empty() && !node.data_dir.empty() && node.listen.ends_with('*')) {
+    const std::string path = (std::filesystem::absolute(node.data_dir) / "").lexically_normal();
+    node.name =
+        program::host_name() + ':' + path.substr(path.size() - std::min<std::size_t>(path.size(), 180));
+  }
+}
+
+bool open_options::use_next_port() {
+  const std::string taken = settings.node.listen;
+  const auto is_given = [&](const char* option) { return given_.contains(option); };
+  const bool single = taken.ends_with('*') || settings.node.key ||
+                      std::ranges::any_of(std::array{"listen", "advertise", "name", "data_dir"}, is_given);
+  if ((port_ == default_port && single) || ++port_ == default_port + max_ports) return false;
+  given_["seeds"].push_back(nearby(taken));
+  given_["listen"] = fmt::format("{}:{}", taken.substr(0, taken.rfind(':')), port_);
+  read();
+  return true;
+}
+
+// Where another process of this machine reaches the node. Empty if it cannot.
+std::string open_options::nearby(const std::string& endpoint) const {
+  const std::string& listen = settings.node.listen;
+  if (listen.starts_with("inproc:")) return {};
+  if (listen.ends_with('*')) return endpoint.starts_with("out:") ? "" : endpoint;
+  for (const std::string_view any : {"tcp://0.0.0.0:", "tcp://[::]:", "tcp://*:"}) {
+    if (listen.starts_with(any)) return "tcp://127.0.0.1:" + listen.substr(any.size());
+  }
+  return listen;
+}
+
+// A worker only dials out, so it needs no port, and counts in no majority. It has this node as its only seed,
+// so that it begins with all that this node has.
+json open_options::for_worker(const std::string& endpoint) const {
+  const node_options& node = settings.node;
+  const std::string parent = nearby(endpoint);
+  if (node.key || (parent.empty() && node.seeds.empty())) return nullptr;
+  json made{{"advertise", "none"}, {"listen", "tcp://127.0.0.1:*"}};
+  made["seeds"] = parent.empty() ? node.seeds : std::vector{parent};
+  if (!node.secret.empty()) made["secret"] = node.secret;
+  for (const char* same :
+       {"allow_insecure_network", "cluster", "keep_removals_days", "log", "stop_timeout_ms"}) {
+    if (given_.contains(same)) made[same] = given_[same];
+  }
+  return made;
+}
+
+}  // namespace hearsay::c

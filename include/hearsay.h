@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: BSL-1.0
+ *
+ * The C interface of hearsay (C99). docs/guide/c.md is its manual.
+ *
+ *     hearsay_node* node;
+ *     hearsay_object* visits;
+ *     if (hearsay_node_open("{\"seeds\": [\"tcp://127.0.0.1:7400\"]}", &node)) puts(hearsay_error());
+ *     hearsay_open(node, HEARSAY_COUNTER, "visits", &visits);
+ *     hearsay_counter_add(visits, 5, NULL);
+ *
+ * Ownership. There are three kinds of handles, each with its `close`. Close them in any order. No function
+ * keeps a pointer that you pass. Results are copies: pass each to hearsay_free.
+ *
+ * Errors. A function that returns another status than HEARSAY_OK has changed no object, and has set its
+ * results to null or 0. hearsay_error has the reason.
+ *
+ * Threads. Any thread may call any function, except with a handle that is being closed. The library never
+ * calls your code.
+ *
+ * Strings. Keys, elements and values are any bytes, given as a pointer and a size. All other strings end with
+ * a zero. In JSON results, a byte that is not UTF-8 is written as one of \udc80 to \udcff.
+ */
+#ifndef HEARSAY_H
+#define HEARSAY_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** Rises whenever a release adds a function, a number or an option. No release removes or changes one. */
+#define HEARSAY_ABI 1
+
+/** As a size: the bytes end before the first zero. */
+#define HEARSAY_STRLEN SIZE_MAX
+/** As a timeout: no limit. */
+#define HEARSAY_FOREVER (-1)
+/** As a position: the end of a text. */
+#define HEARSAY_END INT64_MAX
+/** As a number of copies: more than half of the members. */
+#define HEARSAY_MAJORITY 0
+
+typedef struct hearsay_node hearsay_node;     /**< a member of a cluster */
+typedef struct hearsay_object hearsay_object; /**< a replicated object */
+typedef struct hearsay_watch hearsay_watch;   /**< a stream of changes, events or log lines */
+
+/** The result of a call. */
+typedef int32_t hearsay_status;
+enum {
+  HEARSAY_OK = 0,
+  HEARSAY_NOT_FOUND = 1,   /**< the key or element is not there */
+  HEARSAY_TIMEOUT = 2,     /**< a wait has ended without its result */
+  HEARSAY_INVALID = 3,     /**< an argument or option is wrong */
+  HEARSAY_WRONG_KIND = 4,  /**< the function is not for this kind of object */
+  HEARSAY_TOO_LONG = 5,    /**< a key, a value or the number of objects exceeds its limit */
+  HEARSAY_OVERFLOW = 6,    /**< a count does not fit into 64 bits */
+  HEARSAY_UNAVAILABLE = 7, /**< the node lacks an option that the function needs */
+  HEARSAY_STORAGE = 8,     /**< the data folder does not work */
+  HEARSAY_SYSTEM = 9,      /**< a port, a file or another resource of the system cannot be used */
+  HEARSAY_STOPPED = 10,    /**< the node or the watch has stopped */
+  HEARSAY_FORKED = 11,     /**< the handle belongs to the parent of this process */
+  HEARSAY_NO_MEMORY = 12,  /**< an allocation has failed */
+  HEARSAY_FAILED = 13      /**< anything else */
+};
+
+/** The kind of an object; see docs/guide/kinds.md. */
+typedef int32_t hearsay_kind;
+enum {
+  HEARSAY_COUNTER = 1,     /**< a number that goes up and down */
+  HEARSAY_COUNTERS = 2,    /**< counters by key, each with an optional TTL */
+  HEARSAY_SET = 3,         /**< a set of strings */
+  HEARSAY_MAP = 4,         /**< strings by key; the last write wins */
+  HEARSAY_TEXT = 5,        /**< a text that several people edit */
+  HEARSAY_EXPIRING_MAP = 6 /**< strings by key, each with an optional TTL */
+};
+
+/** An entry of a set, of counters or of a map. */
+typedef struct hearsay_entry {
+  const char* key; /**< or the element of a set */
+  size_t key_size;
+  const char* value; /**< of a map; otherwise empty */
+  size_t value_size;
+  int64_t count; /**< of counters; otherwise 0 */
+} hearsay_entry;
+
+/* The library */
+
+/** HEARSAY_ABI of the library that is loaded. */
+int32_t hearsay_abi(void);
+/** Its version, such as "0.2.0". Do not free it. */
+const char* hearsay_version(void);
+/** Why the last failed call of this thread has failed. Valid until the next one fails. Do not free it. */
+const char* hearsay_error(void);
+/** Frees a result. Does nothing for null. */
+void hearsay_free(void* result);
+/** Creates a random secret for the option "secret". */
+hearsay_status hearsay_new_secret(char** secret);
+
+/* Nodes */
+
+/** Starts a node. The options are a JSON object, or null for the defaults. An unknown option is an error. */
+hearsay_status hearsay_node_open(const char* options, hearsay_node** node);
+/** Hands the last updates over to other members, tells them that this node leaves, and stops it. Returns
+ *  HEARSAY_TIMEOUT if no member has confirmed these updates; the node has stopped then, too. */
+hearsay_status hearsay_node_leave(hearsay_node* node);
+/** Stops the node, and ends all waits for it. Its objects can still be read, but no longer changed. */
+void hearsay_node_stop(hearsay_node* node);
+/** Stops the node and frees the handle. Does nothing for null. */
+void hearsay_node_close(hearsay_node* node);
+
+/** Describes the node as JSON. The topics are "self", "members", "objects", "health", "stats" and "worker".
+ */
+hearsay_status hearsay_node_info(hearsay_node* node, const char* topic, char** json);
+/** Contacts another node as if it were a seed. */
+hearsay_status hearsay_node_add_peer(hearsay_node* node, const char* endpoint);
+/** Takes the node off the network (0), or back to it. */
+hearsay_status hearsay_node_set_online(hearsay_node* node, int32_t online);
+/** Replaces the tags that the other members see by those of a JSON object with strings. */
+hearsay_status hearsay_node_set_tags(hearsay_node* node, const char* json);
+/** Erases all objects with this name on every node. Their handles stay valid. */
+hearsay_status hearsay_node_erase(hearsay_node* node, const char* name);
+/** Waits until `copies` members, this one included, have the updates that this node has made so far. A member
+ *  with a data folder counts when they are on its disk. */
+hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t timeout_ms);
+/** Waits until this node has all that its first peer had. Gives up when nothing arrives for `quiet_ms`. */
+hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64_t timeout_ms);
+/** Writes all objects to a new file. Needs the option "data_dir". */
+hearsay_status hearsay_node_export(hearsay_node* node, const char* file);
+/** Merges the objects of such a file. */
+hearsay_status hearsay_node_import(hearsay_node* node, const char* file);
+
+/* Objects of every kind */
+
+/** Opens the object with this kind and name, and creates it if there is none. */
+hearsay_status hearsay_open(hearsay_node* node, hearsay_kind kind, const char* name, hearsay_object** object);
+/** Frees the handle. The object stays. Does nothing for null. */
+void hearsay_close(hearsay_object* object);
+/** The content: a number for a counter, a string for a text, an array for a set, and otherwise an object. */
+hearsay_status hearsay_to_json(hearsay_object* object, char** json);
+
+/* Counters */
+
+/** Adds a positive or negative amount. `total` gets the new value, unless it is null. */
+hearsay_status hearsay_counter_add(hearsay_object* counter, int64_t amount, int64_t* total);
+/** The sum of all that has been added on any node, as far as this one knows. */
+hearsay_status hearsay_counter_get(hearsay_object* counter, int64_t* total);
+/** The same under a key. A `ttl_ms` above 0 counts only if the key is new. */
+hearsay_status hearsay_counters_add(hearsay_object* counters, const char* key, size_t key_size,
+                                    int64_t amount, int64_t ttl_ms, int64_t* total);
+/** Returns HEARSAY_NOT_FOUND if the key is not there. */
+hearsay_status hearsay_counters_get(hearsay_object* counters, const char* key, size_t key_size,
+                                    int64_t* total);
+
+/* Sets and maps. "map" stands for both HEARSAY_MAP and HEARSAY_EXPIRING_MAP. */
+
+/** Adds an element. */
+hearsay_status hearsay_set_add(hearsay_object* set, const char* element, size_t element_size);
+/** Sets a value. With a `ttl_ms` of 0, it stays. Only an expiring map takes more. */
+hearsay_status hearsay_map_put(hearsay_object* map, const char* key, size_t key_size, const char* value,
+                               size_t value_size, int64_t ttl_ms);
+/** Copies a value, and puts a zero after it. `value_size` may be null. */
+hearsay_status hearsay_map_get(hearsay_object* map, const char* key, size_t key_size, char** value,
+                               size_t* value_size);
+/** The same, and removes the key. Another node can take the same value at the same time. */
+hearsay_status hearsay_map_take(hearsay_object* map, const char* key, size_t key_size, char** value,
+                                size_t* value_size);
+/** Writes entries to a set or a map in one update, of which every node sees all or nothing. An entry whose
+ *  value is null removes its key. `ttl_ms` is that of hearsay_map_put. */
+hearsay_status hearsay_write_all(hearsay_object* object, const hearsay_entry* entries, size_t count,
+                                 int64_t ttl_ms);
+
+/* Sets, maps and counters by key */
+
+/** The number of keys or elements. Also the number of characters of a text. */
+hearsay_status hearsay_size(hearsay_object* object, size_t* size);
+/** Returns HEARSAY_OK or HEARSAY_NOT_FOUND. */
+hearsay_status hearsay_contains(hearsay_object* object, const char* key, size_t key_size);
+/** Removes a key or an element. Returns HEARSAY_NOT_FOUND if it is not there. */
+hearsay_status hearsay_remove(hearsay_object* object, const char* key, size_t key_size);
+/** Removes all keys or elements that this node knows, in one update. */
+hearsay_status hearsay_clear(hearsay_object* object);
+/** Copies all entries, in the order of their keys. Each key and value has a zero after it. One call of
+ *  hearsay_free frees them all. */
+hearsay_status hearsay_entries(hearsay_object* object, hearsay_entry** entries, size_t* count);
+
+/* Texts. They are UTF-8, and positions count Unicode code points. A negative position counts from the end.
+ * Since other nodes can shorten a text at any time, a position beyond it stands for its beginning or end. */
+
+/** Copies the characters from `begin` up to `end`, and puts a zero after them. `size` may be null. */
+hearsay_status hearsay_text_get(hearsay_object* text, int64_t begin, int64_t end, char** characters,
+                                size_t* size);
+/** Replaces the characters from `begin` up to `end`. */
+hearsay_status hearsay_text_splice(hearsay_object* text, int64_t begin, int64_t end, const char* characters,
+                                   size_t size);
+
+/* Watches */
+
+/** Watches an object. Each item is like {"all": false, "values": {"ann": 2, "bob": null}}, where null means
+ *  that the key is gone. If "all" is true, as in the first item, the keys that are not listed are gone, too.
+ *  A counter and a text have the one key "value". Changes merge while they wait. */
+hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch);
+/** Watches the events of a node from now on. Each item has "kind", "peer", "name" and "text". */
+hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch);
+/** Takes the log of a node with the option "log": "watch", from its start. Each item has "text". A node has
+ *  one such watch. */
+hearsay_status hearsay_watch_log(hearsay_node* node, hearsay_watch** watch);
+/** A descriptor for poll or any event loop. It is readable while an item waits, and after the watch has
+ *  stopped. Do not read or close it. Returns -1 for null, and in a child process. */
+int hearsay_watch_fd(hearsay_watch* watch);
+/** Takes the next item. Returns HEARSAY_TIMEOUT if there is none in time, and HEARSAY_STOPPED if the watch or
+ *  its node has stopped and no item is left. */
+hearsay_status hearsay_watch_next(hearsay_watch* watch, int64_t timeout_ms, char** json);
+/** Stops a watch, which wakes the threads that wait for it. */
+void hearsay_watch_stop(hearsay_watch* watch);
+/** Frees the handle and closes its descriptor. Does nothing for null. */
+void hearsay_watch_close(hearsay_watch* watch);
+
+#ifdef __cplusplus
+}
+#endif
+#endif

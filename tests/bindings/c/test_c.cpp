@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// What only C can reach. tests/fuzz/fuzz_c.cpp has wrong arguments, and the tests of Python use all
+// functions.
+#include <hearsay.h>
+#include <nlohmann/json.hpp>
+#include <poll.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include "tests/catch.hpp"
+#include "tests/examples/program.hpp"
+#include "tests/unit/node/node_test.hpp"
+
+namespace {
+
+using nlohmann::json;
+using node_ptr = std::shared_ptr<hearsay_node>;
+using object_ptr = std::shared_ptr<hearsay_object>;
+using watch_ptr = std::shared_ptr<hearsay_watch>;
+constexpr std::int64_t patience = 60'000;
+
+std::string taken(char* text) {
+  std::string copy = text;
+  hearsay_free(text);
+  return copy;
+}
+
+node_ptr start(const json& options = json::object()) {
+  hearsay_node* made = nullptr;
+  REQUIRE(hearsay_node_open(options.dump().c_str(), &made) == HEARSAY_OK);
+  return {made, hearsay_node_close};
+}
+
+json info(const node_ptr& node, const char* topic) {
+  char* text = nullptr;
+  REQUIRE(hearsay_node_info(node.get(), topic, &text) == HEARSAY_OK);
+  return json::parse(taken(text));
+}
+
+object_ptr open(const node_ptr& node, hearsay_kind kind, const char* name = "x") {
+  hearsay_object* made = nullptr;
+  REQUIRE(hearsay_open(node.get(), kind, name, &made) == HEARSAY_OK);
+  return {made, hearsay_close};
+}
+
+watch_ptr watch(const object_ptr& object) {
+  hearsay_watch* made = nullptr;
+  REQUIRE(hearsay_watch_object(object.get(), &made) == HEARSAY_OK);
+  return {made, hearsay_watch_close};
+}
+
+json next(const watch_ptr& from) {
+  char* text = nullptr;
+  REQUIRE(hearsay_watch_next(from.get(), patience, &text) == HEARSAY_OK);
+  return json::parse(taken(text));
+}
+
+bool readable(const watch_ptr& watched, int timeout = 0) {
+  pollfd wanted{hearsay_watch_fd(watched.get()), POLLIN, 0};
+  return ::poll(&wanted, 1, timeout) == 1;
+}
+
+std::int64_t value(const object_ptr& counter) {
+  std::int64_t total = 0;
+  REQUIRE(hearsay_counter_get(counter.get(), &total) == HEARSAY_OK);
+  return total;
+}
+
+TEST_CASE("handles can be closed in any order") {
+  std::array<std::size_t, 3> order{0, 1, 2};
+  do {
+    std::array<std::shared_ptr<void>, 3> handles;
+    {
+      const auto node = start();
+      const auto counter = open(node, HEARSAY_COUNTER);
+      handles = {node, counter, watch(counter)};
+      CHECK(hearsay_counter_add(counter.get(), 1, nullptr) == HEARSAY_OK);
+    }
+    for (const std::size_t each : order) handles.at(each).reset();
+  } while (std::ranges::next_permutation(order).found);
+}
+
+TEST_CASE("a descriptor is readable just while an item waits, and after the end") {
+  auto node = start();
+  const auto counter = open(node, HEARSAY_COUNTER);
+  const auto watching = watch(counter);
+  CHECK(next(watching) == json::parse(R"({"all": true, "values": {"value": 0}})"));
+  CHECK_FALSE(readable(watching));
+  char* text = nullptr;
+  CHECK(hearsay_watch_next(watching.get(), 1, &text) == HEARSAY_TIMEOUT);
+  hearsay_counter_add(counter.get(), 2, nullptr);
+  CHECK(readable(watching, patience));
+  CHECK(next(watching)["values"]["value"] == 2);
+
+  std::atomic<hearsay_status> waited = HEARSAY_OK;
+  std::jthread waiter([&] { waited = hearsay_watch_next(watching.get(), HEARSAY_FOREVER, &text); });
+  node.reset();
+  waiter.join();
+  CHECK(waited == HEARSAY_STOPPED);
+  CHECK(readable(watching));
+  CHECK(value(counter) == 2);
+  CHECK(hearsay_counter_add(counter.get(), 1, nullptr) == HEARSAY_STOPPED);
+}
+
+TEST_CASE("a reader that misses many keys gets the whole value instead") {
+  const auto node = start();
+  const auto set = open(node, HEARSAY_SET);
+  const auto slow = watch(set);
+  next(slow);
+  for (int i = 0; i < 70'000; ++i) hearsay_set_add(set.get(), std::to_string(i).c_str(), HEARSAY_STRLEN);
+  hearsay_clear(set.get());
+  hearsay_set_add(set.get(), "last", 4);
+  json copy = json::object();
+  while (copy != json{{"last", true}}) {
+    const json news = next(slow);
+    CHECK((news["all"] == true || news["values"].size() <= 65'536));
+    if (news["all"]) copy = json::object();
+    copy.merge_patch(news["values"]);
+  }
+}
+
+TEST_CASE("each write that has succeeded while its node leaves reaches the peer") {
+  const auto peer = start();
+  const auto node = start({{"seeds", {info(peer, "self")["endpoint"]}}});
+  REQUIRE(hearsay_node_catch_up(node.get(), patience, patience) == HEARSAY_OK);
+  const auto here = open(node, HEARSAY_COUNTER), there = open(peer, HEARSAY_COUNTER);
+  std::atomic<std::int64_t> written = 0;
+  const auto write = [&] {
+    while (hearsay_counter_add(here.get(), 1, nullptr) == HEARSAY_OK) ++written;
+  };
+  {
+    const std::jthread one(write), two(write);
+    CHECK(testing::eventually([&] { return written > 1000; }));
+    CHECK(hearsay_node_leave(node.get()) == HEARSAY_OK);
+  }
+  CHECK(testing::eventually([&] { return value(there) == written; }));
+}
+
+TEST_CASE("JSON keeps every byte") {
+  const auto node = start();
+  const auto text_of = [&](const std::string& element) {
+    const auto elements = open(node, HEARSAY_SET);
+    hearsay_clear(elements.get());
+    hearsay_set_add(elements.get(), element.data(), element.size());
+    char* text = nullptr;
+    REQUIRE(hearsay_to_json(elements.get(), &text) == HEARSAY_OK);
+    return taken(text);
+  };
+  CHECK(text_of(std::string("\"\\\0\n\xc3\xa4", 6)) == "[\"\\\"\\\\\\u0000\\u000a\xc3\xa4\"]");
+  CHECK(text_of("\xff\xc0\x80\xed\xa0\x80\xe2\x82") ==
+        R"(["\udcff\udcc0\udc80\udced\udca0\udc80\udce2\udc82"])");
+}
+
+TEST_CASE("an error names its cause, but no secret") {
+  const auto error_of = [](const char* options) {
+    hearsay_node* made = nullptr;
+    CHECK(hearsay_node_open(options, &made) == HEARSAY_INVALID);
+    return std::string(hearsay_error());
+  };
+  CHECK_THAT(error_of(R"({"seed": []})"), Catch::Contains("no option 'seed'") && Catch::Contains("seeds"));
+  CHECK_THAT(error_of(R"({"seeds": "lan"})"), Catch::Contains("'seeds'") && Catch::Contains("an array"));
+  CHECK_THAT(error_of(R"({"secret": "hunter2)"), Catch::Contains("byte") && !Catch::Contains("hunter2"));
+  CHECK_THAT(error_of(R"({"secret": "hunter2"})"), Catch::Contains("secret") && !Catch::Contains("hunter2"));
+  std::string elsewhere = "?";
+  std::thread([&] { elsewhere = hearsay_error(); }).join();
+  CHECK(elsewhere.empty());
+}
+
+TEST_CASE("a child process cannot use the handles of its parent, but learns how to join it") {
+  const auto node = start();
+  const auto counter = open(node, HEARSAY_COUNTER);
+  const auto watching = watch(counter);
+  REQUIRE(readable(watching, patience));
+  CHECK(info(node, "worker")["seeds"][0] == info(node, "self")["endpoint"]);
+  const pid_t child = ::fork();
+  if (child == 0) {
+    char* text = nullptr;
+    const bool refused = hearsay_counter_add(counter.get(), 1, nullptr) == HEARSAY_FORKED &&
+                         hearsay_watch_next(watching.get(), 0, &text) == HEARSAY_FORKED &&
+                         hearsay_node_sync(node.get(), 1, 0) == HEARSAY_FORKED;
+    hearsay_watch_close(watching.get());
+    hearsay_close(counter.get());
+    hearsay_node_close(node.get());
+    ::_exit(refused ? 0 : 1);
+  }
+  int status = -1;
+  ::waitpid(child, &status, 0);
+  CHECK(status == 0);
+  CHECK(readable(watching));
+}
+
+TEST_CASE("the example shows what another node writes, and hands its lines over") {
+  const auto node = start();
+  const auto said = open(node, HEARSAY_MAP, "said"), lines = open(node, HEARSAY_COUNTER, "lines");
+  hearsay_map_put(said.get(), "ann", 3, "hello", 5, 0);
+  const testing::folder home;
+  const json options{{"seeds", {info(node, "self")["endpoint"]}}};
+  // Its input ends when it has printed the line of the other node.
+  testing::program chat({"/bin/bash", "-ec", R"(mkfifo "$2"; exec 4>&1; set -o pipefail
+      { echo one; echo two; grep -q 'ann: hello.*bob: two' <&3; exec >&-; cat <&3 >&4; } 3<"$2" | "$0" bob "$1" >"$2")",
+                         EXAMPLES + std::string("/c/chat"), options.dump(), home.path("output")});
+  CHECK(chat.wait() == 0);
+  CHECK_THAT(chat.text(), Catch::Contains("2 lines in all"));
+  CHECK(testing::eventually([&] { return value(lines) == 2; }));
+}
+
+}  // namespace
