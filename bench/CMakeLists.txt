@@ -97,6 +97,13 @@ if(HEARSAY_WITH_NODE)
   hearsay_program(bench_storage)
   target_link_libraries(bench_storage PRIVATE hearsay::node SQLite::SQLite3)
 
+  # For bench/languages/run only.
+  if(TARGET hearsay_c)
+    add_executable(bench_c EXCLUDE_FROM_ALL languages/c.cpp)
+    hearsay_program(bench_c)
+    target_link_libraries(bench_c PRIVATE hearsay::node hearsay::c)
+  endif()
+
   # For bench/redis/run only.
   add_executable(bench_redis EXCLUDE_FROM_ALL redis/main.cpp)
   hearsay_program(bench_redis)

@@ -23,3 +23,9 @@ if(TARGET hearsay AND TARGET hearsay-pages AND TARGET hearsay_redis AND TARGET b
     set_tests_properties(netns.${part} PROPERTIES SKIP_RETURN_CODE 77 PROCESSORS 2 TIMEOUT 900)
   endforeach()
 endif()
+if(TARGET hearsay AND TARGET hearsay_python)
+  add_dependencies(library_tests hearsay hearsay_python)
+  add_test(NAME netns.python COMMAND ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python>
+           ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR}/examples ${CMAKE_CURRENT_SOURCE_DIR}/test_python.py)
+  set_tests_properties(netns.python PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
+endif()

@@ -22,6 +22,19 @@ target_compile_options(earlier_names PRIVATE -Wno-deprecated-declarations)
 target_link_libraries(earlier_names PRIVATE hearsay::node)
 add_test(NAME released.earlier_names COMMAND earlier_names)
 
+# The interfaces for C and Python. Lines may be added to these lists, but never removed.
+if(TARGET hearsay_c)
+  add_dependencies(project_tests hearsay_c)
+  add_test(NAME released.c COMMAND ${check} c ${CMAKE_CURRENT_SOURCE_DIR}/c.txt ${PROJECT_SOURCE_DIR}/include/hearsay.h $<TARGET_FILE:hearsay_c>)
+  set_tests_properties(released.c PROPERTIES SKIP_RETURN_CODE 77)
+endif()
+if(TARGET hearsay_python)
+  add_dependencies(project_tests hearsay_python)
+  add_test(NAME released.python COMMAND ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python>
+           ${check} python ${CMAKE_CURRENT_SOURCE_DIR}/python.txt)
+  set_tests_properties(released.python PROPERTIES SKIP_RETURN_CODE 77)
+endif()
+
 # Each folder is a release, made by ./make. Its programs are compiled with the headers of today; a program that does not
 # compile is a broken promise, too. A release has programs only for what it adds, so no program is compiled twice.
 file(GLOB releases CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} [0-9]*)

@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: BSL-1.0
+"""The exceptions for which Python has no class of its own."""
+
+
+class Error(Exception):
+    """The base of the exceptions below. Wrong arguments raise TypeError, ValueError, KeyError and so on."""
+
+    __module__ = "hearsay"
+
+
+class ClosedError(Error, ValueError):
+    """The node or the stream is closed."""
+
+    __module__ = "hearsay"
+
+
+class ForkError(Error, RuntimeError):
+    """A child process cannot use what it has from its parent."""
+
+    __module__ = "hearsay"
+
+
+class StorageError(Error, OSError):
+    """The data folder does not work."""
+
+    __module__ = "hearsay"
+
+
+# By the statuses of hearsay.h.
+_CLASSES: dict[int, type[Exception]] = {2: TimeoutError, 3: ValueError, 4: TypeError, 5: ValueError, 6: OverflowError, 8: StorageError,
+                                        9: OSError, 10: ClosedError, 11: ForkError, 12: MemoryError}
+
+
+def error_for(status: int, message: str) -> Exception:
+    return _CLASSES.get(status, RuntimeError)(message)

@@ -1,0 +1,285 @@
+# SPDX-License-Identifier: BSL-1.0
+"""The class Node."""
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+from collections.abc import Callable, Iterable, Mapping
+from multiprocessing.reduction import ForkingPickler
+from typing import Any, Literal, TypeVar, cast
+
+from . import _native, _processes
+from ._counters import Counter, Counters
+from ._maps import ExpiringMap, Map
+from ._merged import Merged
+from ._running import Options
+from ._set import Set
+from ._shared import Shared
+from ._streams import Listener, Stream
+from ._text import Text
+from ._waiting import Seconds, interruptibly, timeout_ms, ttl_ms
+
+T = TypeVar("T")
+S = TypeVar("S", bound=Shared[Any])
+Path = str | os.PathLike[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class Member:
+    """A node of the cluster."""
+
+    id: str
+    name: str
+    endpoint: str
+    status: Literal["alive", "suspect"]
+    tags: dict[str, str]
+
+    @property
+    def is_leaf(self) -> bool:
+        """Whether it only dials out, as a worker process or a device behind a NAT does."""
+        return "hearsay.via" in self.tags
+
+
+@dataclasses.dataclass(frozen=True)
+class Event:
+    """Something that has happened to a node; see docs/operating/events.md."""
+
+    kind: str
+    peer: str
+    name: str
+    """Of the object or member, if there is one."""
+    text: str
+    missed: int = 0
+    """How many events before this one were dropped, because nobody has read them."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Problem:
+    """Something that is wrong at the moment."""
+
+    about: Literal["object", "peer", "member", "clock", "storage"]
+    name: str
+    text: str
+
+
+@dataclasses.dataclass(frozen=True)
+class ObjectInfo:
+    """An object of the cluster. Its kind is None if only C++ can open it."""
+
+    name: str
+    kind: str | None
+    type: str
+
+
+class Node:
+    """A member of a cluster. It runs until it is closed, or until the program ends. docs/guide/python.md has the options.
+
+    Any thread may use it. In a child process, it goes on as a node of its own that joins the parent.
+    """
+
+    def __init__(self, *, seeds: Iterable[str] | str = (), secret: str | None = None, listen: str | None = None,
+                 name: str | None = None, data_dir: Path | None = None, tags: Mapping[str, str] | None = None,
+                 catch_up: Seconds | None = None, advertise: str | None = None, cluster: str | None = None,
+                 secret_file: Path | None = None, key_dir: Path | None = None, allow_insecure_network: bool = False,
+                 keep_writer: bool = False, keep_removals_days: int | None = None) -> None:
+        paths = {"data_dir": data_dir, "secret_file": secret_file, "key_dir": key_dir}
+        options: Options = {"seeds": [seeds] if isinstance(seeds, str) else list(seeds), "secret": secret, "listen": listen, "name": name,
+                            "tags": tags and dict(tags), "advertise": advertise, "cluster": cluster, "keep_writer": keep_writer,
+                            "allow_insecure_network": allow_insecure_network, "keep_removals_days": keep_removals_days,
+                            **{option: os.fspath(path) for option, path in paths.items() if path is not None}}
+        self._attach(_processes.Link({option: value for option, value in options.items() if value is not None}))
+        self._link.open(None if catch_up is None else timeout_ms(catch_up))
+
+    # Objects. Each method creates the object if there is none. Objects of different kinds may have the same name.
+
+    def counter(self, name: str) -> Counter:
+        """A number that goes up and down."""
+        return self._object(Counter, name)
+
+    def counters(self, name: str) -> Counters:
+        """Numbers by key."""
+        return self._object(Counters, name)
+
+    def set(self, name: str) -> Set:
+        """A set of strings."""
+        return self._object(Set, name)
+
+    def map(self, name: str) -> Map:
+        """Strings by key."""
+        return self._object(Map, name)
+
+    def expiring_map(self, name: str, ttl: Seconds | None = None) -> ExpiringMap:
+        """Strings by key, each with an optional TTL. Assignments through the result get this one."""
+        return self._object(ExpiringMap, name, ttl_ms(ttl))
+
+    def text(self, name: str) -> Text:
+        """A text that several people edit."""
+        return self._object(Text, name)
+
+    def merged(self, name: str, merge: Callable[[T, T], T], empty: Callable[[], Any]) -> Merged[T]:
+        """A JSON value with a merge function of your own. It is the set of this name for other languages."""
+        made: Merged[T] = self._objects.setdefault((Merged, name, 0), Merged(self, name, merge, empty))
+        made._merge, made._empty = merge, empty
+        return self._opened(made)
+
+    def objects(self) -> list[ObjectInfo]:
+        """The objects that have content, whether this process has opened them or not."""
+        return [ObjectInfo(**each) for each in self._info("objects")]
+
+    def erase(self, name: str) -> None:
+        """Erases the objects with this name on every node. They can be used again at once."""
+        self._call(_native.node_erase, name)
+
+    # The cluster
+
+    @property
+    def id(self) -> str:
+        """The id under which this process writes."""
+        return str(self._info("self")["id"])
+
+    @property
+    def endpoint(self) -> str:
+        """What other nodes can use as a seed."""
+        return str(self._info("self")["endpoint"])
+
+    @property
+    def online(self) -> bool:
+        """Set it to False to take the node off the network. Its updates then wait."""
+        return bool(self._info("self")["online"])
+
+    @online.setter
+    def online(self, online: bool) -> None:
+        self._call(_native.node_set_online, bool(online))
+
+    def members(self) -> list[Member]:
+        """The current members as this node sees them, itself included."""
+        return [Member(**each) for each in self._info("members")]
+
+    def set_tags(self, tags: Mapping[str, str]) -> None:
+        """Replaces the tags that the other members see."""
+        self._call(_native.node_set_tags, json.dumps(dict(tags)))
+
+    def add_peer(self, endpoint: str) -> None:
+        """Contacts another node as if it were a seed."""
+        self._call(_native.node_add_peer, endpoint)
+
+    def events(self) -> Stream[Event]:
+        """The events from now on, such as members that join or die."""
+        running = self._link.running()
+        return running.stream(_native.watch_events(running.handle), lambda item: Event(**item))
+
+    def on_event(self, listener: Callable[[Event], object]) -> Listener:
+        """Calls a function with each of `events`, on a thread of its own. Its exceptions are logged."""
+        return self._link.running().listen(self.events(), listener)
+
+    def health(self) -> list[Problem]:
+        """All current problems. Empty if there are none."""
+        return [Problem(**each) for each in self._info("health")]
+
+    def stats(self) -> dict[str, int]:
+        """The numbers of peers and objects, and the frames and bytes since the start."""
+        return dict(self._info("stats"))
+
+    # Waiting and ending
+
+    def sync(self, copies: int | Literal["majority"] | None = None, timeout: Seconds | None = 10) -> None:
+        """Waits until so many members, this one included, have the updates of this process. Raises TimeoutError.
+
+        By default, the updates then survive this process: they are on its disk, or without `data_dir`, at one other member.
+        """
+        if copies is None:
+            copies = 1 if self._link.running().stores else 2
+        if copies != "majority" and (not isinstance(copies, int) or copies < 1):
+            raise ValueError(f"copies has to be a number from 1 on or 'majority', not {copies!r}")
+        self._call(_native.node_sync, 0 if copies == "majority" else copies, timeout_ms(timeout))
+
+    def catch_up(self, quiet: Seconds = 2, timeout: Seconds | None = None) -> bool:
+        """Waits until this node has all that its first peer had. Returns False if nothing has arrived for the time `quiet`."""
+        return self._call(_native.node_catch_up, timeout_ms(quiet), timeout_ms(timeout))
+
+    def export_to(self, file: Path) -> None:
+        """Writes all objects to a new file. Needs `data_dir`."""
+        self._call(_native.node_export, os.fspath(file))
+
+    def import_from(self, file: Path) -> None:
+        """Merges the objects of such a file."""
+        self._call(_native.node_import, os.fspath(file))
+
+    def leave(self) -> bool:
+        """Closes the node, and tells the others that it will not return. Returns whether one of them has confirmed its updates."""
+        return self._link.close(leaving=True)
+
+    def close(self) -> None:
+        """Ends listeners and streams, and saves the last updates or hands them over. Objects can still be read afterwards."""
+        self._link.close()
+
+    @property
+    def closed(self) -> bool:
+        return self._link.closed
+
+    def __enter__(self) -> Node:
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def __repr__(self) -> str:
+        return f"<hearsay.Node {'closed' if self.closed else self.endpoint if self._link.is_running else 'not started'}>"
+
+    def __reduce__(self) -> Any:
+        raise TypeError("a Node cannot be copied, and only multiprocessing can pickle it")
+
+    def _attach(self, link: _processes.Link) -> None:
+        self._link = link
+        self._objects: dict[tuple[type, str, int], Any] = {}
+        link.owner = self
+
+    def _enter_child(self) -> None:
+        for each in self._objects.values():
+            each._enter_child()
+
+    def _object(self, kind: type[S], name: str, ttl: int = 0) -> S:
+        if (kind, name, ttl) not in self._objects:
+            made = kind(self, name)
+            made.__dict__["_ttl"] = ttl
+            self._objects.setdefault((kind, name, ttl), self._opened(made))
+        return cast(S, self._objects[kind, name, ttl])
+
+    def _opened(self, shared: S) -> S:
+        if self._link.is_running:
+            shared._handle  # reports a wrong name now
+        return shared
+
+    def _info(self, topic: str) -> Any:
+        return self._link.running().info(topic)
+
+    def _call(self, function: Callable[..., T], *arguments: object) -> T:
+        handle = self._link.running().handle
+        return interruptibly(lambda: function(handle, *arguments))
+
+
+def _for_child(node: Node) -> tuple[Callable[..., Any], tuple[Any, ...]]:
+    link = node._link
+    link.running().flush()
+    return _in_child, (link.token, link.options, link.worker)
+
+
+def _object_for_child(shared: Shared[Any]) -> tuple[Callable[..., Any], tuple[Any, ...]]:
+    function, arguments = shared._reopen()
+    return function, arguments
+
+
+def _in_child(token: str, options: Options, worker: Options | None) -> Any:
+    link = _processes.known(token)
+    if link is None:
+        link = _processes.Link(options, token)
+        link.worker = worker
+        Node.__new__(Node)._attach(link)
+        link.keep()
+    return link.owner
+
+
+ForkingPickler.register(Node, _for_child)
+for _kind in (Counter, Counters, Set, Map, ExpiringMap, Text, Merged):
+    ForkingPickler.register(_kind, _object_for_child)

@@ -1,0 +1,211 @@
+# SPDX-License-Identifier: BSL-1.0
+"""Lets a node go on in child processes, and closes it when its process ends.
+
+The threads and sockets of a node stay in the parent. So at its first use, a child starts a *worker*: a node that only dials out, and
+whose seed is the parent. The child learns its options in one of three ways. After a fork, it has them in memory. The other start methods
+of multiprocessing either pickle a Node, or run `Node(...)` again when they import the main module. Such a Node finds the options in the
+settings that multiprocessing passes to each child.
+"""
+from __future__ import annotations
+
+import atexit
+import json
+import multiprocessing
+import multiprocessing.util
+import os
+import signal
+import threading
+from typing import Any
+
+from . import _native
+from ._errors import ClosedError, ForkError
+from ._running import Options, Running
+from ._streams import log
+from ._waiting import interruptibly, start_thread
+
+SEED_ANSWERS_MS = 2_000
+PARENT_ANSWERS_MS = 10_000
+
+_open: dict[str, Link] = {}  # by token
+_first_pid = os.getpid()
+
+
+class Link:
+    """Leads from a Node to the node of the library that runs for it in the current process."""
+
+    def __init__(self, options: Options, token: str | None = None) -> None:
+        self.token = token or os.urandom(16).hex()
+        self.options = options
+        self.is_child = token is not None
+        self.worker: Options | None = None
+        self.closed = False
+        self.starting = threading.RLock()  # a signal handler may close the node
+        self.owner: Any = None  # the Node, which stays open when the program drops it
+        self._running: Running | None = None
+        self._quiet_ms: int | None = None  # for catching up; None is the default
+        self._setting = ""
+
+    def open(self, quiet_ms: int | None) -> None:
+        """Starts the node, unless multiprocessing is still preparing this process."""
+        self._quiet_ms = quiet_ms
+        text = json.dumps(self.options)
+        taken = {each._setting for each in list(_open.values())}
+        self._setting = next(name for number in range(len(taken) + 1) if (name := f"hearsay {number} {text}") not in taken)
+        if _is_importing():
+            self.keep()
+        else:
+            self.running()
+
+    def keep(self) -> None:
+        _open[self.token] = self
+
+    @property
+    def is_running(self) -> bool:
+        return self._running is not None
+
+    def running(self) -> Running:
+        if self._running is None:
+            with self.starting:
+                if self._running is None:
+                    self._running = self._start()
+                    if self._setting:
+                        _settings()[self._setting] = self.worker
+                    self.keep()
+                    _exit.renew()
+        return self._running
+
+    def flush(self) -> None:
+        if self._running is not None:
+            self._running.flush()
+
+    def close(self, leaving: bool | None = None) -> bool:
+        """By default, a node leaves unless it has a data folder, with which it will return."""
+        with self.starting:
+            self.closed = True
+        running = self._running
+        done = running is None or running.close(not running.stores if leaving is None else leaving)
+        if _open.pop(self.token, None) and not self.is_child:
+            _settings().pop(self._setting, None)
+        return done
+
+    def _start(self) -> Running:
+        if self.closed:
+            raise ClosedError("the node is closed")
+        if not self.is_child and self._setting in _settings():
+            self.is_child, self.worker = True, _settings()[self._setting]
+        if self.is_child:
+            return self._start_worker()
+        if _is_importing() and not self.options.get("seeds"):
+            raise ForkError("a child of multiprocessing cannot use the node of its parent while it imports the main module: "
+                            "move this use below `if __name__ == '__main__':`")
+        made = Running(self.options)
+        try:
+            self.worker = made.info("worker")
+            seeds = made.info("self")["seeds"]  # also those that the library has added
+            quiet_ms = self._quiet_ms if self._quiet_ms is not None else SEED_ANSWERS_MS if seeds and not made.stores else 0
+            if quiet_ms and not interruptibly(lambda: _native.node_catch_up(made.handle, quiet_ms, -1)):
+                log.warning("no seed has answered within %g s, so this node begins without their data: %s", quiet_ms / 1000, seeds)
+        except BaseException:
+            start_thread(lambda: made.close(leaving=False))
+            raise
+        return made
+
+    def _start_worker(self) -> Running:
+        if self.worker is None:
+            raise ForkError("a child process cannot join the node of its parent if that has the option key_dir, or cannot be dialled: "
+                            "use a secret, or create a Node in the child")
+        made = Running(self.worker)
+        try:
+            # Without the parent's data, the child would read empty objects, and nobody would get its updates.
+            others = [seed for seed in self.options.get("seeds", []) if seed not in self.worker["seeds"] and seed != "lan"]
+            for seeds in ([], others):
+                for seed in seeds:
+                    _native.node_add_peer(made.handle, seed)
+                if interruptibly(lambda: _native.node_catch_up(made.handle, PARENT_ANSWERS_MS, -1)):
+                    return made
+                if not others:
+                    break
+            raise ForkError(f"the node of the parent process does not answer at {self.worker['seeds'][0]}: keep it open until its "
+                            "children have started, or create a Node in the child")
+        except BaseException:
+            start_thread(lambda: made.close(leaving=False))
+            raise
+
+    def _enter_child(self) -> None:
+        self.starting = threading.RLock()
+        running, self._running = self._running, None
+        if running is not None:
+            self.is_child = True
+            running.abandon()
+        self.owner._enter_child()
+
+
+def known(token: str) -> Link | None:
+    return _open.get(token)
+
+
+def _settings() -> dict[str, Any]:
+    settings: dict[str, Any] = getattr(multiprocessing.current_process(), "_config", {})
+    return settings
+
+
+def _is_importing() -> bool:
+    return bool(getattr(multiprocessing.current_process(), "_inheriting", False))
+
+
+def _close_all() -> None:
+    for each in reversed(list(_open.values())):
+        each.close()
+
+
+def _end_at_sigterm(descriptor: int) -> None:
+    os.read(descriptor, 1)
+    try:
+        _close_all()
+    finally:
+        os.kill(os.getpid(), signal.SIGTERM)
+
+
+class _Exit:
+    """The finalizer of this process. It runs where multiprocessing skips `atexit`, and after its children have ended."""
+
+    def __init__(self) -> None:
+        self.finalizer: multiprocessing.util.Finalize | None = None
+        self.diverted_in = 0  # the process whose SIGTERM closes its nodes
+        multiprocessing.util.register_after_fork(self, _Exit.renew)
+
+    def renew(self) -> None:
+        if not any(each.is_running for each in list(_open.values())):
+            return
+        if self.finalizer is None or not self.finalizer.still_active():
+            self.finalizer = multiprocessing.util.Finalize(None, _close_all, exitpriority=-100)
+        # A Pool ends its workers with SIGTERM, also at the end of a `with` block whose tasks are all done.
+        if multiprocessing.parent_process() is not None and self.diverted_in != os.getpid():
+            self.diverted_in = os.getpid()
+            read, write = os.pipe()
+            if start_thread(lambda: _end_at_sigterm(read)):
+                _native.divert_sigterm(write)
+
+
+_exit = _Exit()
+
+
+def _before_fork() -> None:
+    for each in list(_open.values()):
+        each.flush()
+
+
+def _in_child() -> None:
+    _exit.finalizer = None
+    for each in list(_open.values()):
+        each._enter_child()
+
+
+def _at_exit() -> None:
+    # After a plain fork, multiprocessing can fail before its finalizers, since it tries to join the children of the parent.
+    if os.getpid() != _first_pid:
+        _close_all()
+
+
+os.register_at_fork(before=_before_fork, after_in_child=_in_child)
+atexit.register(_at_exit)

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: BSL-1.0
+"""The start and the end of a node within one process."""
+from __future__ import annotations
+
+import inspect
+import json
+import logging
+import threading
+import time
+import weakref
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from . import _native
+from ._errors import ClosedError
+from ._streams import Listener, ListenerThread, Stream, log
+from ._waiting import interruptibly, start_thread
+
+T = TypeVar("T")
+Options = dict[str, Any]
+LISTENERS_END = 5.0  # seconds for which `close` waits for listeners that run
+
+
+def _log_line(line: dict[str, Any]) -> None:
+    if "missed" in line:
+        log.warning("%d lines of the log were dropped", line["missed"])
+    is_news = "announces the endpoint" in line["text"]  # all other lines are about problems
+    log.log(logging.INFO if is_news else logging.WARNING, "%s", line["text"].removeprefix("hearsay: "))
+
+
+class Running:
+    """A node of the library, with its streams and their threads."""
+
+    def __init__(self, options: Options) -> None:
+        text = json.dumps({**options, "log": "watch"})
+        self.handle = handle = interruptibly(lambda: _native.node_open(text))
+        self.stores = "data_dir" in options
+        self._streams: weakref.WeakSet[Stream[Any]] = weakref.WeakSet()
+        self._listeners: weakref.WeakSet[Listener] = weakref.WeakSet()  # each is alive as long as its thread
+        self._changing = threading.RLock()  # a signal handler may close the node
+        self._logger = Listener(self.stream(_native.watch_log(handle), lambda line: line), _log_line)
+        self._closer = threading.Lock()
+        self._closed = threading.Event()
+        self._handed_over = False
+
+    def info(self, topic: str) -> Any:
+        return json.loads(_native.node_info(self.handle, topic))
+
+    def stream(self, watch: _native.Watch, convert: Callable[[Any], T]) -> Stream[T]:
+        made = Stream(watch, convert)
+        with self._changing:
+            self._streams.add(made)
+        return made
+
+    def listen(self, stream: Stream[T], call: Callable[[T], object]) -> Listener:
+        if not callable(call) or inspect.iscoroutinefunction(call):
+            raise TypeError(f"a listener has to be a plain function, not {call!r}; with asyncio, use `async for` over changes()")
+        with self._changing:
+            made = Listener(stream, call)
+            self._listeners.add(made)
+        return made
+
+    def flush(self) -> None:
+        """Makes the last updates part of what a new peer asks for."""
+        try:
+            _native.node_sync(self.handle, 1, 0)
+        except (OSError, ClosedError, RuntimeError):
+            pass  # a slow or broken disk does not matter for that
+
+    def close(self, leaving: bool) -> bool:
+        """Returns whether the node has left, and another member has confirmed its updates."""
+        caller = threading.current_thread()
+        try:
+            if self._closer.acquire(blocking=False):
+                interruptibly(lambda: self._end(leaving, caller))
+            elif not isinstance(caller, ListenerThread):  # the first caller waits for those
+                self._closed.wait()
+        except BaseException:
+            start_thread(self._stop)  # after Ctrl-C, nobody wants to wait for a peer
+            raise
+        return self._handed_over
+
+    def abandon(self) -> None:
+        """In a child process, closes the descriptors of the parent's streams."""
+        for each in list(self._streams):
+            each._abandon()
+
+    def _end(self, leaving: bool, caller: threading.Thread) -> None:
+        try:
+            # Listeners end first. They may still write, and the interpreter can abort if it ends while one of them prints.
+            with self._changing:
+                listeners = list(self._listeners)
+            for each in listeners:
+                each._stream.close()
+            end = time.monotonic() + LISTENERS_END
+            for each in listeners:
+                each._join(end, caller)
+            if leaving:
+                self._handed_over = _native.node_leave(self.handle)
+                if not self._handed_over:
+                    log.warning("no other member has confirmed the last updates of this node")
+        except ClosedError:
+            pass  # stopped after Ctrl-C
+        finally:
+            self._stop()
+
+    def _stop(self) -> None:
+        _native.node_stop(self.handle)
+        self._logger._join(time.monotonic() + LISTENERS_END, threading.current_thread())
+        self._closed.set()

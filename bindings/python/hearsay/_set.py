@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: BSL-1.0
+"""A set of strings."""
+from __future__ import annotations
+
+import dataclasses
+import itertools
+from collections.abc import Iterable, Iterator, MutableSet
+from typing import Any
+
+from . import _native
+from ._shared import Shared
+
+
+@dataclasses.dataclass(frozen=True)
+class SetChange:
+    """What has changed in a Set."""
+
+    added: frozenset[str]
+    removed: frozenset[str]
+    complete: bool
+    """If true, `added` has all elements, and any other one is gone."""
+
+    def apply(self, copy: set[str]) -> None:
+        """Brings a set that has followed all earlier changes up to date."""
+        if self.complete:
+            copy.clear()
+        copy |= self.added
+        copy -= self.removed
+
+
+def replace(shared: Shared[Any], removed: Iterable[str], added: Iterable[str]) -> None:
+    """Changes the elements of a set in one update."""
+    entries = [*((each, ...) for each in removed if isinstance(each, str)), *((each, "") for each in added)]
+    _native.write_all(shared._handle, tuple(itertools.chain.from_iterable(entries)), 0)  # type: ignore[arg-type]
+
+
+class Set(Shared[SetChange], MutableSet[str]):
+    """A set of strings. An add wins against a concurrent remove. Loops run over a sorted copy, and `|` or `&` return a plain set."""
+
+    _kind = 3
+
+    def copy(self) -> set[str]:
+        """The elements at one moment."""
+        return set(self)
+
+    def add(self, value: str) -> None:
+        _native.set_add(self._handle, value)
+
+    def discard(self, value: str) -> None:
+        if isinstance(value, str):
+            _native.remove_key(self._handle, value)
+
+    def remove(self, value: str) -> None:
+        if not (isinstance(value, str) and _native.remove_key(self._handle, value)):
+            raise KeyError(value)
+
+    def pop(self) -> str:
+        """Only one thread of this process gets the element, but another node can pop it at the same time."""
+        for each in self:
+            if _native.remove_key(self._handle, each):
+                return each
+        raise KeyError("pop from an empty set")
+
+    def clear(self) -> None:
+        """Removes the elements that this node knows."""
+        _native.clear(self._handle)
+
+    def update(self, *others: Iterable[str]) -> None:
+        """Adds elements. Every node sees all of them or none, as with the other methods and operators that change a set."""
+        replace(self, (), itertools.chain(*others))
+
+    def difference_update(self, *others: Iterable[str]) -> None:
+        replace(self, itertools.chain(*others), ())
+
+    def intersection_update(self, *others: Iterable[str]) -> None:
+        now = self.copy()
+        replace(self, now - now.intersection(*others), ())
+
+    def symmetric_difference_update(self, other: Iterable[str]) -> None:
+        now, given = self.copy(), set(other)
+        replace(self, given & now, given - now)
+
+    def union(self, *others: Iterable[str]) -> set[str]:
+        return self.copy().union(*others)
+
+    def intersection(self, *others: Iterable[str]) -> set[str]:
+        return self.copy().intersection(*others)
+
+    def difference(self, *others: Iterable[str]) -> set[str]:
+        return self.copy().difference(*others)
+
+    def symmetric_difference(self, other: Iterable[str]) -> set[str]:
+        return self.copy().symmetric_difference(other)
+
+    def issubset(self, other: Iterable[str]) -> bool:
+        return self.copy().issubset(other)
+
+    def issuperset(self, other: Iterable[str]) -> bool:
+        return self.copy().issuperset(other)
+
+    def __ior__(self, other: Iterable[str]) -> Set:  # type: ignore[override, misc]
+        self.update(other)
+        return self
+
+    def __isub__(self, other: Iterable[Any]) -> Set:
+        self.difference_update(other)
+        return self
+
+    def __iand__(self, other: Iterable[Any]) -> Set:
+        self.intersection_update(other)
+        return self
+
+    def __ixor__(self, other: Iterable[str]) -> Set:  # type: ignore[override, misc]
+        self.symmetric_difference_update(other)
+        return self
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(_native.entries(self._handle))
+
+    def __len__(self) -> int:
+        return _native.size(self._handle)
+
+    def __contains__(self, value: object) -> bool:
+        return isinstance(value, str) and _native.contains(self._handle, value)
+
+    @classmethod
+    def _from_iterable(cls, elements: Iterable[Any]) -> set[Any]:
+        return set(elements)
+
+    def _item(self, news: dict[str, Any]) -> SetChange:
+        values = news["values"].items()
+        return SetChange(frozenset(key for key, there in values if there), frozenset(key for key, there in values if not there),
+                         news["all"])

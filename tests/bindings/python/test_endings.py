@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: BSL-1.0
+"""A program can end at any moment, and Ctrl-C ends every wait."""
+import concurrent.futures
+import signal
+import subprocess
+
+import pytest
+
+from support import PATIENCE, line_of, process, scaled, script
+
+BUSY = """
+    import random, sys, threading
+    import hearsay
+
+    choices = random.Random(sys.argv[1])
+    node = hearsay.Node()
+    peer = hearsay.Node(seeds=[node.endpoint], catch_up=0)
+
+    def write(visits, flags):
+        try:
+            while True:
+                flags[str(visits.add() % 100)] = "on"
+        except hearsay.ClosedError:
+            pass
+
+    def listen(change):
+        print(change)
+        node.counter("heard").add()
+
+    for each in (node, peer):
+        each.counter("visits").on_change(print)
+        each.on_event(print)
+        threading.Thread(target=write, args=[each.counter("visits"), each.map("flags")], daemon=True).start()
+        threading.Thread(target=list, args=[each.map("flags").changes()], daemon=True).start()
+    node.map("flags").on_change(listen)
+    moment = choices.randrange(1000)
+    next(total for total in node.counter("visits").changes() if total >= moment)
+    ending = choices.randrange(4)
+    if ending == 0:
+        sys.exit(0)
+    if ending == 1:
+        sys.excepthook = lambda *error: None
+        raise RuntimeError()
+    if ending == 2:
+        threading.Thread(target=node.close, daemon=True).start()
+"""
+
+
+def test_a_program_ends_while_its_listeners_are_busy(tmp_path):
+    command = script(tmp_path, BUSY)
+
+    def run(seed):
+        done = subprocess.run([*command, str(seed)], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, timeout=PATIENCE)
+        assert done.returncode in (0, 1) and "Traceback" not in done.stderr and "Fatal" not in done.stderr, f"seed {seed}: {done.stderr}"
+
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        list(pool.map(run, range(scaled(1000))))
+
+
+def test_a_program_ends_although_a_listener_blocks(tmp_path):
+    with process(*script(tmp_path, """
+    import threading
+    import hearsay
+
+    called = threading.Event()
+    hearsay.Node().counter("visits").on_change(lambda total: called.set() or threading.Event().wait())
+    called.wait()
+    """)) as running:
+        assert running.wait(PATIENCE) == 0
+
+
+@pytest.mark.parametrize("wait", ["list(changes)", "changes.get()", "asyncio.run(follow())", "node.sync(2, None)", "node.catch_up(3600)",
+                                  "hearsay.Node(seeds=nobody, catch_up=3600)", "blocked().close()"])
+def test_ctrl_c_ends_a_wait(tmp_path, wait):
+    with process(*script(tmp_path, f"""
+    import asyncio, os, threading
+    import hearsay
+
+    nobody = ["ipc://{tmp_path}/nobody"]
+    node = hearsay.Node(seeds=nobody, catch_up=0)
+    changes = node.counter("visits").changes()
+    next(changes)
+    node.counter("other").add()
+
+    async def follow():
+        async for _ in changes:
+            pass
+
+    def blocked():
+        called = threading.Event()
+        listener = node.map("flags").on_change(lambda change: called.set() or threading.Event().wait())
+        called.wait()
+        return listener
+
+    try:
+        threading.Timer(0.2, lambda: print("waiting", flush=True)).start()
+        {wait}
+    except KeyboardInterrupt:
+        os._exit(7)
+    """)) as running:
+        assert line_of(running.stdout) == "waiting"
+        running.send_signal(signal.SIGINT)
+        assert running.wait(PATIENCE) == 7

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: BSL-1.0
+"""Python on several hosts, with a secret."""
+import signal
+import sys
+
+from hosts import SECRET, Host, main, names, until
+
+BEGIN = """import os, signal, time
+import hearsay
+
+with hearsay.Node(seeds=["tcp://peers:7400"], secret=os.environ["SECRET"]) as node:
+    visits = node.counter("visits")
+    visits += 5
+    node.set("tags").add("new")
+    node.map("flags")["dark"] = "on"
+    print(int(visits), node.endpoint, flush=True)
+"""
+FOLLOW = """
+    for total in visits.changes():
+        print("total", total, *node.set("tags"), node.map("flags")["dark"], flush=True)
+"""
+FORK = """
+    import multiprocessing
+    with multiprocessing.get_context("fork").Pool(3) as pool:
+        pool.map(visits.add, [1] * 30)
+"""
+
+
+def hosts():
+    both = Host("alpha", "lan", "192.0.2.1"), Host("beta", "lan", "192.0.2.2")
+    names(peers=[each.address for each in both])
+    return both
+
+
+def run(host, program):
+    return host.sh("env", f"SECRET={SECRET}", sys.executable, "-c", program)
+
+
+def test_two_hosts_see_each_others_counts():
+    alpha, beta = hosts()
+    alpha.launch(sys.executable, "-c", BEGIN + FOLLOW, SECRET=SECRET)
+    until(lambda: "total 5 new on" in alpha.log())
+    assert run(beta, BEGIN).startswith("10 tcp://192.0.2.2:7400")
+    until(lambda: "total 10 new on" in alpha.log())
+    assert run(beta, BEGIN + FORK).startswith("15 ")
+    until(lambda: "total 45 new on" in alpha.log())
+    assert alpha.stop(signal.SIGINT) == -signal.SIGINT
+
+
+def test_a_second_process_of_a_host_takes_another_port():
+    alpha, _ = hosts()
+    alpha.launch(sys.executable, "-c", BEGIN + FOLLOW, SECRET=SECRET)
+    until(lambda: "total 5 " in alpha.log())
+    count, endpoint = run(alpha, BEGIN.replace('seeds=["tcp://peers:7400"], ', "") + FORK).split()
+    assert count == "10" and ":7401" in endpoint
+    until(lambda: "total 40 " in alpha.log())
+
+
+def test_processes_of_a_host_meet_in_whatever_order_they_start_and_end():
+    run(hosts()[0], """import os, socket, time
+import hearsay
+
+def start(amount):
+    node = hearsay.Node(secret=os.environ["SECRET"])
+    node.counter("visits").add(amount)
+    return node
+
+def expect(total, *nodes):
+    for node in nodes:
+        changes = node.counter("visits").changes()
+        while changes.get(60) != total:
+            pass
+
+with socket.create_server(("", 7400)):  # a process that ends before it answers
+    second, third = start(1), start(2)
+expect(3, second, third)
+first = start(4)
+expect(7, first, second, third)
+first.close()
+second.close()
+expect(15, start(8), third)
+""")
+
+
+def test_a_node_with_the_keys_of_an_invitation():
+    alpha, beta = hosts()
+    alpha("keys", "init")
+    alpha.start()
+    beta("keys", "join", alpha.invite())
+    alpha("incr", "visits", 2)
+    program = BEGIN.replace('seeds=["tcp://peers:7400"], secret=os.environ["SECRET"]', f"key_dir='{beta.folder}/keys'") + """
+    if os.fork() == 0:
+        try:
+            visits += 1
+        except hearsay.ForkError as error:
+            print(error, flush=True)
+        os._exit(0)
+    os.wait()
+"""
+    printed = run(beta, program)
+    assert printed.startswith("7 tcp://192.0.2.2:7400/") and "use a secret" in printed
+    until(lambda: alpha("get", "visits")["counter"], 7)
+
+
+if __name__ == "__main__":
+    main(globals())

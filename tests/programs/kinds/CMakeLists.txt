@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: BSL-1.0
+if(NOT TARGET hearsay OR NOT TARGET hearsay-pages OR NOT TARGET hearsay_python OR NOT HEARSAY_INSTALL)
+  return()
+endif()
+
+add_executable(kinds test_kinds.cpp)
+hearsay_program(kinds)
+target_include_directories(kinds PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_definitions(kinds PRIVATE PYTHON_PROGRAM="${CMAKE_CURRENT_SOURCE_DIR}/program.py")
+target_link_libraries(kinds PRIVATE hearsay::node hearsay::c Catch2::Catch2WithMain nlohmann_json::nlohmann_json PkgConfig::httplib)
+add_dependencies(programs_tests hearsay hearsay-pages hearsay-sim hearsay_redis hearsay_python) # all that the test installs
+add_test(NAME kinds COMMAND ${PROJECT_SOURCE_DIR}/tests/programs/installed ${PROJECT_BINARY_DIR}
+         ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python> $<TARGET_FILE:kinds>)
+set_tests_properties(kinds PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
