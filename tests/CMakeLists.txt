@@ -87,8 +87,9 @@ set(need_node unit/node process)
 set(long broken project/headers project/must_not_compile)
 
 # Each label is a stage of scripts/test.
-hearsay_add_tests(quick types golden unit/crdt unit/wire unit/gossip unit/membership unit/node programs/agent project/layers
-                  project/readme)
-hearsay_add_tests(library laws broken traces sim fuzz process netns)
-hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web)
+hearsay_add_tests(quick types golden unit/crdt unit/wire unit/gossip unit/membership unit/node unit/dynamic programs/agent
+                  project/layers project/readme)
+hearsay_add_tests(library laws broken traces sim fuzz process netns bindings/c)
+hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web programs/kinds
+                  bindings/python)
 hearsay_add_tests(project released project/consumer project/manual project/headers project/must_not_compile)

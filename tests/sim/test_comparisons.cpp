@@ -12,6 +12,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 
 namespace comparisons_test {
 
@@ -126,7 +127,7 @@ class history {
 }  // namespace
 
 TEST_CASE("nothing is lost or forgotten while nodes compare their objects") {
-  for (const std::uint64_t seed : sim::seeds(200, 100'000)) {
+  for (const std::uint64_t seed : sim::seeds(testing::scaled(200u), 100'000)) {
     INFO("replay: " << sim::replay(seed));
     history(seed).run();
   }

@@ -10,6 +10,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 
 namespace deadline_test {
 
@@ -123,7 +124,7 @@ TEST_CASE("listeners learn which keys are gone") {
 }
 
 TEST_CASE("nodes with wrong clocks, partitions and restarts agree on the entries with deadlines") {
-  for (const std::uint64_t seed : sim::seeds(20, 2'000)) {
+  for (const std::uint64_t seed : sim::seeds(testing::scaled(20u), 2'000)) {
     INFO("replay: " << sim::replay(seed));
     std::mt19937_64 random(seed);
     sim::cluster all(seed, {.latency_max = 20ms, .loss = 0.05});

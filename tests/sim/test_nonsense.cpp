@@ -7,6 +7,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 
 namespace nonsense_test {
 
@@ -64,7 +65,7 @@ sim::duration run(std::uint64_t seed, bool members, double part) {
 }  // namespace
 
 TEST_CASE("a member that sends nonsense does not damage the data of others") {
-  for (const std::uint64_t seed : sim::seeds(20, 1'000)) {
+  for (const std::uint64_t seed : sim::seeds(testing::scaled(20u), 1'000)) {
     for (const bool members : {false, true}) CHECK(run(seed, members, 0.3) <= run(seed, members, 0) + 5s);
   }
 }

@@ -17,8 +17,10 @@
 #include <hearsay/laws/catch2.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/golden/golden.hpp"
 #include "tests/memory.hpp"
+#include "tests/scaled_laws.hpp"
 #include "tests/types/types.hpp"
 #include "tests/unit/crdt/asking.hpp"
 #include "tests/unit/wire/allocations.hpp"
@@ -82,7 +84,7 @@ std::map<replica_id, bool> writers(const T& x) {
 }  // namespace
 
 TEMPLATE_LIST_TEST_CASE("every type: the laws hold in random histories", "[laws]", listed) {
-  static const auto found = laws::check<typename TestType::type>(laws::random_world());
+  static const auto found = laws::check<typename TestType::type>(testing::scaled(laws::random_world()));
   laws::sections(found);
 }
 
@@ -90,13 +92,13 @@ TEMPLATE_LIST_TEST_CASE("every type: the laws hold in all small histories", "[la
   auto world = laws::small_world();
   // Its named fields offer so many mutations that the last step would take minutes.
   if (std::same_as<typename TestType::type, hearsay::record<every_type::growing_note>>) --world.steps;
-  static const auto found = laws::check<typename TestType::type>(world);
+  static const auto found = laws::check<typename TestType::type>(testing::scaled(world));
   laws::sections(found);
 }
 
 TEMPLATE_LIST_TEST_CASE("every type: a comparison with another state yields their join", "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(100u); ++seed) {
     CAPTURE(seed);
     const auto states = random_states<T>(seed);
     REQUIRE(crdt_test::after_asking(states[0], states[1], 2 + seed % 3, 1 + seed % 2 * 100) ==
@@ -116,7 +118,7 @@ TEMPLATE_LIST_TEST_CASE("every type: an update notices all changes, merges and a
   using T = typename TestType::type;
   static_assert(reports_changes<T>);
   auto alice = replica_with_id(98), bob = replica_with_id(99);
-  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
     CAPTURE(seed);
     auto choices = laws::source::random(seed);
     choices.elements(10);
@@ -150,7 +152,7 @@ TEMPLATE_LIST_TEST_CASE("every type: the dots of deltas stand for their join", "
   CHECK(gossip::sliceable<T> == detail::causal_type<T>);
   if constexpr (gossip::sliceable<T>) {
     auto alice = replica_with_id(98);
-    for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
       CAPTURE(seed);
       auto choices = laws::source::random(seed);
       choices.elements(10);
@@ -169,7 +171,7 @@ TEMPLATE_LIST_TEST_CASE("every type: the dots of deltas stand for their join", "
 TEMPLATE_LIST_TEST_CASE("every type: a merge without a result still tells whether it has changed the state",
                         "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(100u); ++seed) {
     CAPTURE(seed);
     const std::vector<T> states = random_states<T>(seed);
     T state = states.front();
@@ -199,7 +201,7 @@ TEMPLATE_LIST_TEST_CASE("every type: states survive a round trip through every a
   using T = typename TestType::type;
   crdt_test::check_round_trips(T{});
   crdt_test::check_round_trips(TestType::sample());
-  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(30u); ++seed) {
     CAPTURE(seed);
     for (const T& x : random_states<T>(seed)) crdt_test::check_round_trips(x);
   }
@@ -209,7 +211,8 @@ TEMPLATE_LIST_TEST_CASE("every type: copies are independent, and a moved-from st
   using T = typename TestType::type;
   auto alice = replica_with_id(98), bob = replica_with_id(99);
   std::vector<T> states{T{}, TestType::sample()};
-  for (std::uint64_t seed = 0; seed < 10; ++seed) states.push_back(random_states<T>(seed, 100).front());
+  for (std::uint64_t seed = 0; seed < testing::scaled(10u); ++seed)
+    states.push_back(random_states<T>(seed, 100).front());
   auto& large = states.emplace_back();
   for (std::uint64_t i = 0; i < 300; ++i) change(large, alice, i);
   for (const T& original : states) {
@@ -259,7 +262,7 @@ TEMPLATE_LIST_TEST_CASE("every type: copies are independent, and a moved-from st
 
 TEMPLATE_LIST_TEST_CASE("every type: the fingerprint differs after each change", "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(60u); ++seed) {
     CAPTURE(seed);
     const auto states = random_states<T>(seed);
     auto choices = laws::source::random(seed);
@@ -281,7 +284,7 @@ TEMPLATE_LIST_TEST_CASE("every type: the fingerprint differs after each change",
 TEMPLATE_LIST_TEST_CASE("every type: a failed allocation leaves a valid state", "", listed) {
   using T = typename TestType::type;
   std::size_t failures = 0;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(60u); ++seed) {
     CAPTURE(seed);
     const auto states = random_states<T>(seed, 10);
     const T &before = states[0], &other = states[1];
@@ -321,7 +324,7 @@ TEMPLATE_LIST_TEST_CASE("every type: a failed allocation leaves a valid state", 
 
 TEMPLATE_LIST_TEST_CASE("every type: forgetting expired writers changes no value", "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(300u); ++seed) {
     CAPTURE(seed);
     const T before = random_states<T>(seed).front();
     const auto gone = [](replica_id by) { return by.value <= 2; };

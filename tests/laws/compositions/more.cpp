@@ -6,6 +6,7 @@
 #include <hearsay/laws.hpp>
 #include <hearsay/laws/catch2.hpp>
 
+#include "tests/scaled_laws.hpp"
 #include "tests/unit/wire/versions.hpp"
 
 using namespace hearsay;
@@ -21,17 +22,18 @@ struct hearsay::laws::alphabet<versions::v2::account> {
   }
 };
 
-HEARSAY_CHECK_LAWS(or_set<std::uint64_t>);
-HEARSAY_CHECK_LAWS(g_set<std::uint64_t>);
-HEARSAY_CHECK_LAWS(two_phase_set<std::uint64_t>);
-HEARSAY_CHECK_LAWS(max_register<std::string>);
-HEARSAY_CHECK_LAWS(lww_register<versions::v2::account>);
-HEARSAY_CHECK_LAWS(lww_map<std::string, versions::v2::account>);
-HEARSAY_CHECK_LAWS(mv_register<versions::v2::account>);
-HEARSAY_CHECK_LAWS(or_map<std::string, mv_register<versions::v2::account>>);
+CHECK_SCALED_LAWS(or_set<std::uint64_t>);
+CHECK_SCALED_LAWS(g_set<std::uint64_t>);
+CHECK_SCALED_LAWS(two_phase_set<std::uint64_t>);
+CHECK_SCALED_LAWS(max_register<std::string>);
+CHECK_SCALED_LAWS(lww_register<versions::v2::account>);
+CHECK_SCALED_LAWS(lww_map<std::string, versions::v2::account>);
+CHECK_SCALED_LAWS(mv_register<versions::v2::account>);
+CHECK_SCALED_LAWS(or_map<std::string, mv_register<versions::v2::account>>);
 
 TEST_CASE("longer histories of a bounded counter", "[laws]") {
-  const auto found = laws::check<bounded_counter>({.cases = 20'000, .seed = 7, .steps = 40});
+  const auto found =
+      laws::check<bounded_counter>({.cases = testing::scaled(20'000u), .seed = 7, .steps = 40});
   CAPTURE(found.text());
   CHECK(found.holds());
 }

@@ -70,6 +70,7 @@ def units_of(build: pathlib.Path, wanted: set[pathlib.Path]) -> dict[str, Unit]:
 
 def check(unit: Unit, source: pathlib.Path, wanted: set[pathlib.Path]) -> bool:
     """Prints the findings in a unit. Returns true if there are none."""
+    source = source.with_suffix(".c") if unit.files[0].suffix == ".c" else source
     source.write_text("".join(f'#include "{file}"\n' for file in unit.files))
     options = ["--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
                "--line-filter=" + json.dumps([{"name": str(file)} for file in wanted])]

@@ -7,6 +7,7 @@
 
 #include <hearsay/crdt/bounded_counter.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace bounded_counter_test {
@@ -175,7 +176,7 @@ TEST_CASE("the delta of a replica that spends its own increments names no other 
 
 TEST_CASE("no subset of deltas, in any order, takes more than there was", "[long]") {
   std::size_t refused = 0, spent = 0;
-  for (std::uint64_t seed = 0; seed < 150; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(150u); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     const auto count = 2 + choose.below(5);
@@ -260,8 +261,8 @@ TEST_CASE("no subset of deltas, in any order, takes more than there was", "[long
       states[0].merge(choose.of(states));
     });
   }
-  CHECK(refused > 1000);
-  CHECK(spent > 1000);
+  CHECK(refused > testing::scaled(1000u));
+  CHECK(spent > testing::scaled(1000u));
 }
 
 TEST_CASE("parts with more decrements than increments have the value 0") {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 #include "tests/unit/crdt/orders.hpp"
 
@@ -93,7 +94,8 @@ TEST_CASE("resettable_counter: a reset removes exactly what it has seen") {
   in_all_orders<resettable_counter>({five, zero, two, three}, [](const auto& x) { CHECK(x.value() == -1); });
 }
 
-TEST_CASE("resettable_counter: 20 million increments of 1 make 20 million, in one interval", "[long]") {
+TEST_CASE("resettable_counter: 20 million increments of 1 make 20 million, in one interval",
+          "[long][longest]") {
   auto alice = replica_with_id(1);
   resettable_counter counter;
   for (int i = 0; i < 20'000'000; ++i) counter.increment(alice);
@@ -205,7 +207,7 @@ namespace {
 // another replica lacks.
 template <class T>
 void check_histories(const std::function<void(T&, replica&, crdt_test::choices&)>& write) {
-  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(30u); ++seed) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     std::vector<replica> writers;

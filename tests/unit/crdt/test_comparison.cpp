@@ -10,6 +10,7 @@
 #include <hearsay/wire.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/asking.hpp"
 
 namespace comparison_test {
@@ -21,7 +22,7 @@ namespace {
 
 template <class T, class Change>
 void check(const Change& change) {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(300u); ++seed) {
     CAPTURE(type_name<T>(), seed);
     std::mt19937_64 random(seed);
     const auto below = [&](std::uint64_t n) { return random() % n; };

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 #include "tests/unit/crdt/orders.hpp"
 
@@ -165,7 +166,7 @@ TEST_CASE("random histories of counters by key lose nothing, and bring nothing b
     counts state{};
     std::set<std::size_t> seen{};
   };
-  for (std::uint64_t seed = 0; seed < 3'000; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(3'000u); ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const auto below = [&](std::size_t n) { return random() % n; };

@@ -9,6 +9,7 @@
 #include <hearsay/crdt/list.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 #include "tests/unit/crdt/orders.hpp"
 
@@ -40,7 +41,7 @@ TEST_CASE("list: the example in the header") {
 }
 
 TEST_CASE("list: one writer sees the same as with a std::vector") {
-  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(50u); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     auto me = replica_with_id(1);
@@ -99,7 +100,7 @@ TEST_CASE("list: an element that two people move at once is there once") {
 }
 
 TEST_CASE("list: what two people insert in a row at one place stays together") {
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(100u); ++seed) {
     CAPTURE(seed);
     auto alice = replica_with_id(1000 + seed), bob = replica_with_id(2000 + seed);
     words here;
@@ -145,7 +146,7 @@ TEST_CASE("list: places stay short where people insert and move again and again 
 }
 
 TEST_CASE("list: apply returns the steps from the old list to the new one") {
-  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(300u); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     std::vector<replica> writers;

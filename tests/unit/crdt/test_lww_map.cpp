@@ -9,6 +9,7 @@
 
 #include <hearsay/crdt/lww_map.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace lww_map_test {
@@ -152,7 +153,7 @@ TEST_CASE("an erase wins over every older put, even if that arrives later") {
 
 TEST_CASE("tombstones from before a time can be forgotten, and nothing else changes") {
   using map = lww_map<std::uint64_t, int>;
-  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     auto now = std::make_shared<std::uint64_t>(1000);
@@ -324,7 +325,7 @@ TEST_CASE("a map with strings as keys holds the latest writes that it has receiv
 }
 
 TEST_CASE("a merge that moves its argument has the same result") {
-  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(50u); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     auto now = std::make_shared<std::uint64_t>(1000);

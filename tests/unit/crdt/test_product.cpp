@@ -9,6 +9,7 @@
 
 #include <hearsay/crdt/product.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace product_test {
@@ -201,7 +202,7 @@ TEST_CASE("the parts of a product go from field to field, at every depth") {
 }
 
 TEST_CASE("the parts of a product are complete while all fields change") {
-  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     auto alice = replica_with_id(1), bob = replica_with_id(2);

@@ -9,6 +9,7 @@
 
 #include <hearsay/crdt/two_phase_set.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace two_phase_set_test {
@@ -83,7 +84,7 @@ TEST_CASE("the delta of a remove includes the add") {
 }
 
 TEST_CASE("two-phase sets behave like naive ones, in any order of delivery") {
-  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     using set = two_phase_set<std::uint64_t>;

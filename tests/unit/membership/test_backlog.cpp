@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/unit/membership/group.hpp"
 
 namespace backlog_test {
@@ -37,7 +38,7 @@ bool catch_up(group& all) {
 
 // TCP delivers nothing while it waits to send a lost packet again.
 TEST_CASE("a node that is heard stays alive while frames to it are stuck", "[membership]") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(20u); ++seed) {
     CAPTURE(seed);
     group all(seed, 3);
     REQUIRE(all.settle_and_rest());
@@ -54,7 +55,7 @@ TEST_CASE("a node that is heard stays alive while frames to it are stuck", "[mem
 }
 
 TEST_CASE("a writer stays alive while its refutation waits behind its backlog", "[membership]") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(20u); ++seed) {
     CAPTURE(seed);
     group all(seed, seed % 2 == 0 ? 3 : 12);
     REQUIRE(all.settle_and_rest());
@@ -70,7 +71,7 @@ TEST_CASE("a writer stays alive while its refutation waits behind its backlog", 
 }
 
 TEST_CASE("updates pass the backlog of another writer in both directions", "[membership]") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(20u); ++seed) {
     CAPTURE(seed);
     group all(seed, 3);
     REQUIRE(all.settle_and_rest());
@@ -87,7 +88,7 @@ TEST_CASE("updates pass the backlog of another writer in both directions", "[mem
 }
 
 TEST_CASE("a node that returns gets a small update before the backlog of another writer", "[membership]") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(20u); ++seed) {
     CAPTURE(seed);
     group all(seed, 3);
     REQUIRE(all.settle_and_rest());
@@ -103,7 +104,7 @@ TEST_CASE("a node that returns gets a small update before the backlog of another
 }
 
 TEST_CASE("a faster peer takes over a backlog", "[membership]") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(20u); ++seed) {
     CAPTURE(seed);
     group all(seed, 3);
     REQUIRE(all.settle_and_rest());
@@ -118,7 +119,7 @@ TEST_CASE("a faster peer takes over a backlog", "[membership]") {
 }
 
 TEST_CASE("a node that writes but receives nothing is declared dead", "[membership]") {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(10u); ++seed) {
     CAPTURE(seed);
     group all(seed, seed % 2 == 0 ? 3 : 12);
     REQUIRE(all.settle_and_rest());

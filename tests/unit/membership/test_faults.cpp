@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/unit/membership/group.hpp"
 
 namespace faults_test {
@@ -21,7 +22,9 @@ TEST_CASE("lost frames do not make anybody declare a member dead", "[membership]
 
 // As on a busy machine: an answer takes up to two seconds, and every tenth frame is lost.
 TEST_CASE("nodes that join while everything is slow declare nobody dead", "[membership][long]") {
-  for (const std::uint64_t seed : {1u, 2u, 3u, 5u}) {
+  std::vector<std::uint64_t> seeds{1, 2, 3, 5};
+  seeds.resize(testing::scaled(seeds.size()));
+  for (const std::uint64_t seed : seeds) {
     INFO("seed " << seed);
     group all(seed, 0, {.latency_min = 20ms, .latency_max = 1s, .loss = 0.1});
     for (int i = 0; i < 100; ++i) {
@@ -53,7 +56,7 @@ TEST_CASE("a node that half the cluster cannot reach stays alive through indirec
 }
 
 TEST_CASE("a node with a single working link does not cause false deaths among others", "[membership]") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(20u); ++seed) {
     INFO("seed " << seed);
     group all(seed, 12);
     REQUIRE(all.settle_and_rest());

@@ -3,6 +3,7 @@
 
 #include "group.hpp"
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 
 namespace folding_test {
 
@@ -95,7 +96,7 @@ TEST_CASE("the tombstones of a text are removed by one update, while others type
     change((i + 1) % 4, 1, 4, "");
   }
   CHECK(read(0).metrics().dots > 50);
-  all.run_for(30s);  // text beside newer tombstones would keep them
+  all.run_for(30s);                        // text beside newer tombstones would keep them
   for (std::size_t i = 0; i < 200; ++i) {  // longer than 4 times keep_removals
     change(0, read(0).size() - 1, 0, std::to_string(i % 10));
     all.run_for(1s);
@@ -229,7 +230,7 @@ TEST_CASE("a new node receives the updates of origins that were folded away, wit
 }
 
 TEST_CASE("no update is lost after a partition in which both sides forget each other", "[membership]") {
-  for (const std::uint64_t seed : hearsay::sim::seeds(20, 500)) {
+  for (const std::uint64_t seed : hearsay::sim::seeds(testing::scaled(20u), 500)) {
     INFO("seed " << seed);
     auto options = folding_options();
     group all(seed, 8, {.latency_max = 5ms, .loss = seed % 2 == 0 ? 0.1 : 0.0}, options);

@@ -3,12 +3,13 @@
 #include <hearsay/membership/members.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/scaled_laws.hpp"
 #include "tests/unit/crdt/orders.hpp"
 #include "tests/unit/membership/members_model.hpp"
 
 namespace members_test {
 
-HEARSAY_CHECK_LAWS(hearsay::membership::members);
+CHECK_SCALED_LAWS(hearsay::membership::members);
 
 namespace {
 

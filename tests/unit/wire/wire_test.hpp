@@ -4,6 +4,7 @@
 #include <random>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/unit/wire/samples.hpp"
 
 namespace wire_test {
@@ -78,7 +79,7 @@ void check_random_damage(const T& value, std::uint64_t seed, int rounds) {
   CAPTURE(seed);
   std::mt19937_64 random(seed);
   const bytes good = wire::encode(value);
-  for (int round = 0; round < rounds; ++round) {
+  for (int round = 0; round < testing::scaled(rounds); ++round) {
     bytes changed = good;
     if (random() % 4 == 0) changed.assign(random() % 64, std::byte{});
     for (std::size_t changes = 1 + random() % 4; changes > 0; --changes) {
