@@ -22,7 +22,7 @@ const programs = [];
 process.on("exit", () => programs.forEach((each) => each.process.kill("SIGKILL")));
 export const end = () => browser.close().then(() => process.exit());
 
-let port = 10_000 + randomInt(1900);  // no other test draws these
+let port = 10_100 + randomInt(1800);  // no other test draws these, and Chromium refuses 10080
 export async function free_port() {
   const probe = createServer().listen(++port, "127.0.0.1");
   return once(probe, "listening").then(() => once(probe.close(), "close").then(() => port), free_port);
