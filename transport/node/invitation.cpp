@@ -127,6 +127,8 @@ bool is_trusted(const invitation& invited, const key_pair& own, std::chrono::mil
 void join_cluster(const invitation& invited, const key_pair& own, const std::string& name,
                   std::chrono::milliseconds timeout) {
   const auto end = steady::now() + timeout;
+  // A member also refuses an invitation that it has not heard of yet, so the first refusals are not final.
+  const auto has_spread = steady::now() + std::chrono::seconds(3);
   replica writer;
   const bytes registration = wire::encode(key_list().replace(writer, invited.key, own, name));
   zmq::context_t context;
@@ -147,7 +149,7 @@ void join_cluster(const invitation& invited, const key_pair& own, const std::str
         if (first == outcome::refused || wait > std::chrono::seconds(1)) break;
         std::this_thread::sleep_for(wait);
       }
-      try_again |= first != outcome::refused || second != outcome::refused;
+      try_again |= first != outcome::refused || second != outcome::refused || steady::now() < has_spread;
       why = first == outcome::refused
                 ? fmt::format(
                       "{} refuses it, since it was used, has expired or was revoked, or a clock is wrong",

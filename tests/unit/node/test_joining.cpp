@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <future>
 #include <optional>
 
 #include "tests/catch.hpp"
@@ -67,6 +68,18 @@ TEST_CASE("an invited node joins a cluster, and its invitation ends", "[joining]
   all.first.count.update(plus(1));
   CHECK(second.wait_for(deadline, [&] { return count.value() == 2; }));
   CHECK(second.keys().value() == all.first.node.keys().value());
+}
+
+TEST_CASE("a node joins with an invitation that reaches the member after it", "[joining]") {
+  closed_cluster all;
+  const key_pair guest, own;
+  const invitation invited(all.key.id(), guest, {all.first.node.endpoint()});
+  auto joining = std::async(std::launch::async, [&] { hearsay::join_cluster(invited, own, "second"); });
+  // The member has refused both the invitation and the node's own key.
+  REQUIRE(eventually([&] { return all.first.node.stats().transport.untrusted >= 2; }));
+  all.first.node.keys().update(
+      [&](key_list& list, auto& me) { return list.invite(me, all.key, guest.id(), std::chrono::hours(1)); });
+  CHECK_NOTHROW(joining.get());
 }
 
 TEST_CASE("an invitation needs the cluster key, and is one word", "[joining]") {
