@@ -47,9 +47,9 @@ struct home {
 TEST_CASE("a node that stops or leaves transfers its rights to a peer", "[restarts]") {
   auto options = quick_options();
   options.name = "office";
-  options.stop_timeout = deadline;
   node office(options);
   options.name = "shop";
+  options.stop_timeout = deadline;
   options.seeds = {office.endpoint()};
   node shop(options);
   auto seats = office.open<bounded_counter>("seats");
