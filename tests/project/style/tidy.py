@@ -3,6 +3,7 @@
 """tests/project/style/tidy.py BUILD FILE...: runs clang-tidy on C++ files, with the compile commands of a build folder.
 
 Parsing the headers takes most of the time. So the files of one target are checked together, as the build compiles them together.
+The small programs of one folder are checked together, too, each in a namespace of its own.
 """
 import concurrent.futures
 import dataclasses
@@ -25,6 +26,13 @@ class Unit:
 
     flags: list[str]
     files: list[pathlib.Path]
+    programs: list["Unit"] = dataclasses.field(default_factory=list)  # the units of one file each that this one combines
+
+    def source(self) -> str:
+        if not self.programs:
+            return "".join(f'#include "{file}"\n' for file in self.files)
+        headers = [line for file in self.files for line in re.findall(r"^#include .*\n", file.read_text(), re.MULTILINE)]
+        return "".join(headers + [f'namespace program{number} {{\n#include "{file}"\n}}\n' for number, file in enumerate(self.files)])
 
 
 def flags_of(command: str) -> list[str]:
@@ -68,10 +76,25 @@ def units_of(build: pathlib.Path, wanted: set[pathlib.Path]) -> dict[str, Unit]:
     return units
 
 
+def combine_programs(units: list[Unit]) -> list[Unit]:
+    """Combines the units that are one C++ source file in the same folder."""
+    combined = []
+    folders: dict[pathlib.Path, list[Unit]] = {}
+    for unit in units:
+        if len(unit.files) == 1 and unit.files[0].suffix == ".cpp":
+            folders.setdefault(unit.files[0].parent, []).append(unit)
+        else:
+            combined.append(unit)
+    for folder, programs in folders.items():
+        flags = [f"-iquote{folder}", *(flag for each in programs for flag in each.flags)]
+        combined.append(Unit(flags, [each.files[0] for each in programs], programs) if len(programs) > 1 else programs[0])
+    return combined
+
+
 def check(unit: Unit, source: pathlib.Path, wanted: set[pathlib.Path]) -> bool:
     """Prints the findings in a unit. Returns true if there are none."""
     source = source.with_suffix(".c") if unit.files[0].suffix == ".c" else source
-    source.write_text("".join(f'#include "{file}"\n' for file in unit.files))
+    source.write_text(unit.source())
     options = ["--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
                "--line-filter=" + json.dumps([{"name": str(file)} for file in wanted])]
     if unit.files[0].is_relative_to(ROOT / "tests"):  # the sanitizers run these paths
@@ -82,6 +105,9 @@ def check(unit: Unit, source: pathlib.Path, wanted: set[pathlib.Path]) -> bool:
     # The analyzer of Clang 14 takes the structured bindings in Boost.PFR for uninitialized.
     errors = re.findall(r"^(\S*):\d+:\d+: error: ", result.stdout, re.MULTILINE)
     passed = result.returncode == 0 or (result.returncode == 1 and bool(errors) and all("/boost/pfr/" in each for each in errors))
+    if not passed and unit.programs:  # some programs do not compile within a namespace
+        print(f"clang-tidy: checks the files in {unit.files[0].parent} one by one", flush=True)
+        return all([check(each, source, wanted) for each in unit.programs])
     if not passed:
         print(result.stdout, flush=True)
     return passed
@@ -90,7 +116,7 @@ def check(unit: Unit, source: pathlib.Path, wanted: set[pathlib.Path]) -> bool:
 def main() -> int:
     build = pathlib.Path(sys.argv[1]).resolve()
     wanted = {pathlib.Path(name).resolve() for name in sys.argv[2:]}
-    units = sorted(units_of(build, wanted).values(), key=lambda unit: -len(unit.files))
+    units = sorted(combine_programs(list(units_of(build, wanted).values())), key=lambda unit: -len(unit.files))
     (build / "tidy").mkdir(exist_ok=True)
     # The analyzer looks into included sources only if the name of the main file contains "UnifiedSource".
     sources = [build / "tidy" / f"UnifiedSource{number}.cpp" for number in range(len(units))]
