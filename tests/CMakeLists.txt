@@ -8,7 +8,8 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 16) # the sources of a batch share their instan
 # hearsay_add_test(<name> [BY_SOURCE] [OPTIMIZED] SOURCES <file>... LIBS <target>... [TIMEOUT <seconds>])
 # Adds an executable of Catch2 test cases as one CTest test. With BY_SOURCE, each test_<x>.cpp is a CTest test of its
 # own, named <name>.<x>. Test cases run in random order, and a failure prints the seed. Several sources are compiled as
-# one, so each needs its own namespace. Test cases with the tag [long] run only if HEARSAY_TEST_ALL is on.
+# one, so each needs its own namespace. Test cases with the tag [long] run only if HEARSAY_TEST_ALL is on, and HEARSAY_TEST_CI
+# leaves out those that also have the tag [longest].
 function(hearsay_add_test name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "BY_SOURCE" "TIMEOUT" "SOURCES;LIBS")
   if(NOT arg_TIMEOUT)
@@ -29,6 +30,8 @@ function(hearsay_add_test name)
   set(cases "~[.]")
   if(NOT HEARSAY_TEST_ALL)
     string(APPEND cases "~[long]")
+  elseif(HEARSAY_TEST_CI)
+    string(APPEND cases "~[longest]")
   endif()
   if(arg_BY_SOURCE)
     list(FILTER arg_SOURCES INCLUDE REGEX "^test_")
@@ -68,7 +71,8 @@ endfunction()
 function(hearsay_add_tests label)
   add_custom_target(${label}_tests)
   foreach(folder IN LISTS ARGN)
-    if((folder IN_LIST need_node AND NOT HEARSAY_WITH_NODE) OR (folder IN_LIST long AND NOT HEARSAY_TEST_ALL))
+    if((folder IN_LIST need_node AND NOT HEARSAY_WITH_NODE) OR (folder IN_LIST long AND NOT HEARSAY_TEST_ALL)
+       OR (folder IN_LIST longest AND NOT with_longest))
       continue()
     endif()
     add_subdirectory(${folder})
@@ -84,7 +88,12 @@ function(hearsay_add_tests label)
 endfunction()
 
 set(need_node unit/node process)
-set(long broken project/headers project/must_not_compile)
+set(long project/must_not_compile)
+set(longest broken project/headers)
+set(with_longest OFF)
+if(HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
+  set(with_longest ON)
+endif()
 
 # Each label is a stage of scripts/test.
 hearsay_add_tests(quick types golden unit/crdt unit/wire unit/gossip unit/membership unit/node unit/dynamic programs/agent

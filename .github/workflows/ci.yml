@@ -1,25 +1,27 @@
 # SPDX-License-Identifier: BSL-1.0
 #
-# Runs each stage of .ci/run as a job of its own.
+# Runs each stage of .ci/run as a job of its own. Every night, the stages also run the checks that are too slow for that.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   test:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -36,4 +38,4 @@ jobs:
       - name: Test
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          .ci/run ${{ matrix.stage }}
+          ${{ github.event_name == 'schedule' && 'scripts/test --all' || '.ci/run' }} ${{ matrix.stage }}

@@ -6,10 +6,8 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 1)
 # The law checker itself. tests/types checks the laws of every type.
 hearsay_add_unit_test(laws hearsay::laws)
 
-if(HEARSAY_TEST_ALL)
-  hearsay_add_test(laws_of_compositions LIBS hearsay::laws TIMEOUT 3600 SOURCES compositions/more.cpp compositions/or_map.cpp)
-  if(NOT HEARSAY_TEST_CI)
-    target_sources(laws_of_compositions PRIVATE compositions/composed.cpp compositions/records.cpp compositions/sequences.cpp)
-  endif()
+if(with_longest)
+  file(GLOB compositions CONFIGURE_DEPENDS compositions/*.cpp)
+  hearsay_add_test(laws_of_compositions LIBS hearsay::laws TIMEOUT 3600 SOURCES ${compositions})
   set_tests_properties(laws_of_compositions PROPERTIES COST 3)
 endif()

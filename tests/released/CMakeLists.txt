@@ -79,7 +79,7 @@ foreach(release IN LISTS releases)
 endforeach()
 
 # Commit 5849d98 has the code of release 0.2.0. The first run builds its agent, which takes too long for .ci/run.
-if(TARGET hearsay AND HEARSAY_PYTHON AND HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
+if(TARGET hearsay AND HEARSAY_PYTHON AND with_longest)
   add_test(NAME released.mixed_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> 5849d98
                                                ${CMAKE_CURRENT_BINARY_DIR}/5849d98)
   set_tests_properties(released.mixed_cluster PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 3600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})

@@ -52,6 +52,11 @@ constexpr bool composed<lexicographic<A, B>> = true;
 template <class Fields>
 constexpr bool composed<record<Fields>> = true;
 
+template <class T>
+constexpr bool is_record = false;
+template <class Fields>
+constexpr bool is_record<record<Fields>> = true;
+
 // The states of the replicas after a random history.
 template <class T>
 std::vector<T> random_states(std::uint64_t seed, std::uint64_t elements = 5) {
@@ -92,6 +97,8 @@ TEMPLATE_LIST_TEST_CASE("every type: the laws hold in all small histories", "[la
   auto world = laws::small_world();
   // Its named fields offer so many mutations that the last step would take minutes.
   if (std::same_as<typename TestType::type, hearsay::record<every_type::growing_note>>) --world.steps;
+  // The same holds for all records if the effort is reduced, which does not reduce the number of histories.
+  if (is_record<typename TestType::type> && testing::scaled(100) < 100) --world.steps;
   static const auto found = laws::check<typename TestType::type>(testing::scaled(world));
   laws::sections(found);
 }

@@ -6,7 +6,7 @@ endif()
 add_dependencies(programs_tests hearsay_python write_flags)
 file(GLOB parts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} test_*.py)
 list(TRANSFORM parts REPLACE "^test_(.*)[.]py$" "\\1")
-if(NOT HEARSAY_TEST_ALL OR HEARSAY_TEST_CI)
+if(NOT with_longest)
   list(REMOVE_ITEM parts from_sources) # compiles the library twice
 endif()
 foreach(part IN LISTS parts)

@@ -13,11 +13,16 @@ if(NOT HEARSAY_TEST_ALL)
 endif()
 
 if(HEARSAY_WITH_NODE)
-  # The tutorial builds the library with the system's compiler and full optimization. That build also looks for warnings.
-  file(CONFIGURE OUTPUT warnings.cmake CONTENT "set(HEARSAY_WERROR ON CACHE BOOL \"\")\n")
+  # The tutorial builds the library with the system's compiler and full optimization. That build also looks for warnings. CI has no
+  # time for the optimizer, and the stage gcc looks for the other warnings of that compiler.
+  set(settings "set(HEARSAY_WERROR ON CACHE BOOL \"\")\n")
+  if(HEARSAY_TEST_CI)
+    string(APPEND settings "set(CMAKE_CXX_COMPILER ${CMAKE_CXX_COMPILER})\nset(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG CACHE STRING \"\")\n")
+  endif()
+  file(CONFIGURE OUTPUT settings.cmake CONTENT "${settings}")
   add_test(NAME getting_started COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/getting_started ${PROJECT_SOURCE_DIR})
   set_tests_properties(getting_started PROPERTIES TIMEOUT 1800 PROCESSORS 2 COST 5
-                       ENVIRONMENT CMAKE_TOOLCHAIN_FILE=${CMAKE_CURRENT_BINARY_DIR}/warnings.cmake)
+                       ENVIRONMENT CMAKE_TOOLCHAIN_FILE=${CMAKE_CURRENT_BINARY_DIR}/settings.cmake)
 endif()
 if(HEARSAY_INSTALL AND HEARSAY_DPKG_DEB AND TARGET hearsay)
   add_test(NAME deploying COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/deploying ${PROJECT_SOURCE_DIR}/docs/operating/deploying.md

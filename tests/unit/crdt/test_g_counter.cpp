@@ -219,7 +219,7 @@ TEST_CASE("a negative amount of any type is refused, and the counter is unchange
   CHECK(x.value() == 206);
 }
 
-TEST_CASE("twenty million increments of 1 make 20 million", "[long]") {
+TEST_CASE("twenty million increments of 1 make 20 million", "[long][longest]") {
   replica alice;
   g_counter x, last;
   for (int i = 0; i < 20'000'000; ++i) last = x.increment(alice);

@@ -305,7 +305,7 @@ TEST_CASE("a node remembers after a restart which origins it has folded") {
 }
 
 // Each restart leaves a former process behind. Checkpoints keep only its entry as a writer.
-TEST_CASE("disks grow by a few bytes for each restart", "[long]") {
+TEST_CASE("disks grow by a few bytes for each restart", "[long][longest]") {
   gossip::options options;
   options.members.emplace();
   options.members->forget_after = 20min;

@@ -21,7 +21,7 @@ TEST_CASE("lost frames do not make anybody declare a member dead", "[membership]
 }
 
 // As on a busy machine: an answer takes up to two seconds, and every tenth frame is lost.
-TEST_CASE("nodes that join while everything is slow declare nobody dead", "[membership][long]") {
+TEST_CASE("nodes that join while everything is slow declare nobody dead", "[membership][long][longest]") {
   std::vector<std::uint64_t> seeds{1, 2, 3, 5};
   seeds.resize(testing::scaled(seeds.size()));
   for (const std::uint64_t seed : seeds) {
