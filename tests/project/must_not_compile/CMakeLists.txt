@@ -2,7 +2,7 @@
 
 # The compiler must reject each .cpp here with a message that matches its line "// expect: <regex>". With WITHOUT_MISTAKE
 # defined, the same file must compile. This shows that it contains no other error.
-set(includes "-I$<JOIN:$<TARGET_PROPERTY:hearsay_headers,INCLUDE_DIRECTORIES>,;-I>")
+set(includes "-I$<JOIN:$<TARGET_PROPERTY:hearsay_sim,INTERFACE_INCLUDE_DIRECTORIES>,;-I>")
 
 # Parsing the headers would take most of the time, so a first test precompiles them.
 file(CONFIGURE OUTPUT common.hpp CONTENT "#include <hearsay/crdt.hpp>\n#include <hearsay/node.hpp>\n#include <hearsay/wire.hpp>\n")
