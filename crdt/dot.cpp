@@ -1,10 +1,25 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <charconv>
+
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 
 namespace hearsay {
 
 fmt::appender dot::print(fmt::appender out) const { return fmt::format_to(out, "{}:{}", by, counter); }
+
+std::optional<dot> parse_dot(std::string_view text) noexcept {
+  constexpr std::size_t digits = 16;
+  if (text.size() < digits + 2 || text[digits] != ':') return std::nullopt;
+  const auto read = [](std::string_view number, std::uint64_t& into, int base) {
+    const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), into, base);
+    return error == std::errc() && end == number.data() + number.size();
+  };
+  dot made;
+  const bool right =
+      read(text.substr(0, digits), made.by.value, 16) && read(text.substr(digits + 1), made.counter, 10);
+  return right && made.counter != 0 ? std::optional(made) : std::nullopt;
+}
 
 fmt::appender interval::print(fmt::appender out) const {
   return lo == hi ? fmt::format_to(out, "{}", lo) : fmt::format_to(out, "{}-{}", lo, hi);

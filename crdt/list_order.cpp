@@ -45,6 +45,15 @@ std::string place_with(const std::vector<std::uint64_t>& digits) {
   return place;
 }
 
+bool is_place(const std::vector<std::uint64_t>& digits) noexcept {
+  return !digits.empty() && digits.size() <= most_digits && digits.back() != 0;
+}
+
+neighbour neighbour_of(std::string_view place, dot inserted, dot fresh, std::uint64_t few) noexcept {
+  const auto age = fresh.counter - inserted.counter;
+  return inserted.by == fresh.by && age < few ? neighbour{place, age} : neighbour{place};
+}
+
 std::string place_between(const neighbour& before, const neighbour& after, dot fresh) {
   const bool at_start = before.place.empty(), at_end = after.place.empty();
   // Elements that are inserted in a row stay close to the last one.

@@ -42,6 +42,7 @@
 #include <hearsay/crdt/text.hpp>
 #include <hearsay/crdt/text_history.hpp>
 #include <hearsay/crdt/total_order.hpp>
+#include <hearsay/crdt/tree.hpp>
 #include <hearsay/crdt/two_phase_set.hpp>
 #include <hearsay/crdt/type_name.hpp>
 #include <hearsay/crdt/unknown_fields.hpp>

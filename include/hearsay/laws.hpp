@@ -34,4 +34,5 @@
 #include <hearsay/laws/types/resettable_counter.hpp>
 #include <hearsay/laws/types/rw_set.hpp>
 #include <hearsay/laws/types/text.hpp>
+#include <hearsay/laws/types/tree.hpp>
 #include <hearsay/laws/types/two_phase_set.hpp>

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <exception>
 #include <limits>
+#include <new>
 #include <optional>
 #include <tuple>
 #include <type_traits>
@@ -555,9 +556,21 @@ class causal : public detail::assignable<Self>, public Contents {
         });
       });
     };
-    if (other.context_.intervals() == 1) return walk(true, true);  // it ascends, so the newest dot comes last
-    walk(true, false);
-    walk(false, true);
+    const bool at_once = other.context_.intervals() == 1;  // it ascends, so the newest dot comes last
+    walk(true, at_once);
+    if (!at_once) walk(false, true);
+    if constexpr (detail::shrinking<store>) {
+      if (store_.sparse()) shrink();
+    }
+  }
+
+  // Moves the items into a new store, which frees the slots of those that were removed.
+  [[gnu::cold]] void shrink() {
+    try {
+      Self dense = restrict(context_);
+      store_ = std::move(dense.store_);
+    } catch (const std::bad_alloc&) {  // the old store still works
+    }
   }
 
   // Removes the dots of an interval that are alive here and not in `other`.
@@ -624,6 +637,8 @@ struct causal_access {
   static auto& context(auto& x) noexcept { return x.context_; }
   static auto& store(auto& x) noexcept { return x.store_; }
   static auto restrict(const auto& x, const causal_context& dots) { return x.restrict(dots); }
+  /// Merges without a report.
+  static void join(auto& x, const auto& other) { x.join(other, nullptr); }
   static void save_slice(const auto& x, auto& archive, const causal_context& dots) {
     x.save_slice(archive, dots);
   }

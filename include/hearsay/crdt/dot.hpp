@@ -5,7 +5,9 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/replica_id.hpp>
@@ -31,6 +33,9 @@ struct dot {
     archive(CEREAL_NVP(by), CEREAL_NVP(counter));
   }
 };
+
+/// The dot that prints as this text, or nothing if there is none.
+std::optional<dot> parse_dot(std::string_view text) noexcept;
 
 /// The counters from `lo` to `hi`, both included.
 struct interval {

@@ -58,8 +58,7 @@ struct list_item {
   void load(Archive& archive) {
     std::vector<std::uint64_t> digits;
     archive(cereal::make_nvp("place", digits), CEREAL_NVP(moves), CEREAL_NVP(value), CEREAL_NVP(edits));
-    if (digits.empty() || digits.size() > most_digits || digits.back() == 0)
-      throw decode_error("list: a place is not canonical");
+    if (!is_place(digits)) throw decode_error("list: a place is not canonical");
     place = place_with(digits);
   }
 };
@@ -380,9 +379,7 @@ class list : public causal<list<T>, list_contents<T>> {
   std::string place(std::size_t position, dot fresh) const {
     const auto neighbour = [&](std::size_t at) {
       const auto& entry = this->store_[this->store_.order().at(at)];
-      const auto age = fresh.counter - entry.key.counter;
-      return entry.key.by == fresh.by && age < 4 ? detail::neighbour{*entry.cell.place(), age}
-                                                 : detail::neighbour{*entry.cell.place()};
+      return detail::neighbour_of(*entry.cell.place(), entry.key, fresh, 4);
     };
     return detail::place_between(position == 0 ? detail::neighbour{} : neighbour(position - 1),
                                  position == this->size() ? detail::neighbour{} : neighbour(position), fresh);

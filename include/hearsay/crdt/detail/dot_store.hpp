@@ -60,6 +60,12 @@ concept lasting = requires(S& store, const S& other, causal_context& seen) {
   store.cancel(seen, store);  // erases everything; `seen` and the other store are those of the delta
 };
 
+/// A store that a merge rebuilds when most of its slots are free.
+template <class S>
+concept shrinking = requires(const S& store) {
+  store.sparse();  // whether that is so
+};
+
 /// The store of a record with `required` members.
 template <class S>
 concept requiring = requires(const S& store) {

@@ -22,6 +22,11 @@ inline constexpr slot_number no_slot = std::numeric_limits<slot_number>::max();
 /// its elements.
 inline constexpr slot_number few_slots = 4;
 
+/// Whether so many slots are free that it pays to rebuild a store. That costs O(1) for each removal.
+constexpr bool is_sparse(std::size_t used, std::size_t slots) noexcept {
+  return slots > 1024 && used < slots / 2;
+}
+
 /// What a slot_table keeps on the heap. It does not name the type of the values, so all tables share its
 /// code.
 struct slot_blocks {

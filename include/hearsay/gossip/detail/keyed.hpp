@@ -130,6 +130,7 @@ struct keyed_fields<T, std::index_sequence<I...>> {
 template <class T>
 concept causal_set = causal_type<T> && requires(const T& x, const typename store_of<T>::key_type& key) {
   { x.contains(key) } -> std::same_as<bool>;
+  x.begin();
 };
 
 template <causal_set T>

@@ -36,7 +36,7 @@ namespace hearsay::detail {
 struct unordered {
   void reserve(slot_number) noexcept {}
   void changed(slot_number, const auto&) noexcept {}
-  void gone(slot_number) noexcept {}
+  void gone(slot_number, const auto&) noexcept {}
 };
 
 /// The store of a set or a map: a cell for each key, and never an empty one. The cells of a set are stores.
@@ -319,6 +319,8 @@ class dot_map {
     return latest;
   }
 
+  bool sparse() const noexcept requires requires(const Order& order) { order.slots(); }
+  { return is_sparse(size(), order_.slots()); }
   void reserve(std::size_t more) { entries_.reserve(more); }
   leaf insert(replica_id by, interval run, const leaf& from) {
     typename store::leaf inner;
@@ -499,7 +501,7 @@ class dot_map {
   // Removes an entry whose dots are not in the index.
   void drop(slot_number slot) noexcept {
     count(slot, false);
-    order_.gone(slot);
+    order_.gone(slot, entries_);
     if constexpr (ending<store>) deadlines_.set(slot, {});
     entries_.erase(slot);
     if (entries_.empty()) dots_.reset();

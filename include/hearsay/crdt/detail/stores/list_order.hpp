@@ -20,12 +20,18 @@ namespace hearsay::detail {
 std::vector<std::uint64_t> digits_of(std::string_view place);
 std::string place_with(const std::vector<std::uint64_t>& digits);
 
+/// Whether these are the digits of a place.
+bool is_place(const std::vector<std::uint64_t>& digits) noexcept;
+
 /// An element beside a new one in a list, or the beginning or the end of the list.
 struct neighbour {
   std::string_view place{};  // empty at the beginning and at the end
   // How many dots the same replica has used since it inserted this element, if they are few.
   std::uint64_t age = std::numeric_limits<std::uint64_t>::max();
 };
+
+/// The neighbour that the dot `inserted` has put at a place. Fewer than `few` dots ago counts as in a row.
+neighbour neighbour_of(std::string_view place, dot inserted, dot fresh, std::uint64_t few) noexcept;
 
 /// The most digits of a place.
 inline constexpr std::size_t most_digits = 128;
@@ -40,7 +46,7 @@ class list_order {
 
   void reserve(slot_number slot) { tree_.make().reserve(slot); }
   void changed(slot_number slot, const auto& entries) noexcept {
-    gone(slot);
+    gone(slot, entries);
     const auto& fresh = entries[slot];
     const auto* const place = fresh.cell.place();
     if (place == nullptr) return;
@@ -51,7 +57,7 @@ class list_order {
     });
     tree_->paste(before.first, tree_->part(slot, 1));
   }
-  void gone(slot_number slot) noexcept {
+  void gone(slot_number slot, const auto&) noexcept {
     if (tree_ && tree_->contains(slot)) tree_->cut(slot, slot);
   }
 
