@@ -2,7 +2,7 @@
 #
 # find_package(hearsay REQUIRED COMPONENTS crdt)
 #
-# Components: crdt, laws, gossip, sim, node, dynamic; each is a target hearsay::<component>, and only the dependencies of those
+# Components: crdt, document, laws, gossip, sim, node, dynamic; each is a target hearsay::<component>, and only the dependencies of those
 # asked for are looked up. Without COMPONENTS: crdt.
 include(CMakeFindDependencyMacro)
 
@@ -11,13 +11,13 @@ if(NOT _hearsay_needed)
   set(_hearsay_needed crdt)
 endif()
 if("dynamic" IN_LIST _hearsay_needed)
-  list(APPEND _hearsay_needed node)
+  list(APPEND _hearsay_needed node document)
 endif()
 if("node" IN_LIST _hearsay_needed OR "sim" IN_LIST _hearsay_needed)
   list(APPEND _hearsay_needed gossip)
 endif()
 # In the order of the layers: an export file needs those below it.
-foreach(_hearsay_component IN ITEMS crdt laws gossip sim node dynamic)
+foreach(_hearsay_component IN ITEMS crdt document laws gossip sim node dynamic)
   if(NOT _hearsay_component STREQUAL "crdt" AND NOT _hearsay_component IN_LIST _hearsay_needed)
     continue()
   endif()
@@ -40,7 +40,7 @@ foreach(_hearsay_component IN ITEMS crdt laws gossip sim node dynamic)
       set(hearsay_NOT_FOUND_MESSAGE "hearsay::node needs libsodium (Debian: libsodium-dev).")
       return()
     endif()
-  elseif(_hearsay_component STREQUAL "dynamic")
+  elseif(_hearsay_component STREQUAL "document")
     find_dependency(nlohmann_json 3.11)
   endif()
   include("${_hearsay_targets}")

@@ -6,5 +6,14 @@ target_link_libraries(hearsay_crdt PUBLIC cereal::cereal fmt::fmt Boost::headers
 find_path(HEARSAY_XXHASH_INCLUDE_DIR xxhash.h REQUIRED DOC "Where xxhash.h is; compiled in, never linked")
 target_include_directories(hearsay_crdt SYSTEM PRIVATE ${HEARSAY_XXHASH_INCLUDE_DIR})
 
+if(nlohmann_json_FOUND)
+  file(GLOB sources CONFIGURE_DEPENDS document/*.cpp)
+  hearsay_library(document ${sources})
+  target_link_libraries(hearsay_document PUBLIC hearsay_crdt nlohmann_json::nlohmann_json)
+else()
+  message(STATUS "hearsay: hearsay::document and hearsay::dynamic are left out, since nlohmann json 3.11 is missing "
+                 "(Debian: nlohmann-json3-dev)")
+endif()
+
 hearsay_library(laws)
 target_link_libraries(hearsay_laws INTERFACE hearsay_crdt)

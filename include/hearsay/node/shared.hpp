@@ -238,6 +238,28 @@ class shared {
     return subscribe(std::make_shared<gossip::erase_inbox<T>>(options), std::move(listen));
   }
 
+  /// Keeps a listener informed of a `document`, by JSON Patches (RFC 6902):
+  ///
+  ///     nlohmann::json copy;
+  ///     auto following = plan.on_patch([&](const nlohmann::json& patch) { copy.patch_inplace(patch); });
+  ///
+  /// The first patch replaces the whole value. So does the one after `node::erase`, or after an exception of
+  /// the listener. The others have what has changed for any reason, updates on this node included. Changes
+  /// merge while they wait. The subscription keeps a copy of the document. The listener runs like one of
+  /// `watch`.
+  template <class Listen>
+  [[nodiscard]] subscription on_patch(Listen listen) requires requires(const T& state) {
+    listen(state.whole_patch());
+  }
+  {
+    using box = gossip::copy_inbox<T>;
+    const auto follow = [copy = std::make_shared<T>(),
+                         listen = std::move(listen)](typename box::news& news) mutable {
+      if (const auto patch = news.patch(*copy); !patch.empty()) listen(patch);
+    };
+    return subscribe(std::make_shared<box>(), std::function<void(typename box::news&)>(follow));
+  }
+
   /// The first form of `on_change`, which listens as long as the node runs: calls `listen(state, changes)`.
   template <class Listen>
   requires(std::invocable<Listen&, const T&, const T&> && !std::invocable<Listen&, const T&>)

@@ -196,6 +196,51 @@ class change_inbox final : public inbox_of<T> {
   std::optional<T> joined_;
 };
 
+/// Joins the changes for a listener that keeps a copy of the state.
+template <crdt T>
+class copy_inbox final : public inbox_of<T> {
+ public:
+  /// What brings the copy up to date.
+  struct news {
+    bool again;  ///< whether `changes` is the whole state, which replaces the copy
+    T changes;   ///< otherwise, a delta
+
+    /// Brings the copy of a `document` up to date, and returns the JSON Patch that does the same to its
+    /// value.
+    auto patch(T& copy) {
+      if (!again) return copy.apply(changes);
+      copy = std::move(changes);
+      return copy.whole_patch();
+    }
+  };
+
+  /// Creates an inbox whose first news are the whole state.
+  copy_inbox() : inbox_of<T>(inbox::kind::entries, true) {}
+
+  void note(const T&, const T& changes, const touched_keys<T>&) override {
+    if (is_bottom(changes)) clear();  // a merge has thrown, and what it has changed is unknown
+    if (again_) return;
+    again_ = true;  // in case this merge throws
+    joined_.merge(changes);
+    again_ = false;
+  }
+  void restart(const T&, const T&) override { clear(); }
+  bool complete() override { return again_ || !is_bottom(joined_); }
+  void clear() override { again_ = true, joined_ = T(); }
+  /// Removes and returns the news.
+  std::optional<news> take(const T& state) {
+    if (!complete()) return std::nullopt;
+    news made{again_, again_ ? T(state) : std::move(joined_)};
+    again_ = false;
+    joined_ = T();
+    return made;
+  }
+
+ private:
+  bool again_ = true;
+  T joined_;
+};
+
 /// Collects the keys for `replicated::on_erase`.
 template <hearsay::detail::erases_keys T>
 class erase_inbox final : public inbox_of<T> {

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "change.hpp"
+
+#include <fmt/format.h>
+
+#include <stdexcept>
+
+#include "values.hpp"
+
+namespace hearsay::detail {
+
+document_change::document_change(const document& state, replica& by, timestamp written, document& delta)
+    : state_(causal_access::store(state)),
+      by_(by),
+      written_(written),
+      delta_(causal_access::store(delta)),
+      seen_(causal_access::context(delta)) {
+  if (const std::uint64_t last = state.context().max(by.id()); last != 0) used_.insert({by.id(), last});
+}
+
+document_change::target document_change::reach(slot_number old) {
+  if (old == state_.root()) return {delta_.reach_root(), old};
+  target made{delta_.reach(state_, old), old};
+  for (auto x = old; x != 0; x = state_[x].parent) ++made.steps, made.bytes += state_[x].name.size();
+  return made;
+}
+
+document_change::target document_change::child(const target& parent, path_step step) {
+  if (parent.steps == most_steps)
+    throw std::length_error(fmt::format("document: a value can lie at most {} levels deep", most_steps));
+  if (step.name.size() > most_path_bytes - parent.bytes) {
+    throw std::length_error(fmt::format("document: the keys of a path have {} bytes, but can have only {}",
+                                        parent.bytes + step.name.size(), most_path_bytes));
+  }
+  if (!step.is_element && !count_characters(step.name))
+    throw std::invalid_argument("document: a key is not valid UTF-8");
+  return {delta_.reach(parent.at, step), state_.find(parent.old, step), parent.steps + 1,
+          parent.bytes + step.name.size()};
+}
+
+void document_change::add(const target& to, const path_store::content& what) {
+  const dot fresh = next_dot();
+  used_.insert(fresh);
+  seen_.insert(fresh);
+  delta_.put(to.at, fresh.by, {fresh.counter, fresh.counter}, what);
+}
+
+void document_change::mark(const target& to, json_kind kind) {
+  const json_item marker(json_item::marker, static_cast<std::uint64_t>(kind));
+  add(to, &marker);
+}
+
+void document_change::keep(slot_number container) {
+  const json_kind kind = state_.kind_of(container);
+  if (!state_.is_marked(container, kind)) mark(reach(container), kind);
+}
+
+void document_change::count(const target& to, dot_sums sums, std::int64_t amount) {
+  const auto bits = static_cast<std::uint64_t>(amount);
+  dot_sums news;
+  sums.count(used_, by_, amount < 0 ? 0 - bits : bits, amount < 0, {}, seen_, news);
+  delta_.put(to.at, news);
+}
+
+void document_change::add_element(const target& list, const std::string& place, const nlohmann::json& value) {
+  const dot id = next_dot();
+  const target element = child(list, path_step::of(id));
+  add(element, path_store::birth{place});
+  fill(element, value);
+}
+
+void document_change::fill(const target& to, const nlohmann::json& value) {
+  const json_kind kind = kind_for(value);
+  if (kind == json_kind::scalar) {
+    const json_item item = item_for(value, written_);
+    return add(to, &item);
+  }
+  // Also a container with content gets a marker. If only empty ones had it, `keep` would write one for each
+  // last key that is erased, and bring back a container that another replica has erased meanwhile.
+  mark(to, kind);
+  if (kind == json_kind::map) {
+    for (auto each = value.begin(); each != value.end(); ++each) fill(child(to, {false, each.key()}), *each);
+    return;
+  }
+  if (kind == json_kind::list   ? value.empty()
+      : kind == json_kind::text ? characters_in(value).empty()
+                                : amount_in(value) == 0)
+    return;
+  if (is_default_) {
+    throw std::invalid_argument(fmt::format(
+        "document: a default cannot have a {} with content, since each replica would add it again",
+        to_string(kind)));
+  }
+  if (kind == json_kind::list) {
+    std::string place;
+    for (const auto& each : value) {
+      place = place_between(place.empty() ? neighbour{} : neighbour{place, 1}, {}, next_dot());
+      add_element(to, place, each);
+    }
+  } else if (kind == json_kind::text) {
+    dot_text typed;
+    dot_text().replace(used_, by_.id(), 0, 0, characters_in(value), seen_, typed);
+    delta_.put(to.at, typed);
+  } else {
+    // The writer continues its old sum, so that a counter which is set again and again does not grow.
+    dot_sums sums, erased;
+    causal_context ignored;
+    if (to.old != no_slot && state_[to.old].more) sums = state_[to.old].more->sums;
+    sums.cancel(ignored, erased);
+    count(to, std::move(sums), amount_in(value));
+  }
+}
+
+std::string document_change::place_before(slot_number list, std::size_t position) const {
+  constexpr std::uint64_t few = 64;  // dots of a typical element
+  const auto beside = [&](std::size_t at) {
+    if (at >= state_[list].elements) return neighbour{};
+    const slot_number x = state_.element(list, at);
+    return neighbour_of(state_.place(x), state_[x].step().id(), next_dot(), few);
+  };
+  return place_between(position == 0 ? neighbour{} : beside(position - 1), beside(position), next_dot());
+}
+
+void document_change::set(const route& path, const nlohmann::json& value) {
+  const auto reached = path.follow(state_);
+  if (reached.steps == path.tokens.size()) {
+    if (reached.at != no_slot) state_.describe_removal(reached.at, false, seen_, delta_);
+    return fill(reach(reached.at), value);
+  }
+  const json_kind kind = shown_kind(state_, reached.at);
+  const bool appends = path.tokens.back().is_end();
+  if (kind == json_kind::list && appends && reached.steps + 1 == path.tokens.size())
+    return insert(path, value);
+  if (kind == json_kind::list) path.refuse(state_, reached);
+  if (kind != json_kind::map) {
+    throw std::invalid_argument(
+        fmt::format("document: cannot write to {}, since {} is a {}; replace that as a whole", path.quoted(),
+                    path.quoted(reached.steps), to_string(kind)));
+  }
+  target at = reach(reached.at);
+  for (std::size_t i = reached.steps; i < path.tokens.size(); ++i) {
+    if (path.tokens[i].is_id()) path.refuse(state_, reached);
+    if (appends && i > reached.steps && i + 1 == path.tokens.size() && !is_default_) {
+      mark(at, json_kind::list);
+      return add_element(at, place_between({}, {}, next_dot()), value);
+    }
+    if (state_.kind_of(at.old) == json_kind::absent) mark(at, json_kind::map);
+    at = child(at, {false, view_of(path.tokens[i].text)});
+  }
+  fill(at, value);
+}
+
+void document_change::set_default(const route& path, const nlohmann::json& value) {
+  is_default_ = true;
+  written_ = {};
+  const auto reached = path.follow(state_);
+  if (reached.steps == path.tokens.size() && state_.live()) return;
+  if (shown_kind(state_, reached.at) == json_kind::list) path.refuse(state_, reached);
+  set(path, value);
+}
+
+void document_change::insert(const route& path, const nlohmann::json& value) {
+  if (path.tokens.empty())
+    throw std::invalid_argument("document: the path of a new element ends with its index or -");
+  const slot_number list = path.parent().require(state_, json_kind::list);
+  const route::token& last = path.tokens.back();
+  const std::size_t size = state_[list].elements;
+  const std::size_t position = last.is_end()  ? size
+                               : last.is_id() ? state_.position(path.require(state_))
+                                              : last.index().value_or(size + 1);
+  if (position > size) path.refuse(state_, {list, path.tokens.size() - 1});
+  add_element(reach(list), place_before(list, position), value);
+}
+
+void document_change::erase(const route& path) {
+  const auto [x, steps] = path.follow(state_);
+  if (x == no_slot) return;
+  if (steps != path.tokens.size()) {
+    const json_item* const whole = state_.kind_of(x) == json_kind::scalar ? state_.scalar(x) : nullptr;
+    if (whole == nullptr || whole->what() != json_item::atom) return;
+    throw std::invalid_argument(
+        fmt::format("document: cannot erase {}, since {} is an atom; replace that as a whole", path.quoted(),
+                    path.quoted(steps)));
+  }
+  if (x != 0) keep(state_[x].parent);
+  state_.describe_removal(x, state_[x].is_element, seen_, delta_);
+}
+
+void document_change::move(const route& element, std::size_t to) {
+  const slot_number x = element.require(state_);
+  if (x == no_slot || !state_[x].is_element)
+    throw std::invalid_argument(
+        fmt::format("document: cannot move {}, which is no element of a list", element.quoted()));
+  const slot_number list = state_[x].parent;
+  if (to >= state_[list].elements) {
+    throw std::out_of_range(fmt::format("document: cannot move {} to index {} of {} elements",
+                                        element.quoted(), to, state_[list].elements));
+  }
+  const std::size_t from = state_.position(x);
+  if (from == to) return;
+  // The birth stays as it is, so an erase of the element wins against this.
+  state_[x].items.for_each([&](dot which, const json_item& each) {
+    if (each.what() == json_item::move) seen_.insert(which);
+  });
+  const json_item* const last = state_.last_move(x);
+  const json_item moved(json_item::move, last != nullptr ? last->number() + 1 : 1,
+                        place_before(list, from < to ? to + 1 : to));
+  add(reach(x), &moved);
+}
+
+void document_change::increment(const route& path, std::int64_t amount) {
+  if (path.follow(state_).steps != path.tokens.size()) return set(path, as_counter(amount));
+  const slot_number x = path.require(state_, json_kind::counter);
+  if (amount != 0) count(reach(x), state_[x].more ? state_[x].more->sums : dot_sums(), amount);
+}
+
+}  // namespace hearsay::detail

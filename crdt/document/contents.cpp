@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
+#include <stdexcept>
+
+#include <hearsay/document/document.hpp>
+
+#include "route.hpp"
+#include "values.hpp"
+
+namespace hearsay {
+namespace {
+
+using json = nlohmann::json;
+
+// The rest of a route that has ended at an atom.
+std::optional<json> within_atom(const detail::path_store& store, const detail::route& wanted,
+                                detail::route::spot reached) {
+  if (detail::shown_kind(store, reached.at) != json_kind::scalar) return std::nullopt;
+  json atom = detail::json_of(store, reached.at);
+  json* at = &atom;
+  for (std::size_t i = reached.steps; i < wanted.tokens.size(); ++i) {
+    const detail::route::token& step = wanted.tokens[i];
+    const std::string_view key = detail::view_of(step.text);
+    if (at->is_object() && !step.is_id() && at->contains(key)) {
+      at = &at->at(key);
+    } else if (const auto index = step.index(); at->is_array() && index && *index < at->size()) {
+      at = &at->at(*index);
+    } else {
+      return std::nullopt;
+    }
+  }
+  return std::optional<json>(std::in_place, std::move(*at));
+}
+
+json read_value(const detail::path_store& store, const json_path& path, bool typed) {
+  const detail::route wanted(path);
+  const auto reached = wanted.follow(store);
+  if (reached.steps == wanted.tokens.size()) return detail::json_of(store, reached.at, typed);
+  auto found = within_atom(store, wanted, reached);
+  if (!found) wanted.refuse(store, reached);
+  return std::move(*found);
+}
+
+}  // namespace
+
+json document_contents::get(const json_path& path) const { return read_value(store_, path, false); }
+json document_contents::copy(const json_path& path) const { return read_value(store_, path, true); }
+
+std::optional<json> document_contents::find(const json_path& path) const {
+  return contains(path) ? std::optional<json>(std::in_place, get(path)) : std::nullopt;
+}
+
+json_kind document_contents::kind(const json_path& path) const {
+  const detail::route wanted(path);
+  const auto reached = wanted.follow(store_);
+  if (reached.steps == wanted.tokens.size()) return detail::shown_kind(store_, reached.at);
+  return within_atom(store_, wanted, reached) ? json_kind::scalar : json_kind::absent;
+}
+
+std::size_t document_contents::size(const json_path& path) const {
+  const detail::route wanted(path);
+  const detail::slot_number x = wanted.require(store_);
+  if (x == detail::no_slot) return 0;
+  const json_kind found = detail::shown_kind(store_, x);
+  if (found == json_kind::map) return store_[x].keys;
+  if (found == json_kind::list) return store_[x].elements;
+  if (found == json_kind::text) return store_[x].more ? store_[x].more->text.size() : 0;
+  throw std::invalid_argument(
+      fmt::format("document: {} is a {}, which has no size", wanted.quoted(), to_string(found)));
+}
+
+std::vector<std::string> document_contents::keys(const json_path& path) const {
+  const detail::slot_number x = detail::route(path).require(store_, json_kind::map);
+  std::vector<std::string> all;
+  for (auto each = x == detail::no_slot ? x : store_[x].first; each != detail::no_slot;
+       each = store_[each].next) {
+    if (store_[each].shown && !store_[each].is_element) all.emplace_back(detail::view_of(store_[each].name));
+  }
+  std::ranges::sort(all);
+  return all;
+}
+
+std::vector<json> document_contents::conflicts(const json_path& path) const {
+  const detail::slot_number x = detail::route(path).require(store_);
+  std::vector<json> lost;
+  if (x == detail::no_slot) return lost;
+  const auto& here = store_[x];
+  const json_kind shown = store_.kind_of(x);
+  const auto add = [&](json_kind which, bool has_content) {
+    if (which < shown && (has_content || store_.is_marked(x, which)))
+      lost.push_back(detail::json_of(store_, x, which, false));
+  };
+  add(json_kind::list, here.elements != 0);
+  add(json_kind::text, here.more && here.more->text.size() != 0);
+  add(json_kind::counter, here.more && here.more->sums.live());
+  const detail::json_item* const winner = shown == json_kind::scalar ? store_.scalar(x) : nullptr;
+  here.items.for_each([&](dot, const detail::json_item& each) {
+    if (each.is_scalar() && (winner == nullptr || each.bytes() != winner->bytes()))
+      lost.push_back(detail::json_of(each, false));
+  });
+  return lost;
+}
+
+json_path document_contents::stable(const json_path& path) const {
+  detail::route wanted(path);
+  wanted.pin(store_, {wanted.require(store_), wanted.tokens.size()});
+  return wanted.path();
+}
+
+fmt::appender document_contents::print(fmt::appender out) const {
+  return fmt::format_to(out, "{}", get().dump());
+}
+
+}  // namespace hearsay

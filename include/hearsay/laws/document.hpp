@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// Random mutations of a `document`, for the laws of types that contain one. This header needs the target
+/// hearsay::document, so hearsay/laws.hpp does not include it.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+#include <hearsay/document.hpp>
+#include <hearsay/laws/mutate.hpp>
+
+namespace hearsay::laws {
+
+/// @cond
+
+/// Each mutation is also made to a copy in plain JSON. If the two differ afterwards, it throws, which breaks
+/// the law `total`.
+template <>
+struct mutate<document> {
+  using json = nlohmann::json;
+
+  static document apply(document& x, replica& me, source& c) {
+    json plain = x.get();
+    json_path path;
+    for (int depth = 0; depth < 3 && x.kind(path) >= json_kind::list && x.size(path) != 0 && c.below(3) != 0;
+         ++depth) {
+      const auto at = static_cast<std::size_t>(c.below(2 * c.elements()) % x.size(path));
+      path = x.kind(path) == json_kind::list ? path / at : path / x.keys(path)[at];
+    }
+    document delta = change(x, me, c, path, plain);
+    if (x.get().dump() != plain.dump())
+      throw std::logic_error("the document is " + x.get().dump() + ", but plain JSON is " + plain.dump());
+    return delta;
+  }
+
+ private:
+  // A value for the document, and the same as plain JSON.
+  static std::pair<json, json> value(source& c) {
+    const auto number = static_cast<std::int64_t>(c.below(c.elements()));
+    const auto both = [](const json& one) { return std::pair(one, one); };
+    switch (c.below(c.elements() == 1 ? 4 : 9)) {
+      case 0:
+        return both(number);
+      case 1:
+        return both(json::array({number, json::object()}));
+      case 2:
+        return {as_text("x\u00e9"), "x\u00e9"};
+      case 3:
+        return {as_counter(number + 1), number + 1};
+      case 4:
+        return both(json::object());
+      case 5:
+        return both({{"a", {{"b", nullptr}}}, {"c/~", -0.5 * static_cast<double>(number)}});
+      case 6:
+        return {as_atom({number, true}), {number, true}};
+      case 7:
+        return {json::array({{{"n", as_counter(2)}}, as_text()}), json::array({{{"n", 2}}, ""})};
+      default:
+        return both(std::string(static_cast<std::size_t>(number % 30), 's'));
+    }
+  }
+
+  static document change(document& x, replica& me, source& c, const json_path& path, json& plain) {
+    const json::json_pointer pointer(path.str());
+    json& at = plain.at(pointer);
+    const json_kind kind = x.kind(path);
+    const auto what = c.weighted(std::array<std::uint64_t, 3>{6, path.str().empty() ? 0u : 2u, 2});
+    if (what == 2) {
+      c.note("erase({})", path.str());
+      pointer.empty() ? void(plain = json::object())
+                      : plain.patch_inplace({{{"op", "remove"}, {"path", path.str()}}});
+      return x.erase(me, path);
+    }
+    if (what == 0 && kind == json_kind::counter) {
+      c.note("increment({})", path.str());
+      at = at.get<std::int64_t>() - 1;
+      return x.increment(me, path, -1);
+    }
+    if (what == 0 && kind == json_kind::text) {
+      const std::size_t count = c.flip() ? x.size(path) : 0;
+      const std::string typed = count == 0 || c.flip() ? "y" : "";
+      c.note("splice({}, 0, {}, {})", path.str(), count, typed);
+      at = typed + (count == 0 ? at.get<std::string>() : "");
+      return x.splice(me, path, 0, count, typed);
+    }
+    const auto position = [&](std::size_t bound) {
+      return static_cast<std::size_t>(c.below(2 * c.elements()) % bound);
+    };
+    if (what == 0 && kind == json_kind::list && at.size() > 1 && c.flip()) {
+      const std::size_t from = position(at.size()), to = position(at.size());
+      c.note("move({}/{}, {})", path.str(), from, to);
+      plain.patch_inplace({{{"op", "move"}, {"from", (path / from).str()}, {"path", (path / to).str()}}});
+      return x.move(me, path / from, to);
+    }
+    const auto [typed, untyped] = value(c);
+    if (what == 0 && kind == json_kind::list) {
+      const std::size_t index = position(at.size() + 1);
+      c.note("insert({}/{}, {})", path.str(), index, untyped.dump());
+      at.insert(at.begin() + static_cast<std::ptrdiff_t>(index), untyped);
+      return x.insert(me, path / index, typed);
+    }
+    const bool adds_key = what == 0 && kind == json_kind::map;
+    const json_path where =
+        adds_key ? path / std::string(1, static_cast<char>('a' + c.below(c.elements()) % 26)) : path;
+    c.note("set({}, {})", where.str(), untyped.dump());
+    plain[json::json_pointer(where.str())] = untyped;
+    return x.set(me, where, typed);
+  }
+};
+
+/// @endcond
+}  // namespace hearsay::laws
