@@ -96,7 +96,7 @@ if(HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
 endif()
 
 # Each label is a stage of scripts/test.
-hearsay_add_tests(quick types golden unit/crdt unit/wire unit/gossip unit/membership unit/node unit/dynamic programs/agent
+hearsay_add_tests(quick types golden unit/crdt unit/document unit/wire unit/gossip unit/membership unit/node unit/dynamic programs/agent
                   project/layers project/readme)
 hearsay_add_tests(library laws broken traces sim fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web programs/kinds

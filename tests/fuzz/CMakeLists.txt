@@ -26,7 +26,7 @@ endfunction()
 
 add_custom_target(fuzzers)
 hearsay_add_fuzz_target(wire LIBS hearsay::gossip)
-hearsay_add_fuzz_target(types LIBS hearsay::gossip Catch2::Catch2)
+hearsay_add_fuzz_target(types LIBS hearsay::gossip hearsay::document Catch2::Catch2)
 hearsay_add_fuzz_target(session LIBS hearsay::sim MUTATIONS 20)
 if(HEARSAY_WITH_NODE)
   hearsay_add_fuzz_target(keys LIBS hearsay::node PkgConfig::libsodium cppzmq MUTATIONS 100)

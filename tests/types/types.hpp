@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include <hearsay/crdt.hpp>
+#include <hearsay/document.hpp>
 
 #include "tests/unit/crdt/crdt_test.hpp"
 
@@ -126,6 +127,16 @@ inline constexpr std::tuple all{
       x.update(b, field<or_set<std::string>>("tags"), [&](auto& tags) { tags.add(b, "fig"); });
       x.update(a, field<or_counter>("votes"), [&](auto& votes) { votes.increment(a); });
       x.update(a, field<text>("notes"), [&](auto& notes) { notes.insert(a, 0, "soon"); });
+    }),
+    type<document>([](auto& x, auto& a, auto& b) {
+      x.set(a, "/a", {{"n", -3}, {"r", 0.5}, {"s", "fig"}, {"p", as_atom({1, 2})}, {"u", ~std::uint64_t{0}}});
+      x.set(b, "/l", {true, as_text("pear"), nullptr}), x.move(a, "/l/2", 0), x.splice(a, "/l/2", 0, 1, "b");
+      x.increment(b, "/a/c", 300);
+    }),
+    type<tree<ew_flag>>([](auto& x, auto& a, auto& b) {
+      for (replica* by : {&a, &b, &a}) x.push_back(*by, tree_root, [&](auto& flag) { flag.enable(*by); });
+      const auto top = x.children();
+      x.move(b, top[0], top[1]), x.erase(a, top[2]);
     }),
 };
 

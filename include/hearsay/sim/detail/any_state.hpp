@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/detail/restamping.hpp>
 
@@ -36,6 +37,8 @@ class any_state {
   virtual state_ptr expire(std::uint64_t wall) = 0;
   /// The lww_map entries that `rule` asks for, or null if there are none.
   virtual state_ptr select(hearsay::detail::restamp_rule rule) const = 0;
+  /// The delta that removes all sums that are erased.
+  virtual state_ptr removal_of_sums() const = 0;
   virtual hearsay::metrics size() const = 0;
   /// What a reader sees. Empty if the type cannot be printed.
   virtual std::string print() const = 0;
@@ -62,6 +65,11 @@ class state_of final : public any_state {
   state_ptr select(hearsay::detail::restamp_rule rule) const override {
     T found = hearsay::detail::restamped(value, value, rule);
     return hearsay::is_bottom(found) ? nullptr : make(std::move(found));
+  }
+  state_ptr removal_of_sums() const override {
+    T rest = value;
+    hearsay::detail::collection all{.by_age = false, .finished = [](replica_id) { return true; }};
+    return make(hearsay::detail::collect(rest, all));
   }
   hearsay::metrics size() const override { return hearsay::metrics_of(value); }
   std::string print() const override {

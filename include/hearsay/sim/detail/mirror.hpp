@@ -126,4 +126,36 @@ class watchers<T> {
   std::size_t reads_ = 0;
 };
 
+/// The same for a `document`: two copies in plain JSON that follow its patches.
+template <class T>
+requires requires(const T& state) { state.whole_patch(); }
+class watchers<T> {
+ public:
+  explicit watchers(gossip::replicated<T, mutex>& of) : of_(of) {
+    of.subscribe(quick_.inbox, [this] { return of_.deliver(*quick_.inbox, quick_), true; });
+    of.subscribe(slow_.inbox, [this] { return woken_ = true; });
+  }
+  const char* difference(const T& state) {
+    const bool both = ++reads_ % 3 == 0;
+    if (both && std::exchange(woken_, false)) of_.deliver(*slow_.inbox, slow_);
+    const auto right = state.get().dump();
+    const bool equal = quick_.plain.dump() == right && (!both || slow_.plain.dump() == right);
+    return equal ? nullptr : "a copy that follows the patches has another value";
+  }
+
+ private:
+  struct follower {
+    void operator()(typename gossip::copy_inbox<T>::news& news) { plain.patch_inplace(news.patch(copy)); }
+
+    std::shared_ptr<gossip::copy_inbox<T>> inbox = std::make_shared<gossip::copy_inbox<T>>();
+    T copy;
+    typename T::json plain;
+  };
+
+  gossip::replicated<T, mutex>& of_;
+  follower quick_, slow_;
+  bool woken_ = false;
+  std::size_t reads_ = 0;
+};
+
 }  // namespace hearsay::sim::detail
