@@ -50,7 +50,7 @@ typedef struct hearsay_watch hearsay_watch;   /**< a stream of changes, events o
 typedef int32_t hearsay_status;
 enum {
   HEARSAY_OK = 0,
-  HEARSAY_NOT_FOUND = 1,   /**< the key or element is not there */
+  HEARSAY_NOT_FOUND = 1,   /**< the key, element, path or item is not there */
   HEARSAY_TIMEOUT = 2,     /**< a wait has ended without its result */
   HEARSAY_INVALID = 3,     /**< an argument or option is wrong */
   HEARSAY_WRONG_KIND = 4,  /**< the function is not for this kind of object */
@@ -68,12 +68,14 @@ enum {
 /** The kind of an object; see docs/guide/kinds.md. */
 typedef int32_t hearsay_kind;
 enum {
-  HEARSAY_COUNTER = 1,     /**< a number that goes up and down */
-  HEARSAY_COUNTERS = 2,    /**< counters by key, each with an optional TTL */
-  HEARSAY_SET = 3,         /**< a set of strings */
-  HEARSAY_MAP = 4,         /**< strings by key; the last write wins */
-  HEARSAY_TEXT = 5,        /**< a text that several people edit */
-  HEARSAY_EXPIRING_MAP = 6 /**< strings by key, each with an optional TTL */
+  HEARSAY_COUNTER = 1,      /**< a number that goes up and down */
+  HEARSAY_COUNTERS = 2,     /**< counters by key, each with an optional TTL */
+  HEARSAY_SET = 3,          /**< a set of strings */
+  HEARSAY_MAP = 4,          /**< strings by key; the last write wins */
+  HEARSAY_TEXT = 5,         /**< a text that several people edit */
+  HEARSAY_EXPIRING_MAP = 6, /**< strings by key, each with an optional TTL */
+  HEARSAY_DOCUMENT = 7,     /**< any JSON value */
+  HEARSAY_TREE = 8          /**< JSON values with ordered children */
 };
 
 /** An entry of a set, of counters or of a map. */
@@ -137,7 +139,8 @@ hearsay_status hearsay_node_import(hearsay_node* node, const char* file);
 hearsay_status hearsay_open(hearsay_node* node, hearsay_kind kind, const char* name, hearsay_object** object);
 /** Frees the handle. The object stays. Does nothing for null. */
 void hearsay_close(hearsay_object* object);
-/** The content: a number for a counter, a string for a text, an array for a set, and otherwise an object. */
+/** The content: a number for a counter, a string for a text, an array for a set or a tree, any value for a
+ *  document, and otherwise an object. */
 hearsay_status hearsay_to_json(hearsay_object* object, char** json);
 
 /* Counters */
@@ -195,11 +198,20 @@ hearsay_status hearsay_text_get(hearsay_object* text, int64_t begin, int64_t end
 hearsay_status hearsay_text_splice(hearsay_object* text, int64_t begin, int64_t end, const char* characters,
                                    size_t size);
 
+/* Documents and trees. docs/guide/kinds.md lists the operations and the questions. */
+
+/** Carries out an operation such as {"do": "set", "path": "/shop/price", "value": 1.5}. `outcome` gets
+ *  {"existed": ..., "value": ...}, unless it is null. */
+hearsay_status hearsay_apply(hearsay_object* object, const char* operation, char** outcome);
+/** Answers a question such as {"ask": "value", "path": "/shop"} with JSON. */
+hearsay_status hearsay_query(hearsay_object* object, const char* question, char** answer);
+
 /* Watches */
 
 /** Watches an object. Each item is like {"all": false, "values": {"ann": 2, "bob": null}}, where null means
  *  that the key is gone. If "all" is true, as in the first item, the keys that are not listed are gone, too.
- *  A counter and a text have the one key "value". Changes merge while they wait. */
+ *  A counter, a text and a tree have the one key "value". A document has a JSON Patch as "patch" in the place
+ * of "values". Changes merge while they wait. */
 hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch);
 /** Watches the events of a node from now on. Each item has "kind", "peer", "name" and "text". */
 hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch);

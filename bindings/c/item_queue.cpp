@@ -25,6 +25,12 @@ void item_queue::merge(const json& news) {
   const std::lock_guard lock(mutex_);
   if (ended_ || needs_all_) return;
   if (news["all"].get<bool>()) items_.clear();
+  needs_all_ = news.contains("patch") ? !merge_patch(news) : !merge_values(news);
+  if (needs_all_) items_.clear();
+  show();
+}
+
+bool item_queue::merge_values(const json& news) {
   if (items_.empty()) items_.push_back({{"all", news["all"]}, {"values", json::object()}});
   const bool all = items_[0]["all"].get<bool>();
   json& values = items_[0]["values"];
@@ -35,9 +41,14 @@ void item_queue::merge(const json& news) {
       values[each.key()] = *each;
     }
   }
-  needs_all_ = !all && values.size() > max_keys;
-  if (needs_all_) items_.clear();
-  show();
+  return all || values.size() <= max_keys;
+}
+
+bool item_queue::merge_patch(const json& news) {
+  if (items_.empty()) return items_.push_back(news), true;
+  json& operations = items_[0]["patch"];
+  operations.insert(operations.end(), news["patch"].begin(), news["patch"].end());
+  return operations.size() <= max_operations;
 }
 
 void item_queue::restart() {

@@ -41,6 +41,12 @@ class item_queue {
   void abandon() noexcept;
 
  private:
+  /// Patches do not replace each other as values do, and each can hold a whole text.
+  static constexpr std::size_t max_operations = 1024;
+
+  // These return false if too much waits.
+  bool merge_values(const json& news);
+  bool merge_patch(const json& news);
   void show() noexcept;
 
   std::mutex mutex_;

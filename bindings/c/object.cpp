@@ -15,6 +15,7 @@
 #include "border.hpp"
 #include "handles.hpp"
 #include "transport/dynamic/carry_out.hpp"
+#include "transport/dynamic/structured.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -30,6 +31,7 @@ struct one_of {
 using maps = one_of<common::map, common::expiring_map>;
 using sets_and_maps = one_of<common::set, common::map, common::expiring_map>;
 using keyed = one_of<common::counters, common::set, common::map, common::expiring_map>;
+using structured = one_of<document, tree<document>>;
 using sized = one_of<common::counters, common::set, common::map, common::expiring_map, common::text>;
 
 [[noreturn]] void refuse_kind(const any_object& object, std::string_view what) {
@@ -72,6 +74,16 @@ void update(hearsay_object* handle, const Change& change) {
 
 hearsay_status found_if(bool found) {
   return found ? hearsay_status{HEARSAY_OK} : failed(HEARSAY_NOT_FOUND, "the key or element is not there");
+}
+
+/// Calls `work`, for which a path or an item that is not there is no fault of the caller.
+template <class Work>
+void with_paths(const Work& work) {
+  try {
+    work();
+  } catch (const std::out_of_range& error) {
+    throw failure(HEARSAY_NOT_FOUND, error.what());
+  }
 }
 
 std::optional<std::chrono::milliseconds> lifetime_of(hearsay_object* handle, std::int64_t ttl_ms) {
@@ -375,5 +387,30 @@ hearsay_status hearsay_text_splice(hearsay_object* text, int64_t begin, int64_t 
       const auto [at, count] = slice_of(state->text.size(), begin, end);
       carry_out(state, me, operation{.value = inserted, .at = at, .count = count});
     });
+  });
+}
+
+hearsay_status hearsay_apply(hearsay_object* object, const char* operation, char** outcome) {
+  reset(outcome);
+  return guarded([&] {
+    const json wanted = parse_object(operation, "members of the operation");
+    hearsay::any_object::outcome result;
+    update<structured>(object, [&](auto& state, hearsay::replica& me) {
+      with_paths([&] { result = hearsay::dynamic::carry_out(state, me, wanted); });
+    });
+    if (outcome != nullptr) *outcome = text_of({{"existed", result.existed}, {"value", result.value}});
+  });
+}
+
+hearsay_status hearsay_query(hearsay_object* object, const char* question, char** answer) {
+  reset(answer);
+  return guarded([&] {
+    required(answer, "answer");
+    const json wanted = parse_object(question, "members of the question");
+    json found;
+    read<structured>(object, [&](const auto& state) {
+      with_paths([&] { found = hearsay::dynamic::answer(state, wanted); });
+    });
+    *answer = text_of(found);
   });
 }

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <initializer_list>
 #include <limits>
 #include <map>
 #include <string>
@@ -136,12 +137,42 @@ class caller {
         hearsay_watch_stop(watch_);
         return hearsay_new_secret(maybe(&text_));
       case 14:
-        return hearsay_node_set_online(node, 1);
+        return text.empty() ? hearsay_node_set_online(node, 1) : call_structured(text);
       default:
         if (below(4) != 0) return hearsay_node_leave(nullptr);
         hearsay_node_stop(node);
         return HEARSAY_OK;
     }
+  }
+
+  /// Puts together operations and questions of which most are nearly right.
+  hearsay_status call_structured(const std::string& text) {
+    const auto any = [&](std::initializer_list<const char*> all) {
+      return std::string(all.begin()[below(all.size())]);
+    };
+    hearsay_object* object = nullptr;
+    const bool is_tree = below(2) == 0, asks = below(4) == 0;
+    if (const auto status = hearsay_open(node_, is_tree ? HEARSAY_TREE : HEARSAY_DOCUMENT, "x", &object))
+      return status;
+    const std::string path =
+        R"(,"path":")" + any({"", "/a", "/a/0", "/a/-", "/a/b/c", "/~@1", text.c_str()}) + '"';
+    const std::string value = R"(,"value":)" + any({"[1,{}]", R"("a","as":{"":"text"})",
+                                                    R"([2],"as":{"/0":"counter"})", text.c_str()});
+    const std::string parent = R"(,"parent":")" + any({"root", "trash", "0000000000000001:1"}) + '"';
+    const std::string members =
+        asks ? R"("ask":")" + any({"value", "kind", "keys", "size", "conflicts", "children"}) + '"' +
+                   (is_tree ? R"(,"item":"root")" : path)
+        : is_tree
+            ? any({(R"("do":"insert")" + parent + value).c_str(), R"("do":"empty_trash")",
+                   R"("do":"erase","item":"root")"})
+            : any({(R"("do":"set")" + path + value).c_str(), (R"("do":"insert")" + path + value).c_str(),
+                   (R"("do":"erase")" + path).c_str(), (R"("do":"add","by":-1)" + path).c_str(),
+                   (R"("do":"splice","count":0,"text":"x")" + path).c_str(),
+                   (R"("do":"patch","patch":[{"op":"move","from":"/a/0")" + path + "}]").c_str()});
+    const auto status =
+        (asks ? hearsay_query : hearsay_apply)(object, maybe(('{' + members + '}').c_str()), maybe(&text_));
+    hearsay_close(object);
+    return status;
   }
 
   hearsay_status call_object() {

@@ -13,6 +13,7 @@
 
 #include "carry_out.hpp"
 #include "operation.hpp"
+#include "structured.hpp"
 
 namespace hearsay {
 namespace dynamic {
@@ -21,11 +22,14 @@ namespace {
 using json = any_object::json;
 using news_listener = std::function<void(const json&)>;
 
-/// The one key of a counter and of a text.
+/// The one key of a counter, a text and a tree.
 constexpr std::string_view only_key = "value";
 
 template <class T>
-concept single_value = std::same_as<T, common::counter> || std::same_as<T, common::text>;
+concept single_value =
+    std::same_as<T, common::counter> || std::same_as<T, common::text> || std::same_as<T, tree<document>>;
+template <class T>
+concept structured = std::same_as<T, document> || std::same_as<T, tree<document>>;
 
 /// Returns `use(std::type_identity<T>())` for the type of a kind.
 template <class Use>
@@ -43,6 +47,10 @@ auto with_type(kind of, const Use& use) {
       return use(std::type_identity<common::text>());
     case kind::expiring_map:
       return use(std::type_identity<common::expiring_map>());
+    case kind::document:
+      return use(std::type_identity<document>());
+    case kind::tree:
+      return use(std::type_identity<tree<document>>());
   }
   throw std::invalid_argument(fmt::format("there is no kind with the number {}", static_cast<int>(of)));
 }
@@ -60,6 +68,8 @@ json entry_json(const Value& value) {
 
 json whole_json(const common::counter& state) { return state.value(); }
 json whole_json(const common::text& state) { return state->text.str(); }
+json whole_json(const document& state) { return state.get(); }
+json whole_json(const tree<document>& state) { return items_below(state, tree_root); }
 json whole_json(const common::set& state) {
   std::vector<std::string_view> elements(state.begin(), state.end());
   std::ranges::sort(elements);
@@ -76,6 +86,8 @@ template <class T>
 json json_at(const T& state, std::string_view key) {
   if constexpr (single_value<T>) {
     return key == only_key ? whole_json(state) : json();
+  } else if constexpr (std::same_as<T, document>) {
+    return state.contains(key) ? state.get(key) : json();
   } else if constexpr (std::same_as<T, common::set>) {
     return state.contains(key) ? json(true) : json();
   } else {
@@ -86,8 +98,15 @@ json json_at(const T& state, std::string_view key) {
 
 // Writing.
 
+template <structured T>
+any_object::outcome apply_to(shared<T>& object, kind, const json& given) {
+  any_object::outcome result;
+  object.update([&](T& state, replica& me) { result = carry_out(state, me, given); });
+  return result;
+}
 template <class T>
-any_object::outcome apply_to(shared<T>& object, const operation& wanted) {
+any_object::outcome apply_to(shared<T>& object, kind type, const json& given) {
+  const operation wanted = parse_operation(type, given);
   any_object::outcome result{.existed = true};
   object.update([&](T& state, replica& me) {
     if constexpr (!single_value<T>) result.existed = state.contains(wanted.key);
@@ -106,7 +125,7 @@ json news_json(bool all, json values) {
   return made;
 }
 
-/// Notes that a counter or a text has changed. The value is read when the listener is called.
+/// Notes that a counter, a text or a tree has changed. The value is read when the listener is called.
 template <single_value T>
 class value_inbox final : public gossip::inbox_of<T> {
  public:
@@ -123,7 +142,7 @@ class value_inbox final : public gossip::inbox_of<T> {
     try {
       values[only_key] = whole_json(state);
     } catch (const std::overflow_error&) {
-      values[only_key] = fmt::format("{}", state);
+      if constexpr (!structured<T>) values[only_key] = fmt::format("{}", state);
     }
     changed_ = false;
     return std::optional<json>(std::in_place, news_json(true, std::move(values)));
@@ -133,7 +152,7 @@ class value_inbox final : public gossip::inbox_of<T> {
   bool changed_ = true;
 };
 
-/// Selects the two specializations below.
+/// Selects the specializations below.
 struct value_listener {
   news_listener listen;
 };
@@ -152,9 +171,22 @@ template <>
 subscription shared<common::text>::watch(dynamic::value_listener listen, watch_options) {
   return subscribe(std::make_shared<dynamic::value_inbox<common::text>>(), std::move(listen.listen));
 }
+template <>
+template <>
+subscription shared<tree<document>>::watch(dynamic::value_listener listen, watch_options) {
+  return subscribe(std::make_shared<dynamic::value_inbox<tree<document>>>(), std::move(listen.listen));
+}
 
 namespace dynamic {
 namespace {
+
+subscription watch_as_json(shared<document>& object, news_listener listen) {
+  return object.on_patch([listen = std::move(listen)](const json& patch) {
+    json made{{"all", patch.front().at("path").get_ref<const std::string&>().empty()}};
+    made["patch"] = patch;
+    listen(made);
+  });
+}
 
 template <class T>
 subscription watch_as_json(shared<T>& object, news_listener listen) {
@@ -211,8 +243,12 @@ bool any_object::is_bottom() const {
 }
 
 any_object::outcome any_object::apply(const json& operation) {
-  const auto wanted = dynamic::parse_operation(type(), operation);
-  return std::visit([&](auto& object) { return dynamic::apply_to(object, wanted); }, handle_);
+  return std::visit([&](auto& object) { return dynamic::apply_to(object, type(), operation); }, handle_);
+}
+
+any_object::json any_object::query(const json& question) const {
+  const auto look = [&](const auto& state) { return dynamic::answer(state, question); };
+  return type() == kind::tree ? as<tree<document>>().read(look) : as<document>().read(look);
 }
 
 subscription any_object::watch(std::function<void(const json& news)> listen) {

@@ -8,7 +8,7 @@ namespace hearsay {
 
 std::string_view to_string(kind which) noexcept {
   static constexpr std::array<std::string_view, all_kinds.size()> names{
-      "counter", "counters", "set", "map", "text", "expiring_map"};
+      "counter", "counters", "set", "map", "text", "expiring_map", "document", "tree"};
   const auto index = static_cast<std::size_t>(which);
   return index < names.size() ? names[index] : "unknown";
 }

@@ -12,6 +12,8 @@
 #include <variant>
 
 #include <hearsay/common.hpp>
+#include <hearsay/crdt/tree.hpp>
+#include <hearsay/document.hpp>
 #include <hearsay/dynamic/kind.hpp>
 #include <hearsay/node/node.hpp>
 
@@ -21,7 +23,8 @@ namespace detail {
 
 /// The alternatives have the order of `kind`.
 using any_handle = std::variant<shared<common::counter>, shared<common::counters>, shared<common::set>,
-                                shared<common::map>, shared<common::text>, shared<common::expiring_map>>;
+                                shared<common::map>, shared<common::text>, shared<common::expiring_map>,
+                                shared<document>, shared<tree<document>>>;
 
 }  // namespace detail
 
@@ -47,7 +50,7 @@ class any_object {
 
   /// Opens the object with this kind and name, and creates it if there is none. Throws like `node::open`.
   any_object(node& of, kind type, const std::string& name);
-  /// Refers to an object that is open already. `T` is one of the types in hearsay/common.hpp.
+  /// Refers to an object that is open already. `T` is the type of a `kind`.
   template <class T>
   requires std::constructible_from<detail::any_handle, shared<T>>
   explicit any_object(shared<T> typed) : handle_(std::move(typed)) {}
@@ -74,10 +77,12 @@ class any_object {
   }
 
   /// A copy of the content: a number for a counter, a string for a text, an ascending array for a set, and
-  /// otherwise an object. Throws `std::overflow_error` if concurrent changes took a count out of 64 bits.
+  /// an object for the other kinds with keys. A tree is an array of `{"id", "parent", "value"}`, with each
+  /// item before its children. Throws `std::overflow_error` if concurrent changes took a count out of 64
+  /// bits.
   json value() const;
-  /// The value under a key, or null if there is none. It is true for an element of a set. A counter and a
-  /// text have the one key "value". Throws like `value`.
+  /// The value under a key, or null if there is none. It is true for an element of a set. A counter, a
+  /// text and a tree have the one key "value". The keys of a document are JSON Pointers. Throws like `value`.
   json at(std::string_view key) const;
   /// Whether the object holds no trace of any write. One whose keys were all removed still does.
   bool is_bottom() const;
@@ -100,14 +105,21 @@ class any_object {
   /// Throws `std::invalid_argument` for any other operation, also for one with further members. Throws
   /// `std::length_error` for a key or value that is too long, `std::overflow_error` if a count would not fit
   /// into 64 bits, and what `shared::update` throws. Nothing has changed after an exception.
+  ///
+  /// docs/guide/kinds.md lists the operations of a document and of a tree. They throw `std::out_of_range` for
+  /// a path, an item or a position that is not there.
   outcome apply(const json& operation);
+  /// Reads a part of a document or a tree: `plan.query({{"ask", "keys"}, {"path", "/shop"}})`. The same page
+  /// lists the questions. Throws like `apply`.
+  json query(const json& question) const;
 
   /// Keeps a listener informed: calls `listen({"all": false, "values": {"ann": 2, "bob": null}})`.
   ///
   /// `values` has what `at` returns for the keys that have changed for any reason, updates on this node and
   /// lifetimes included. If `all` is true, it has all keys, and the listener has to drop the others. That is
-  /// so in the first call, and in each call for a counter or a text. A counter beyond 64 bits has a string
-  /// such as "over 9223372036854775807"; such a key of counters is left out. The listener runs like one of
+  /// so in the first call, and in each call for a counter, a text or a tree. A counter beyond 64 bits has a
+  /// string such as "over 9223372036854775807"; such a key of counters is left out. For a document, `patch`
+  /// has a JSON Patch in the place of `values`; see `shared::on_patch`. The listener runs like one of
   /// `shared::watch`.
   [[nodiscard]] subscription watch(std::function<void(const json& news)> listen);
   /// Calls `listen()` after changes, those on this node included, and makes no JSON for that.

@@ -8,7 +8,7 @@
 
 namespace hearsay {
 
-/// The kinds of an `any_object`. Each stands for the type of the same name in hearsay/common.hpp.
+/// The kinds of an `any_object`. The first six stand for the types of the same names in hearsay/common.hpp.
 enum class kind : std::uint8_t {
   counter,       ///< a number that goes up and down
   counters,      ///< counters by key
@@ -16,11 +16,13 @@ enum class kind : std::uint8_t {
   map,           ///< strings by key
   text,          ///< a text with marks
   expiring_map,  ///< strings by key, each with an optional lifetime
+  document,      ///< any JSON value: `hearsay::document`
+  tree,          ///< a tree of JSON values: `hearsay::tree<hearsay::document>`
 };
 
 /// All kinds, in the order above.
-inline constexpr std::array all_kinds{kind::counter, kind::counters, kind::set,
-                                      kind::map,     kind::text,     kind::expiring_map};
+inline constexpr std::array all_kinds{kind::counter, kind::counters,     kind::set,      kind::map,
+                                      kind::text,    kind::expiring_map, kind::document, kind::tree};
 
 /// The name of the enumerator.
 std::string_view to_string(kind which) noexcept;

@@ -8,7 +8,7 @@ add_dependencies(bindings_c chat)
 
 # In CI, only short tests run these libraries under AddressSanitizer. Optimizing them would take minutes.
 if(HEARSAY_TEST_CI AND HEARSAY_SANITIZE MATCHES address)
-  foreach(target IN ITEMS hearsay_gossip hearsay_node hearsay_dynamic hearsay_c_code)
+  foreach(target IN ITEMS hearsay_document hearsay_gossip hearsay_node hearsay_dynamic hearsay_c_code)
     target_compile_options(${target} PRIVATE -O0)
   endforeach()
 endif()

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <limits>
+#include <mutex>
 #include <stdexcept>
 #include <string>
 
@@ -34,7 +35,8 @@ TEST_CASE("kinds keep their names and their types") {
   const std::vector<std::pair<std::string, std::string>> table{
       {"counter", "pn_counter"},       {"counters", "counter_map<string>"},
       {"set", "or_set<string>"},       {"map", "lww_map<string,string>"},
-      {"text", "product<text,marks>"}, {"expiring_map", "or_map<string,lww_field<string>>"}};
+      {"text", "product<text,marks>"}, {"expiring_map", "or_map<string,lww_field<string>>"},
+      {"document", "document"},        {"tree", "tree<document>"}};
   REQUIRE(table.size() == hearsay::all_kinds.size());
   hearsay::node node(testing::quick_options());
   for (std::size_t at = 0; at < table.size(); ++at) {
@@ -50,8 +52,33 @@ TEST_CASE("kinds keep their names and their types") {
   }
   CHECK_FALSE(hearsay::kind_named("Counter").has_value());
   CHECK_FALSE(hearsay::kind_of_type("text").has_value());
-  CHECK_THROWS_AS(any_object(node, static_cast<kind>(6), "x"), std::invalid_argument);
+  CHECK_THROWS_AS(any_object(node, static_cast<kind>(8), "x"), std::invalid_argument);
   CHECK_THROWS_AS(any_object(node, kind::map, ""), std::invalid_argument);
+}
+
+TEST_CASE("a listener follows a document by its patches, also when the object is erased") {
+  hearsay::node node(testing::quick_options()), peer(testing::quick_options({node.endpoint()}));
+  any_object plan(node, kind::document, "plan");
+  std::mutex mutex;
+  json copy;
+  const auto following = peer.open<hearsay::document>("plan").on_patch([&](const json& patch) {
+    const std::lock_guard lock(mutex);
+    copy.patch_inplace(patch);
+  });
+  const auto becomes = [&](const char* wanted) {
+    return testing::eventually([&] { return std::lock_guard(mutex), copy == json::parse(wanted); });
+  };
+  plan.apply(json::parse(
+      R"({"do": "set", "path": "/l", "value": ["a", 1], "as": {"/0": "text", "/1": "counter"}})"));
+  plan.apply({{"do", "splice"}, {"path", "/l/0"}, {"count", 0}, {"text", "b"}});
+  CHECK(plan.apply({{"do", "add"}, {"path", "/l/1"}, {"by", 2}}).value == 3);
+  CHECK(becomes(R"({"l": ["ab", 3]})"));
+  CHECK(plan.query({{"ask", "kind"}, {"path", "/l/0"}})["kind"] == "text");
+  CHECK_THROWS_AS(plan.apply({{"do", "erase"}, {"path", "/l"}, {"key", "x"}}), std::invalid_argument);
+  CHECK(plan.at("/l/1") == 3);
+  node.erase("plan");
+  plan.apply({{"do", "set"}, {"path", "/new"}, {"value", 1}});
+  CHECK(becomes(R"({"new": 1})"));
 }
 
 TEST_CASE("a typed handle and an any_object refer to the same object") {

@@ -32,10 +32,13 @@ std::string shown(const json& value) {
          std::to_string(std::hash<std::string>()({bytes.begin(), bytes.end()}));
 }
 
+constexpr std::array flat_kinds{kind::counter, kind::counters, kind::set,
+                                kind::map,     kind::text,     kind::expiring_map};
+
 class operations {
  public:
   json draw(kind type) {
-    json made = plausible(below(8) == 0 ? one_of(hearsay::all_kinds) : type);
+    json made = plausible(below(8) == 0 ? one_of(flat_kinds) : type);
     if (below(3) != 0) return made;
     const std::string member =
         one_of(std::array{"do", "key", "by", "value", "lifetime", "at", "count", "text", "ttl"});
@@ -151,7 +154,7 @@ class model {
 };
 
 TEST_CASE("random operations do what a plain model does, and wrong ones do nothing") {
-  const kind type = GENERATE(from_range(hearsay::all_kinds));
+  const kind type = GENERATE(from_range(flat_kinds));
   INFO(to_string(type));
   hearsay::node node(testing::quick_options()), peer(testing::quick_options({node.endpoint()}));
   hearsay::any_object object(node, type, "x");
