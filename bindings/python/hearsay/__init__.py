@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-"""Counters, sets, maps and texts that processes on several machines share without a server.
+"""Counters, sets, maps, texts, JSON documents and trees that processes on several machines share without a server.
 
     with hearsay.Node(seeds=["tcp://127.0.0.1:7400"]) as node:
         visits = node.counter("visits")
@@ -10,16 +10,21 @@ Each process reads and writes its own copy, and the copies become equal by gossi
 """
 from . import _native, laws
 from ._counters import Counter, Counters
+from ._document import Document, Tree, TreeItem
 from ._errors import ClosedError, Error, ForkError, StorageError
+from ._json_values import as_atom, as_counter, as_text
 from ._keyed import Change
 from ._maps import ExpiringMap, Map
 from ._merged import Merged
 from ._native import new_secret
 from ._node import Event, Member, Node, ObjectInfo, Problem
+from ._parts import DocumentList, DocumentMap
+from ._place import DocumentCounter, DocumentText
 from ._set import Set, SetChange
 from ._streams import Listener, Stream
 from ._text import Text
 
 __version__ = _native.version()
-__all__ = ["Change", "ClosedError", "Counter", "Counters", "Error", "Event", "ExpiringMap", "ForkError", "Listener", "Map", "Member",
-           "Merged", "Node", "ObjectInfo", "Problem", "Set", "SetChange", "StorageError", "Stream", "Text", "laws", "new_secret"]
+__all__ = ["Change", "ClosedError", "Counter", "Counters", "Document", "DocumentCounter", "DocumentList", "DocumentMap", "DocumentText",
+           "Error", "Event", "ExpiringMap", "ForkError", "Listener", "Map", "Member", "Merged", "Node", "ObjectInfo", "Problem", "Set",
+           "SetChange", "StorageError", "Stream", "Text", "Tree", "TreeItem", "as_atom", "as_counter", "as_text", "laws", "new_secret"]

@@ -11,6 +11,7 @@ from typing import Any, Literal, TypeVar, cast
 
 from . import _native, _processes
 from ._counters import Counter, Counters
+from ._document import Document, Tree
 from ._maps import ExpiringMap, Map
 from ._merged import Merged
 from ._running import Options
@@ -116,6 +117,14 @@ class Node:
     def text(self, name: str) -> Text:
         """A text that several people edit."""
         return self._object(Text, name)
+
+    def document(self, name: str) -> Document:
+        """Any JSON value, whose dicts and lists merge at every depth."""
+        return self._object(Document, name)
+
+    def tree(self, name: str) -> Tree:
+        """JSON values with ordered children, which several people move at once."""
+        return self._object(Tree, name)
 
     def merged(self, name: str, merge: Callable[[T, T], T], empty: Callable[[], Any]) -> Merged[T]:
         """A JSON value with a merge function of your own. It is the set of this name for other languages."""
@@ -281,5 +290,5 @@ def _in_child(token: str, options: Options, worker: Options | None) -> Any:
 
 
 ForkingPickler.register(Node, _for_child)
-for _kind in (Counter, Counters, Set, Map, ExpiringMap, Text, Merged):
+for _kind in (Counter, Counters, Set, Map, ExpiringMap, Text, Document, Tree, Merged):
     ForkingPickler.register(_kind, _object_for_child)

@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: BSL-1.0
+"""A JSON document, and a tree of them."""
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from ._json_values import members_for
+from ._parts import DocumentMap, Parent
+from ._place import Place
+from ._shared import Shared
+
+if TYPE_CHECKING:
+    from ._node import Node
+
+Objects = list[dict[str, Any]]
+
+
+class Document(Shared[Objects], DocumentMap):
+    """Any JSON value, used as a dict. Its dicts and lists are live, so `plan["shop"]["open"] = True` changes it.
+
+    `changes` reports JSON Patches (RFC 6902). The first one replaces the whole value.
+    """
+
+    _kind = 7
+
+    def __init__(self, node: Node, name: str) -> None:
+        Shared.__init__(self, node, name)
+        DocumentMap.__init__(self, Place(self), Parent())
+
+    @property
+    def root(self) -> Any:
+        """The whole value, also if it is no dict. It can be assigned."""
+        return self if self._holder.ask("kind")["kind"] == "map" else self._read(self._holder)
+
+    @root.setter
+    def root(self, value: object) -> None:
+        if value is not self:
+            self._replace(value) if self.root is self else self._write(self._holder, value)
+
+    def copy(self) -> Any:
+        return DocumentMap.copy(self)
+
+    def patch(self, operations: Objects) -> None:
+        """Applies a JSON Patch as one update: all of it, or nothing."""
+        members = members_for(operations)
+        if "as" in members:
+            raise TypeError("a patch holds plain JSON: assign texts, counters and atoms instead")
+        Place(self, path=None).do("patch", patch=members["value"])
+
+    def _item(self, news: dict[str, Any]) -> Objects:
+        return list(news["patch"])
+
+
+class TreeItem:
+    """An item of a tree, its root or its trash. The id is the same on every node. An item that is gone raises LookupError."""
+
+    def __init__(self, tree: Tree, id: str) -> None:
+        self.tree = tree
+        self.id = id
+
+    @property
+    def value(self) -> Any:
+        """Its document: a live dict or list, or any other JSON value. It can be changed in place, and assigned."""
+        return self.tree._read(Place(self.tree, self.id))
+
+    @value.setter
+    def value(self, value: object) -> None:
+        self.tree._write(Place(self.tree, self.id), value)
+
+    @property
+    def parent(self) -> TreeItem:
+        return TreeItem(self.tree, self._place.ask("parent"))
+
+    @property
+    def children(self) -> tuple[TreeItem, ...]:
+        return tuple(TreeItem(self.tree, each) for each in self._place.ask("children"))
+
+    def add(self, value: object, position: int | None = None) -> TreeItem:
+        """Inserts a child, by default as the last one."""
+        made = Place(self.tree, path=None).do("insert", parent=self.id, **_at(position), **members_for(value))
+        return TreeItem(self.tree, made["value"])
+
+    def move(self, parent: TreeItem, position: int | None = None) -> None:
+        """Moves it with all below it, also out of the trash. Raises ValueError if the parent is within it."""
+        self._place.do("move", parent=parent.id, **_at(position))
+
+    def erase(self) -> None:
+        """Moves it to the trash."""
+        self._place.do("erase")
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, TreeItem) and other.tree is self.tree and other.id == self.id
+
+    def __hash__(self) -> int:
+        return hash(self.id)
+
+    def __repr__(self) -> str:
+        return f"<hearsay.TreeItem {self.id} of {self.tree.name!r}>"
+
+    @property
+    def _place(self) -> Place:
+        return Place(self.tree, self.id, None)
+
+
+def _at(position: int | None) -> dict[str, int]:
+    return {} if position is None else {"at": position}
+
+
+class Tree(Shared[Objects], Parent):
+    """JSON values with ordered children. Concurrent moves never make a cycle, and never double or lose an item.
+
+    `changes` reports what `copy` returns.
+    """
+
+    _kind = 8
+
+    def __init__(self, node: Node, name: str) -> None:
+        Shared.__init__(self, node, name)
+        Parent.__init__(self)
+
+    @property
+    def root(self) -> TreeItem:
+        return self.item("root")
+
+    @property
+    def trash(self) -> TreeItem:
+        return self.item("trash")
+
+    def item(self, id: str) -> TreeItem:
+        return TreeItem(self, id)
+
+    def orphans(self) -> list[TreeItem]:
+        """The items whose parent has not arrived yet, or was destroyed while they were put into it."""
+        return [self.item(each) for each in Place(self, path=None).ask("orphans")]
+
+    def empty_trash(self) -> None:
+        """Destroys the items in the trash."""
+        Place(self, path=None).do("empty_trash")
+
+    def copy(self) -> Objects:
+        """The items below the root, each before its children, as dicts with "id", "parent" and "value"."""
+        return list(self.root._place.ask("items"))
+
+    def _item(self, news: dict[str, Any]) -> Objects:
+        return list(news["values"]["value"])

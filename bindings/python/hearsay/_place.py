@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: BSL-1.0
+"""A path in a document, and the texts and counters that are read there."""
+from __future__ import annotations
+
+import json
+import operator
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, SupportsIndex
+
+from . import _native
+from ._json_values import Typed, frozen, step
+
+if TYPE_CHECKING:
+    from ._shared import Shared
+
+
+@dataclass(frozen=True, eq=False)
+class Place:
+    """A path in a document, or in an item of a tree. It names elements by their ids."""
+
+    owner: Shared[Any]
+    item: str | None = None
+    path: str | None = ""
+
+    def below(self, steps: str) -> Place:
+        return replace(self, path=f"{self.path}{steps}")
+
+    def do(self, what: str, **members: object) -> Any:
+        return json.loads(_native.apply(self.owner._handle, self._text({"do": what, **members})))
+
+    def ask(self, what: str) -> Any:
+        return json.loads(_native.query(self.owner._handle, self._text({"ask": what})))
+
+    def kinded_copy(self) -> Any:
+        """Plain dicts and lists, whose texts, counters and atoms keep their kinds when they are written again."""
+        found = self.ask("copy")
+
+        def kinded(value: Any, path: str) -> Any:
+            kind = found["as"].get(path)
+            if kind is not None:
+                return DocumentText(value) if kind == "text" else DocumentCounter(value) if kind == "counter" else frozen(value)
+            if isinstance(value, dict):
+                return {key: kinded(each, path + step(key)) for key, each in value.items()}
+            return [kinded(each, f"{path}/{index}") for index, each in enumerate(value)] if isinstance(value, list) else value
+
+        return kinded(found["value"], "")
+
+    def is_same(self, other: Place | None) -> bool:
+        return other is not None and other.owner is self.owner and (other.item, other.path) == (self.item, self.path)
+
+    def _text(self, members: dict[str, object]) -> str:
+        where = {name: value for name, value in (("item", self.item), ("path", self.path)) if value is not None}
+        return json.dumps({**members, **where}, allow_nan=False, ensure_ascii=False)
+
+
+class _Read:
+    """A value as it was read. `+` returns another one that remembers what was added, so `parent[key] += more` can send only that."""
+
+    _origin: Place | None = None
+    _added: Any = None
+
+    def _place(self) -> Place:
+        if self._origin is None:
+            raise LookupError("this value is no longer in the document")
+        return self._origin
+
+
+class DocumentText(_Read, str):
+    """The characters that a text of a document had when it was read."""
+
+    @property
+    def _typed(self) -> Typed | str:
+        return Typed("text", str(self)) if self._added is None else str(self)
+
+    def splice(self, position: int, count: int, characters: str = "") -> None:
+        """Replaces `count` characters of the text in the document, from a position on."""
+        self._place().do("splice", at=position, count=count, text=characters)
+
+    def __add__(self, more: str) -> str:
+        made = DocumentText(str(self) + more)
+        made._origin, made._added = self._origin, (self._added or "") + str(more)
+        return made
+
+    def __reduce__(self) -> Any:
+        return str, (str(self),)
+
+
+class DocumentCounter(_Read, int):
+    """The number that a counter of a document had when it was read."""
+
+    @property
+    def _typed(self) -> Typed | int:
+        return Typed("counter", int(self)) if self._added is None else int(self)
+
+    def add(self, amount: SupportsIndex = 1) -> int:
+        """Adds to the counter in the document, and returns the new number."""
+        return int(self._place().do("add", by=operator.index(amount))["value"])
+
+    def __add__(self, amount: Any) -> Any:
+        if not isinstance(amount, int):
+            return NotImplemented
+        made = DocumentCounter(int(self) + int(amount))
+        made._origin, made._added = self._origin, (self._added or 0) + int(amount)
+        return made
+
+    def __sub__(self, amount: Any) -> Any:
+        return self + -amount if isinstance(amount, int) else NotImplemented
+
+    def __reduce__(self) -> Any:
+        return int, (int(self),)
