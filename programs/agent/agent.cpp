@@ -163,6 +163,7 @@ class agent {
     const auto for_each_object = [&found = rest.found](const auto& use) {
       use("counters", found.counters), use("set", found.set), use("map", found.map);
       use("text", found.text), use("expiring_map", found.expiring_map);
+      use("document", found.document), use("tree", found.tree);
     };
     std::pair<std::size_t, std::string_view> largest;
     for_each_object([&](std::string_view kind, const auto& object) {
@@ -189,8 +190,9 @@ class agent {
       if (!wait_for(client, {}, patience)) return false;
       const auto bytes = client.receive(request_limits.frame_bytes);
       if (!bytes) return false;
-      const auto wanted = decode_message<request>(*bytes, request_limits);
+      auto wanted = decode_message<request>(*bytes, request_limits);
       version = wanted.version_of_reply();
+      if (wanted.command == operation::apply && !receive_json(client, wanted)) return false;
       if (node_.error() && wanted.command != operation::leave) std::rethrow_exception(node_.error());
       if (wanted.wait != copies::none && options_.settings.node.data_dir.empty())
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
@@ -208,6 +210,19 @@ class agent {
     } catch (const std::exception& error) {
       return answer(refusal(error.what()));
     }
+  }
+
+  /// Receives what follows the request `apply`. False if the client has closed the connection.
+  static bool receive_json(const channel& client, request& wanted) {
+    if (wanted.amount < 0 || std::cmp_greater(wanted.amount, most_json_bytes))
+      throw hearsay::decode_error(
+          fmt::format("an operation can have {} bytes, not {}", most_json_bytes, wanted.amount));
+    while (std::cmp_less(wanted.json.size(), wanted.amount)) {
+      const auto piece = client.receive(file_piece);
+      if (!piece || piece->empty()) return false;
+      wanted.json.append(reinterpret_cast<const char*>(piece->data()), piece->size());
+    }
+    return true;
   }
 
   /// False in any case, since an error can leave a part of a file in the connection.
@@ -268,7 +283,9 @@ class agent {
   /// The objects of a name, without those that the client does not know.
   reply objects_for(const request& wanted) {
     reply made = data_.get(wanted.name, wanted.command == operation::watch);
-    if (wanted.version_of_reply() < with_texts) made.found.text.reset(), made.found.expiring_map.reset();
+    objects& found = made.found;
+    if (wanted.version_of_reply() < with_texts)
+      found.text.reset(), found.expiring_map.reset(), found.document.reset(), found.tree.reset();
     return made;
   }
 
@@ -358,6 +375,10 @@ class agent {
         data_.replace(wanted.name, wanted.position, wanted.amount, wanted.value);
         made.changed = wanted.amount != 0 || !wanted.value.empty();
         break;
+      case operation::apply:
+        made.text = data_.apply(wanted.name, key, wanted.json);
+        made.changed = true;
+        break;
       case operation::erase:
         made.changed = data_.erase(wanted.name, key);
         if (!made.changed) made.result = result::missing;
@@ -400,6 +421,8 @@ class agent {
           made.found.map.emplace().emplace(key, std::move(*value));
         } else {
           made.found.counter = data_.count(wanted.name, key);
+          if (!made.found.counter && wanted.all) made.found.document = data_.part(wanted.name, key);
+          if (!made.found.counter && wanted.all && key == "trash") made.found.tree = data_.trash(wanted.name);
         }
         if (made.found == objects{} && made.text.empty()) made.result = result::missing;
         break;

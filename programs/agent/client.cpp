@@ -8,6 +8,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <span>
 #include <stdexcept>
 
 #include "file_transfer.hpp"
@@ -20,8 +21,10 @@ std::string missing(const request& wanted) {
   if (wanted.command == operation::revoke) return fmt::format("no node is called {}", wanted.name);
   if (wanted.command == operation::remove || wanted.command == operation::has)
     return fmt::format("the set {} has no element '{}'", wanted.name, *wanted.key);
+  if (wanted.key && wanted.key->starts_with('/'))
+    return fmt::format("{} has nothing under the key or at the path '{}'", wanted.name, *wanted.key);
   if (wanted.key) return fmt::format("the map {} has no key '{}'", wanted.name, *wanted.key);
-  return fmt::format("there is no {}; incr, add and put create one", wanted.name);
+  return fmt::format("there is no {}; incr, add, put and set create one", wanted.name);
 }
 
 void print(const request& wanted, const reply& answer, bool json) {
@@ -60,6 +63,8 @@ void keep_missing(objects& now, const objects& before) {
   if (!now.counters) now.counters = before.counters;
   if (!now.text) now.text = before.text;
   if (!now.expiring_map) now.expiring_map = before.expiring_map;
+  if (!now.document) now.document = before.document;
+  if (!now.tree) now.tree = before.tree;
 }
 
 }  // namespace
@@ -115,8 +120,13 @@ void client::send(const request& wanted) {
   }
   const auto bytes = hearsay::wire::encode(wanted, request_limits);
   agent_->send(bytes);  // if the agent has closed, a reply may still be there
+  for (std::size_t at = 0; at < wanted.json.size(); at += file_piece) {
+    const auto piece =
+        std::as_bytes(std::span(wanted.json).subspan(at, std::min(file_piece, wanted.json.size() - at)));
+    agent_->send(hearsay::bytes(piece.begin(), piece.end()));
+  }
   sent_.push_back(wanted);
-  sent_bytes_ += bytes.size();
+  sent_bytes_ += bytes.size() + wanted.json.size();
 }
 
 void client::receive_all() {

@@ -39,6 +39,10 @@ void fill(objects& found, hearsay::kind type, const json& value) {
       return into(found.text);
     case hearsay::kind::expiring_map:
       return into(found.expiring_map);
+    case hearsay::kind::document:
+      return void(found.document = value.dump());
+    case hearsay::kind::tree:
+      return void(found.tree = value.dump());
   }
 }
 
@@ -81,6 +85,10 @@ std::int64_t data::incr(const std::string& name, std::int64_t amount) {
 
 std::int64_t data::incr(const std::string& name, const std::string& key, std::int64_t amount,
                         std::optional<std::int64_t> lifetime) {
+  if (!lifetime && is_in_document(name, key))
+    return open(kind::document, name)
+        .apply({{"do", "add"}, {"path", key}, {"by", amount}})
+        .value.get<std::int64_t>();
   const json operation = with_lifetime({{"do", "add"}, {"key", key}, {"by", amount}}, lifetime);
   const json total = open(kind::counters, name).apply(operation).value;
   return total.is_null() ? 0 : total.get<std::int64_t>();  // adding 0 creates no key
@@ -118,10 +126,36 @@ void data::replace(const std::string& name, std::int64_t position, std::int64_t 
   open(kind::text, name).apply({{"do", "replace"}, {"at", position}, {"count", count}, {"text", text}});
 }
 
+std::string data::apply(const std::string& name, const std::string& type, const std::string& operation) {
+  const auto which = hearsay::kind_named(type);
+  if (!which) throw std::invalid_argument(fmt::format("there is no kind '{}'", type));
+  const auto [existed, value] = open(*which, name).apply(json::parse(operation));
+  return !existed && value.is_string() ? value.get<std::string>() : "";
+}
+
+bool data::is_in_document(const std::string& name, const std::string& key) {
+  return key.starts_with('/') && exists(kind::document, name) && !open(kind::document, name).is_bottom();
+}
+
+std::optional<std::string> data::trash(const std::string& name) {
+  if (!exists(kind::tree, name) || open(kind::tree, name).is_bottom()) return std::nullopt;
+  return open(kind::tree, name).query({{"ask", "items"}, {"item", "trash"}}).dump();
+}
+
+std::optional<std::string> data::part(const std::string& name, const std::string& key) {
+  if (!is_in_document(name, key)) return std::nullopt;
+  const auto look = [&](const hearsay::document& all) {
+    return all.contains(key) ? std::optional(all.get(key).dump()) : std::nullopt;
+  };
+  return open(kind::document, name).as<hearsay::document>().read(look);
+}
+
 bool data::erase(const std::string& name, const std::string& key) {
-  bool found = false;
-  for (const kind each : {kind::map, kind::expiring_map, kind::counters})
-    found = remove(each, name, key) || found;
+  const bool is_a_path = is_in_document(name, key);
+  bool found = is_a_path && open(kind::document, name).apply({{"do", "erase"}, {"path", key}}).existed;
+  for (const kind each : {kind::map, kind::expiring_map, kind::counters}) {
+    if (!is_a_path || !at(each, name, key).is_null()) found = remove(each, name, key) || found;
+  }
   return found;
 }
 
@@ -167,8 +201,9 @@ std::string data::other_types(const std::string& name) {
   }
   if (types.empty()) return {};
   return fmt::format(
-      "{} has the type {}, which this command cannot read; it knows the types in hearsay/common.hpp", name,
-      fmt::join(types, " and "));
+      "{} has the type {}, which this command cannot read; it knows the types in hearsay/common.hpp, "
+      "documents and trees of documents",
+      name, fmt::join(types, " and "));
 }
 
 bool data::drop(const std::string& name) {

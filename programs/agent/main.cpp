@@ -35,6 +35,7 @@
 #include "common/key_folder.hpp"
 #include "common/system.hpp"
 #include "file_commands.hpp"
+#include "json_commands.hpp"
 #include "output.hpp"
 #include "words.hpp"
 
@@ -221,7 +222,8 @@ void add_commands(CLI::App& app, arguments& given) {
         ->required();
   }
   auto& put = add_command(app, given, "put", operation::put, "Set the value of a key in a map");
-  auto& erase = add_command(app, given, "erase", operation::erase, "Erase a key of a map");
+  auto& erase =
+      add_command(app, given, "erase", operation::erase, "Erase a key of a map, or a path of a document");
   for (CLI::App* const command : {&put, &erase}) {
     command->add_option("MAP", wanted.name, "Name of an lww_map of strings, or of an expiring map")
         ->required();
@@ -231,9 +233,11 @@ void add_commands(CLI::App& app, arguments& given) {
   add_ttl(put, wanted, "Write to the expiring map of this name, and erase the key after this time");
   for (CLI::App* const command : {&incr, &add, &remove, &put, &erase}) add_wait(*command, wanted);
   add_texts(app, given);
+  for (CLI::App* const command : program::add_json_commands(app, wanted)) add_wait(*command, wanted);
   auto& get = add_command(app, given, "get", operation::get, "Print the objects of a name");
   get.add_option("NAME", wanted.name)->required();
-  get.add_option_function<std::string>("KEY", set_key, "Print only the value of this key of the map");
+  get.add_option_function<std::string>(
+      "KEY", set_key, "Print only the value of this key of the map, or at this path of the document");
   get.add_flag("--raw", wanted.raw, "Print text as it is, for programs");
   const auto set_file = [&wanted](const std::string& file) { wanted.name = std::filesystem::absolute(file); };
   add_command(app, given, "export", operation::send_export, "Write all objects to a new file")

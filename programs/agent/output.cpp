@@ -56,6 +56,25 @@ std::string visible_lines(const std::string& text) {
   return out;
 }
 
+/// Whether JSON has characters that a terminal must not get. Escapes of JSON then keep it valid.
+bool has_controls(std::string text) {
+  std::erase(text, '\\');
+  return visible(text) != text;
+}
+
+/// A line for each item of a tree, indented by its depth.
+std::string outline(const std::string& items) {
+  std::map<std::string, std::size_t> depths;
+  std::string lines;
+  for (const auto& each : json_value::parse(items)) {
+    const std::string id = each.at("id");
+    const std::size_t depth = depths[each.at("parent").get<std::string>()];
+    depths[id] = depth + 1;
+    lines += fmt::format("{:{}}{} {}\n", "", 2 * depth, id, each.at("value").dump());
+  }
+  return lines;
+}
+
 std::vector<std::string> difference(const std::vector<std::string>& a, const std::vector<std::string>& b) {
   std::vector<std::string> rest;
   std::ranges::set_difference(a, b, std::back_inserter(rest));
@@ -125,6 +144,10 @@ void print_objects(const request& wanted, const objects& found, bool json) {
       all["key"] = *wanted.key;
       if (found.map) {
         all["value"] = found.map->at(*wanted.key);
+      } else if (found.document) {
+        all["value"] = json_value::parse(*found.document);
+      } else if (found.tree) {
+        all["tree"] = json_value::parse(*found.tree);
       } else {
         all["counter"] = found.counter.value_or(0);
       }
@@ -135,6 +158,8 @@ void print_objects(const request& wanted, const objects& found, bool json) {
       if (found.counters) all["counters"] = *found.counters;
       if (found.text) all["text"] = *found.text;
       if (found.expiring_map) all["expiring_map"] = *found.expiring_map;
+      if (found.document) all["document"] = json_value::parse(*found.document);
+      if (found.tree) all["tree"] = json_value::parse(*found.tree);
     }
     return print(all);
   }
@@ -142,7 +167,8 @@ void print_objects(const request& wanted, const objects& found, bool json) {
   if (wanted.key && found.map) return print(stdout, shown(found.map->at(*wanted.key)) + '\n');
   const bool several = int{found.counter.has_value()} + found.set.has_value() + found.map.has_value() +
                            found.counters.has_value() + found.text.has_value() +
-                           found.expiring_map.has_value() >
+                           found.expiring_map.has_value() + found.document.has_value() +
+                           found.tree.has_value() >
                        1;
   const auto heading = [&](const char* kind) {
     if (several) print(stdout, fmt::format("{}:\n", kind));
@@ -163,6 +189,19 @@ void print_objects(const request& wanted, const objects& found, bool json) {
   entries("map", found.map, shown);
   entries("counters", found.counters, std::identity());
   entries("expiring_map", found.expiring_map, shown);
+  if (found.document) {
+    heading("document");
+    const auto value = nlohmann::json::parse(*found.document);
+    const std::string lines =
+        (wanted.raw && value.is_string() ? value.get<std::string>()
+                                         : value.dump(2, ' ', !wanted.raw && has_controls(*found.document))) +
+        '\n';
+    print(stdout, lines);
+  }
+  if (found.tree) {
+    heading("tree");
+    print(stdout, wanted.raw ? outline(*found.tree) : visible_lines(outline(*found.tree)));
+  }
   if (found.text) {  // the last one, since it has any lines
     heading("text");
     print(stdout, wanted.raw ? *found.text : visible_lines(*found.text));
@@ -170,6 +209,7 @@ void print_objects(const request& wanted, const objects& found, bool json) {
 }
 
 void print_written(const request& wanted, const reply& answer, bool json) {
+  const bool is_new_item = wanted.command == operation::apply && !answer.text.empty();
   if (json) {
     json_value all{{"name", wanted.name}};
     if (answer.found.counter) {
@@ -177,8 +217,10 @@ void print_written(const request& wanted, const reply& answer, bool json) {
     } else {
       all["changed"] = answer.changed;
     }
+    if (is_new_item) all["id"] = answer.text;
     return print(all);
   }
+  if (is_new_item) print(stdout, answer.text + '\n');
   if (answer.found.counter) print(stdout, fmt::format("{}\n", *answer.found.counter));
 }
 
@@ -224,6 +266,12 @@ void print_changes(const std::string& name, const objects& before, const objects
   if (const auto text = now.text.value_or(""); text != before.text.value_or("")) {
     all["text"] = text;
     lines += visible(text) + '\n';
+  }
+  for (const auto& [kind, member, empty] :
+       {std::tuple("document", &objects::document, "{}"), std::tuple("tree", &objects::tree, "[]")}) {
+    if (now.*member == before.*member) continue;
+    all[kind] = json_value::parse((now.*member).value_or(empty));
+    lines += all[kind].dump(-1, ' ', has_controls((now.*member).value_or(empty))) + '\n';
   }
   if (all.size() == 1) return;
   if (json) return print(all);

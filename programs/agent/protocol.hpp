@@ -30,8 +30,8 @@ namespace program {
 /// Changes with the layout of a request or a reply. It is the first byte of both, which either side compares
 /// before it decodes the rest. An agent answers each program in the program's version.
 inline constexpr std::uint8_t protocol_version = 6;
-/// From this version on, requests have a `lifetime` and a `position`, and replies have `objects::text` and
-/// `objects::expiring_map`. Only requests that need it have this version, so that all others still work with
+/// From this version on, requests have a `lifetime` and a `position`, and replies have all members of
+/// `objects`. Only requests that need it have this version, so that all others still work with
 /// an agent of release 0.2.0.
 inline constexpr std::uint8_t with_texts = 6;
 /// From this version on, replies have `objects::counters`.
@@ -42,7 +42,8 @@ inline constexpr std::uint8_t first_version = 3;
 /// The largest messages that either side accepts. Strings and elements have the wire's default limits, but a
 /// text can fill a reply.
 inline constexpr hearsay::wire::limits request_limits{.frame_bytes = std::size_t{1} << 18};
-inline constexpr std::size_t file_piece = std::size_t{1} << 17;  ///< of a file, in one message
+inline constexpr std::size_t file_piece = std::size_t{1} << 17;        ///< of a file, in one message
+inline constexpr std::size_t most_json_bytes = std::size_t{16} << 20;  ///< of an operation
 inline constexpr hearsay::wire::limits reply_limits{.frame_bytes = std::size_t{1} << 26,
                                                     .string_bytes = std::size_t{1} << 26};
 
@@ -75,6 +76,7 @@ enum class operation : std::uint8_t {
   list_files,  ///< a `file_row` follows in each message, until one is empty
   append,
   replace,  ///< `amount` characters from `position` on
+  apply,    ///< an operation for the kind in `key` follows in messages, as `amount` bytes of JSON
 };
 constexpr bool is_for_files(operation command) {
   return command >= operation::put_file && command <= operation::list_files;
@@ -96,12 +98,13 @@ struct request {
   std::string value{};
   std::int64_t amount = 1;
   std::map<std::string, std::optional<std::string>> tags{};  ///< tags to set, and without a value, to remove
-  /// Includes members that are dead, gone or refused. With `get` and `watch`, it includes texts and expiring
-  /// maps: the reply then has at least the version `with_texts`, unless the agent is older.
+  /// Includes members that are dead, gone or refused. With `get` and `watch`, it includes the later kinds:
+  /// the reply then has at least the version `with_texts`, unless the agent is older.
   bool all = false;
   copies wait = copies::none;
   std::optional<std::int64_t> lifetime{};  ///< of a key, in milliseconds
   std::int64_t position = 0;               ///< in a text
+  std::string json{};                      ///< of `apply`; follows the request
   bool raw = false;                        ///< prints text as it is; stays in this process
 
   template <class Archive>
@@ -150,6 +153,7 @@ struct objects {
   std::optional<std::map<std::string, std::int64_t>> counters;
   std::optional<std::string> text;
   std::optional<std::map<std::string, std::string>> expiring_map;
+  std::optional<std::string> document, tree;  ///< as JSON
 
   bool operator==(const objects&) const = default;
 
@@ -180,7 +184,7 @@ struct reply {
   void serialize(Archive& archive) {
     archive(version, result, text, changed, members, names, keys, tags, found);
     if (version >= with_counters) archive(found.counters);
-    if (version >= with_texts) archive(found.text, found.expiring_map);
+    if (version >= with_texts) archive(found.text, found.expiring_map, found.document, found.tree);
   }
 };
 
@@ -199,7 +203,7 @@ Message decode_message(const hearsay::bytes& data, const hearsay::wire::limits& 
 
 template <>
 struct hearsay::wire::enum_range<program::operation> {
-  static constexpr auto first = program::operation::members, last = program::operation::replace;
+  static constexpr auto first = program::operation::members, last = program::operation::apply;
 };
 template <>
 struct hearsay::wire::enum_range<program::copies> {

@@ -692,6 +692,58 @@ TEST_CASE("commands write, print and watch a text") {
   CHECK(one({"get", "long", "--raw"}).text.size() == 2 * piece.size());
 }
 
+TEST_CASE("commands write, load and print a JSON document") {
+  const testing::folder home;
+  const agent one(home.path("a"));
+  home.file("plan.json",
+            "\xef\xbb\xbf{\r\n  \"shop\": {\"price\": 1.5},\r\n  \"todos\": [\"\xe2\x80\xae\"]\r\n}\r\n");
+  CHECK(one({"load", "plan", home.path("plan.json")}).code == 0);
+  testing::program watch(command(one.ipc(), {"--json", "watch", "plan"}));
+  CHECK(one({"get", "plan", "/shop/price"}).text == "1.5\n");
+  CHECK(one({"get", "plan", "/todos/0"}).text == "\"\\u202e\"\n");
+  CHECK(one({"set", "plan", "/todos/-", R"("milk")", "--as", "text"}).code == 0);
+  CHECK(one({"erase", "plan", "/todos/0"}).code == 0);
+  CHECK(one({"get", "plan", "/todos/0", "--raw"}).text == "milk\n");
+  CHECK(one({"get", "plan", "/todos/1"}).code == 1);
+  CHECK(one({"set", "plan", "/shop", "milk"}).code == 2);
+  CHECK(one({"set", "plan", "/shop/price/x", "1"}).code == 1);
+  CHECK(one({"incr", "plan", "/shop/sold", "2"}).text == "2\n");
+  CHECK(one({"erase", "plan", "/nothing"}).code == 1);
+  CHECK(
+      one.ask({"get", "plan"}) ==
+      json::parse(R"({"name": "plan", "document": {"shop": {"price": 1.5, "sold": 2}, "todos": ["milk"]}})"));
+  home.file("patch.json", R"([{"op": "remove", "path": "/shop"}])");
+  CHECK(one({"patch", "plan", home.path("patch.json")}).code == 0);
+  CHECK(one({"patch", "plan", home.path("patch.json")}).code == 1);
+  CHECK(watch.read_until(R"({"name":"plan","document":{"todos":["milk"]}})"));
+
+  home.file("wrong.json", "\xef\xbb\xbf{\r\n  \"\xc3\xa9\": 1,\r\n  \"\xc3\xa9\": x}");
+  CHECK_THAT(one({"load", "plan", home.path("wrong.json")}).text, Catch::Contains("line 3, column 8"));
+  home.file("deep.json", std::string(100'000, '[') + std::string(100'000, ']'));
+  CHECK_THAT(one({"load", "plan", home.path("deep.json")}).text, Catch::Contains("128 levels"));
+  const json large(5, std::string(60'000, 'x'));  // more than a request
+  home.file("large.json", large.dump());
+  CHECK(one({"load", "plan", home.path("large.json"), "/large"}).code == 0);
+  CHECK(one.ask({"get", "plan", "/large"})["value"] == large);
+}
+
+TEST_CASE("commands change and print a tree") {
+  const testing::folder home;
+  const agent one(home.path("a"));
+  const std::string a = one.ask({"tree", "add", "t", "root", "1"})["id"],
+                    b = one.ask({"tree", "add", "t", a, "{}"})["id"];
+  CHECK(one({"tree", "set", "t", b, "/done", "true"}).code == 0);
+  CHECK(one({"get", "t"}).text == a + " 1\n  " + b + " {\"done\":true}\n");
+  CHECK(one({"tree", "move", "t", a, b}).code == 1);
+  CHECK(one({"tree", "move", "t", b, "root", "0"}).code == 0);
+  CHECK(one({"tree", "erase", "t", a}).code == 0);
+  CHECK(one({"get", "t", "trash"}).text == a + " 1\n");
+  CHECK(one({"tree", "empty-trash", "t"}).code == 0);
+  CHECK(one({"tree", "move", "t", a, "root"}).code == 1);
+  CHECK(one.ask({"get", "t"})["tree"] ==
+        json::array({{{"id", b}, {"parent", "root"}, {"value", {{"done", true}}}}}));
+}
+
 TEST_CASE("commands write keys with a TTL") {
   const testing::folder home;
   const agent one(home.path("a"));
