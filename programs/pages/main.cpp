@@ -84,6 +84,7 @@ int main(int argc, char** argv) try {
   arguments given;
   app.add_option("folder", given.folder, "Folder with index.html. Pages can read all its files")->required();
   for (const hearsay::kind kind : hearsay::all_kinds) {
+    if (kind == hearsay::kind::tree) continue;
     std::string option = fmt::format("--{}", to_string(kind));
     std::ranges::replace(option, '_', '-');
     app.add_option(option, given.named[kind],

@@ -59,7 +59,7 @@ export interface Node extends Emits<{
   /**
    * Opens a text. `known` is shown until it arrives.
    *
-   * This function and the next five return the same object for the same name. It stays open until its `close()` was called as often. They
+   * This function and the next six return the same object for the same name. It stays open until its `close()` was called as often. They
    * throw a TypeError if the name is open as another kind.
    */
   text(name: string, known?: string): Text;
@@ -69,6 +69,7 @@ export interface Node extends Emits<{
   /** The values are strings, unless a C++ program shares a map of its own. */
   map<Value = any>(name: string): Values<Value>;
   expiring_map(name: string): ExpiringValues;
+  document<Value = any>(name: string): JsonDocument<Value>;
 
   /** Shows others the name of the person at this page, and what they have open. The page repeats it after a restart of the node. */
   here(name: string, place?: string): Promise<unknown>;
@@ -89,7 +90,7 @@ export interface Node extends Emits<{
 }
 
 /**
- * What all objects but texts have in common. A write shows at once, with the event "change". Its promise is fulfilled when the node has it.
+ * What all objects but texts and documents have in common. A write shows at once, with the event "change". Its promise is fulfilled when the node has it.
  * If the node refuses it, it is taken back, the promise fails with Refused, and the node has the event "refused".
  */
 export interface Keyed<Value> extends Emits<{
@@ -139,4 +140,39 @@ export interface Elements extends Keyed<true>, Iterable<string> {
   has(element: string): boolean;
   add(element: string): Promise<unknown>;
   delete(element: string): Promise<unknown>;
+}
+
+/** An operation of a JSON Patch (RFC 6902). */
+export interface Operation {
+  op: string;
+  path: string;
+  from?: string;
+  value?: any;
+}
+
+/**
+ * Any JSON value. Paths are JSON Pointers, such as "/shop/price". `set`, and `delete` of a key, show at once. The other writes show when the
+ * node has them. Their promises and refusals are those of `Keyed`.
+ */
+export interface JsonDocument<Value> extends Emits<{
+  /** `patch` turns the value of the last event into the new one. While writes of this page wait, it replaces the whole value. */
+  change: CustomEvent<{ patch: Operation[]; first: boolean; own: boolean }>;
+}> {
+  /** Do not change it. Each change makes a new value, which shares all other parts with the old one. */
+  readonly value: Value;
+  /** The value at a path, or undefined. */
+  get(path?: string): any;
+  /** Replaces a value, or adds a key. Missing parents become objects. */
+  set(path: string, value: any): Promise<unknown>;
+  /** Inserts an element. The path ends with its index, or with "-" for the end. */
+  insert(path: string, value: any): Promise<unknown>;
+  delete(path: string): Promise<unknown>;
+  /** Adds a whole number to a counter, by default 1. Creates the counter if nothing is at the path. */
+  add(path: string, by?: number): Promise<unknown>;
+  /** Applies all operations, or none. */
+  patch(operations: Operation[]): Promise<unknown>;
+  /** Waits until the value of the node has arrived. */
+  ready(): Promise<void>;
+  /** Ends what one call of the node's function has begun. After the last one, no changes arrive. Writes are still sent. */
+  close(): void;
 }

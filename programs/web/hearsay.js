@@ -11,6 +11,7 @@
 import { address_of } from "./node_address.js";
 import { new_id } from "./node_request.js";
 import { Refused, RequestQueue } from "./request_queue.js";
+import { JsonDocument } from "./shared_document.js";
 import { SharedStream } from "./shared_stream.js";
 import { Counter, Counters, Elements, Values } from "./shared_values.js";
 import { Text } from "./text.js";
@@ -18,7 +19,7 @@ import { UnsentWork } from "./unsent_work.js";
 
 export { Counter, Counters, Elements, Refused, Values };
 
-const classes = { text: Text, counter: Counter, counters: Counters, set: Elements, map: Values, expiring_map: Values };
+const classes = { text: Text, counter: Counter, counters: Counters, set: Elements, map: Values, expiring_map: Values, document: JsonDocument };
 const pulse = 2000;       // between two looks at the storage, and at objects that were denied
 const most_heirs = 16;    // closed pages whose work one page sends at once
 const shortest_turn = 30_000;  // after which one of them makes room for another
@@ -84,6 +85,7 @@ export class Node extends EventTarget {
   set(name) { return this.#open("set", name); }
   map(name) { return this.#open("map", name); }
   expiring_map(name) { return this.#open("expiring_map", name); }
+  document(name) { return this.#open("document", name); }
 
   here(name, place = "") { return this.ask(this.#here = { do: "here", name, place }, "here"); }
 

@@ -6,6 +6,7 @@
 
 #include "open_text.hpp"
 #include "person.hpp"
+#include "shared_document.hpp"
 
 namespace web {
 namespace {
@@ -101,6 +102,10 @@ class shared_values : public written_values {
 
 std::shared_ptr<object> for_pages(hearsay::any_object of, std::size_t most) {
   if (of.type() == hearsay::kind::text) return std::make_shared<shared_text>(of.as<document>(), most);
+  if (of.type() == hearsay::kind::document) return std::make_shared<shared_document>(std::move(of));
+  if (of.type() == hearsay::kind::tree)
+    throw std::invalid_argument(
+        fmt::format("'{}' is a tree, and pages cannot open trees; use a document", of.name()));
   return std::make_shared<shared_values>(std::move(of));
 }
 

@@ -42,6 +42,20 @@ async function tab(where, context, before = "") {
 const other = await tab(node);
 
 const cases = {
+  async "a page reads a document, sees its own writes at once, and follows the patches of others"(context) {
+    const page = await tab(node, context);
+    await other.evaluate('node.document("plan").set("/todos", ["a", "b", "c"])');
+    await page.evaluate(`window.plan = node.document("plan"); window.patches = [];
+      plan.ready().then(() => plan.addEventListener("change", ({ detail }) => patches.push(...detail.patch)))`);
+    await page.until("plan.value", { todos: ["a", "b", "c"] });
+    await other.evaluate('node.document("plan").patch([{ op: "move", from: "/todos/0", path: "/todos/2" }])');
+    await page.until("patches", [{ op: "move", from: "/todos/0", path: "/todos/2" }]);
+    assert.equal(await page.evaluate('plan.set("/shop/__proto__/open", true), plan.get("/shop/__proto__/open") && ({}).open === undefined'), true);
+    await page.evaluate('plan.delete("/todos/0"), plan.insert("/todos/-", "d"), plan.add("/likes", 2), plan.delete("/shop")');
+    assert.equal(await page.evaluate('plan.set("/todos/9", 1).catch((error) => error.status)'), 400);
+    for (const each of [page, other]) await each.until('node.document("plan").value', { todos: ["c", "a", "d"], likes: 2 });
+  },
+
   async "eight tabs share one connection, which outlives the first and ends with the last"(context) {
     const front = await gateway();
     const tabs = [];
