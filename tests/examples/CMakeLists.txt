@@ -10,7 +10,7 @@ set(library hearsay::crdt)
 if(HEARSAY_WITH_NODE)
   set(library hearsay::node)
   list(APPEND examples 02_shared_counter 05_shared_text 08_own_transport word_count cassandra_ring redis_slots
-       rate_limiter)
+       rate_limiter todo)
   set(sources test_words.cpp ${PROJECT_SOURCE_DIR}/examples/word_count/words.cpp)
 endif()
 list(TRANSFORM examples REPLACE "(.+)" "test_\\1.cpp" OUTPUT_VARIABLE tests)
