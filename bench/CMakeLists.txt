@@ -38,6 +38,13 @@ add_executable(bench_peers EXCLUDE_FROM_ALL peers/hearsay.cpp)
 hearsay_program(bench_peers)
 target_link_libraries(bench_peers PRIVATE hearsay::crdt)
 
+# For bench/peers/run_document only.
+if(TARGET hearsay_document)
+  add_executable(bench_document_peers EXCLUDE_FROM_ALL peers/document.cpp)
+  hearsay_program(bench_document_peers)
+  target_link_libraries(bench_document_peers PRIVATE hearsay::document)
+endif()
+
 # For bench/peers/run_text only.
 find_package(nlohmann_json QUIET)
 if(TARGET nlohmann_json::nlohmann_json)
