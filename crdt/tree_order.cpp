@@ -104,6 +104,7 @@ void tree_order::break_cycles(slot_number slot, const items& all) noexcept {
 // A new edge can end any cycle, so all items take their yields back. Each cycle then contains the changed
 // item, or one that had yielded.
 void tree_order::replace_edge(slot_number slot, dot latest, const items& all) noexcept {
+  if (all.id(slot).counter == 0) return;  // from a faulty peer; the root would be its own child
   auto& [views, order, first_listed] = *body_;
   if (contains(slot)) order.cut(slot, slot);
   views[slot].edge = latest;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <stdexcept>
 #include <string>
 
@@ -90,6 +91,16 @@ TEST_CASE_METHOD(two, "tree: a change that is refused changes no item") {
   CHECK((shown(here) == shown(there) && here.size() == 3));
   for (int i = 1; i < 1000; ++i) a = add(here, alice, a, "deep");
   CHECK_THROWS_AS(add(here, alice, a, "too deep"), std::length_error);
+}
+
+TEST_CASE("tree: an item with the id of the root does not show") {
+  replica faulty(replica_id{0});
+  tree<ew_flag> all;
+  bytes sent = wire::encode(all.push_back(faulty, tree_root, [](ew_flag&) {}));
+  const bytes id = wire::encode(all.children().front());
+  std::ranges::find_end(sent, id).back() = std::byte{0};  // its counter
+  const auto received = wire::decode<tree<ew_flag>>(sent);
+  CHECK((received.metrics().items == 1 && received.children().empty()));
 }
 
 TEST_CASE_METHOD(two, "tree: nothing remains of the trash") {
