@@ -24,7 +24,7 @@ std::string missing(const request& wanted) {
   if (wanted.key && wanted.key->starts_with('/'))
     return fmt::format("{} has nothing under the key or at the path '{}'", wanted.name, *wanted.key);
   if (wanted.key) return fmt::format("the map {} has no key '{}'", wanted.name, *wanted.key);
-  return fmt::format("there is no {}; incr, add, put and set create one", wanted.name);
+  return fmt::format("there is no {}; incr, add and put create one", wanted.name);
 }
 
 void print(const request& wanted, const reply& answer, bool json) {

@@ -201,9 +201,8 @@ std::string data::other_types(const std::string& name) {
   }
   if (types.empty()) return {};
   return fmt::format(
-      "{} has the type {}, which this command cannot read; it knows the types in hearsay/common.hpp, "
-      "documents and trees of documents",
-      name, fmt::join(types, " and "));
+      "{} has the type {}, which this command cannot read; it knows the types in hearsay/common.hpp", name,
+      fmt::join(types, " and "));
 }
 
 bool data::drop(const std::string& name) {

@@ -40,8 +40,8 @@ class Parent:
             return frozen(found.get("value", _MISSING))
         stable = replace(place, path=found["path"])
         if kind in ("map", "list"):
-            made: _Container = DocumentMap(stable, self) if kind == "map" else DocumentList(stable, self)
-            return self._live.setdefault((place.item, stable.path, kind), made)
+            classes: dict[str, type[_Container]] = {"map": DocumentMap, "list": DocumentList}
+            return self._live.setdefault((place.item, stable.path, kind), classes[kind](stable, self))
         value = (DocumentText if kind == "text" else DocumentCounter)(found["value"])
         value._origin = stable
         return value
