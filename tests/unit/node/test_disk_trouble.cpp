@@ -124,8 +124,9 @@ TEST_CASE("a file that somebody else removes or writes is replaced before anythi
     if (what == 4) fs::copy(copy.path / "data", data, fs::copy_options::overwrite_existing);
     add(node, "after");
     node.sync();
-    fs::remove_all(copy.path / "data");
-    fs::copy(data, copy.path / "data");  // what a crash now would leave
+    // What a crash now would leave, without the files that the node has set aside and is still working on.
+    for (const fs::path& each : {file, log})
+      fs::copy(each, copy.path / "data" / each.filename(), fs::copy_options::overwrite_existing);
   }
   hearsay::node next(copy.options());
   CHECK(count(next) == 3);
