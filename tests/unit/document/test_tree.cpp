@@ -93,12 +93,13 @@ TEST_CASE_METHOD(two, "tree: a change that is refused changes no item") {
   CHECK_THROWS_AS(add(here, alice, a, "too deep"), std::length_error);
 }
 
-TEST_CASE("tree: an item with the id of the root does not show") {
-  replica faulty(replica_id{0});
+TEST_CASE("tree: an item whose counter is 0, like that of the root, does not show") {
+  replica faulty(replica_id{7});
   tree<ew_flag> all;
   bytes sent = wire::encode(all.push_back(faulty, tree_root, [](ew_flag&) {}));
   const bytes id = wire::encode(all.children().front());
-  std::ranges::find_end(sent, id).back() = std::byte{0};  // its counter
+  std::find_end(sent.begin(), sent.end(), id.begin(), id.end())[std::ssize(id) - 1] =
+      std::byte{0};  // its counter
   const auto received = wire::decode<tree<ew_flag>>(sent);
   CHECK((received.metrics().items == 1 && received.children().empty()));
 }
