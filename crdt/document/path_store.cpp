@@ -375,43 +375,6 @@ void path_store::collect(causal_context& removed, collection& how) {
   }
 }
 
-void path_store::describe_removal(slot_number x, bool element, causal_context& seen,
-                                  path_store& delta) const {
-  remove(x, element, element, seen, delta);
-}
-
-void path_store::remove(slot_number x, bool with_place, bool with_sums, causal_context& seen,
-                        path_store& delta) const {
-  const node& here = (*this)[x];
-  const auto take = [&](replica_id by, interval run) { seen.insert(by, run); };
-  here.items.for_each([&](dot which, const json_item& each) {
-    if (with_place || each.what() != json_item::move) seen.insert(which);
-  });
-  if (with_place && !here.birth.empty()) seen.insert(here.step().id());
-  if (here.more) here.more->text.for_each_dot(take);
-  if (here.more && with_sums) here.more->sums.for_each_dot(take);
-  if (here.more && !with_sums && here.more->sums.live()) {
-    dot_sums erased;
-    dot_sums(here.more->sums).cancel(seen, erased);
-    delta.put(delta.reach(*this, x), erased);
-  }
-  for (auto child = here.first; child != no_slot; child = (*this)[child].next)
-    remove(child, true, with_sums || (*this)[child].is_element, seen, delta);
-}
-
-void path_store::cancel(causal_context& seen, path_store& delta) {
-  if (!body_) return;
-  describe_removal(0, false, seen, delta);
-  path_store left = delta;
-  for_each_slot(body_->nodes, [&](slot_number x) {  // sums that were erased before are not in the delta
-    if (!at(x).more) return;
-    at(x).more->sums.for_each([&](dot which, const tally& each) {
-      if (!seen.contains(which)) left.insert(which.by, {which.counter, which.counter}, {this, x, &each});
-    });
-  });
-  *this = std::move(left);
-}
-
 std::optional<std::pair<interval, path_store::leaf>> path_store::first_leaf(slot_number x, replica_id by,
                                                                             interval within) const {
   const node& here = (*this)[x];
@@ -505,48 +468,6 @@ bool path_store::same(const leaf& a, const leaf& b) {
   if (const auto* const chain = std::get_if<dot_text::leaf>(&a.inner))
     return dot_text::same(*chain, std::get<dot_text::leaf>(b.inner));
   return *std::get<const tally*>(a.inner) == *std::get<const tally*>(b.inner);
-}
-
-// The encoding.
-
-std::uint64_t path_store::measure(size_counter& size, std::size_t max_bytes, interval run, const leaf& at) {
-  for (auto x = at.at; x != 0; x = (*at.in)[x].parent) size.add((*at.in)[x].name.size() + 2);  // at most
-  if (const auto* const chain = std::get_if<dot_text::leaf>(&at.inner))
-    return dot_text::measure(size, max_bytes, run, *chain);
-  const auto* const item = std::get_if<const json_item*>(&at.inner);
-  const auto* const born = std::get_if<birth>(&at.inner);
-  size.add(12 + (item != nullptr   ? (*item)->bytes().size()
-                 : born != nullptr ? born->place.size()
-                                   : sizeof(tally)));
-  return run.hi;
-}
-
-path_store::numbered_path path_store::number_path(saved& so_far, const leaf& at) {
-  const path_store& in = *at.in;
-  const bool is_birth = std::holds_alternative<birth>(at.inner);
-  boost::container::small_vector<slot_number, 8> upwards;
-  for (auto x = is_birth ? in[at.at].parent : at.at; x != 0; x = in[x].parent) upwards.push_back(x);
-  numbered_path path;
-  const std::size_t last = so_far.last;
-  std::size_t known = 0;
-  for (auto x = upwards.rbegin(); x != upwards.rend(); ++x) {
-    path.number = so_far.numbers.of(*x);
-    path.number > last ? path.fresh.push_back(in[*x].step()) : void(known = path.number);
-  }
-  path.back = last - known;
-  so_far.last = std::max({last, path.number, is_birth ? so_far.numbers.of(at.at) : 0});
-  return path;
-}
-
-std::size_t path_store::loaded::add(path_store& into, std::size_t parent, path_step step) {
-  const known above = nodes[parent];
-  require_canonical_document(above.steps < most_steps && step.name.size() <= most_path_bytes - above.bytes);
-  require_canonical_document(step.is_element ? step.id().counter != 0
-                                             : count_characters(step.name).has_value());
-  require_canonical_document(into.find(above.slot, step) == no_slot);
-  nodes.push_back({into.reach(above.slot, step), above.steps + 1,
-                   above.bytes + static_cast<std::uint32_t>(step.name.size())});
-  return nodes.size() - 1;
 }
 
 }  // namespace hearsay::detail

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Decides which dots an erase takes from a path_store, and which sums it leaves.
+#include <utility>
+
+#include <hearsay/document/detail/path_store.hpp>
+
+namespace hearsay::detail {
+
+void path_store::describe_removal(slot_number x, bool element, causal_context& seen,
+                                  path_store& delta) const {
+  remove(x, element, element, seen, delta);
+}
+
+void path_store::remove(slot_number x, bool with_place, bool with_sums, causal_context& seen,
+                        path_store& delta) const {
+  const node& here = (*this)[x];
+  const auto take = [&](replica_id by, interval run) { seen.insert(by, run); };
+  here.items.for_each([&](dot which, const json_item& each) {
+    if (with_place || each.what() != json_item::move) seen.insert(which);
+  });
+  if (with_place && !here.birth.empty()) seen.insert(here.step().id());
+  if (here.more) here.more->text.for_each_dot(take);
+  if (here.more && with_sums) here.more->sums.for_each_dot(take);
+  if (here.more && !with_sums && here.more->sums.live()) {
+    dot_sums erased;
+    dot_sums(here.more->sums).cancel(seen, erased);
+    delta.put(delta.reach(*this, x), erased);
+  }
+  for (auto child = here.first; child != no_slot; child = (*this)[child].next)
+    remove(child, true, with_sums || (*this)[child].is_element, seen, delta);
+}
+
+void path_store::cancel(causal_context& seen, path_store& delta) {
+  if (!body_) return;
+  describe_removal(0, false, seen, delta);
+  path_store left = delta;
+  // Sums that were erased before are not in the delta.
+  for (auto x = root(); x != no_slot; x = body_->nodes.next_alive(x + 1)) {
+    if (!at(x).more) continue;
+    at(x).more->sums.for_each([&](dot which, const tally& each) {
+      if (!seen.contains(which)) left.insert(which.by, {which.counter, which.counter}, {this, x, &each});
+    });
+  }
+  *this = std::move(left);
+}
+
+}  // namespace hearsay::detail
