@@ -13,6 +13,7 @@ namespace {
 
 using clock = std::chrono::steady_clock;
 
+constexpr std::size_t most_levels = 300;    // of a request, since copying JSON takes stack for each level
 constexpr std::size_t most_published = 64;  // people; more do not fit into a presence anyway
 
 std::uint64_t random_key() {
@@ -107,6 +108,8 @@ std::shared_ptr<page> pages::page_at(const std::string& id) {
 json pages::ask(std::string_view body, const credentials& by) {
   const auto request = json::parse(body, nullptr, false);
   if (!request.is_object()) throw refused(400, "The request has to be a JSON object.");
+  if (!hearsay::detail::nests_within(request, most_levels))
+    throw refused(413, fmt::format("A request can have {} levels.", most_levels));
   json made;
   try {
     made = answer_once(request, by);

@@ -43,8 +43,6 @@ json shared_document::since(std::uint64_t& seen) {
 }
 
 json shared_document::ask(page&, const json& request) {
-  if (!hearsay::detail::nests_within(request, 1000))
-    throw refused(413, "The value is too deep.");  // for the copy
   json operation = request;
   for (const char* const of_request : {"page", "id", "object", "kind"}) operation.erase(of_request);
   of_.apply(operation);

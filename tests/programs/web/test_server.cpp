@@ -169,6 +169,17 @@ TEST_CASE("a page sees that its text was erased, and can write a new one") {
   CHECK(note.value() == "new");
 }
 
+TEST_CASE("a request that is too deep to be copied is refused, whatever its kind") {
+  hearsay::node node;
+  web::pages all(node, {.documents = 1});
+  const std::string deep = std::string(200'000, '[') + std::string(200'000, ']');
+  const std::string kind = GENERATE("map", "document");
+  CHECK_THROWS_WITH(all.ask(R"({"page": "p", "id": "1", "do": "set", "object": "a", "kind": ")" + kind +
+                                R"(", "value": )" + deep + '}',
+                            {}),
+                    "A request can have 300 levels.");
+}
+
 TEST_CASE("a long request has more time than a short one") {
   site here({.documents = 1}, "", "", {.body_time = std::chrono::seconds(0)});
   CHECK(here.ask({{"do", "here"}, {"name", "Ann"}, {"padding", std::string(100'000, ' ')}}).status == 200);
