@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // A JSON document of a node in a web page. hearsay.d.ts describes it.
+import { FollowedObject } from "./followed_object.js";
 
 /**
  * @typedef {{ op: string, path: string, from?: string, value?: any }} Operation
@@ -61,8 +62,7 @@ function with_write(old, write) {
   return at === undefined ? old : changed(old, steps, "remove", {});
 }
 
-export class JsonDocument extends EventTarget {
-  seen = 0;
+export class JsonDocument extends FollowedObject {
   /** @type {any} */
   value = {};
   /** @type {any} */
@@ -70,27 +70,6 @@ export class JsonDocument extends EventTarget {
   /** @type {{ write: Write, seen: number }[]} `seen` is the version that has the write, or Infinity before the answer */
   #written = [];
   #arrived = false;
-  #opened = 0;
-
-  /**
-   * @param {any} node
-   * @param {string} name
-   */
-  constructor(node, name) {
-    super();
-    this.node = node;
-    this.name = name;
-  }
-
-  async ready() {
-    while (this.seen === 0) await new Promise((done) => this.addEventListener("change", done, { once: true }));
-  }
-
-  opened() { ++this.#opened; }
-  close() {
-    this.#opened = Math.max(this.#opened - 1, 0);
-    if (this.#opened === 0) this.node.forget(this);
-  }
 
   get(path = "") { return steps_of(path).reduce(child, this.value); }
   /** @type {(path: string, value: any) => Promise<unknown>} */

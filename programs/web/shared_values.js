@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // The maps, sets and counters of a node in a web page. hearsay.d.ts describes them.
+import { FollowedObject } from "./followed_object.js";
 
 /**
  * @typedef {{ do: string, key?: string, value?: any, by?: number, lifetime?: number }} Write
@@ -23,8 +24,7 @@ function after(value, write) {
 }
 
 /** JSON values by key: those of the node, with the writes of this page on top. */
-class Keyed extends EventTarget {
-  seen = 0;
+class Keyed extends FollowedObject {
   /** @type {Map<string, any>} */
   values = new Map();
   /** @type {Map<string, any>} */
@@ -32,27 +32,6 @@ class Keyed extends EventTarget {
   /** @type {Map<string, Written>} */
   #written = new Map();
   #arrived = false;
-  #opened = 0;
-
-  /**
-   * @param {any} node
-   * @param {string} name
-   */
-  constructor(node, name) {
-    super();
-    this.node = node;
-    this.name = name;
-  }
-
-  async ready() {
-    while (this.seen === 0) await new Promise((done) => this.addEventListener("change", done, { once: true }));
-  }
-
-  opened() { ++this.#opened; }
-  close() {
-    this.#opened = Math.max(this.#opened - 1, 0);
-    if (this.#opened === 0) this.node.forget(this);
-  }
 
   /** Shows a write, and sends it. @param {Write} write */
   write(write) {
