@@ -11,6 +11,7 @@
 
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
@@ -68,10 +69,13 @@ class program {
   pid_t id() const { return id_; }
   const std::string& text() const { return text_; }
 
-  /// Reads until the output contains `part`. Returns false if the program and its children end first.
+  /// Reads until the output contains `part`. Returns false after five minutes, or at the end of the output.
   bool read_until(std::string_view part) {
-    while (text_.find(part) == std::string::npos) {
-      if (!read_some()) return false;
+    using namespace std::chrono;
+    for (const auto end = steady_clock::now() + minutes(5); text_.find(part) == std::string::npos;) {
+      pollfd output{output_, POLLIN, 0};
+      const auto left = ceil<milliseconds>(end - steady_clock::now()).count();
+      if (left <= 0 || poll(&output, 1, static_cast<int>(left)) == 0 || !read_some()) return false;
     }
     return true;
   }
