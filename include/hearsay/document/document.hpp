@@ -41,7 +41,7 @@ class document_contents {
   /// value of the same kinds from it.
   json copy(const json_path& path = {}) const;
 
-  /// What is at a path. All that is within an atom is a scalar.
+  /// Returns the kind of the value at a path. Every part of an atom has the kind `scalar`.
   json_kind kind(const json_path& path = {}) const;
   /// The number of keys of a map, of elements of a list, or of characters of a text. Throws like `get`, and
   /// std::invalid_argument for another kind.
