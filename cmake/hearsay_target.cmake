@@ -1,5 +1,11 @@
 # SPDX-License-Identifier: BSL-1.0
 
+# In a search path for libraries: the folder of the file that has the path.
+set(own_folder "$ORIGIN")
+if(APPLE)
+  set(own_folder @loader_path)
+endif()
+
 # hearsay_warnings(<target>): the warnings that hearsay's own code is free of; never passed on to those who link it.
 function(hearsay_warnings target)
   if(HEARSAY_WERROR)
@@ -22,7 +28,7 @@ function(hearsay_library component)
     target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
     hearsay_warnings(${target})
     if(BUILD_SHARED_LIBS) # exports all symbols, even within a project that hides its own
-      set_target_properties(${target} PROPERTIES CXX_VISIBILITY_PRESET default INSTALL_RPATH "$ORIGIN"
+      set_target_properties(${target} PROPERTIES CXX_VISIBILITY_PRESET default INSTALL_RPATH ${own_folder}
                             VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})
     endif()
   else()

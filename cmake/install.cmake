@@ -51,7 +51,7 @@ install(FILES ${PROJECT_BINARY_DIR}/hearsay.pc DESTINATION ${CMAKE_INSTALL_LIBDI
 function(find_libraries_from target folder)
   if(BUILD_SHARED_LIBS)
     file(RELATIVE_PATH libraries /${folder} /${CMAKE_INSTALL_LIBDIR})
-    set_property(TARGET ${target} APPEND PROPERTY INSTALL_RPATH "$ORIGIN/${libraries}")
+    set_property(TARGET ${target} APPEND PROPERTY INSTALL_RPATH ${own_folder}/${libraries})
   endif()
 endfunction()
 

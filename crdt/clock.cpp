@@ -7,14 +7,22 @@
 
 #include <hearsay/crdt/clock.hpp>
 
-#ifdef __linux__
+#if defined(__linux__) && !defined(HEARSAY_PLAIN_POSIX)
+#define HEARSAY_WALL_CLOCK CLOCK_REALTIME_COARSE  // faster than the exact one
+#define HEARSAY_STEADY_CLOCK CLOCK_BOOTTIME       // counts while the machine sleeps
+#elif defined(__APPLE__) || defined(HEARSAY_PLAIN_POSIX)
+#define HEARSAY_WALL_CLOCK CLOCK_REALTIME
+#define HEARSAY_STEADY_CLOCK CLOCK_MONOTONIC_RAW  // does so on macOS
+#endif
+
+#ifdef HEARSAY_WALL_CLOCK
 #include <time.h>
 #endif
 
 namespace hearsay {
 namespace {
 
-#ifdef __linux__
+#ifdef HEARSAY_WALL_CLOCK
 std::uint64_t milliseconds_of(clockid_t which) {
   timespec now{};
   clock_gettime(which, &now);
@@ -51,18 +59,18 @@ fmt::appender timestamp::print(fmt::appender out) const {
 fmt::appender stamp::print(fmt::appender out) const { return fmt::format_to(out, "{}@{}", time, by); }
 
 std::uint64_t system_milliseconds() {
-#ifdef __linux__
-  return milliseconds_of(CLOCK_REALTIME_COARSE);
+#ifdef HEARSAY_WALL_CLOCK
+  return milliseconds_of(HEARSAY_WALL_CLOCK);
 #else
   return milliseconds_of<std::chrono::system_clock>();
 #endif
 }
 
 std::uint64_t steady_milliseconds() {
-#ifdef __linux__
-  return milliseconds_of(CLOCK_BOOTTIME);
+#ifdef HEARSAY_WALL_CLOCK
+  return milliseconds_of(HEARSAY_STEADY_CLOCK);
 #else
-  return milliseconds_of<std::chrono::steady_clock>();  // counts sleep on macOS and Windows
+  return milliseconds_of<std::chrono::steady_clock>();
 #endif
 }
 

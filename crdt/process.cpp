@@ -7,7 +7,7 @@
 #include <hearsay/crdt/detail/process.hpp>
 #include <hearsay/version.hpp>
 
-#ifdef __ELF__
+#if defined(__ELF__) && !defined(HEARSAY_PLAIN_POSIX)
 #include <dlfcn.h>
 #include <link.h>
 #endif
@@ -32,11 +32,13 @@ struct marked_state : process_state {
 };
 
 extern "C" {
-[[gnu::used, gnu::visibility("hidden")]] constinit marked_state hearsay_own_state{
-    {own_thread_state, own_secret}, &hearsay_own_state};
+#ifdef __ELF__
+[[gnu::used, gnu::visibility("hidden")]]
+#endif
+constinit marked_state hearsay_own_state{{own_thread_state, own_secret}, &hearsay_own_state};
 }
 
-#ifdef __ELF__
+#if defined(__ELF__) && !defined(HEARSAY_PLAIN_POSIX)
 
 // The type of the note is the version, because another version may have another `process_state`.
 #define HEARSAY_NOTE_TYPE \

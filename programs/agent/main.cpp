@@ -6,7 +6,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cmath>
 #include <cstddef>
@@ -64,9 +63,8 @@ std::pair<std::string, std::optional<std::string>> parse_tag(const std::string& 
 template <class T>
 std::optional<T> parse_number(const std::string& text) {
   T number{};
-  const bool plus = text.starts_with('+') && !text.starts_with("+-");  // which from_chars refuses
-  const auto [end, error] = std::from_chars(text.data() + (plus ? 1 : 0), text.data() + text.size(), number);
-  if (error != std::errc{} || end != text.data() + text.size()) return {};
+  std::istringstream from(text);  // macOS before version 26 lacks std::from_chars for `double`
+  if (!(from >> std::noskipws >> number) || !from.eof()) return {};
   return number;
 }
 

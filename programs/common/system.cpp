@@ -16,6 +16,8 @@
 #include <stdexcept>
 #include <system_error>
 
+#include <hearsay/node/detail/system_calls.hpp>
+
 namespace program {
 namespace {
 
@@ -82,17 +84,18 @@ void write_all(const descriptor& file, std::span<const std::byte> data, const st
 }
 
 void sync_file(const descriptor& file, const std::filesystem::path& path) {
-  if (fsync(file.get()) != 0 && errno != EINVAL) failed("write", path);  // pipes have nothing to sync
+  if (hearsay::detail::sync_to_disk(file.get()) != 0 && errno != EINVAL)
+    failed("write", path);  // pipes have nothing to sync
 }
 
 void write_file(const std::filesystem::path& path, std::string_view text) {
   const std::filesystem::path fresh = path.string() + ".new";
   const descriptor file(open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (file.get() < 0 || write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
-      fsync(file.get()) != 0 || rename(fresh.c_str(), path.c_str()) != 0)
+      hearsay::detail::sync_to_disk(file.get()) != 0 || rename(fresh.c_str(), path.c_str()) != 0)
     failed("write", path);
   const descriptor folder(open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  fsync(folder.get());
+  hearsay::detail::sync_to_disk(folder.get());
 }
 
 temporary_folder::temporary_folder() {
@@ -121,17 +124,9 @@ bool is_address(const std::string& text) {
 }
 
 bool peer_is_trusted(int socket) {
-#ifdef __linux__
-  ucred peer{};
-  socklen_t size = sizeof peer;
-  if (getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
-  const uid_t user = peer.uid;
-#else
-  uid_t user = 0;
-  gid_t group = 0;
-  if (getpeereid(socket, &user, &group) != 0) return false;
-#endif
-  return user == geteuid() || user == 0 || geteuid() == 0;
+  const auto user = hearsay::detail::user_of_peer(socket);
+  if (!user) return false;
+  return *user == geteuid() || *user == 0 || geteuid() == 0;
 }
 
 }  // namespace program

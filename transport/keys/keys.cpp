@@ -11,6 +11,7 @@
 #include <cstring>
 #include <stdexcept>
 
+#include <hearsay/node/detail/system_calls.hpp>
 #include <hearsay/node/keys.hpp>
 
 #include "transport/keys/secret.hpp"
@@ -166,7 +167,7 @@ void key_pair::save(const std::string& path) const {
   if (to.number < 0) failed("create", path);
   std::string text = secret() + '\n';
   const bool saved = ::write(to.number, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
-                     ::fsync(to.number) == 0 && ::link(draft.c_str(), path.c_str()) == 0;
+                     detail::sync_to_disk(to.number) == 0 && ::link(draft.c_str(), path.c_str()) == 0;
   const int reason = errno;
   sodium_memzero(text.data(), text.size());
   ::unlink(draft.c_str());

@@ -14,6 +14,7 @@
 #include <hearsay/wire/frame.hpp>
 
 #include "transport/sqlite/write_ahead_log.hpp"
+#include "transport/system/calls.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -114,11 +115,8 @@ record_file::~record_file() {
 std::array<record_file::trace, 2> record_file::seen() const {
   std::array<trace, 2> all{};
   for (std::size_t i = 0; i < all.size(); ++i) {
-    struct stat found {};
-    if (::stat((path_ + file_ends[i]).c_str(), &found) != 0) continue;
-    all[i] = {found.st_dev, found.st_ino, static_cast<std::uint64_t>(found.st_size),
-              static_cast<std::uint64_t>(found.st_mtim.tv_sec) * 1'000'000'000 +
-                  static_cast<std::uint64_t>(found.st_mtim.tv_nsec)};
+    if (const auto found = facts_of(path_ + file_ends[i]))
+      all[i] = {found->device, found->number, found->size, found->written};
   }
   return all;
 }

@@ -34,6 +34,10 @@ inline sqlite_connection open_database(const std::string& path, int flags) {
   const int result = sqlite3_open_v2(path.c_str(), &opened, flags | SQLITE_OPEN_NOMUTEX, nullptr);
   sqlite_connection db(opened);
   if (result != SQLITE_OK) throw sqlite_error(opened, result);
+  // Without this, a commit on macOS can stay in the cache of the disk. Other systems ignore it.
+  if (const int set = sqlite3_exec(opened, "PRAGMA fullfsync = ON", nullptr, nullptr, nullptr);
+      set != SQLITE_OK)
+    throw sqlite_error(opened, set);
   return db;
 }
 

@@ -3,11 +3,12 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
+
+#include "transport/system/calls.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -20,19 +21,17 @@ fs::path ticket_of(const std::string& database) {
 
 // Differs for a copy of the database, and after each write to it or to its log.
 std::string fingerprint(const std::string& database) {
-  struct stat file {};
-  struct stat log {};
-  if (::stat(database.c_str(), &file) != 0) return {};
-  const auto log_size = ::stat((database + "-wal").c_str(), &log) == 0 ? log.st_size : 0;
-  return fmt::format("{}:{}:{}.{}:{}", file.st_ino, file.st_size, file.st_ctim.tv_sec, file.st_ctim.tv_nsec,
-                     log_size);
+  const auto file = facts_of(database);
+  if (!file) return {};
+  return fmt::format("{}:{}:{}.{}:{}", file->number, file->size, file->changed / 1'000'000'000,
+                     file->changed % 1'000'000'000, facts_of(database + "-wal").value_or(file_facts()).size);
 }
 
 bool remove_durably(const fs::path& file) {
   if (::unlink(file.c_str()) != 0) return false;
   const int folder = ::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (folder < 0) return false;
-  const bool done = ::fsync(folder) == 0;
+  const bool done = detail::sync_to_disk(folder) == 0;
   ::close(folder);
   return done;
 }

@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "transport/system/calls.hpp"
+
 namespace hearsay::transport {
 namespace {
 
@@ -60,15 +62,10 @@ void open_file::append(std::span<const std::byte> data) const {
   }
 }
 
-void open_file::begin_sync() const {
-#ifdef __linux__
-  // It first waits for what the last call started. `sync` reports any error.
-  ::sync_file_range(file_, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE);
-#endif
-}
+void open_file::begin_sync() const { begin_writing(file_); }  // `sync` reports any error
 
 void open_file::sync() const {
-  if (::fsync(file_) != 0 && errno != EINVAL)
+  if (detail::sync_to_disk(file_) != 0 && errno != EINVAL)
     refuse_file("cannot save", path_);  // some folders have no fsync
 }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <dirent.h>
-#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -25,6 +24,8 @@
 
 #include <hearsay/node/detail/fork.hpp>
 #include <hearsay/node/detail/object_mutex.hpp>
+
+#include "transport/system/calls.hpp"
 
 namespace hearsay::detail {
 namespace {
@@ -111,7 +112,7 @@ class fork_handlers {
       find_sockets();
     } catch (const std::exception&) {  // there is no memory left: the child keeps its copies
     }
-    if (::pipe2(closed_.data(), O_CLOEXEC) != 0) closed_ = {-1, -1};
+    closed_ = transport::open_pipe();
   }
 
   // An update of two objects holds one and waits for the other. So this waits long for a lock only while it

@@ -9,12 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#ifdef __linux__
-#include <linux/tcp.h>
-#include <sys/epoll.h>
-#endif
-
-#include <array>
+#include <cerrno>
 #include <csignal>
 #include <cstring>
 #include <utility>
@@ -72,51 +67,6 @@ void shut_down(int socket, server_port port, const std::string& ends) {
   const duplicate same(socket);
   if (ends_of(same.get(), port) == ends) ::shutdown(same.get(), SHUT_RDWR);
 }
-
-#ifdef __linux__
-
-traffic traffic_of(int socket) {
-  tcp_info info{};
-  socklen_t size = sizeof info;
-  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
-  return {info.tcpi_bytes_received, info.tcpi_bytes_acked};
-}
-
-socket_activity::socket_activity() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {}
-
-socket_activity::~socket_activity() {
-  if (epoll_ >= 0) ::close(epoll_);
-}
-
-bool socket_activity::add(int descriptor, int socket) const {
-  epoll_event wanted{};
-  wanted.events = EPOLLIN;
-  wanted.data.fd = socket;
-  return ::epoll_ctl(epoll_, EPOLL_CTL_ADD, descriptor, &wanted) == 0;
-}
-
-void socket_activity::remove(int descriptor) const {
-  ::epoll_ctl(epoll_, EPOLL_CTL_DEL, descriptor, nullptr);
-}
-
-std::vector<int> socket_activity::busy() const {
-  std::array<epoll_event, 64> ready;
-  const int count = ::epoll_wait(epoll_, ready.data(), static_cast<int>(ready.size()), 0);
-  std::vector<int> sockets;
-  for (int i = 0; i < count; ++i) sockets.push_back(ready[static_cast<std::size_t>(i)].data.fd);
-  return sockets;
-}
-
-#else
-
-traffic traffic_of(int) { return {}; }
-socket_activity::socket_activity() = default;
-socket_activity::~socket_activity() = default;
-bool socket_activity::add(int, int) const { return false; }
-void socket_activity::remove(int) const {}
-std::vector<int> socket_activity::busy() const { return {}; }
-
-#endif
 
 bool ipc_in_use(const std::string& path) {
   sockaddr_un address{};

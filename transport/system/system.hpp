@@ -8,7 +8,8 @@
 #include <string>
 #include <thread>
 #include <utility>
-#include <vector>
+
+#include "transport/system/calls.hpp"
 
 /// The functions of the operating system that the sockets and the database of a node use. They need POSIX.
 namespace hearsay::transport {
@@ -59,34 +60,6 @@ struct server_port {
 std::string ends_of(int socket, server_port port);
 /// Ends the TCP connection of a socket that belongs to libzmq, if it still has these ends.
 void shut_down(int socket, server_port port, const std::string& ends);
-/// Bytes since a TCP socket was opened. 0 if the system does not tell.
-struct traffic {
-  std::uint64_t received = 0;
-  std::uint64_t acknowledged = 0;  ///< of those sent
-};
-traffic traffic_of(int socket);
-
-/// Has a descriptor that is readable while a socket has bytes that nobody has read yet. Needs Linux;
-/// elsewhere, there is no descriptor.
-class socket_activity {
- public:
-  socket_activity();
-  socket_activity(const socket_activity&) = delete;
-  socket_activity& operator=(const socket_activity&) = delete;
-  ~socket_activity();
-
-  /// Watches what `descriptor` refers to until it is closed or removed. `busy` calls it `socket`. Returns
-  /// false if that is impossible.
-  bool add(int descriptor, int socket) const;
-  void remove(int descriptor) const;
-  /// Some of the sockets that have unread bytes. Later calls return the others.
-  std::vector<int> busy() const;
-  /// The descriptor, or -1.
-  int get() const { return epoll_; }
-
- private:
-  int epoll_ = -1;
-};
 
 /// Whether a process listens on this Unix-domain socket. `path` has the form that it has in an ipc endpoint.
 bool ipc_in_use(const std::string& path);

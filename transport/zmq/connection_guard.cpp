@@ -51,8 +51,10 @@ void connection_guard::closed(int socket, std::uint64_t number) {
 gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items, instant now) const {
   if (connections_.empty()) return instant::max();
   if (next_ > now) return next_;
+  // Without a descriptor, nothing would wake the node for a message that never ends.
+  if (activity_.get() < 0) return measure_all_;
   // Readable while a connection has bytes that libzmq has not read yet.
-  if (activity_.get() >= 0) items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
+  items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
   return instant::max();
 }
 
@@ -86,8 +88,9 @@ std::size_t connection_guard::check(instant now) {
   return before - connections_.size();
 }
 
-void connection_guard::measure(int socket, connection& each) const {
+void connection_guard::measure(int socket, connection& each) {
   const traffic total = traffic_of(socket);
+  uncounted_ = uncounted_ || !total.counted;
   each.bytes = std::max(each.bytes, total.received);  // libzmq may have closed the socket meanwhile
   if (std::exchange(each.delivered, false)) each.before = each.bytes;
   each.ready = each.port.remote ? !each.owner.empty() : !encrypted_ || total.acknowledged > sent_before_ready;

@@ -25,7 +25,7 @@ namespace hearsay::transport {
 /// message. All connections of one owner share the limits, so that honest nodes keep theirs. An owner is the
 /// key of a node. Connections without a complete message have no owner yet, and share the limits, too.
 ///
-/// Has no effect on systems other than Linux.
+/// Limits only the number of connections if the system does not count their bytes; see `traffic_of`.
 class connection_guard {
  public:
   using instant = gossip::instant;
@@ -47,6 +47,8 @@ class connection_guard {
   /// Closes connections if there are too many, if those of one owner have too many bytes, or if a handshake
   /// does. Returns how many were closed. Has to be called after each `zmq_poll` that has found something.
   std::size_t check(instant now);
+  /// Whether the system has refused to count the bytes of a connection.
+  bool uncounted() const { return uncounted_; }
   /// Closes the connections without an owner, and those whose owner does not match.
   void keep(const std::function<bool(const std::string& owner)>& matches);
 
@@ -61,7 +63,7 @@ class connection_guard {
     bool delivered = false;    // a message since it was last measured
   };
 
-  void measure(int socket, connection& each) const;
+  void measure(int socket, connection& each);
   void close_if(const std::function<bool(const connection&)>& holds);
 
   using cost_function = std::function<std::uint64_t(const connection&)>;
@@ -77,6 +79,7 @@ class connection_guard {
   socket_activity activity_;
   std::unordered_map<int, connection> connections_;
   std::uint64_t opened_ = 0;
+  bool uncounted_ = false;
   instant next_{0}, measure_all_{0};
 };
 

@@ -63,7 +63,7 @@ class object_mutex {
   // An address that differs from thread to thread, and is the same in all modules of a program. <thread>
   // takes long to compile.
   static const void* this_thread() noexcept {
-#if defined(__linux__) && (defined(__x86_64__) || defined(__aarch64__))
+#if defined(__linux__) && !defined(HEARSAY_PLAIN_POSIX) && (defined(__x86_64__) || defined(__aarch64__))
     return __builtin_thread_pointer();
 #else
     return &this_thread_state();
