@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include <hearsay/crdt/detail/foreign_order.hpp>
 #include <hearsay/crdt/detail/value_order.hpp>
 
 namespace hearsay {
@@ -69,7 +70,7 @@ struct same_in_every_version {
 /// The requirement for elements, keys and the values of a max_register or min_register. These types meet it
 /// without any code of yours:
 ///
-/// - integers, enums and strings,
+/// - integers, enums and strings; `char` is ordered as signed on every machine,
 /// - `double` and `float`, which are compared by their bits: NaN equals itself, and the order is
 ///   -NaN < -infinity < -0.0 < 0.0 < infinity < NaN,
 /// - durations, time points of the system clock and dates of std::chrono, and std::filesystem::path,
@@ -81,7 +82,9 @@ struct same_in_every_version {
 /// Any other class needs a `<=>` that returns std::strong_ordering, as a defaulted one does, and functions
 /// for cereal. Equal values must be equal everywhere, and cereal must save them as equal bytes. Neither
 /// comparing nor saving them may throw. hearsay also does both while it undoes a change, where an exception
-/// would end the program.
+/// would end the program. Where `char` is unsigned, as on Linux for ARM, such a class does not compile as a
+/// key or an element if it saves a `char`, because its operator would give another order than on other
+/// machines.
 ///
 /// Pointers and smart pointers do not qualify, because the order of addresses differs between processes.
 /// (This concept cannot detect pointers inside a struct. Encoding refuses them.)
@@ -120,7 +123,7 @@ constexpr bool require_value() {
 /// The same for a key or an element.
 template <class T>
 constexpr bool require_key() {
-  return require_value<T, total_order<T>>();
+  return require_value<T, total_order<T>>() && same_on_every_machine<T>::value;
 }
 
 }  // namespace detail

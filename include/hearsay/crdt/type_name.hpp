@@ -4,6 +4,7 @@
 #include <cereal/cereal.hpp>
 
 #include <array>
+#include <chrono>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -74,6 +75,12 @@ std::string shorten_name(std::string name);
 /// While a `listing_scope` of this type exists, names include the units of times. Elsewhere, a time within
 /// another type has the name that it has in stored data, which lacks the unit.
 struct with_units {};
+
+/// A time of the system clock that does not count nanoseconds, as it does with libstdc++. Its name always
+/// includes the unit. Otherwise a Mac would read the nanoseconds of a Linux machine as microseconds.
+template <class T>
+concept coarse_time = !std::same_as<std::chrono::system_clock::period, std::nano> &&
+                      std::same_as<T, std::chrono::system_clock::time_point>;
 
 /// The name of a type, with units.
 template <class T>
@@ -165,7 +172,7 @@ std::string part_name(const T& part) {
     return type_name<T>();
   } else {
     if constexpr (standard_value<T>) {
-      if (listing_scope::level(typeid(with_units)) != 0) return standard_form<T>::name();
+      if (coarse_time<T> || listing_scope::level(typeid(with_units)) != 0) return standard_form<T>::name();
     }
     return field_list::of(part);
   }

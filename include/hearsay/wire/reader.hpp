@@ -178,23 +178,26 @@ class reader : public cereal::InputArchive<reader> {
   void get_ordered(T& out) {
     const std::size_t size = get_size(limits_.elements);
     out.clear();
+    const typename T::key_type* last = nullptr;
     for (std::size_t i = 0; i < size; ++i) {
       typename T::key_type key{};
       get(key);
-      if (!out.empty() && !out.key_comp()(last_key(out), key)) fail("keys that do not ascend");
+      if (last != nullptr && !ascend(out, *last, key)) fail("keys that do not ascend");
       if constexpr (detail::is_a<T, std::map>) {
-        get(out.try_emplace(out.end(), std::move(key))->second);
+        const auto added = out.try_emplace(out.end(), std::move(key));
+        last = &added->first;
+        get(added->second);
       } else {
-        out.insert(out.end(), std::move(key));
+        last = &*out.insert(out.end(), std::move(key));
       }
     }
   }
-  template <detail::ordered T>
-  static const typename T::key_type& last_key(const T& in) {
-    if constexpr (detail::is_a<T, std::map>) {
-      return in.rbegin()->first;
+  template <detail::ordered T, class Key>
+  static bool ascend(const T& in, const Key& first, const Key& second) {
+    if constexpr (hearsay::detail::rotated<T>) {
+      return hearsay::detail::ascending()(first, second);
     } else {
-      return *in.rbegin();
+      return in.key_comp()(first, second);
     }
   }
 

@@ -10,6 +10,7 @@
 #include <type_traits>
 
 #include <hearsay/crdt/bytes.hpp>
+#include <hearsay/crdt/detail/foreign_order.hpp>
 #include <hearsay/crdt/unknown_fields.hpp>
 #include <hearsay/wire/detail/types.hpp>
 #include <hearsay/wire/limits.hpp>
@@ -112,6 +113,7 @@ class writer : public cereal::OutputArchive<writer> {
     } else if constexpr (detail::is_a<T, std::vector>) {
       put_elements<typename T::value_type>(value);
     } else if constexpr (detail::ordered<T>) {
+      if constexpr (!hearsay::detail::rotated<T>) hearsay::detail::refuse_char<typename T::key_type>();
       put_elements<typename T::value_type>(value);
     } else if constexpr (detail::is_a<T, hearsay::detail::appended_fields>) {
       put_appended(value);
@@ -137,19 +139,19 @@ class writer : public cereal::OutputArchive<writer> {
   template <class Element, class Container>
   void put_elements(const Container& container) {
     put_size(container.size());
+    hearsay::detail::signed_walk walk(container);
     if constexpr (detail::scalar<Element>) {
       // Checking the room once for many elements makes long vectors of numbers fast.
       constexpr std::size_t block = 64;
-      auto next = container.begin();
       for (std::size_t left = container.size(); left > 0;) {
         const std::size_t count = std::min(left, block);
         ensure(count * max_varint_bytes);
-        for (std::size_t i = 0; i < count; ++i) put_unchecked(static_cast<Element>(*next++));
+        for (std::size_t i = 0; i < count; ++i) put_unchecked(static_cast<Element>(walk.next()));
         left -= count;
       }
     } else {
       const std::size_t before = written();
-      for (const auto& element : container) put_element(element);
+      for (std::size_t left = container.size(); left > 0; --left) put_element(walk.next());
       if (written() - before < container.size()) {
         throw std::invalid_argument(
             "the elements of a container have no bytes on the wire, so readers would refuse them");

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 
 # The compiler must reject each .cpp here with a message that matches its line "// expect: <regex>". With WITHOUT_MISTAKE
-# defined, the same file must compile. This shows that it contains no other error.
+# defined, the same file must compile. This shows that it contains no other error. A line "// options: <option>" goes to the compiler.
 set(includes "-I$<JOIN:$<TARGET_PROPERTY:hearsay_sim,INTERFACE_INCLUDE_DIRECTORIES>,;-I>")
 
 # Parsing the headers would take most of the time, so a first test precompiles them.
@@ -15,10 +15,12 @@ foreach(source IN LISTS sources)
   get_filename_component(name ${source} NAME_WE)
   file(STRINGS ${source} expected REGEX "^// expect: ")
   string(REPLACE "// expect: " "" expected "${expected}")
+  file(STRINGS ${source} options REGEX "^// options: ")
+  string(REPLACE "// options: " "" options "${options}")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${source})
 
-  set(compile ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only ${source})
-  if(NOT name MATCHES without_its_header)
+  set(compile ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only ${options} ${source})
+  if(NOT options AND NOT name MATCHES without_its_header)
     list(APPEND compile -include ${CMAKE_CURRENT_BINARY_DIR}/common.hpp)
   endif()
   add_test(NAME must_not_compile.${name} COMMAND ${compile} "${includes}" COMMAND_EXPAND_LISTS)

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <type_traits>
 
+#include <hearsay/crdt/detail/char_order.hpp>
 #include <hearsay/crdt/detail/plain_values.hpp>
 
 namespace hearsay::detail {
@@ -77,6 +78,13 @@ class byte_archive : cereal::access {
       }
     } else if constexpr (std::same_as<T, std::string> && requires { to.take_string(value.size()); }) {
       to.take_string(value.size());
+    } else if constexpr (rotated<T>) {
+      to(cereal::make_size_tag(static_cast<cereal::size_type>(value.size())));
+      signed_walk walk(value);
+      for (std::size_t left = value.size(); left != 0; --left) to(walk.next());
+    } else if constexpr (narrow_duration<T>) {
+      const std::int64_t count = value.count();
+      to(cereal::make_nvp(standard_form<T>::label, count));
     } else if constexpr (allows<T, member_serialize> &&
                          requires { access::member_serialize(to, open, version...); }) {
       access::member_serialize(to, open, version...);
@@ -118,7 +126,7 @@ void CEREAL_SAVE_FUNCTION_NAME(byte_archive<Self>& to, const cereal::BinaryData<
     const auto* const all = static_cast<const number*>(data.data);
     for (std::size_t i = 0; i < data.size / sizeof(number); ++i) self.take_number(all[i]);
   } else {
-    self.take(data.data, data.size);
+    self.take(data.data, static_cast<std::size_t>(data.size));
   }
 }
 template <class Self, class T>
@@ -131,7 +139,7 @@ void CEREAL_SAVE_FUNCTION_NAME(byte_archive<Self>& to, const cereal::base_class<
 }
 template <class Self, class T>
 void CEREAL_SAVE_FUNCTION_NAME(byte_archive<Self>& to, const cereal::SizeTag<T>& tag) {
-  static_cast<Self&>(to).take_size(tag.size);
+  static_cast<Self&>(to).take_size(static_cast<std::size_t>(tag.size));
 }
 
 }  // namespace hearsay::detail

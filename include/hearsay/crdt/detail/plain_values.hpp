@@ -102,6 +102,14 @@ requires(std::integral<Rep> || real<Rep>) struct standard_form<std::chrono::dura
   static type loaded(Rep count) { return type(count); }
 };
 
+/// A duration of the standard library that has 64 bits in libstdc++, and fewer in this one. Hashes and names
+/// treat it as having 64.
+template <class T>
+concept narrow_duration = sizeof(T) < 8 &&
+                          (std::same_as<T, std::chrono::minutes> || std::same_as<T, std::chrono::hours> ||
+                           std::same_as<T, std::chrono::days> || std::same_as<T, std::chrono::weeks> ||
+                           std::same_as<T, std::chrono::months> || std::same_as<T, std::chrono::years>);
+
 /// Other clocks begin at another moment on each machine.
 template <class Clock, standard_value Duration>
 requires(std::same_as<Clock, std::chrono::system_clock> ||

@@ -12,6 +12,7 @@
 #include <utility>
 #include <variant>
 
+#include <hearsay/crdt/detail/char_order.hpp>
 #include <hearsay/crdt/detail/plain_values.hpp>
 
 /// How hearsay compares keys, elements and values; see total_order.hpp.
@@ -21,6 +22,10 @@ namespace hearsay::detail {
 /// and 0.0 equals -0.0, which has other bytes.
 template <class T>
 concept self_ordered = std::three_way_comparable<T, std::weak_ordering>;
+
+/// A type whose own operators give the order that hearsay needs; see char_order.hpp.
+template <class T>
+concept ordered_alike = self_ordered<T> && without_reordered_char<T>::value;
 
 /// `test<T>::value` says whether `compare` takes a type, and its order is at least of this category.
 template <class Category>
@@ -42,8 +47,10 @@ struct ordered_as {
 /// Compares two values.
 template <class T>
 std::weak_ordering compare(const T& a, const T& b) {
-  if constexpr (self_ordered<T>) {
+  if constexpr (ordered_alike<T>) {
     return a <=> b;
+  } else if constexpr (reordered_char<T>) {
+    return static_cast<signed char>(a) <=> static_cast<signed char>(b);
   } else if constexpr (real<T>) {  // totalOrder of IEEE 754
     const auto rank = [](T number) {
       constexpr auto sign = bits_of<T>{1} << (8 * sizeof(T) - 1);
@@ -65,9 +72,9 @@ std::weak_ordering compare(const T& a, const T& b) {
     (std::make_index_sequence<std::variant_size_v<T>>());
     return order;
   } else if constexpr (standard_container<T>) {
-    for (auto first = a.begin(), second = b.begin(); first != a.end() && second != b.end();
-         ++first, ++second) {
-      if (const auto order = detail::compare(*first, *second); std::is_neq(order)) return order;
+    signed_walk first(a), second(b);
+    for (auto left = std::min(a.size(), b.size()); left != 0; --left) {
+      if (const auto order = detail::compare(first.next(), second.next()); std::is_neq(order)) return order;
     }
     return a.size() <=> b.size();
   } else {
@@ -96,7 +103,7 @@ bool same(const A& a, const B& b) {
 struct ascending {
   template <class T>
   bool operator()(const T& a, const T& b) const {
-    if constexpr (self_ordered<T>) {
+    if constexpr (ordered_alike<T>) {
       return a < b;
     } else {
       return std::is_lt(detail::compare(a, b));
