@@ -118,7 +118,8 @@ bounded_counter bounded_counter::part(const range& within, const summary_key&) c
 
 fmt::appender bounded_counter::print(fmt::appender out) const {
   const bool fits = total() <= detail::max_sum;
-  return fmt::format_to(out, "{}{}", fits ? "" : "over ", std::min(total(), detail::max_sum));
+  return fmt::format_to(out, "{}{}", fits ? "" : "over ",
+                        static_cast<std::uint64_t>(std::min(total(), detail::max_sum)));
 }
 
 bounded_counter::balance bounded_counter::balance_of(replica_id of) const noexcept {
@@ -138,8 +139,9 @@ bounded_counter bounded_counter::required_increments(replica_id by, std::uint64_
   auto before = balance_of(by);
   const auto left = before.left();
   if (left < amount) {
-    throw std::domain_error(fmt::format(
-        "bounded_counter: {} exceeds the replica's rights ({}); transfer more to it", amount, left));
+    throw std::domain_error(
+        fmt::format("bounded_counter: {} exceeds the replica's rights ({}); transfer more to it", amount,
+                    static_cast<std::uint64_t>(left)));
   }
   before.spent += amount;
   bounded_counter out;

@@ -57,7 +57,8 @@ g_counter g_counter::part(const range& within, const summary_key&) const {
 
 fmt::appender g_counter::print(fmt::appender out) const {
   const bool fits = sums_.total() <= detail::max_sum;
-  return fmt::format_to(out, "{}{}", fits ? "" : "over ", std::min(sums_.total(), detail::max_sum));
+  return fmt::format_to(out, "{}{}", fits ? "" : "over ",
+                        static_cast<std::uint64_t>(std::min(sums_.total(), detail::max_sum)));
 }
 
 }  // namespace hearsay

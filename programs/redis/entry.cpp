@@ -55,7 +55,7 @@ std::optional<std::string> value_of(const auto& in, kind type) {
   if (type == kind::scores)
     return fmt::to_string((text ? to_score(*text) : 0) + static_cast<double>(sum) / score_units);
   const auto base = text ? to_integer(*text) : 0;
-  return base ? fmt::format("{}", *base + sum) : *text;
+  return base ? hearsay::detail::decimal(*base + sum) : *text;
 }
 
 /// Calls `how(field, news)` with a field of a state and of its delta.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <compare>
 #include <concepts>
 #include <cstddef>
@@ -12,6 +13,7 @@
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/byte_archive.hpp>
+#include <hearsay/crdt/detail/int128.hpp>
 #include <hearsay/crdt/metrics.hpp>
 
 namespace hearsay {
@@ -54,8 +56,13 @@ struct range {
 
 /// A sum of keyed hashes, modulo 2^128. It stands for the content of a range: equal contents have equal
 /// summaries, and different ones have different summaries, but for a negligible chance. The summaries of
-/// adjacent ranges add up to that of both.
-__extension__ using summary = unsigned __int128;
+/// adjacent ranges add up to that of both. It is `unsigned __int128`, or a class with the same operators
+/// except division if the compiler lacks that type.
+using summary = detail::uint128;
+
+static_assert(std::endian::native == std::endian::little,
+              "hearsay: big-endian machines are not supported. Summaries hash numbers as they lie in memory, "
+              "so such a machine would never agree with the others.");
 
 /// The secret of the nodes that compare summaries. Someone without it cannot choose contents that differ and
 /// have the same summary.

@@ -140,6 +140,12 @@ inline const summary_key& key() {
   return secret;
 }
 
+/// A summary as 32 hexadecimal digits.
+inline std::string hex_of(summary sum) {
+  return fmt::format("{:016x}{:016x}", static_cast<std::uint64_t>(sum >> 64),
+                     static_cast<std::uint64_t>(sum));
+}
+
 /// Picks a place: the first one, or one that is likely to cut `x`, which is between the first dots of a
 /// history, at the latest stamp, or in the middle of all hashes.
 template <class T>
@@ -164,8 +170,7 @@ void ranges(trial<T>& t) {
   const auto sum = summary_of(x, before, key()) + summary_of(x, after, key()),
              whole = summary_of(x, {}, key());
   if (sum == whole) return;
-  t.fail("the summaries of x before p and from p on add up to that of x", fmt::format("{:x}", sum),
-         fmt::format("{:x}", whole));
+  t.fail("the summaries of x before p and from p on add up to that of x", hex_of(sum), hex_of(whole));
 }
 
 /// Two states have equal summaries of a range exactly if they have equal parts there.
@@ -178,8 +183,8 @@ void summaries(trial<T>& t) {
   const auto sum_a = summary_of(a, within, key()), sum_b = summary_of(b, within, key());
   if ((in_a == in_b) == (sum_a == sum_b)) return;
   t.fail("a and b have equal summaries from p on exactly if they are equal there",
-         fmt::format("{}, summary {:x}", print(in_a), sum_a),
-         fmt::format("{}, summary {:x}", print(in_b), sum_b));
+         fmt::format("{}, summary {}", print(in_a), hex_of(sum_a)),
+         fmt::format("{}, summary {}", print(in_b), hex_of(sum_b)));
 }
 
 }  // namespace hearsay::laws::checks

@@ -11,6 +11,7 @@
 #include <type_traits>
 
 #include <hearsay/crdt/detail/byte_archive.hpp>
+#include <hearsay/crdt/detail/int128.hpp>
 #include <hearsay/crdt/detail/process.hpp>
 
 /// Hashes for tables and sums in memory. Each process keys them with random numbers of its own, so that no
@@ -20,11 +21,9 @@ namespace hearsay::detail {
 
 /// The random numbers of one process.
 struct hash_secret {
-  __extension__ using factor = unsigned __int128;
-
   hash_secret();
 
-  std::array<factor, 5> factors;
+  std::array<uint128, 5> factors;
   std::array<std::uint64_t, 24> of_bytes;
 };
 inline const hash_secret& secret() {

@@ -13,6 +13,7 @@
 #include <span>
 #include <utility>
 
+#include <hearsay/crdt/detail/int128.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/crdt/metrics.hpp>
@@ -22,7 +23,7 @@
 namespace hearsay::detail {
 
 /// The sum of any number of 64-bit numbers that fit into memory.
-__extension__ using wide_sum = unsigned __int128;
+using wide_sum = uint128;
 inline constexpr wide_sum max_sum = std::numeric_limits<std::uint64_t>::max();  ///< that a counter can return
 
 /// The place of a replica's number in a counter.

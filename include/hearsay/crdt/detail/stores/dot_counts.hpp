@@ -9,6 +9,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
+#include <hearsay/crdt/detail/int128.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/detail/stores/run_table.hpp>
@@ -23,7 +24,7 @@ class dot_counts {
  public:
   using leaf = bool;  // whether the run counts down
   using index = run_table<slot_number>;
-  __extension__ using total = __int128;
+  using total = int128;
 
   dot_counts() = default;
   dot_counts(const dot_counts&) = default;

@@ -10,6 +10,7 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/deadline.hpp>
 #include <hearsay/crdt/detail/amount.hpp>
+#include <hearsay/crdt/detail/int128.hpp>
 #include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
@@ -60,7 +61,7 @@ struct tally {
 /// replica begins another sum.
 class dot_sums : public dot_values<tally> {
  public:
-  __extension__ using total = __int128;
+  using total = int128;
 
   /// Adds `amount`, which must not be 0, to the sum of a replica, or subtracts it. The deadline counts only
   /// if it is the first one of this counter. `seen` and `delta` are the context and the store of the delta.
@@ -76,7 +77,7 @@ class dot_sums : public dot_values<tally> {
       all += total{each.up} + each.down;
       if (which.by == by.id()) at = which;
     });
-    if (at.counter == 0 || all >> 63 != 0) return false;
+    if (at.counter == 0 || (all >> 63) != 0) return false;
     tally& mine = *find(at);
     if (mine.erased() || (mine.until != deadline() && mine.until.passed(by.time().wall()))) return false;
     (down ? mine.down : mine.up) += amount;
