@@ -8,6 +8,11 @@ file(GLOB sources CONFIGURE_DEPENDS sim/*.cpp)
 hearsay_library(sim ${sources})
 target_link_libraries(hearsay_sim PUBLIC hearsay_gossip)
 
+# ARM would round a product and a sum once where x86 rounds twice, and a seed would give another simulation.
+foreach(target hearsay_gossip hearsay_sim)
+  target_compile_options(${target} PRIVATE $<$<NOT:$<CXX_COMPILER_ID:MSVC>>:-ffp-contract=off>)
+endforeach()
+
 if(HEARSAY_WITH_NODE)
   file(GLOB sources CONFIGURE_DEPENDS files/*.cpp keys/*.cpp node/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
   hearsay_library(node ${sources})

@@ -163,7 +163,8 @@ inline void add_values(sim::oracle& oracle) {
   });
   oracle.add<album>("album", [](album& all, replica&, sim::choice& draw) {
     const number key = draw.below(6);
-    return all.add(key, std::to_string(draw.below(1'000'000)) + std::string(draw.below(20'000), 'x'));
+    const std::string name = std::to_string(draw.below(1'000'000));
+    return all.add(key, name + std::string(draw.below(std::size_t{20'000}), 'x'));
   });
 }
 

@@ -155,7 +155,11 @@ void presence_table::send(instant now) {
     // A peer that only dials out may have no other source.
     (shared_.peers.one_way().contains(remote.id) ? chosen : peers).push_back(&remote);
   }
-  std::ranges::sample(peers, std::back_inserter(chosen), fanout, shared_.random);
+  // Not std::ranges::sample, which draws differently in each standard library.
+  for (std::size_t i = 0; i < std::min<std::size_t>(fanout, peers.size()); ++i) {
+    std::swap(peers[i], peers[i + static_cast<std::size_t>(shared_.random() % (peers.size() - i))]);
+    chosen.push_back(peers[i]);
+  }
   for (const peer* to : chosen) {
     presence body;
     for (const auto& [entry, from] : values) {

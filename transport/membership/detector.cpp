@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
 #include <cassert>
-#include <cmath>
 #include <iterator>
 
 #include <hearsay/membership/detail/detector.hpp>
 #include <hearsay/wire/codec.hpp>
+
+#include "transport/membership/logarithm.hpp"
 
 namespace hearsay::membership {
 namespace {
@@ -222,7 +223,7 @@ void detector::lost(const members& all, const std::string& endpoint, instant now
 
 duration detector::timeout(const suspicion& doubt) const {
   const std::size_t n = ring_.size() + 1;
-  const double growth = std::max(1.0, std::log10(static_cast<double>(n)));
+  const double growth = std::max(1.0, logarithm(static_cast<double>(n)) / logarithm(10));
   const double shortest = growth * static_cast<double>(options_.suspicion_min.count());
   double span = shortest;
   const auto most = std::min<std::size_t>(options_.confirmations, n > 2 ? n - 2 : 0);
@@ -230,7 +231,8 @@ duration detector::timeout(const suspicion& doubt) const {
     const double longest = shortest * options_.suspicion_spread;
     const std::size_t others = doubt.heard || doubt.accusers == 0 ? 0 : doubt.accusers - 1;
     const auto confirmed = static_cast<double>(std::min(most, others));
-    span = longest - (longest - shortest) * std::log(confirmed + 1) / std::log(static_cast<double>(most) + 1);
+    span =
+        longest - (longest - shortest) * logarithm(confirmed + 1) / logarithm(static_cast<double>(most) + 1);
   }
   // A suspect whose frames still arrive is behind a slow link, so its next frame can take a while, too.
   const std::int64_t least = doubt.patient ? reconnect_timeouts : doubt.heard ? refutation_timeouts : 0;
@@ -369,7 +371,7 @@ void detector::greet_dead(const members& all, std::size_t most) {
       dead.push_back(entry->profile.endpoint);
   }
   for (; most > 0 && !dead.empty(); --most) {
-    std::swap(dead[random_() % dead.size()], dead.back());
+    std::swap(dead[static_cast<std::size_t>(random_() % dead.size())], dead.back());
     want(action::greet, {}, dead.back());
     dead.pop_back();
   }
@@ -413,7 +415,8 @@ void detector::probe_next(const members& all, instant now) {
 void detector::shuffle() {
   std::ranges::copy_if(ring_, std::back_inserter(deck_),
                        [this](replica_id who) { return is_confirmer(who) || handover_.lacks(who); });
-  for (std::size_t left = deck_.size(); left > 1; --left) std::swap(deck_[left - 1], deck_[random_() % left]);
+  for (std::size_t left = deck_.size(); left > 1; --left)
+    std::swap(deck_[left - 1], deck_[static_cast<std::size_t>(random_() % left)]);
 }
 
 }  // namespace hearsay::membership

@@ -173,7 +173,7 @@ void cluster::push(instant when, what kind, std::size_t from, std::size_t to, by
 }
 
 void cluster::at(instant when, std::function<void()> action) {
-  push(std::max(when, now_), what::action, number_ + 1, 0);
+  push(std::max(when, now_), what::action, 0, 0);
   actions_.emplace(number_, std::move(action));
 }
 
@@ -202,7 +202,7 @@ bool cluster::run_until(instant limit, const std::function<bool()>& done) {
         break;
       }
       case what::action:
-        actions_.extract(next.from).mapped()();
+        actions_.extract(next.number).mapped()();
         for (std::size_t i = 0; i < size(); ++i) {
           if (nodes_[i].engine && nodes_[i].engine->next_tick() != nodes_[i].tick) drain(i);
         }

@@ -30,7 +30,7 @@ class field_changer {
 
  private:
   bool here() { return count_++ == target_; }
-  std::uint64_t below(std::uint64_t n) { return random_() % n; }
+  std::size_t below(std::size_t n) { return static_cast<std::size_t>(random_() % n); }
 
   template <std::integral T>
   void visit(T& value) {
@@ -94,7 +94,10 @@ class field_changer {
     if (value) visit(*value);
   }
   void visit(causal_context& dots) {
-    if (here()) dots.insert(ids_.empty() ? replica_id{1} : ids_[below(ids_.size())], {1, 1 + below(1000)});
+    if (here()) {
+      const replica_id by = ids_.empty() ? replica_id{1} : ids_[below(ids_.size())];
+      dots.insert(by, {1, 1 + below(1000)});
+    }
   }
   void visit(gossip::vector_sketch& sketch) {
     visit(sketch.origins_tag);
@@ -115,7 +118,7 @@ bytes changed(std::span<const std::byte> data, std::span<const replica_id> ids, 
   auto body = wire::decode<Body>(data);
   field_changer counter(~std::size_t{0}, ids, random);
   body.serialize(counter);
-  field_changer changer(random() % counter.count(), ids, random);
+  field_changer changer(static_cast<std::size_t>(random() % counter.count()), ids, random);
   body.serialize(changer);
   return wire::encode(body);
 }

@@ -52,7 +52,10 @@ class judged_storm {
   void run() {
     if (plan_.disks) all_.use_disks(plan_.disk_latency);
     all_.after_step = [this](std::size_t i) { judge_.step(i, one_in(plan_.read_every)); };
-    all_.on_frame = [this](std::size_t from, std::size_t, const bytes& frame) {
+    all_.on_frame = [this](std::size_t from, std::size_t to, const bytes& frame) {
+      const auto time = static_cast<std::uint64_t>(all_.now().count());
+      for (const std::uint64_t each : {std::uint64_t{from}, std::uint64_t{to}, time, wire::hash(frame)})
+        counts_.checksum = counts_.checksum * 31 + each;
       counts_.fragments +=
           frame.size() > 3 && frame[3] == std::byte{static_cast<std::uint8_t>(gossip::kind::fragment)} ? 1
                                                                                                        : 0;
@@ -67,8 +70,9 @@ class judged_storm {
     counts_.storms_with_nats += plan_.behind_nat != 0 ? 1 : 0;
     for (std::size_t left = plan_.actions; left > 0; --left) {
       if (plan_.moves && left % 7 == 0 && all_.alive(0)) move(0);  // the others stay where the seeds are
-      plan_.absences&& one_in(6) ? act_in_the_long_run(below(plan_.nodes), below(twin_))
-                                 : act(below(plan_.nodes), below(twin_));
+      const bool long_run = plan_.absences && one_in(6);
+      const std::size_t i = below(plan_.nodes), o = below(twin_);
+      long_run ? act_in_the_long_run(i, o) : act(i, o);
       all_.run_for(up_to(one_in(2) ? 20ms : 400ms));
     }
     calm_down();
@@ -85,9 +89,11 @@ class judged_storm {
   }
 
  private:
-  std::uint64_t below(std::uint64_t n) { return random_() % n; }
-  bool one_in(std::uint64_t n) { return below(n) == 0; }
-  duration up_to(duration most) { return duration(below(static_cast<std::uint64_t>(most.count()) + 1)); }
+  std::size_t below(std::size_t n) { return static_cast<std::size_t>(random_() % n); }
+  bool one_in(std::uint64_t n) { return random_() % n == 0; }
+  duration up_to(duration most) {
+    return duration(random_() % (static_cast<std::uint64_t>(most.count()) + 1));
+  }
   const std::string& name(std::size_t o) const { return plan_.objects[o]->name; }
   void note(std::size_t i, const std::string& what) {
     faults_.push_back(fmt::format("{} {} {}", detail::seconds_of(all_.now()), cluster::name(i), what));
@@ -309,7 +315,7 @@ class judged_storm {
       correct_clock();
     } else if (judge_.clocks_right()) {
       const auto half = static_cast<std::uint64_t>(plan_.clock_error.count() / 2);
-      const auto error = static_cast<std::int64_t>(half + below(half));
+      const auto error = static_cast<std::int64_t>(half + random_() % half);
       all_.clock_of(i).offset = one_in(4) ? -error : error;
       note(i, fmt::format("has a clock error of {} s", all_.clock_of(i).offset / 1000));
       wrong_clock_ = i;

@@ -22,9 +22,9 @@ using namespace std::chrono_literals;
 
 plan::plan(std::mt19937_64& random, const oracle_options& allowed, const std::vector<subject>& all) {
   using std::chrono::milliseconds;
-  const auto below = [&](std::uint64_t n) { return random() % n; };
+  const auto below = [&](std::size_t n) { return static_cast<std::size_t>(random() % n); };
   const auto up_to = [&](milliseconds most) {
-    return milliseconds(below(static_cast<std::uint64_t>(most.count()) + 1));
+    return milliseconds(random() % (static_cast<std::uint64_t>(most.count()) + 1));
   };
   constexpr milliseconds year = 365 * 24h;
 

@@ -52,7 +52,7 @@ std::vector<std::uint64_t> seeds(std::uint64_t quick, std::uint64_t nightly) {
           fmt::format("HEARSAY_SEEDS must be a range such as 1-100, not '{}'", range));
     }
   }
-  std::vector<std::uint64_t> all(last + 1 - first);
+  std::vector<std::uint64_t> all(static_cast<std::size_t>(last + 1 - first));
   std::iota(all.begin(), all.end(), first);
   return all;
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <utility>
 #include <vector>
 
 #include <hearsay/sim/storm.hpp>
+
+#include "transport/membership/logarithm.hpp"
 
 namespace hearsay::sim {
 
@@ -41,7 +42,8 @@ void storm::cut() {
     case 3:
       return all_.cut_to_majorities(n / 4 + 1);
     default:
-      return all_.cut(below(n), below(n));
+      const std::size_t from = below(n);
+      return all_.cut(from, below(n));
   }
 }
 
@@ -72,7 +74,12 @@ void storm::run_faults(duration span, const std::function<void(std::size_t)>& wo
   };
   const std::array<fault, 11> faults{{
       {options_.cuts, [&] { ++faults_.cuts, cut(); }},
-      {options_.clogs, [&] { ++faults_.clogs, all_.clog(below(all_.size()), below(all_.size())); }},
+      {options_.clogs,
+       [&] {
+         ++faults_.clogs;
+         const std::size_t from = below(all_.size());
+         all_.clog(from, below(all_.size()));
+       }},
       {options_.heals, [&] { ++faults_.heals, all_.heal(); }},
       {options_.pauses,
        [&] {
@@ -128,7 +135,7 @@ void storm::run_faults(duration span, const std::function<void(std::size_t)>& wo
   for (const auto& each : faults) sum += each.first;
   for (const instant end = all_.now() + span; all_.now() < end;) {
     // A Poisson process: the pauses between faults are exponential.
-    const double pause = -std::log(1 - part()) * 60 / sum;
+    const double pause = -membership::logarithm(1 - part()) * 60 / sum;
     all_.run_for(std::min(end - all_.now(), duration(static_cast<std::int64_t>(pause * 1e9))));
     double which = part() * sum;
     for (const auto& [often, happen] : faults) {

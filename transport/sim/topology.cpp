@@ -51,7 +51,7 @@ topology random_links(std::size_t nodes, std::size_t links, std::uint64_t seed) 
   topology all = ring(nodes);
   std::mt19937_64 random(seed);
   for (std::size_t i = 0; i < nodes; ++i) {
-    while (all[i].size() < links) connect(all, i, random() % nodes);
+    while (all[i].size() < links) connect(all, i, static_cast<std::size_t>(random() % nodes));
   }
   return all;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <random>
@@ -11,6 +12,9 @@
 namespace hearsay::sim {
 
 /// The random arguments for the changes of one update. See `oracle::add`.
+///
+/// Draw one value in each statement. Compilers evaluate the arguments of a call in different orders, so
+/// `map.put(me, draw.key(), draw.text())` gives another storm with GCC than with Clang.
 class choice {
  public:
   /// Keys are below `keys`, and a text has at most `text_bytes`. Neither may be 0.
@@ -19,12 +23,20 @@ class choice {
 
   /// A number from 0 to `n - 1`. `n` must not be 0.
   std::uint64_t below(std::uint64_t n) { return random_() % n; }
+  /// The same for a size, on machines where that is another type.
+  template <std::same_as<std::size_t> Size>
+  Size below(Size n) {
+    return static_cast<Size>(below(std::uint64_t{n}));
+  }
   /// True in one of `n` calls, on average.
   bool one_in(std::uint64_t n) { return below(n) == 0; }
   /// A number to use as a key. The seed decides whether there are few keys or many.
   std::uint64_t key() { return below(keys_); }
   /// A string of letters that is not empty and fits into a frame.
-  std::string text() { return std::string(1 + below(text_bytes_), static_cast<char>('a' + below(26))); }
+  std::string text() {
+    const std::size_t length = 1 + below(text_bytes_);
+    return std::string(length, static_cast<char>('a' + below(26)));
+  }
   /// The deadline for the entries of this update, which can be never. The oracle checks that no new entry
   /// gets a later deadline.
   deadline until() {

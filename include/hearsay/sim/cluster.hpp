@@ -185,7 +185,7 @@ class cluster {
     instant at;
     std::uint64_t number;
     what kind;
-    std::size_t from;  // for an action: its number
+    std::size_t from;
     std::size_t to;
     bytes frame{};
     bool operator<(const step& other) const {
@@ -218,8 +218,8 @@ class cluster {
   std::mt19937_64 random_;
   instant now_{0};
   std::uint64_t number_ = 0;
-  std::vector<step> steps_;  // a heap with the next step at the front
-  std::map<std::size_t, std::function<void()>> actions_;
+  std::vector<step> steps_;                                 // a heap with the next step at the front
+  std::map<std::uint64_t, std::function<void()>> actions_;  // by the number of their step
   std::vector<node> nodes_;
   std::optional<duration> disk_latency_;
   traffic frames_;

@@ -47,6 +47,9 @@ struct oracle_counts {
   std::uint64_t storms_with_nats = 0;      ///< storms in which some nodes could only dial out
   std::uint64_t moves = 0;                 ///< processes that have got a new endpoint
   std::uint64_t fragments = 0;             ///< frames with a part of a large batch or chunk
+  /// A checksum of all frames, with their senders, receivers and times. The same seeds give the same checksum
+  /// on every machine.
+  std::uint64_t checksum = 0;
 };
 
 /// Runs storms in which an oracle keeps every update, and checks the states of all nodes against them:

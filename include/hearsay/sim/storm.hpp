@@ -79,7 +79,7 @@ class storm {
   const counts& faults() const noexcept { return faults_; }
 
  private:
-  std::uint64_t below(std::uint64_t n) { return random_() % n; }
+  std::size_t below(std::size_t n) { return static_cast<std::size_t>(random_() % n); }
   double part() { return static_cast<double>(random_() >> 11) * 0x1p-53; }
   duration within(duration most) {
     return duration(static_cast<std::int64_t>(part() * static_cast<double>(most.count())));
