@@ -11,7 +11,7 @@ project(hearsay VERSION ${version} LANGUAGES CXX
 option(HEARSAY_WITH_NODE "Build hearsay::node (needs ZeroMQ)" ON)
 option(HEARSAY_BUILD_TESTS "Build the tests (need Catch2)" ${PROJECT_IS_TOP_LEVEL})
 option(HEARSAY_TEST_ALL "Add the tests that take long: see scripts/test --all" OFF)
-option(HEARSAY_TEST_CI "Of these, leave out the longest: see docs/operating/platforms.md" OFF)
+option(HEARSAY_TEST_CI "Of these, leave out the longest: see tests/README.md" OFF)
 option(HEARSAY_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 set(HEARSAY_BUILD_PROGRAMS "" CACHE STRING "Build the programs and the module for Redis: ON or OFF. Empty means as HEARSAY_BUILD_EXAMPLES")
 option(HEARSAY_BUILD_C "Build libhearsay.so, the C interface (needs nlohmann json)" ${PROJECT_IS_TOP_LEVEL})
@@ -35,6 +35,10 @@ if(PROJECT_IS_TOP_LEVEL)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options(--param=ggc-min-heapsize=1000000) # kB before it collects garbage: saves an eighth of the time
   endif()
+endif()
+
+if(CMAKE_SIZEOF_VOID_P EQUAL 4)
+  add_compile_definitions(_FILE_OFFSET_BITS=64) # for files above 2 GB; no public header depends on it
 endif()
 
 if(HEARSAY_SANITIZE)

@@ -1,7 +1,14 @@
 # SPDX-License-Identifier: BSL-1.0
 
-if(HEARSAY_BUILD_TESTS AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+if(HEARSAY_BUILD_TESTS AND CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND CMAKE_SYSTEM_NAME STREQUAL Linux)
   find_program(HEARSAY_LLD ld.lld DOC "Links the tests faster")
+endif()
+
+# The programs use std::jthread, for which libc++ before version 20 needs an option.
+include(CheckCXXSourceCompiles)
+check_cxx_source_compiles("#include <version>\nint main() { static_assert(_LIBCPP_VERSION < 200000, \"\"); }" HEARSAY_OLDER_LIBCXX)
+if(HEARSAY_OLDER_LIBCXX)
+  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-fexperimental-library>)
 endif()
 
 # hearsay_program(<target> [OPTIMIZED]): the options of tests and examples. The configuration Debug does not optimize most programs,

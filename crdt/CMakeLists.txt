@@ -2,6 +2,9 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 hearsay_library(crdt ${sources})
 target_link_libraries(hearsay_crdt PUBLIC cereal::cereal fmt::fmt Boost::headers PRIVATE ${CMAKE_DL_LIBS})
+if(MINGW) # a source with a few data types has more sections than a plain object file of Windows can hold
+  target_compile_options(hearsay_crdt PUBLIC -Wa,-mbig-obj)
+endif()
 
 find_path(HEARSAY_XXHASH_INCLUDE_DIR xxhash.h REQUIRED DOC "Where xxhash.h is; compiled in, never linked")
 target_include_directories(hearsay_crdt SYSTEM PRIVATE ${HEARSAY_XXHASH_INCLUDE_DIR})

@@ -12,7 +12,7 @@ std::size_t dot_index::seek(const std::vector<chunk>& chunks, std::uint64_t numb
   const auto front = chunks.front().number;
   const auto last = std::min<std::uint64_t>(chunks.size() - 1, number - std::min(front, number));
   const auto at = chunks.begin() + static_cast<std::ptrdiff_t>(last);
-  if (at->number == number) return last;
+  if (at->number == number) return static_cast<std::size_t>(last);
   return static_cast<std::size_t>(std::ranges::lower_bound(chunks.begin(), at, number, {}, &chunk::number) -
                                   chunks.begin());
 }

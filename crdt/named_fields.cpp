@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <map>
 #include <set>

@@ -50,12 +50,13 @@ int main(int argc, char** argv) {
   shop.run_for(10s);
 
   // Serve customers for an hour while the network breaks and heals.
+  const auto any_branch = [&] { return static_cast<std::size_t>(random() % branches); };
   std::size_t sold = 0, refused = 0;
   for (int minute = 0; minute < 60; ++minute) {
-    if (minute % 7 == 0) shop.cut({random() % branches, random() % branches});
+    if (minute % 7 == 0) shop.cut({any_branch(), any_branch()});
     if (minute % 7 == 4) shop.heal();
     for (int customer = 0; customer < 2; ++customer) {
-      ++(sell(shop, random() % branches) ? sold : refused);
+      ++(sell(shop, any_branch()) ? sold : refused);
       shop.run_for(30s);
     }
   }

@@ -38,8 +38,8 @@ std::string place_between(std::string_view low, std::string_view high, hearsay::
     open = open || to != from;
   }
   auto rest = by.value;
-  for (int i = 0; i < 5; ++i, rest /= base) found += digits[rest % base];
-  return found += digits[1 + rest % (base - 1)];
+  for (int i = 0; i < 5; ++i, rest /= base) found += digits[static_cast<std::size_t>(rest % base)];
+  return found += digits[static_cast<std::size_t>(1 + rest % (base - 1))];
 }
 
 }  // namespace board

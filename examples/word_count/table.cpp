@@ -59,7 +59,7 @@ std::vector<std::string> table(const rows& all) {
   for (std::size_t node = 0; node < nodes; ++node) {
     const auto& [bytes, now] = all[node];
     const auto part = percent(now.bytes_read, bytes, now.done);
-    const std::string bar(width * part / 100, '#');
+    const std::string bar(static_cast<std::size_t>(width * part / 100), '#');
     lines.push_back(fmt::format("{:>4} [{:.<{}}] {:>3}% {:>10} {:>9} {:>9} {:>9} {:>9} {:>5}", node + 1, bar,
                                 width, part, grouped(now.words), grouped(now.distinct), grouped(now.places),
                                 size_text(now.sent), size_text(now.received),

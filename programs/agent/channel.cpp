@@ -64,8 +64,8 @@ channel channel::connect(const std::string& path, std::chrono::milliseconds time
 
 void channel::set_timeout(std::chrono::milliseconds most) const {
   timeval time{};
-  time.tv_sec = most.count() / 1000;
-  time.tv_usec = most.count() % 1000 * 1000;
+  time.tv_sec = static_cast<time_t>(most.count() / 1000);
+  time.tv_usec = static_cast<suseconds_t>(most.count() % 1000 * 1000);
   setsockopt(get(), SOL_SOCKET, SO_RCVTIMEO, &time, sizeof time);
   setsockopt(get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
 }

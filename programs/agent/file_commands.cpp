@@ -44,7 +44,8 @@ class progress_bar {
     if (size == 0) return draw(fmt::format("{} {:.1f} MB", action, megabytes(done)));
     done = std::min(done, size);
     draw(fmt::format("{} {:3}% [{:<{}}] {:.1f} of {:.1f} MB", action, done * 100 / size,
-                     std::string(done * width / size, '#'), width, megabytes(done), megabytes(size)));
+                     std::string(static_cast<std::size_t>(done * width / size), '#'), width, megabytes(done),
+                     megabytes(size)));
   }
 
  private:

@@ -72,7 +72,9 @@ class window {
 
  private:
   struct hash {  // keyed, since clients choose the keys
-    std::size_t operator()(const std::string& key) const { return hearsay::detail::fingerprint(key); }
+    std::size_t operator()(const std::string& key) const {
+      return static_cast<std::size_t>(hearsay::detail::fingerprint(key));
+    }
   };
   boost::unordered_flat_map<std::string, boost::container::small_vector<change, 1>, hash> keys_;
 };

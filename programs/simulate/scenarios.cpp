@@ -45,7 +45,7 @@ void churn(stage& on, std::uint64_t seed) {
     const auto alive = [&] {
       std::size_t i = 0;
       do {
-        i = random() % on.size();
+        i = static_cast<std::size_t>(random() % on.size());
       } while (!on.alive(i));
       return i;
     };

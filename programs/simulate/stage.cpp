@@ -70,7 +70,7 @@ void stage::open(std::size_t node) {
   sets_[node] = cluster_[node].open<updates>("updates");
   sets_[node]->on_change([this, node](const updates& changes) {
     frame_was_useful_ = true;
-    for (const std::uint64_t each : changes) learn(node, each);
+    for (const std::uint64_t each : changes) learn(node, static_cast<std::size_t>(each));
   });
 }
 
@@ -80,7 +80,7 @@ void stage::enter(std::size_t node, int known) {
   states.push_back({now(), known});
 }
 
-void stage::learn(std::size_t node, std::uint64_t update) {
+void stage::learn(std::size_t node, std::size_t update) {
   enter(node, history_[node].back().known | 1 << update);
   ++knowing_[update];
   spread_[update].emplace_back(now(), static_cast<double>(knowing_[update]) / static_cast<double>(alive_));
@@ -102,7 +102,7 @@ void stage::note_when_all_know() {
 }
 
 void stage::write(std::size_t node) {
-  const std::uint64_t number = written_++;
+  const std::size_t number = written_++;
   writers_.emplace_back(node, now());
   cluster_[node].update(
       sets_[node], [&](updates& all, hearsay::replica& me) { all.add(me, number); }, cluster_.now());

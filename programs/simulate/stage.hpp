@@ -87,7 +87,7 @@ class stage {
   };
 
   void open(std::size_t node);
-  void learn(std::size_t node, std::uint64_t update);
+  void learn(std::size_t node, std::size_t update);
   void enter(std::size_t node, int known);
   void count();
   void note_when_all_know();

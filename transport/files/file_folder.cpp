@@ -2,6 +2,7 @@
 #include "transport/files/file_folder.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <bit>

@@ -152,8 +152,8 @@ class answers::finding {
     made_.open = false;
     cursor& at = made_.next = asked_.open ? cursor() : asked_.at;
     while (at.first < waiting.size() && room_ != 0) {
-      const std::vector<bytes>& parts = waiting[at.first].parts.encoded;
-      if (at.second < parts.size()) add(parts[at.second]);
+      const std::vector<bytes>& parts = waiting[static_cast<std::size_t>(at.first)].parts.encoded;
+      if (at.second < parts.size()) add(parts[static_cast<std::size_t>(at.second)]);
       if (++at.second >= parts.size()) at = {at.first + 1, 0};
     }
     at.end = at.first >= waiting.size();

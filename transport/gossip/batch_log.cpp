@@ -25,8 +25,9 @@ const bytes* batch_log::find(replica_id origin, std::uint64_t sequence) const {
   const auto found = lanes_.find(origin);
   if (found == lanes_.end()) return nullptr;
   const auto& [batches, floor, size] = found->second;
-  return sequence > floor && sequence - floor <= batches.size() ? &batches[sequence - floor - 1]->body
-                                                                : nullptr;
+  return sequence > floor && sequence - floor <= batches.size()
+             ? &batches[static_cast<std::size_t>(sequence - floor - 1)]->body
+             : nullptr;
 }
 
 std::uint64_t batch_log::floor(replica_id origin) const {

@@ -126,8 +126,12 @@ comparison::ready comparison::prepare(survey& of, const expiry& expired) {
   if (asked.receipts && asked.receipts->from.counter != 0) return ready::yes;  // only a further page
   if (!mine || !mine->state) return asked.tells == about::events ? ready::yes : ready::never;
   if (asked.tells == about::events && (asked.at != cursor() || asked.open)) return ready::yes;
-  const auto unseen = asked.tells == about::pieces ? copies_.unseen(asked.object) : std::nullopt;
-  if (asked.tells == about::pieces && !unseen) return ready::not_yet;
+  std::span<const std::shared_ptr<object::decoded>> unseen;
+  if (asked.tells == about::pieces) {
+    const auto decoded = copies_.unseen(asked.object);
+    if (!decoded) return ready::not_yet;
+    unseen = *decoded;
+  }
   const object::turn state = mine->state->try_turn();
   if (!state) return ready::busy;
   if (asked.tells == about::events) {
@@ -156,10 +160,10 @@ comparison::ready comparison::prepare(survey& of, const expiry& expired) {
     // again.
     if (!of.at.end) {
       state->add_sums(of.at, asked.pieces, of.tallies, expired);
-    } else if (of.parts < unseen->size()) {
-      state->add_sums(*(*unseen)[of.parts++], asked.pieces, of.tallies, expired);
+    } else if (of.parts < unseen.size()) {
+      state->add_sums(*unseen[of.parts++], asked.pieces, of.tallies, expired);
     }
-    if (!of.at.end || of.parts < unseen->size()) return ready::not_yet;
+    if (!of.at.end || of.parts < unseen.size()) return ready::not_yet;
   } catch (const std::exception&) {  // from the object's type; a copy needs no sums
     asked = {.object = asked.object, .open = true};
     return ready::yes;

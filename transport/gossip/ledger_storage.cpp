@@ -105,7 +105,7 @@ std::vector<object_delta> ledger::load(train saved, bool damaged, instant now) {
     if (stray || sequence <= reached(origin)) continue;
     unfold(origin, now);
     if (sequence != versions_.at(origin) + 1) break;  // the folded entry has found no room
-    log_.append(origin, sequence, std::move(saved.batches[sequence - first]));
+    log_.append(origin, sequence, std::move(saved.batches[static_cast<std::size_t>(sequence - first)]));
     raise(origin, sequence, now);
   }
   // The batches before it were lost, or came as parts of objects. So nobody may have it, or ask for it.

@@ -37,7 +37,7 @@ own_updates ledger::own_deltas(const std::shared_ptr<object>& of, instant now) {
   causal_context own;
   if (sealed_ != 0) own.insert(self().id(), {1, sealed_});
   std::vector<bytes> all;
-  recall(of->key(), own, sealed_, [&](delta_parts& parts) {
+  recall(of->key(), own, SIZE_MAX, [&](delta_parts& parts) {
     std::ranges::move(parts.encoded, std::back_inserter(all));
     return true;
   });

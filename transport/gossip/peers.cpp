@@ -195,12 +195,13 @@ void peer_table::shuffle(generator& random, const std::function<bool(const peer*
     if (wanted(id, remote) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
   }
   while (neighbours_.size() < most_neighbours && !others.empty()) {
-    std::swap(others[random() % others.size()], others.back());
+    std::swap(others[static_cast<std::size_t>(random() % others.size())], others.back());
     neighbours_.push_back(others.back());
     others.pop_back();
   }
   deck_ = neighbours_;
-  for (std::size_t left = deck_.size(); left > 1; --left) std::swap(deck_[left - 1], deck_[random() % left]);
+  for (std::size_t left = deck_.size(); left > 1; --left)
+    std::swap(deck_[left - 1], deck_[static_cast<std::size_t>(random() % left)]);
 }
 
 const peer* peer_table::random_peer(generator& random, instant now) const {
@@ -208,7 +209,7 @@ const peer* peer_table::random_peer(generator& random, instant now) const {
   for (const auto& [id, remote] : by_id_) {
     if (remote->unanswered == 0 && remote->demoted_until <= now) fit.push_back(remote);
   }
-  return fit.empty() ? nullptr : fit[random() % fit.size()];
+  return fit.empty() ? nullptr : fit[static_cast<std::size_t>(random() % fit.size())];
 }
 
 const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) const {
@@ -261,7 +262,7 @@ bool peer_table::may_answer(const peer& remote, instant now) const {
 }
 
 void peer_table::count_sent(peer& remote, std::size_t size, instant now) const {
-  const auto takes = static_cast<std::int64_t>(size * 1'000'000'000 / options_.answer_rate);
+  const auto takes = static_cast<std::int64_t>(std::uint64_t{size} * 1'000'000'000 / options_.answer_rate);
   remote.busy_until = std::max(remote.busy_until, now) + duration(takes);
 }
 

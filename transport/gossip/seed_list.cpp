@@ -40,7 +40,7 @@ void seed_list::choose(const entry& seed, std::vector<std::string>& endpoints) c
   endpoints.erase(std::unique(endpoints.begin(), endpoints.end()), endpoints.end());
   if (endpoints.size() <= most_tried) return;
   for (std::size_t left = endpoints.size(); left > 1; --left)
-    std::swap(endpoints[left - 1], endpoints[shared_.random() % left]);
+    std::swap(endpoints[left - 1], endpoints[static_cast<std::size_t>(shared_.random() % left)]);
   std::vector<std::string> kept, tried, untried;
   for (std::string& each : endpoints) {
     const peer* const remote = shared_.peers.at(each);

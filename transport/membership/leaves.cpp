@@ -166,7 +166,8 @@ void detector::probe_hubs(const members& all, instant now) {
     if (settled > now) next_hub_ = std::min(next_hub_, settled);
   }
   // If it answers, it becomes a hub.
-  if (!untried.empty()) want(action::greet, {}, untried[random_() % untried.size()]->endpoint);
+  if (!untried.empty())
+    want(action::greet, {}, untried[static_cast<std::size_t>(random_() % untried.size())]->endpoint);
 }
 
 // Each leaf is probed once in an interval. The probes are spread over it, or they would fill the outbox.

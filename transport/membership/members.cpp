@@ -239,7 +239,9 @@ members members::part(cursor& at, std::size_t max_bytes) const {
   if (max_bytes == 0 && next != members_.end()) {
     const auto all = smallest_parts(next->second);
     // There may be fewer parts than before. Then the last one supersedes those that are gone.
-    const auto which = next->first == from ? std::min<std::size_t>(at.second, all.size() - 1) : 0;
+    const auto which = next->first == from
+                           ? static_cast<std::size_t>(std::min<std::uint64_t>(at.second, all.size() - 1))
+                           : 0;
     const bool last = which + 1 == all.size();
     out.members_.emplace(next->first, all[which]);
     at.first = next->first.value;

@@ -52,7 +52,7 @@ void detector::ask_others(const members& all, probe& running) {
     ask(reached_);  // if this node reaches only few members, it should ask at least one of them
     const std::size_t most = running.helpers.size() + options_.indirect;
     for (unsigned tries = 0; !ring_.empty() && tries < 4 * most && running.helpers.size() < most; ++tries) {
-      const replica_id helper = ring_[random_() % ring_.size()];
+      const replica_id helper = ring_[static_cast<std::size_t>(random_() % ring_.size())];
       if (!suspicions_.contains(helper)) ask(helper);
     }
   }

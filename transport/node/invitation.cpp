@@ -61,7 +61,7 @@ outcome contact(zmq::context_t& context, const transport::parsed_endpoint& where
   socket.connect(where.address);
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady::now());
   zmq_pollitem_t ready{events.handle(), 0, ZMQ_POLLIN, 0};
-  if (left.count() <= 0 || zmq_poll(&ready, 1, left.count()) <= 0) return outcome::silent;
+  if (left.count() <= 0 || zmq_poll(&ready, 1, static_cast<long>(left.count())) <= 0) return outcome::silent;
   const auto event = events.next();
   if (!event || event->what != ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
     return event && event->what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH ? outcome::refused : outcome::silent;

@@ -23,10 +23,10 @@ constexpr std::size_t longest_record = std::size_t{1} << 30;
 
 using view = std::span<const std::byte>;
 
-std::uint64_t big_endian(view from, std::size_t at, std::size_t size) {
-  std::uint64_t number = 0;
+std::uint32_t big_endian(view from, std::size_t at, std::size_t size) {
+  std::uint32_t number = 0;
   for (std::size_t i = 0; i < size; ++i)
-    number = number << 8 | (at + i < from.size() ? std::to_integer<std::uint64_t>(from[at + i]) : 0);
+    number = number << 8 | (at + i < from.size() ? std::to_integer<std::uint32_t>(from[at + i]) : 0);
   return number;
 }
 
@@ -88,7 +88,7 @@ bytes content(pages& all, view page, std::size_t at) {
   const std::uint64_t size = variable(page, at);
   constexpr std::uint64_t most = (page_size - 12) * 64 / 255 - 23, least = (page_size - 12) * 32 / 255 - 23;
   const std::uint64_t rest = least + (size - std::min(size, least)) % (page_size - 4);
-  const std::uint64_t here = size <= most ? size : rest <= most ? rest : least;
+  const auto here = static_cast<std::size_t>(size <= most ? size : rest <= most ? rest : least);
   if (size > longest_record || at + here > page.size()) return {};
   bytes found(page.begin() + static_cast<std::ptrdiff_t>(at),
               page.begin() + static_cast<std::ptrdiff_t>(at + here));
@@ -111,8 +111,8 @@ void find_records(const std::string& path, const std::function<void(view, view)>
     const auto page = all.get(number);
     if (!page || (page->front() != inner_page && page->front() != outer_page)) continue;
     const bool inner = page->front() == inner_page;
-    const std::uint64_t cells = std::min<std::uint64_t>(big_endian(*page, 3, 2), page_size / 4);
-    for (std::uint64_t i = 0; i < cells; ++i) {
+    const std::size_t cells = std::min<std::size_t>(big_endian(*page, 3, 2), page_size / 4);
+    for (std::size_t i = 0; i < cells; ++i) {
       const std::size_t cell = big_endian(*page, (inner ? 12 : 8) + 2 * i, 2);
       const bytes record = content(all, *page, cell + (inner ? 4 : 0));
       std::size_t at = 0;
@@ -123,7 +123,8 @@ void find_records(const std::string& path, const std::function<void(view, view)>
         each = type >= 12 && type % 2 == 0 ? (type - 12) / 2 : record.size() + 1;  // else it has no bytes
       }
       if (head != at || sizes[0] > record.size() || sizes[1] != record.size() - at - sizes[0]) continue;
-      take(view(record).subspan(at, sizes[0]), view(record).subspan(at + sizes[0]));
+      const auto key_size = static_cast<std::size_t>(sizes[0]);
+      take(view(record).subspan(at, key_size), view(record).subspan(at + key_size));
     }
   }
 }

@@ -187,10 +187,11 @@ class causal : public detail::assignable<Self>, public Contents {
   void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, timestamp,
                 const summary_key& key) const {
     for (std::size_t leaves = leaves_at_once; at.first < to.size(); ++at.first, at.second = 0) {
-      auto [by, within] = all.piece(at.first);
+      const auto piece = static_cast<std::size_t>(at.first);
+      auto [by, within] = all.piece(piece);
       within.lo = std::max(within.lo, at.second);
       const std::uint64_t last = end_of_step(by, within, leaves);
-      to[at.first].add(live_sum(by, {within.lo, last}, all.endings_from, key));
+      to[piece].add(live_sum(by, {within.lo, last}, all.endings_from, key));
       at.second = last + 1;
       if (last != within.hi) return;
     }
@@ -204,8 +205,9 @@ class causal : public detail::assignable<Self>, public Contents {
     constexpr std::uint64_t always = 64;     // this many dots, or runs of dead ones, are always sent
     Self out;
     for (std::uint64_t looked = 0; at.first < unequal.size(); ++at.first) {
-      if (unequal[at.first].sum == 0) continue;
-      const auto [by, within] = all.piece(at.first);
+      const auto piece = static_cast<std::size_t>(at.first);
+      if (unequal[piece].sum == 0) continue;
+      const auto [by, within] = all.piece(piece);
       if (context_.max(by) == 0) continue;
       const std::uint64_t size = within.hi - within.lo;
       if (looked != 0 && looked + size >= step) return out;
@@ -221,7 +223,7 @@ class causal : public detail::assignable<Self>, public Contents {
       const auto dead = detail::weakening<store> || size >= step
                             ? std::nullopt
                             : dead_dots(by, within, size < always ? size : always);
-      unequal[at.first].open = !dead;
+      unequal[piece].open = !dead;
       if (dead) out.context_.merge(*dead);
     }
     at.end = true;

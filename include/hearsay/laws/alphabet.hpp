@@ -41,7 +41,7 @@ struct alphabet<T> {
       constexpr std::array<T, 4> first{T{0}, T{1}, limits::max(),
                                        limits::min() == 0 ? T{limits::max() / 2 + 1} : limits::min()};
       const auto index = c.below(c.elements());
-      return index < first.size() ? first[index] : static_cast<T>(index - 2);
+      return index < first.size() ? first[static_cast<std::size_t>(index)] : static_cast<T>(index - 2);
     }
   }
 };
@@ -87,7 +87,8 @@ struct alphabet<std::string> {
       case 3:
         return {};
       default:
-        return std::string((index - 2) / 26 + 1, static_cast<char>('a' + (index - 2) % 26));
+        return std::string(static_cast<std::size_t>((index - 2) / 26 + 1),
+                           static_cast<char>('a' + (index - 2) % 26));
     }
   }
 };

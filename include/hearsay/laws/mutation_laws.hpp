@@ -70,7 +70,7 @@ void delta_order(trial<T>& t) {
   T left, right, in_order, all;
   for (std::size_t i = 0; i < order.size(); ++i) {
     std::swap(order[i], order[i + t.choose.below(order.size() - i)]);
-    const auto to = group[order[i]] = t.choose.below(4);
+    const auto to = group[order[i]] = t.choose.below(std::size_t{4});
     if (to == one || to == both) left.merge(delta(order[i]));
     if (to == other || to == both) right.merge(delta(order[i]));
     if (!t.choose.verbose()) continue;

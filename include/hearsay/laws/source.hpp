@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -85,6 +86,11 @@ class source {
       throw std::invalid_argument("hearsay::laws::source::below: the bound is 0; it must be at least 1");
     return record(scripted() ? std::min(script_[made_.size()], bound - 1) : draw(bound), bound);
   }
+  /// The same for a size, on machines where that is another type.
+  template <std::same_as<std::size_t> Size>
+  Size below(Size bound) {
+    return static_cast<Size>(below(std::uint64_t{bound}));
+  }
 
   /// Draws true or false.
   bool flip() { return below(2) != 0; }
@@ -101,7 +107,7 @@ class source {
     auto ticket = draw(total);
     std::size_t index = 0;
     while (ticket >= weights[index]) ticket -= weights[index++];
-    return record(index, weights.size());
+    return static_cast<std::size_t>(record(index, weights.size()));
   }
 
   /// Draws a value from a small alphabet (see `alphabet`), so that different replicas often pick the same

@@ -57,7 +57,11 @@ fmt::appender vformat_to(fmt::appender out, fmt::string_view text, fmt::format_a
 /// The same as fmt::format_to, which takes long to compile.
 template <class... T>
 fmt::appender format_to(fmt::appender out, fmt::format_string<T...> text, T&&... values) {
+#if FMT_VERSION >= 100000
+  return detail::vformat_to(out, text.get(), fmt::make_format_args(values...));
+#else
   return detail::vformat_to(out, text, fmt::make_format_args(values...));
+#endif
 }
 
 /// Prints the unit of a duration, such as "ms".

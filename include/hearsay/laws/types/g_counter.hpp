@@ -22,7 +22,8 @@ struct model<g_counter> {
 
   static op draw(source& c) {
     constexpr std::array<std::uint64_t, 4> amounts{1, 1'000'000'000'000, 0, 2};
-    return {amounts[c.below(std::min<std::uint64_t>(c.elements(), amounts.size()))]};
+    return {
+        amounts[c.below(static_cast<std::size_t>(std::min<std::uint64_t>(c.elements(), amounts.size())))]};
   }
 
   /// A delta contains all earlier increments of its replica.

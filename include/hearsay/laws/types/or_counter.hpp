@@ -77,7 +77,8 @@ std::map<K, std::int64_t> counted(std::span<const issued<counting<K>>> all, cons
 
 inline std::int64_t draw_amount(source& c) {
   constexpr std::array<std::int64_t, 5> amounts{1, -1, 1'000'000'000'000, 0, -70};
-  return amounts[c.below(std::min<std::uint64_t>(2 * c.elements(), amounts.size()))];
+  return amounts[c.below(
+      static_cast<std::size_t>(std::min<std::uint64_t>(2 * c.elements(), amounts.size())))];
 }
 
 }  // namespace detail

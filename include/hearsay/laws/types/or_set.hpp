@@ -60,7 +60,8 @@ struct model<or_set<Element>> {
     auto element = what == clear ? Element{} : c.item<Element>();
     constexpr std::array<std::uint64_t, 3> amounts{100, 7, 1};
     const auto possible = what == add ? std::min<std::uint64_t>(c.elements(), amounts.size()) : 1;
-    return {what, std::move(element), c.weighted(std::span(amounts).first(possible))};
+    return {what, std::move(element),
+            c.weighted(std::span(amounts).first(static_cast<std::size_t>(possible)))};
   }
 
   static std::set<Element> expected(std::span<const issued<op>> all, const operation_set& seen) {

@@ -25,7 +25,9 @@ struct model<pn_counter> {
   static op draw(source& c) {
     constexpr std::array<std::int64_t, 4> amounts{1, 1'000'000'000'000, 0, 2};
     const bool down = c.flip();
-    return {down, amounts[c.below(std::min<std::uint64_t>(c.elements(), amounts.size()))]};
+    return {
+        down,
+        amounts[c.below(static_cast<std::size_t>(std::min<std::uint64_t>(c.elements(), amounts.size())))]};
   }
 
   /// A delta contains all earlier changes of its replica in the same direction.

@@ -29,7 +29,8 @@ struct model<resettable_counter> {
   static op draw(source& c) {
     if (c.weighted(std::array<std::uint64_t, 2>{6, 1}) != 0) return {true, 0};
     constexpr std::array<std::int64_t, 5> amounts{1, -1, 1'000'000'000'000, 0, -70};
-    return {false, amounts[c.below(std::min<std::uint64_t>(2 * c.elements(), amounts.size()))]};
+    return {false, amounts[c.below(
+                       static_cast<std::size_t>(std::min<std::uint64_t>(2 * c.elements(), amounts.size())))]};
   }
 
   static std::int64_t expected(std::span<const issued<op>> all, const operation_set& seen) {

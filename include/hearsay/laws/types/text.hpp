@@ -36,7 +36,7 @@ struct model<text> {
     const std::vector<std::string>& characters() const {
       static const std::array<std::vector<std::string>, 4> strings{
           {{"a"}, {"b", "c"}, {"\u00fc", "\U0001f600", "d"}, std::vector<std::string>(300, "x")}};
-      return strings[amount];
+      return strings[static_cast<std::size_t>(amount)];
     }
   };
 
