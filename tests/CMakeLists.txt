@@ -9,7 +9,7 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 16) # the sources of a batch share their instan
 # Adds an executable of Catch2 test cases as one CTest test. With BY_SOURCE, each test_<x>.cpp is a CTest test of its
 # own, named <name>.<x>. Test cases run in random order, and a failure prints the seed. Several sources are compiled as
 # one, so each needs its own namespace. Test cases with the tag [long] run only if HEARSAY_TEST_ALL is on, and HEARSAY_TEST_CI
-# leaves out those that also have the tag [longest].
+# leaves out those that also have the tag [longest]. Those with the tag [linux] run on no other system.
 function(hearsay_add_test name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "BY_SOURCE" "TIMEOUT" "SOURCES;LIBS")
   if(NOT arg_TIMEOUT)
@@ -23,6 +23,9 @@ function(hearsay_add_test name)
   endif()
   add_executable(${name} ${arg_SOURCES})
   hearsay_program(${name} ${arg_UNPARSED_ARGUMENTS})
+  if(CMAKE_SIZEOF_VOID_P EQUAL 4) # tests use small numbers of 64 bits as sizes; tests/platforms checks the headers for this warning
+    target_compile_options(${name} PRIVATE $<IF:$<CXX_COMPILER_ID:GNU>,-Wno-conversion,-Wno-shorten-64-to-32>)
+  endif()
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_compile_definitions(${name} PRIVATE EXAMPLES="${PROJECT_BINARY_DIR}/examples")
   target_link_libraries(${name} PRIVATE ${arg_LIBS} Catch2::Catch2WithMain)
@@ -32,6 +35,9 @@ function(hearsay_add_test name)
     string(APPEND cases "~[long]")
   elseif(HEARSAY_TEST_CI)
     string(APPEND cases "~[longest]")
+  endif()
+  if(NOT CMAKE_SYSTEM_NAME STREQUAL Linux)
+    string(APPEND cases "~[linux]")
   endif()
   if(arg_BY_SOURCE)
     list(FILTER arg_SOURCES INCLUDE REGEX "^test_")
@@ -101,4 +107,4 @@ hearsay_add_tests(quick types golden unit/crdt unit/document unit/wire unit/goss
 hearsay_add_tests(library laws broken traces sim fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web programs/kinds
                   bindings/python)
-hearsay_add_tests(project released project/consumer project/manual project/headers project/must_not_compile)
+hearsay_add_tests(project released platforms project/consumer project/manual project/headers project/must_not_compile)

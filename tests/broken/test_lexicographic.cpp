@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 
 // The first component of a lexicographic pair has to be a chain. If it is not, updates get lost.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <concepts>

@@ -20,6 +20,8 @@
 #include <utility>
 #include <vector>
 
+#include "tests/process/descriptors.hpp"
+
 extern char** environ;
 
 namespace testing {
@@ -38,8 +40,8 @@ class program {
       ends[0] = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
       if (grantpt(ends[0]) != 0 || unlockpt(ends[0]) != 0) throw std::runtime_error("cannot open a terminal");
       ends[1] = open(ptsname(ends[0]), O_RDWR | O_NOCTTY | O_CLOEXEC);
-    } else if (pipe2(ends.data(), O_CLOEXEC) != 0) {
-      throw std::runtime_error("cannot create a pipe");
+    } else {
+      ends = new_pipe();
     }
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);

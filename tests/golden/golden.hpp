@@ -6,6 +6,9 @@
 #include <fstream>
 #include <map>
 #include <string>
+#include <utility>
+
+#include <hearsay/crdt/concepts.hpp>
 
 #include "tests/catch.hpp"
 #include "tests/unit/wire/samples.hpp"
@@ -14,6 +17,12 @@ namespace golden {
 
 using hearsay::bytes;
 namespace wire = hearsay::wire;
+
+/// The summary of a state, by which nodes compare it.
+std::pair<std::uint64_t, std::uint64_t> summary_halves(const auto& state) {
+  const hearsay::summary sum = hearsay::summary_of(state, {}, hearsay::summary_key({}));
+  return {static_cast<std::uint64_t>(sum >> 64), static_cast<std::uint64_t>(sum)};
+}
 
 /// A file of lines `name: bytes in hex`. Blanks between bytes and text after a `#` are ignored. The bytes
 /// never change within a wire version, because other programs and files depend on them.

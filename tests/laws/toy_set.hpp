@@ -3,6 +3,7 @@
 
 #include <cereal/cereal.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstddef>

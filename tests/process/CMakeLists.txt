@@ -18,7 +18,9 @@ hearsay_warnings(process_plugin)
 target_include_directories(process_plugin PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(process_plugin PRIVATE -O0 $<IF:$<CONFIG:Debug>,-DNDEBUG,-UNDEBUG>)
 target_link_libraries(process_plugin PRIVATE hearsay::node)
-target_link_options(process_plugin PRIVATE LINKER:--exclude-libs,ALL)
+if(NOT APPLE)
+  target_link_options(process_plugin PRIVATE LINKER:--exclude-libs,ALL)
+endif()
 set_target_properties(process_plugin PROPERTIES CXX_VISIBILITY_PRESET hidden)
 
 hearsay_add_test(process_nodes SOURCES test_nodes.cpp test_fork.cpp test_upgrade.cpp test_modules.cpp module.cpp

@@ -20,6 +20,8 @@
 #include <utility>
 #include <vector>
 
+#include "tests/process/descriptors.hpp"
+
 extern char** environ;
 
 namespace testing {
@@ -31,10 +33,7 @@ class process {
     std::vector<char*> argv;
     for (auto& each : command) argv.push_back(each.data());
     argv.push_back(nullptr);
-    std::array<int, 2> in{};
-    std::array<int, 2> out{};
-    if (pipe2(in.data(), O_CLOEXEC) != 0 || pipe2(out.data(), O_CLOEXEC) != 0)
-      throw std::runtime_error("cannot create a pipe");
+    const auto in = new_pipe(), out = new_pipe();
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, in[0], 0);
@@ -109,20 +108,20 @@ class process {
 };
 
 /// A free port from a range that the system does not assign by itself. No test draws it again, even while its
-/// server is down: a UDP socket at 127.0.0.2 reserves the number until this process ends.
+/// server is down: a UDP socket, 12,000 ports below, reserves the number until this process ends.
 inline std::uint16_t free_port() {
   static std::mt19937 random{std::random_device{}()};
   for (;;) {
     const auto port = static_cast<std::uint16_t>(20'000 + random() % 12'000);
-    const int probe = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const int probe = new_socket(AF_INET, SOCK_STREAM);
     sockaddr_in at{};
     at.sin_family = AF_INET;
     at.sin_port = htons(port);
     at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     const bool free = bind(probe, reinterpret_cast<sockaddr*>(&at), sizeof at) == 0;
     close(probe);
-    const int reservation = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK + 1);
+    const int reservation = new_socket(AF_INET, SOCK_DGRAM);
+    at.sin_port = htons(static_cast<std::uint16_t>(port - 12'000));
     if (free && bind(reservation, reinterpret_cast<sockaddr*>(&at), sizeof at) == 0) return port;
     close(reservation);
   }

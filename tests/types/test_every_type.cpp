@@ -127,6 +127,8 @@ TEMPLATE_LIST_TEST_CASE("every type: the golden bytes", "[golden]", listed) {
   golden::golden_file file("types.txt", type_name<T>());
   file.check(type_name<T>(), TestType::sample());
   file.check(type_name<T>() + ", bottom", T{});
+  golden::golden_file("summaries.txt", type_name<T>())
+      .check(type_name<T>(), golden::summary_halves(TestType::sample()));
 }
 
 TEMPLATE_LIST_TEST_CASE("every type: an update notices all changes, merges and assignments", "[report]",

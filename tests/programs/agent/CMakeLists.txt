@@ -7,6 +7,6 @@ find_package(nlohmann_json REQUIRED)
 hearsay_add_test(hearsay_cli SOURCES test_program.cpp test_text.cpp
                  ${PROJECT_SOURCE_DIR}/programs/agent/channel.cpp ${PROJECT_SOURCE_DIR}/programs/common/system.cpp
                  ${PROJECT_SOURCE_DIR}/programs/agent/text.cpp ${PROJECT_SOURCE_DIR}/programs/agent/words.cpp
-                 LIBS hearsay::gossip nlohmann_json::nlohmann_json PkgConfig::httplib)
+                 LIBS hearsay::node nlohmann_json::nlohmann_json PkgConfig::httplib)
 add_dependencies(hearsay_cli hearsay)
 target_compile_definitions(hearsay_cli PRIVATE PROGRAM="$<TARGET_FILE:hearsay>" RELEASED="${PROJECT_SOURCE_DIR}/tests/released")

@@ -16,6 +16,7 @@
 #include "programs/agent/protocol.hpp"
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/process/descriptors.hpp"
 #include "tests/process/process.hpp"
 
 namespace program_test {
@@ -90,7 +91,7 @@ bool in_time(std::chrono::seconds most, const std::function<bool()>& holds) {
 
 /// A connection to an agent that knows nothing of the protocol.
 int connected(const std::string& ipc) {
-  const int raw = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int raw = testing::new_socket(AF_UNIX, SOCK_STREAM);
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   ipc.copy(address.sun_path, sizeof address.sun_path - 1);
@@ -273,11 +274,13 @@ TEST_CASE("three agents share what commands write, and see who comes and goes") 
     CHECK(names(b.ask({"members"})) == words{"alpha", "beta", "gamma"});
   }
 
+#ifdef __linux__  // has /dev/full
   SECTION("an answer that cannot be written is no success") {
     testing::program full({"/bin/sh", "-c", "exec " PROGRAM " --ipc \"$0\" members > /dev/full", a.ipc()});
     CHECK(full.wait() == 1);
     CHECK(full.text().find("standard output") != std::string::npos);
   }
+#endif
 
   SECTION("one is killed") {
     all[2].process().send_signal(SIGKILL);

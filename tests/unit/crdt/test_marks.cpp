@@ -228,7 +228,9 @@ TEMPLATE_TEST_CASE("new text gets the same marks beside old tombstones as beside
   for (int i = 0; i < 3; ++i)
     edit(fresh, [&](auto& text) { text.insert(me, draw.below(text.size() + 1), "abcd"); });
   for (int i = 0; i < 2; ++i) {
-    const hearsay::marked_span span{draw.below(9), 1 + draw.below(3), std::to_string(i), "", draw.one_in(2)};
+    const hearsay::marked_span span{static_cast<std::size_t>(draw.below(9)),
+                                    static_cast<std::size_t>(1 + draw.below(3)), std::to_string(i), "",
+                                    draw.one_in(2)};
     fresh.update(me, &marked_page::marks, [&](auto& marks) { marks.add(me, body(), span); });
   }
   const std::size_t at = draw.below(8);

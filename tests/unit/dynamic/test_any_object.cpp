@@ -66,7 +66,10 @@ TEST_CASE("a listener follows a document by its patches, also when the object is
     copy.patch_inplace(patch);
   });
   const auto becomes = [&](const char* wanted) {
-    return testing::eventually([&] { return std::lock_guard(mutex), copy == json::parse(wanted); });
+    return testing::eventually([&] {
+      const std::lock_guard lock(mutex);
+      return copy == json::parse(wanted);
+    });
   };
   plan.apply(json::parse(
       R"({"do": "set", "path": "/l", "value": ["a", 1], "as": {"/0": "text", "/1": "counter"}})"));

@@ -62,7 +62,7 @@ TEST_CASE("large values cross a slow link once, and nobody is taken for dead") {
   for (int i = 0; i < count; ++i) {
     net[0].update(
         net[0].open<strings>("values"),
-        [&, size = size](auto& map, auto& me) { map.put(me, i, std::string(size, 'x')); }, net.now());
+        [&, length = size](auto& map, auto& me) { map.put(me, i, std::string(length, 'x')); }, net.now());
     net.run_for(10ms);
   }
   const duration least = 1s * count * size / rate;
@@ -73,8 +73,8 @@ TEST_CASE("large values cross a slow link once, and nobody is taken for dead") {
   const auto arrived = [&](std::size_t node) {
     return net[node].open<strings>("values")->read([](const auto& map) { return map.size(); });
   };
-  CHECK(net.run_until(begin + least * 3 / 2, [&, count = count] {
-    return arrived(1) + arrived(2) == 2U * static_cast<unsigned>(count);
+  CHECK(net.run_until(begin + least * 3 / 2, [&, values = count] {
+    return arrived(1) + arrived(2) == 2U * static_cast<unsigned>(values);
   }));
   CHECK(net.totals().payload_out < static_cast<std::uint64_t>(count) * size * 22 / 10);
   for (std::size_t i = 0; i < 3; ++i) CHECK_FALSE(has_event(net[i], event_kind::member_died));

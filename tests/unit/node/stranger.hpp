@@ -16,13 +16,23 @@
 #include <hearsay/wire/codec.hpp>
 #include <hearsay/wire/frame.hpp>
 
+#include "tests/process/descriptors.hpp"
 #include "tests/unit/node/node_test.hpp"
+#include "transport/system/calls.hpp"
 
 namespace testing {
 
 /// The port of a tcp endpoint.
 inline std::uint16_t port_of(const std::string& endpoint) {
   return static_cast<std::uint16_t>(std::stoi(endpoint.substr(endpoint.rfind(':') + 1)));
+}
+
+/// Whether this system counts the bytes of a connection. qemu-user does not.
+inline bool system_counts_bytes() {
+  const int probe = ::socket(AF_INET, SOCK_STREAM, 0);
+  const bool counted = hearsay::transport::traffic_of(probe).counted;
+  ::close(probe);
+  return counted;
 }
 
 inline hearsay::bytes to_bytes(std::string_view text) {
@@ -60,7 +70,7 @@ class stranger {
 /// A bare TCP connection to a node.
 class raw_connection {
  public:
-  explicit raw_connection(std::uint16_t port) : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+  explicit raw_connection(std::uint16_t port) : socket_(testing::new_socket(AF_INET, SOCK_STREAM)) {
     sockaddr_in to{};
     to.sin_family = AF_INET;
     to.sin_port = htons(port);

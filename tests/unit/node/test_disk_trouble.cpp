@@ -275,7 +275,7 @@ TEST_CASE("a copy of the folder by the program does not let another process in",
   CHECK(refusal_of(here.options()).find("another process uses the folder") != std::string::npos);
 }
 
-TEST_CASE("a disk that hangs is reported, and delays nobody for longer than allowed", "[data_dir]") {
+TEST_CASE("a disk that hangs is reported, and delays nobody for longer than allowed", "[data_dir][linux]") {
   home here;
   hearsay::node other(quick_options());
   auto options = here.options({other.endpoint()});

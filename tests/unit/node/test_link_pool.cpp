@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "tests/catch.hpp"
+#include "tests/process/descriptors.hpp"
 #include "tests/unit/node/stranger.hpp"
 #include "transport/system/system.hpp"
 #include "transport/zmq/network.hpp"
@@ -201,7 +202,7 @@ TEST_CASE("a peer that accepts a connection but never completes the handshake is
   bench bench;
   bench.options.handshake_timeout = 100ms;
   bench.open();
-  const int mute = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int mute = testing::new_socket(AF_INET, SOCK_STREAM);
   sockaddr_in at{};
   at.sin_family = AF_INET;
   at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -306,7 +307,7 @@ TEST_CASE("frames that are too large or have a forbidden destination are not sen
 }
 
 TEST_CASE("a socket that is connected to itself is recognized", "[link_pool]") {
-  const int loop = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int loop = testing::new_socket(AF_INET, SOCK_STREAM);
   sockaddr_in at{};
   at.sin_family = AF_INET;
   at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);

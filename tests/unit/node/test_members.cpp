@@ -129,7 +129,7 @@ TEST_CASE("going online fails if the endpoint is in use or the node has stopped"
   CHECK_THROWS_AS(a.set_online(true), std::logic_error);
 }
 
-TEST_CASE("inproc and ipc endpoints are released offline and bound again online", "[node]") {
+TEST_CASE("inproc and ipc endpoints are released offline and bound again online", "[node][linux]") {
   const std::string pid = std::to_string(getpid());
   for (const std::string& where : {"inproc://switched" + pid, "ipc://@hearsay-switched-" + pid}) {
     CAPTURE(where);

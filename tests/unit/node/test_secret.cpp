@@ -8,6 +8,7 @@
 #include "tests/catch.hpp"
 #include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
+#include "tests/unit/wire/samples.hpp"
 #include "transport/keys/secret.hpp"
 #include "transport/node/beacon.hpp"
 #include "transport/node/name_watch.hpp"
@@ -141,7 +142,7 @@ TEST_CASE("a beacon has its documented bytes", "[lan]") {
   using hearsay::transport::beacon;
   const beacon own{0x04030201, 7400, 0x1817161514131211};
   hearsay::bytes data = own.encode();
-  CHECK(fmt::format("{:02x}", fmt::join(data, "")) == "68730101020304e81c1112131415161718");
+  CHECK(wire_test::hex(data) == "68730101020304e81c1112131415161718");
   data.push_back(std::byte{1});  // of a later version
   CHECK(beacon::decode(data) == own);
   CHECK_FALSE(beacon::decode(std::span(data).first(16)));

@@ -3,6 +3,7 @@
 #include <random>
 
 #include "tests/catch.hpp"
+#include "tests/process/descriptors.hpp"
 #include "tests/unit/node/stranger.hpp"
 #include "transport/system/addresses.hpp"
 #include "transport/zmq/connection_guard.hpp"
@@ -150,6 +151,10 @@ TEST_CASE("multipart messages are dropped completely", "[strangers]") {
 TEST_CASE("a message without an end closes its connection", "[strangers]") {
   host host;
   CHECK(host.still_converges());
+  if (!system_counts_bytes()) {
+    CHECK(host.log.await("does not count the bytes") == 1);
+    return;
+  }
   raw_connection endless(port_of(host.node.endpoint()));
   endless.send(std::string("\xff\0\0\0\0\0\0\0\1\x7f\3\0NULL", 16) + std::string(48, '\0'));  // the greeting
   endless.send(std::string("\x04\x1c\5READY\x0bSocket-Type\0\0\0\6DEALER", 30));
@@ -258,7 +263,7 @@ TEST_CASE("nodes of another cluster stay apart", "[strangers]") {
 
 TEST_CASE("a connection of the program is not taken for one that libzmq has just closed", "[strangers]") {
   const hearsay::node peer(quick_options());
-  const int own = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int own = testing::new_socket(AF_INET, SOCK_STREAM);
   sockaddr_in to{};
   to.sin_family = AF_INET;
   to.sin_port = htons(port_of(peer.endpoint()));
@@ -278,7 +283,7 @@ TEST_CASE("a connection of the program is not taken for one that libzmq has just
 TEST_CASE("a connection that libzmq has just closed does not count as greedy", "[strangers]") {
   const hearsay::node peer(quick_options());
   const std::uint16_t port = port_of(peer.endpoint());
-  const int own = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int own = testing::new_socket(AF_INET, SOCK_STREAM);
   auto to = hearsay::transport::socket_address::of("127.0.0.1", port).value();
   REQUIRE(::connect(own, to.get(), to.size) == 0);
   char first = 0;

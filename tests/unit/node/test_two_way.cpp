@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "tests/catch.hpp"
+#include "tests/process/descriptors.hpp"
 #include "tests/process/process.hpp"
 #include "tests/unit/node/stranger.hpp"
 #include "transport/zmq/greeting.hpp"
@@ -138,7 +139,7 @@ class raw_server {
   std::string endpoint;
 
  private:
-  const int listening_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int listening_ = testing::new_socket(AF_INET, SOCK_STREAM);
   int accepted_ = -1;
 };
 
@@ -316,6 +317,10 @@ TEST_CASE("a stranger at the address of a seed learns nothing, and the log says 
 }
 
 TEST_CASE("a message or a handshake without an end closes an outgoing connection", "[two_way]") {
+  if (!system_counts_bytes()) {
+    WARN("this system does not count the bytes of a connection");
+    return;
+  }
   raw_server server;
   node_options options = quick_options({server.endpoint});
   options.handshake_timeout = std::chrono::hours(1);
