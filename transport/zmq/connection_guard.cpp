@@ -88,6 +88,14 @@ std::size_t connection_guard::check(instant now) {
   return before - connections_.size();
 }
 
+void connection_guard::warn_if_uncounted(reporter& log, instant now) {
+  if (!uncounted_ || std::exchange(warned_, true)) return;
+  log.write("uncounted",
+            "this system does not count the bytes of a connection, so a peer can fill the memory with a "
+            "message without an end. Connect this node only with peers that you trust",
+            now);
+}
+
 void connection_guard::measure(int socket, connection& each) {
   const traffic total = traffic_of(socket);
   uncounted_ = uncounted_ || !total.counted;

@@ -14,6 +14,7 @@
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/node/options.hpp>
 
+#include "transport/system/reporter.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay::transport {
@@ -47,8 +48,8 @@ class connection_guard {
   /// Closes connections if there are too many, if those of one owner have too many bytes, or if a handshake
   /// does. Returns how many were closed. Has to be called after each `zmq_poll` that has found something.
   std::size_t check(instant now);
-  /// Whether the system has refused to count the bytes of a connection.
-  bool uncounted() const { return uncounted_; }
+  /// Logs a warning if the system has refused to count the bytes of a connection. Does so only once.
+  void warn_if_uncounted(reporter& log, instant now);
   /// Closes the connections without an owner, and those whose owner does not match.
   void keep(const std::function<bool(const std::string& owner)>& matches);
 
@@ -79,7 +80,7 @@ class connection_guard {
   socket_activity activity_;
   std::unordered_map<int, connection> connections_;
   std::uint64_t opened_ = 0;
-  bool uncounted_ = false;
+  bool uncounted_ = false, warned_ = false;
   instant next_{0}, measure_all_{0};
 };
 

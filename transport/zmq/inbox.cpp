@@ -165,12 +165,7 @@ void inbox::on_events(transport_counters& counters, reporter& log, gossip::insta
               "closed an incoming connection: its peer opens too many, or sends messages without an end",
               now);
   }
-  if (guard_.uncounted() && !std::exchange(warned_, true)) {
-    log.write("uncounted",
-              "this system does not count the bytes of a connection, so a peer can fill the memory with a "
-              "message without an end. Let only peers that you trust reach this node",
-              now);
-  }
+  guard_.warn_if_uncounted(log, now);
 }
 
 void inbox::close_untrusted() {

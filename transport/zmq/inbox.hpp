@@ -79,7 +79,6 @@ class inbox {
   zmq::socket_t socket_;
   std::optional<socket_monitor> monitor_;
   connection_guard guard_;
-  bool warned_ = false;  // that the guard cannot count bytes
   std::string endpoint_;
   std::uint16_t port_ = 0;  // 0 unless it is a tcp endpoint
   std::vector<int> closed_;

@@ -271,6 +271,7 @@ void link_pool::on_poll(const std::vector<zmq_pollitem_t>& items, instant now) {
     counters_.greedy += greedy;
     log_.write("greedy link", "closed an outgoing connection: its peer sends messages without an end", now);
   }
+  guard_.warn_if_uncounted(log_, now);
 }
 
 void link_pool::on_event(link& to, socket_monitor::event event, instant now) {

@@ -317,12 +317,10 @@ TEST_CASE("a stranger at the address of a seed learns nothing, and the log says 
 }
 
 TEST_CASE("a message or a handshake without an end closes an outgoing connection", "[two_way]") {
-  if (!system_counts_bytes()) {
-    WARN("this system does not count the bytes of a connection");
-    return;
-  }
   raw_server server;
+  log_recorder log;
   node_options options = quick_options({server.endpoint});
+  options.log = log.sink();
   options.handshake_timeout = std::chrono::hours(1);
   const bool encrypted = GENERATE(false, true);
   if (encrypted) options.secret = key_pair().secret();
@@ -330,6 +328,10 @@ TEST_CASE("a message or a handshake without an end closes an outgoing connection
   std::string start = std::string("\xff\0\0\0\0\0\0\0\1\x7f\3\0", 12) + (encrypted ? "CURVE" : "NULL");
   start.resize(64);
   server.send(start);
+  if (!system_counts_bytes()) {
+    CHECK(log.await("does not count the bytes") == 1);
+    return;
+  }
   // A long command, or a complete handshake and then parts of a message.
   server.send(encrypted ? std::string("\x06\0\0\0\0\0\x0f\0\0", 9)
                         : std::string("\x04\x1c\5READY\x0bSocket-Type\0\0\0\6ROUTER", 30));
