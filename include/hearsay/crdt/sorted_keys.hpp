@@ -26,8 +26,7 @@ class sorted_range {
     using pointer = typename Table::const_iterator;               ///< what `->` returns
     using value_type = std::remove_cvref_t<reference>;            ///< for algorithms
     using difference_type = std::ptrdiff_t;                       ///< for algorithms
-    using iterator_category = std::input_iterator_tag;            ///< for algorithms before C++20
-    using iterator_concept = std::bidirectional_iterator_tag;     ///< for algorithms
+    using iterator_category = std::bidirectional_iterator_tag;    ///< for algorithms, such as `std::prev`
 
     iterator() = default;
     reference operator*() const { return (*all_)[slot_].shown(); }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -15,6 +16,7 @@ keys of(const auto& range) {
   for (auto at = range.rbegin(); at != range.rend(); ++at) backwards.insert(backwards.begin(), at->first);
   REQUIRE(found == backwards);
   REQUIRE(range.empty() == found.empty());
+  if (!found.empty()) REQUIRE(std::prev(range.end())->first == found.back());
   return found;
 }
 
