@@ -230,11 +230,11 @@ void object_mutex::refuse() {
       "read here: fork while no update or read takes long");
 }
 
-template <class Collection, class Value>
-std::shared_ptr<void> add_for_children(Collection& to, Value value) {
+template <class Collection, class Make>
+std::shared_ptr<void> add_for_children(Collection& to, const Make& make) {
   fork_handlers& all = fork_handlers::get();
   const std::lock_guard lock(all.mutex);
-  const auto place = to.insert(to.end(), std::move(value));
+  const auto place = to.insert(to.end(), make());
   return {nullptr, [&all, &to, place, made = process_mark()](void*) {
             if (made.inherited()) return;
             const std::lock_guard held(all.mutex);
@@ -243,15 +243,19 @@ std::shared_ptr<void> add_for_children(Collection& to, Value value) {
 }
 
 std::shared_ptr<void> close_in_children(std::string endpoint) {
-  return add_for_children(fork_handlers::get().endpoints, std::move(endpoint));
+  return add_for_children(fork_handlers::get().endpoints, [&] { return std::move(endpoint); });
+}
+
+std::shared_ptr<void> close_in_children(const std::function<std::string()>& listen) {
+  return add_for_children(fork_handlers::get().endpoints, listen);
 }
 
 std::shared_ptr<void> note_socket(int descriptor) {
-  return add_for_children(fork_handlers::get().sockets, descriptor);
+  return add_for_children(fork_handlers::get().sockets, [=] { return descriptor; });
 }
 
 std::shared_ptr<void> close_in_children(int descriptor) {
-  return add_for_children(fork_handlers::get().descriptors, descriptor);
+  return add_for_children(fork_handlers::get().descriptors, [=] { return descriptor; });
 }
 
 }  // namespace hearsay::detail

@@ -33,11 +33,12 @@ std::string address_of(zmq::message_t& part) {
 }  // namespace
 
 inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_options& options,
-             const security* keys)
+             const security* keys, fork_notes& notes)
     : keys_(keys),
       one_key_(!options.secret.empty()),
       socket_(make_socket(context, role::inbox, options, where.ipv6)),
-      guard_(options, std::min(options.max_incoming, open_file_limit() / 2)) {
+      guard_(options, std::min(options.max_incoming, open_file_limit() / 2)),
+      noted_(notes.descriptors) {
   const bool is_ipc = where.scheme == parsed_endpoint::kind::ipc;
   // libzmq would take the path from a process that still listens there.
   if (is_ipc && ipc_in_use(where.rest())) {
@@ -48,17 +49,18 @@ inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_o
     keys_->secure_inbox(socket_);
   }
   monitor_.emplace(context, socket_, inbox_events, options);
+  if (where.scheme != parsed_endpoint::kind::inproc)
+    noted_[detail::unknown_socket] = detail::note_socket(detail::unknown_socket);
   try {
-    socket_.bind(where.address);
+    notes.endpoint = detail::close_in_children([&] {
+      socket_.bind(where.address);
+      return endpoint_ = socket_.get(zmq::sockopt::last_endpoint);
+    });
   } catch (const zmq::error_t& error) {
     throw std::runtime_error(
         fmt::format("cannot listen on {}: {}. Choose another endpoint with node_options::listen", where.text,
                     error.what()));
   }
-  endpoint_ = socket_.get(zmq::sockopt::last_endpoint);
-  only_here_ = hearsay::detail::close_in_children(endpoint_);
-  if (where.scheme != parsed_endpoint::kind::inproc)
-    noted_[detail::unknown_socket] = detail::note_socket(detail::unknown_socket);
   if (where.scheme == parsed_endpoint::kind::tcp)
     port_ = static_cast<std::uint16_t>(std::stoul(endpoint_.substr(endpoint_.rfind(':') + 1)));
   if (is_ipc) {

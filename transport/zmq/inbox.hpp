@@ -26,9 +26,16 @@ namespace hearsay::transport {
 /// The bound ROUTER socket, which has the connections that other nodes have made.
 class inbox {
  public:
+  /// Keeps the sockets of an inbox from child processes. Has to outlive the context, since libzmq closes them
+  /// only some time after the inbox has ended.
+  struct fork_notes {
+    std::shared_ptr<void> endpoint;
+    std::map<int, std::shared_ptr<void>> descriptors;
+  };
+
   /// Binds the socket. With `keys`, only trusted nodes can connect. Throws `std::runtime_error` if it fails.
   inbox(zmq::context_t& context, const parsed_endpoint& where, const node_options& options,
-        const security* keys);
+        const security* keys, fork_notes& notes);
 
   inbox(const inbox&) = delete;
   inbox& operator=(const inbox&) = delete;
@@ -82,8 +89,7 @@ class inbox {
   std::string endpoint_;
   std::uint16_t port_ = 0;  // 0 unless it is a tcp endpoint
   std::vector<int> closed_;
-  std::shared_ptr<void> only_here_;             // no child process keeps the sockets
-  std::map<int, std::shared_ptr<void>> noted_;  // their descriptors, for a fork
+  std::map<int, std::shared_ptr<void>>& noted_;  // see `fork_notes`
 };
 
 }  // namespace hearsay::transport

@@ -36,7 +36,7 @@ network::network(const node_options& options, const security* keys, transport_co
       log_(log),
       cluster_(wire::cluster_tag(options.cluster)),
       context_(make_context(options, in_process(options))),
-      in_(*context_, parse_endpoint(options.listen, purpose::bind, reach_of(options)), options, keys),
+      in_(*context_, parse_endpoint(options.listen, purpose::bind, reach_of(options)), options, keys, notes_),
       links_(*context_, options, keys, counters, log, replica_id::random().value) {}
 
 void network::introduce(replica_id id, const std::string& endpoint, bool can_move) {

@@ -94,6 +94,7 @@ class network {
   transport_counters& counters_;
   reporter& log_;
   const std::uint32_t cluster_;
+  inbox::fork_notes notes_;  // destroyed after the context
   std::shared_ptr<zmq::context_t> context_;
   inbox in_;
   link_pool links_;

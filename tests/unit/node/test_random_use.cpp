@@ -5,6 +5,7 @@
 
 #include <array>
 #include <atomic>
+#include <csignal>
 #include <cstdint>
 #include <cstdlib>
 #include <memory>
@@ -92,6 +93,26 @@ bool child_can_read(const hearsay::shared<hearsay::g_counter>& n) {
 }
 
 }  // namespace
+
+TEST_CASE("a child that is forked while a node starts or stops does not keep its port", "[random]") {
+  const auto options = quick_options({}, "tcp://127.0.0.1:" + std::to_string(free_port()));
+  for (int round = 0; round < 40; ++round) {
+    std::vector<pid_t> children;
+    std::atomic<bool> done = false;
+    std::thread forks([&] {
+      while (!done && children.size() < 50) {
+        const pid_t child = fork();
+        if (child == 0) _exit(static_cast<int>(sleep(60)));
+        if (child > 0) children.push_back(child);
+      }
+    });
+    for (int start = 0; start < 3; ++start) CHECK_NOTHROW(hearsay::node(options));
+    done = true;
+    forks.join();
+    for (const pid_t child : children) kill(child, SIGKILL);
+    for (const pid_t child : children) waitpid(child, nullptr, 0);
+  }
+}
 
 TEST_CASE("random threads with listeners, forks and restarts lose nothing", "[random]") {
   const char* const nightly = std::getenv("HEARSAY_NIGHTLY");

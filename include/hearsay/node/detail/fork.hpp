@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -61,6 +62,8 @@ class fork_exit {
 /// While the result exists, child processes close their copies of the sockets that listen at this endpoint or
 /// are connected to it. See `note_socket`.
 std::shared_ptr<void> close_in_children(std::string endpoint);
+/// The same for the endpoint that `listen` returns. No thread can fork while `listen` runs.
+std::shared_ptr<void> close_in_children(const std::function<std::string()>& listen);
 /// Stands for a socket whose descriptor libzmq has not reported yet.
 inline constexpr int unknown_socket = -1;
 /// While the result exists, a fork checks whether this descriptor is such a socket. With `unknown_socket`, a
