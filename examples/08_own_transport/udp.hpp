@@ -59,7 +59,11 @@ class udp {
   static sockaddr_in address(const std::string& port) {
     std::uint16_t number = 0;
     std::from_chars(port.data(), port.data() + port.size(), number);
-    return {AF_INET, htons(number), {htonl(INADDR_LOOPBACK)}, {}};
+    sockaddr_in loopback{};
+    loopback.sin_family = AF_INET;
+    loopback.sin_port = htons(number);
+    loopback.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    return loopback;
   }
 
   int socket_ = -1;

@@ -126,7 +126,7 @@ void cluster::wait_until(Holds&& holds) {
 void cluster::listen(std::chrono::milliseconds longest) {
   std::vector<pollfd> pipes;
   for (auto& process : processes_) pipes.push_back({process ? process->output().pipe() : -1, POLLIN, 0});
-  const int ready = poll(pipes.data(), pipes.size(), static_cast<int>(longest.count()));
+  const int ready = poll(pipes.data(), static_cast<nfds_t>(pipes.size()), static_cast<int>(longest.count()));
   if (ended_by != 0) throw stopped(ended_by);
   if (ready <= 0) return;
   for (std::size_t node = 0; node < pipes.size(); ++node) {

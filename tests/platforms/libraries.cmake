@@ -27,6 +27,10 @@ set(HEARSAY_XXHASH_INCLUDE_DIR ${HEARSAY_HEADERS} CACHE PATH "")
 provide(fmt fmt::fmt)
 target_compile_definitions(fmt::fmt INTERFACE FMT_HEADER_ONLY)
 
+if(APPLE) # Zig cannot link a bundle
+  set(CMAKE_SHARED_MODULE_CREATE_CXX_FLAGS -dynamiclib)
+endif()
+
 # Debian's Catch2 is one header. Its folder has the system's headers, too, so a link leads to it.
 provide(Catch2 Catch2::Catch2)
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/catch)
