@@ -180,6 +180,8 @@ TEST_CASE("a count beyond 64 bits can be brought back or removed") {
   CHECK_THROWS_AS(counter.apply({{"do", "add"}, {"by", -1}}), std::overflow_error);
   CHECK(counter.apply({{"do", "add"}, {"by", -5}}).value == most);
 
+  // A listener that has seen "k" before the peer's part arrived would keep that value.
+  REQUIRE(testing::eventually([&] { return counters.at("other") == 1; }));
   CHECK(watched_copy(counters).await({{"other", 1}}) == json{{"other", 1}});
   CHECK_THROWS_AS(counters.at("k"), std::overflow_error);
   CHECK_THROWS_AS(counters.apply(add("k", -1)), std::overflow_error);
