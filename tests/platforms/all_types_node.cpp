@@ -112,7 +112,7 @@ std::string check(const std::vector<object>& all) {
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv, argv + argc);
   node_options options;
-  options.secret = "the secret of a test on loopback";
+  options.secret = "dGhlIHNlY3JldCBvZiBhIHRlc3Qgb24gbG9vcGJhY2s=";
   options.data_dir = words.at(1);
   if (words.size() > 3) options.gossip.seeds = {words[3]};
   node here(options);
