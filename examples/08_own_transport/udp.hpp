@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -27,7 +28,8 @@ class udp {
     const sockaddr_in at = address(port);
     if (at.sin_port == 0)
       throw std::invalid_argument("'" + port + "' is no port: give a number from 1 to 65535");
-    socket_ = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+    socket_ = socket(AF_INET, SOCK_DGRAM, 0);
+    fcntl(socket_, F_SETFL, O_NONBLOCK);
     if (bind(socket_, reinterpret_cast<const sockaddr*>(&at), sizeof at) == 0) return;
     const int error = errno;
     close(socket_);
