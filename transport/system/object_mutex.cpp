@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <chrono>
+#include <memory>
 #include <thread>
 
 #include <hearsay/node/detail/object_mutex.hpp>
@@ -53,6 +54,11 @@ bool object_mutex::before_fork(std::chrono::steady_clock::time_point end) {
 }
 
 void object_mutex::after_fork(bool child) {
+#ifdef _LIBCPP_VERSION
+  // The timed_mutex of libc++ contains a condition variable, on which threads of the parent may have waited.
+  // Unlocking it in the child would wait for them forever. So the child gets a new one, which is locked, too.
+  if (child) std::construct_at(&mutex_)->lock();
+#endif
   if (held_) {
     mutex_.unlock();
   } else if (child && owner_ != this_thread()) {
