@@ -44,7 +44,11 @@ void data_folder::enter() {
   if (folder < 0)
     throw std::runtime_error(fmt::format("cannot use the folder {}: {}", path_,
                                          std::error_code(errno, std::generic_category()).message()));
-  std::shared_ptr<void> lock(nullptr, [folder, kept = detail::close_in_children(folder)](void*) mutable {
+  std::shared_ptr<void> lock(nullptr, [folder, kept = detail::close_in_children(folder),
+                                       made = detail::process_mark()](void*) mutable {
+    if (made.inherited()) return;
+    // Closing is not enough: a child that is forked before or after the time of `kept` shares the lock.
+    ::flock(folder, LOCK_UN);
     kept.reset();
     ::close(folder);
   });

@@ -94,8 +94,10 @@ bool child_can_read(const hearsay::shared<hearsay::g_counter>& n) {
 
 }  // namespace
 
-TEST_CASE("a child that is forked while a node starts or stops does not keep its port", "[random]") {
-  const auto options = quick_options({}, "tcp://127.0.0.1:" + std::to_string(free_port()));
+TEST_CASE("a child that is forked while a node starts or stops keeps no port or folder", "[random]") {
+  const folder home;
+  auto options = quick_options({}, "tcp://127.0.0.1:" + std::to_string(free_port()));
+  if (GENERATE(false, true)) options.data_dir = home.path("data");
   for (int round = 0; round < 40; ++round) {
     std::vector<pid_t> children;
     std::atomic<bool> done = false;
