@@ -13,7 +13,6 @@
 #include <iostream>
 #include <iterator>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include <hearsay/laws.hpp>
@@ -97,12 +96,10 @@ std::vector<object> open_all(node& here, const fs::path& notes) {
   return all;
 }
 
-std::string check(const std::vector<object>& all) {
-  const auto end = std::chrono::steady_clock::now() + 2min;
+std::string check(node& here, const std::vector<object>& all) {
   for (const object& each : all) {
-    for (std::string wrong; !(wrong = each.difference()).empty(); std::this_thread::sleep_for(50ms)) {
-      if (std::chrono::steady_clock::now() > end) return wrong;
-    }
+    std::string wrong;
+    if (!here.wait_for(2min, [&] { return (wrong = each.difference()).empty(); })) return wrong;
   }
   return "ok";
 }
@@ -122,6 +119,6 @@ int main(int argc, char** argv) {
     if (line.starts_with("write ")) {
       for (const object& each : all) each.write(std::stoull(line.substr(6)));
     }
-    std::cout << (line == "check" ? check(all) : "ok") << std::endl;
+    std::cout << (line == "check" ? check(here, all) : "ok") << std::endl;
   }
 }
