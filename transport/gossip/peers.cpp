@@ -5,6 +5,8 @@
 
 #include <hearsay/gossip/detail/peers.hpp>
 
+#include "transport/membership/draw.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -195,13 +197,12 @@ void peer_table::shuffle(generator& random, const std::function<bool(const peer*
     if (wanted(id, remote) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
   }
   while (neighbours_.size() < most_neighbours && !others.empty()) {
-    std::swap(others[static_cast<std::size_t>(random() % others.size())], others.back());
+    std::swap(others[draw::index(random, others.size())], others.back());
     neighbours_.push_back(others.back());
     others.pop_back();
   }
   deck_ = neighbours_;
-  for (std::size_t left = deck_.size(); left > 1; --left)
-    std::swap(deck_[left - 1], deck_[static_cast<std::size_t>(random() % left)]);
+  draw::shuffle(random, deck_);
 }
 
 const peer* peer_table::random_peer(generator& random, instant now) const {
@@ -209,7 +210,7 @@ const peer* peer_table::random_peer(generator& random, instant now) const {
   for (const auto& [id, remote] : by_id_) {
     if (remote->unanswered == 0 && remote->demoted_until <= now) fit.push_back(remote);
   }
-  return fit.empty() ? nullptr : fit[static_cast<std::size_t>(random() % fit.size())];
+  return fit.empty() ? nullptr : fit[draw::index(random, fit.size())];
 }
 
 const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) const {

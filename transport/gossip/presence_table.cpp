@@ -8,6 +8,8 @@
 
 #include <hearsay/gossip/detail/presence_table.hpp>
 
+#include "transport/membership/draw.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -155,9 +157,8 @@ void presence_table::send(instant now) {
     // A peer that only dials out may have no other source.
     (shared_.peers.one_way().contains(remote.id) ? chosen : peers).push_back(&remote);
   }
-  // Not std::ranges::sample, which draws differently in each standard library.
   for (std::size_t i = 0; i < std::min<std::size_t>(fanout, peers.size()); ++i) {
-    std::swap(peers[i], peers[i + static_cast<std::size_t>(shared_.random() % (peers.size() - i))]);
+    std::swap(peers[i], peers[i + draw::index(shared_.random, peers.size() - i)]);
     chosen.push_back(peers[i]);
   }
   for (const peer* to : chosen) {

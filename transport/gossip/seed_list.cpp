@@ -6,6 +6,8 @@
 
 #include <hearsay/gossip/detail/seed_list.hpp>
 
+#include "transport/membership/draw.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -39,8 +41,7 @@ void seed_list::choose(const entry& seed, std::vector<std::string>& endpoints) c
   std::ranges::sort(endpoints);
   endpoints.erase(std::unique(endpoints.begin(), endpoints.end()), endpoints.end());
   if (endpoints.size() <= most_tried) return;
-  for (std::size_t left = endpoints.size(); left > 1; --left)
-    std::swap(endpoints[left - 1], endpoints[static_cast<std::size_t>(shared_.random() % left)]);
+  draw::shuffle(shared_.random, endpoints);
   std::vector<std::string> kept, tried, untried;
   for (std::string& each : endpoints) {
     const peer* const remote = shared_.peers.at(each);

@@ -6,6 +6,7 @@
 #include <hearsay/membership/detail/detector.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/membership/draw.hpp"
 #include "transport/membership/logarithm.hpp"
 
 namespace hearsay::membership {
@@ -371,7 +372,7 @@ void detector::greet_dead(const members& all, std::size_t most) {
       dead.push_back(entry->profile.endpoint);
   }
   for (; most > 0 && !dead.empty(); --most) {
-    std::swap(dead[static_cast<std::size_t>(random_() % dead.size())], dead.back());
+    std::swap(dead[draw::index(random_, dead.size())], dead.back());
     want(action::greet, {}, dead.back());
     dead.pop_back();
   }
@@ -415,8 +416,7 @@ void detector::probe_next(const members& all, instant now) {
 void detector::shuffle() {
   std::ranges::copy_if(ring_, std::back_inserter(deck_),
                        [this](replica_id who) { return is_confirmer(who) || handover_.lacks(who); });
-  for (std::size_t left = deck_.size(); left > 1; --left)
-    std::swap(deck_[left - 1], deck_[static_cast<std::size_t>(random_() % left)]);
+  draw::shuffle(random_, deck_);
 }
 
 }  // namespace hearsay::membership

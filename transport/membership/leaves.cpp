@@ -11,6 +11,8 @@
 
 #include <hearsay/membership/detail/detector.hpp>
 
+#include "transport/membership/draw.hpp"
+
 namespace hearsay::membership {
 namespace {
 
@@ -166,8 +168,7 @@ void detector::probe_hubs(const members& all, instant now) {
     if (settled > now) next_hub_ = std::min(next_hub_, settled);
   }
   // If it answers, it becomes a hub.
-  if (!untried.empty())
-    want(action::greet, {}, untried[static_cast<std::size_t>(random_() % untried.size())]->endpoint);
+  if (!untried.empty()) want(action::greet, {}, untried[draw::index(random_, untried.size())]->endpoint);
 }
 
 // Each leaf is probed once in an interval. The probes are spread over it, or they would fill the outbox.

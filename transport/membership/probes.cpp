@@ -4,6 +4,8 @@
 #include <hearsay/membership/detail/detector.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/membership/draw.hpp"
+
 namespace hearsay::membership {
 
 // The incarnation in which `who` is believed suspect or dead, else 0. A suspect that receives it refutes at
@@ -52,7 +54,7 @@ void detector::ask_others(const members& all, probe& running) {
     ask(reached_);  // if this node reaches only few members, it should ask at least one of them
     const std::size_t most = running.helpers.size() + options_.indirect;
     for (unsigned tries = 0; !ring_.empty() && tries < 4 * most && running.helpers.size() < most; ++tries) {
-      const replica_id helper = ring_[static_cast<std::size_t>(random_() % ring_.size())];
+      const replica_id helper = ring_[draw::index(random_, ring_.size())];
       if (!suspicions_.contains(helper)) ask(helper);
     }
   }
