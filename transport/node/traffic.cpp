@@ -140,7 +140,7 @@ bool runner::sleep(instant until, std::unique_lock<std::mutex>& engine) {
   mail_->wake_up();
   engine.lock();
   if (ready < 0 && zmq_errno() != EINTR) throw zmq::error_t();
-  if (ready <= 0 || !network_) return false;
+  if (ready < 0 || !network_) return false;  // a timeout counts: the network may have asked for it
   const instant now = steady_now();
   if (searches && items_[1].revents != 0) seeds_.receive(now);
   return network_->on_poll(items_, now);

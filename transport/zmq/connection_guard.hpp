@@ -46,7 +46,7 @@ class connection_guard {
   /// Adds what `zmq_poll` has to watch. Returns when it has to end at the latest.
   instant add_to(std::vector<zmq_pollitem_t>& items, instant now) const;
   /// Closes connections if there are too many, if those of one owner have too many bytes, or if a handshake
-  /// does. Returns how many were closed. Has to be called after each `zmq_poll` that has found something.
+  /// does. Returns how many were closed. Has to be called after each `zmq_poll`, also after a timeout.
   std::size_t check(instant now);
   /// Logs a warning if the system has refused to count the bytes of a connection. Does so only once.
   void warn_if_uncounted(reporter& log, instant now);
