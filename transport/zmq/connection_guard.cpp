@@ -48,9 +48,10 @@ void connection_guard::closed(int socket, std::uint64_t number) {
     connections_.erase(found);
 }
 
-gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items, instant now) const {
+gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items) const {
   if (connections_.empty()) return instant::max();
-  if (next_ > now) return next_;
+  // Only a check that was put off is a reason to wake up. Otherwise each check would cause the next one.
+  if (put_off_) return next_;
   // Without a descriptor, nothing would wake the node for a message that never ends.
   if (activity_.get() < 0) return measure_all_;
   // Readable while a connection has bytes that libzmq has not read yet.
@@ -66,8 +67,10 @@ void connection_guard::delivered(int socket, const std::string& owner) {
 }
 
 std::size_t connection_guard::check(instant now) {
-  if (now < next_) return 0;
-  next_ = now + check_every;
+  put_off_ = now < next_;
+  if (put_off_) return 0;
+  // Both guards of a node get the same time. Otherwise each would wake the node too early for the other.
+  next_ = (now / check_every + 1) * check_every;
   const bool all = now >= measure_all_;
   if (all) measure_all_ = now + measure_all_every;
   for (auto& [socket, each] : connections_) {

@@ -44,7 +44,7 @@ class connection_guard {
   void delivered(int socket, const std::string& owner);
 
   /// Adds what `zmq_poll` has to watch. Returns when it has to end at the latest.
-  instant add_to(std::vector<zmq_pollitem_t>& items, instant now) const;
+  instant add_to(std::vector<zmq_pollitem_t>& items) const;
   /// Closes connections if there are too many, if those of one owner have too many bytes, or if a handshake
   /// does. Returns how many were closed. Has to be called after each `zmq_poll`, also after a timeout.
   std::size_t check(instant now);
@@ -82,6 +82,7 @@ class connection_guard {
   std::uint64_t opened_ = 0;
   bool uncounted_ = false, warned_ = false;
   instant next_{0}, measure_all_{0};
+  bool put_off_ = false;  ///< a check came before `next_`, and has to be made up for
 };
 
 }  // namespace hearsay::transport

@@ -247,7 +247,7 @@ link_pool::instant link_pool::add_to(std::vector<zmq_pollitem_t>& items, instant
       items.push_back({nullptr, file, ZMQ_POLLIN, 0});
   }
   last_item_ = items.size();
-  const instant until = guard_.add_to(items, now);
+  const instant until = guard_.add_to(items);
   return work_left ? now : until;
 }
 

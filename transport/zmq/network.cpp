@@ -235,7 +235,7 @@ gossip::instant network::add_to(std::vector<zmq_pollitem_t>& items, instant now)
   first_event_ = items.size();
   items.push_back({in_.monitor_handle(), 0, ZMQ_POLLIN, 0});
   if (void* const doorman = in_.doorman_handle()) items.push_back({doorman, 0, ZMQ_POLLIN, 0});
-  const instant until = in_.guard().add_to(items, now);
+  const instant until = in_.guard().add_to(items);
   return std::min({until, links_.add_to(items, now), news_.lost.empty() ? instant::max() : now});
 }
 
