@@ -91,7 +91,7 @@ typedef struct hearsay_entry {
 
 /** HEARSAY_ABI of the library that is loaded. */
 int32_t hearsay_abi(void);
-/** Its version, such as "0.2.0". Do not free it. */
+/** Its version, such as "0.3.0". Do not free it. */
 const char* hearsay_version(void);
 /** Why the last failed call of this thread has failed. Valid until the next one fails. Do not free it. */
 const char* hearsay_error(void);
