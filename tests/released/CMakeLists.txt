@@ -108,11 +108,13 @@ foreach(release IN LISTS releases)
     released_test(redis ${check} transcript ${folder}/redis.txt $<TARGET_FILE_DIR:hearsay_redis>)
     set_tests_properties(released.${release}.redis PROPERTIES ENVIRONMENT REDIS_MODULE=$<TARGET_FILE:hearsay_redis>)
   endif()
-endforeach()
 
-# Commit 5849d98 has the code of release 0.2.0. The first run builds its agent, which takes too long for .ci/run.
-if(TARGET hearsay AND HEARSAY_PYTHON AND with_longest)
-  add_test(NAME released.mixed_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> 5849d98
-                                               ${CMAKE_CURRENT_BINARY_DIR}/5849d98)
-  set_tests_properties(released.mixed_cluster PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 3600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
-endif()
+  # The first run builds the agent of the release, which takes too long for .ci/run.
+  file(STRINGS commits.txt commit REGEX "^${release} ")
+  if(commit AND TARGET hearsay AND HEARSAY_PYTHON AND with_longest)
+    string(REPLACE "${release} " "" commit "${commit}")
+    released_test(mixed_cluster ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
+    set_tests_properties(released.${release}.mixed_cluster PROPERTIES TIMEOUT 3600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+  endif()
+endforeach()
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS commits.txt)
