@@ -15,6 +15,9 @@ if(NOT HEARSAY_PYTHON)
   set(check sh -c "echo skipped: python3 is missing && exit 77")
 endif()
 
+add_test(NAME released.version COMMAND ${check} version ${PROJECT_SOURCE_DIR}/include/hearsay/version.hpp ${PROJECT_SOURCE_DIR})
+set_tests_properties(released.version PROPERTIES SKIP_RETURN_CODE 77)
+
 # Names of a version before the first release.
 add_executable(earlier_names earlier_names.cpp)
 hearsay_program(earlier_names)
