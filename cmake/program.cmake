@@ -35,6 +35,6 @@ if(HEARSAY_BUILD_TESTS AND HEARSAY_WITH_NODE AND CMAKE_CXX_COMPILER_ID MATCHES "
   add_library(hearsay_precompiled OBJECT ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp)
   hearsay_program(hearsay_precompiled)
   target_include_directories(hearsay_precompiled PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(hearsay_precompiled PRIVATE hearsay::laws hearsay::sim hearsay::node Catch2::Catch2)
+  target_link_libraries(hearsay_precompiled PRIVATE hearsay::laws Catch2::Catch2)
   target_precompile_headers(hearsay_precompiled PRIVATE tests/precompiled.hpp)
 endif()

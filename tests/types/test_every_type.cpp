@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include <hearsay/gossip/detail/any_value.hpp>
-#include <hearsay/gossip/detail/slice.hpp>
+#include <hearsay/crdt/detail/merge_and_tell.hpp>
+#include <hearsay/crdt/detail/slice.hpp>
 #include <hearsay/laws.hpp>
 #include <hearsay/laws/catch2.hpp>
 #include <hearsay/laws/document.hpp>
@@ -167,8 +167,8 @@ TEMPLATE_LIST_TEST_CASE("every type: an update notices all changes, merges and a
 
 TEMPLATE_LIST_TEST_CASE("every type: the dots of deltas stand for their join", "[report]", listed) {
   using T = typename TestType::type;
-  CHECK(gossip::sliceable<T> == detail::causal_type<T>);
-  if constexpr (gossip::sliceable<T>) {
+  CHECK(detail::sliceable<T> == detail::causal_type<T>);
+  if constexpr (detail::sliceable<T>) {
     auto alice = replica_with_id(98);
     for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
       CAPTURE(seed);
@@ -177,10 +177,10 @@ TEMPLATE_LIST_TEST_CASE("every type: the dots of deltas stand for their join", "
       T state = random_states<T>(seed, 10).front(), deltas, parts;
       for (auto left = choices.below(20); left != 0; --left)
         deltas.merge(laws::mutate<T>::apply(state, alice, choices));
-      const gossip::slice<T> all{state, deltas.context()};
+      const detail::slice<T> all{state, deltas.context()};
       CHECK(wire::encode(all) == wire::encode(deltas));
       for (const causal_context& each : all.parts(1 + choices.below(100)))
-        parts.merge(wire::decode<T>(wire::encode(gossip::slice<T>{state, each})));
+        parts.merge(wire::decode<T>(wire::encode(detail::slice<T>{state, each})));
       CHECK(parts == deltas);
     }
   }
@@ -196,7 +196,7 @@ TEMPLATE_LIST_TEST_CASE("every type: a merge without a result still tells whethe
     for (T other : states) {
       const T expected = joined(state, other);
       const bool news = !(expected == state);
-      CHECK(gossip::merge_and_tell(state, other) == news);
+      CHECK(detail::merge_and_tell(state, other) == news);
       CHECK(state == expected);
     }
   }

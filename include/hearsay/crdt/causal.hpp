@@ -482,7 +482,7 @@ class causal : public detail::assignable<Self>, public Contents {
     });
     return go_on;
   }
-  // See `any_value::merge_news`. A type with its own `absorb` relies on being asked.
+  // See `detail::merge_and_tell`. A type with its own `absorb` relies on being asked.
   template <std::same_as<Self> T>
   friend bool merge_news(
       T& state, const T& delta) requires std::same_as<decltype(&T::absorb), Self (causal::*)(const Self&)> {

@@ -490,7 +490,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     });
   }
 
-  // See `any_value::merge_news`.
+  // See `detail::merge_and_tell`.
   template <std::same_as<lww_map> T>
   friend bool merge_news(T& state, T& delta) {
     const std::uint64_t before = state.writes_;

@@ -251,7 +251,8 @@ class replicated final : public untyped_object {
     pending_.next_look = pending_.written + step;
     if (pending_.written < step && pending_.updates < 1000) return false;
     std::size_t entries = noted_.intervals();  // removals leave only intervals
-    if constexpr (value_of<T>::sliced) entries += slice<T>{typed_.value, noted_}.leaves(few_entries);
+    if constexpr (value_of<T>::sliced)
+      entries += hearsay::detail::slice<T>{typed_.value, noted_}.leaves(few_entries);
     if (!recent_) return entries >= few_entries;
     if constexpr (requires { recent_->metrics(); }) {
       const hearsay::metrics size = recent_->metrics();
@@ -263,7 +264,7 @@ class replicated final : public untyped_object {
   [[gnu::cold]] void copy_noted() override {
     if constexpr (value_of<T>::sliced) {
       if (noted_.empty()) return;
-      T deltas = slice<T>{typed_.value, noted_}.copy();
+      T deltas = hearsay::detail::slice<T>{typed_.value, noted_}.copy();
       recent_ ? recent_->merge(deltas) : void(recent_.emplace(std::move(deltas)));
       noted_ = {};
     }

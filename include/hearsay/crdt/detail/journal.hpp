@@ -205,7 +205,7 @@ class journal_of final : journal {
   /// of a map cannot. `most` are the limits of the state.
   ///
   /// With `noted`, the mutators of a causal type leave only the dots of their deltas there; see
-  /// `gossip::slice`.
+  /// `slice`.
   journal_of(T& state, std::optional<T>& changes, bool whole, const component_limits& most,
              causal_context* noted = nullptr)
       : journal(state, most), state_(state), changes_(changes), noted_(noted), whole_(whole) {

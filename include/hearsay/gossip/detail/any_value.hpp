@@ -11,9 +11,10 @@
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/detail/collection.hpp>
+#include <hearsay/crdt/detail/merge_and_tell.hpp>
 #include <hearsay/crdt/detail/restamping.hpp>
+#include <hearsay/crdt/detail/slice.hpp>
 #include <hearsay/gossip/detail/object_interface.hpp>
-#include <hearsay/gossip/detail/slice.hpp>
 #include <hearsay/wire/codec.hpp>
 
 namespace hearsay::gossip {
@@ -101,22 +102,12 @@ class any_value : public object::decoded {
   virtual void transfer_all(replica& by, replica_id to, any_value& result) = 0;
 };
 
-/// See `any_value::merge_news`. The types of the library can do without the result of `absorb`.
-template <crdt T>
-bool merge_and_tell(T& state, T& delta) {
-  if constexpr (requires { merge_news(state, delta); }) {
-    return merge_news(state, delta);
-  } else {
-    return !hearsay::is_bottom(hearsay::absorb(state, delta));
-  }
-}
-
 /// A value of type `T` behind that interface.
 template <crdt T>
 class value_of final : public any_value {
  public:
   static constexpr bool ends = requires(T & x) { x.expire(std::uint64_t{0}); };
-  static constexpr bool sliced = sliceable<T>;
+  static constexpr bool sliced = hearsay::detail::sliceable<T>;
   static constexpr traits facts{ends, keeps_tombstones<T>, hearsay::detail::restampable<T>,
                                 hearsay::detail::contains_sums<T>, holds_rights<T>};
 
@@ -142,7 +133,7 @@ class value_of final : public any_value {
   void absorb(const any_value& delta, any_value& result) override {
     set(result, hearsay::absorb(value, typed(delta)));
   }
-  bool merge_news(any_value& delta) override { return merge_and_tell(value, typed(delta)); }
+  bool merge_news(any_value& delta) override { return hearsay::detail::merge_and_tell(value, typed(delta)); }
   void part(cursor& at, std::size_t max_bytes, const causal_context& seen, any_value& result) const override {
     set(result,
         seen.empty() ? hearsay::part(value, at, max_bytes) : hearsay::part(value, at, max_bytes, seen));
@@ -151,12 +142,12 @@ class value_of final : public any_value {
 
   bytes encode_slice([[maybe_unused]] const causal_context& dots,
                      [[maybe_unused]] const wire::limits& limits) const override {
-    if constexpr (sliced) return wire::encode(slice<T>{value, dots}, limits);
+    if constexpr (sliced) return wire::encode(hearsay::detail::slice<T>{value, dots}, limits);
     return {};
   }
   std::vector<causal_context> divide_slice([[maybe_unused]] const causal_context& dots,
                                            [[maybe_unused]] std::size_t max_bytes) const override {
-    if constexpr (sliced) return slice<T>{value, dots}.parts(max_bytes);
+    if constexpr (sliced) return hearsay::detail::slice<T>{value, dots}.parts(max_bytes);
     return {};
   }
 

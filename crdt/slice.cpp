@@ -3,11 +3,9 @@
 #include <iterator>
 #include <utility>
 
-#include <hearsay/gossip/detail/slice.hpp>
+#include <hearsay/crdt/detail/slice.hpp>
 
-namespace hearsay::gossip {
-
-using hearsay::detail::interval_bytes;
+namespace hearsay::detail {
 
 void slice_cutter::add_live(replica_id by, interval run) {
   live_.back().insert(by, run);
@@ -28,4 +26,4 @@ std::vector<causal_context> slice_cutter::finish(const causal_context& all) {
   return std::move(live_);
 }
 
-}  // namespace hearsay::gossip
+}  // namespace hearsay::detail

@@ -12,20 +12,20 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 
-namespace hearsay::gossip {
+namespace hearsay::detail {
 
 /// A causal type whose mutators report, and which has no encoding of its own.
 template <class T>
-concept sliceable = hearsay::detail::causal_type<T> && reports_changes<T> &&
-    std::same_as<decltype(&T::template save<hearsay::detail::size_counter>),
-                 decltype(&T::causal::template save<hearsay::detail::size_counter>)>;
+concept sliceable =
+    causal_type<T> && reports_changes<T> && std::same_as<decltype(&T::template save<size_counter>),
+                                                         decltype(&T::causal::template save<size_counter>)>;
 
 /// The work of `slice::parts` that does not depend on the type.
 class slice_cutter {
  public:
   explicit slice_cutter(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  hearsay::detail::size_counter size;  ///< of the leaves in the current part
+  size_counter size;  ///< of the leaves in the current part
 
   /// Adds the dots of a leaf that `size` has counted.
   void add_live(replica_id by, interval run);
@@ -47,11 +47,11 @@ struct slice {
   const causal_context& dots;
 
   /// The slice as a state of its own.
-  T copy() const { return hearsay::detail::causal_access::restrict(state, dots); }
+  T copy() const { return causal_access::restrict(state, dots); }
 
   template <class Archive>
   void save(Archive& archive) const {
-    hearsay::detail::causal_access::save_slice(state, archive, dots);
+    causal_access::save_slice(state, archive, dots);
   }
 
   /// The number of leaves, counted up to `most`.
@@ -59,8 +59,8 @@ struct slice {
     std::size_t count = 0;
     dots.for_each_interval([&](replica_id by, interval within) {
       if (count < most)
-        hearsay::detail::causal_access::store(state).for_each(
-            by, within, [&](interval, const auto&) { return ++count < most; });
+        causal_access::store(state).for_each(by, within,
+                                             [&](interval, const auto&) { return ++count < most; });
     });
     return count;
   }
@@ -71,15 +71,14 @@ struct slice {
     slice_cutter cutter(max_bytes);
     dots.for_each_interval([&](replica_id by, interval within) {
       const auto take = [&](interval run, const auto& leaf) {
-        const interval taken{run.lo,
-                             hearsay::detail::store_of<T>::measure(cutter.size, max_bytes, run, leaf)};
+        const interval taken{run.lo, store_of<T>::measure(cutter.size, max_bytes, run, leaf)};
         if (within.lo != run.lo) cutter.add_dead(by, {within.lo, run.lo - 1});
         cutter.add_live(by, taken);
         within.lo = taken.hi + 1;
         return taken.hi == run.hi;
       };
       // A part can end in the middle of a leaf.
-      while (!hearsay::detail::causal_access::store(state).for_each(by, within, take)) {
+      while (!causal_access::store(state).for_each(by, within, take)) {
       }
       if (within.lo - 1 != within.hi) cutter.add_dead(by, within);
     });
@@ -87,4 +86,4 @@ struct slice {
   }
 };
 
-}  // namespace hearsay::gossip
+}  // namespace hearsay::detail
