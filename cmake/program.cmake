@@ -36,5 +36,13 @@ if(HEARSAY_BUILD_TESTS AND HEARSAY_WITH_NODE AND CMAKE_CXX_COMPILER_ID MATCHES "
   hearsay_program(hearsay_precompiled)
   target_include_directories(hearsay_precompiled PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(hearsay_precompiled PRIVATE hearsay::laws Catch2::Catch2)
-  target_precompile_headers(hearsay_precompiled PRIVATE tests/precompiled.hpp)
+  target_precompile_headers(hearsay_precompiled PRIVATE <tests/precompiled.hpp>)
+endif()
+
+# See tests/paths.hpp.
+if(HEARSAY_BUILD_TESTS OR HEARSAY_BUILD_BENCH)
+  add_library(hearsay_test_paths STATIC tests/paths.cpp)
+  hearsay_warnings(hearsay_test_paths)
+  target_include_directories(hearsay_test_paths PUBLIC ${PROJECT_SOURCE_DIR})
+  target_compile_definitions(hearsay_test_paths PRIVATE SOURCE_FOLDER="${PROJECT_SOURCE_DIR}" BUILD_FOLDER="${PROJECT_BINARY_DIR}")
 endif()

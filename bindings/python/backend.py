@@ -45,13 +45,16 @@ def compile_module(folder: pathlib.Path) -> bytes:
                "HEARSAY_BUILD_TESTS": "OFF", "HEARSAY_BUILD_EXAMPLES": "OFF", "HEARSAY_INSTALL": "OFF", "HEARSAY_WERROR": "OFF"}
     generator = ["-GNinja"] if shutil.which("ninja") else []
     jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or str(min(os.cpu_count() or 1, 4))  # each takes up to 2 GB
+    # pip unpacks the sources to a new path each time. Behind a link, the compiler cache recognizes them.
+    source, build = folder / "source", folder / "build"
+    source.symlink_to(ROOT)
     try:
-        subprocess.run(["cmake", "-S", ROOT, "-B", folder, *generator, *(f"-D{name}={value}" for name, value in options.items())],
+        subprocess.run(["cmake", "-S", source, "-B", build, *generator, *(f"-D{name}={value}" for name, value in options.items())],
                        check=True)
-        subprocess.run(["cmake", "--build", folder, "--parallel", jobs, "--target", "hearsay_python"], check=True)
+        subprocess.run(["cmake", "--build", build, "--parallel", jobs, "--target", "hearsay_python"], check=True)
     except (OSError, subprocess.CalledProcessError) as error:
         raise SystemExit(f"{error}\n\n{NEEDS}") from None
-    return (folder / "bindings/python/_native.abi3.so").read_bytes()
+    return (build / "bindings/python/_native.abi3.so").read_bytes()
 
 
 def write_wheel(folder: str, platform: str, files: dict[str, bytes]) -> str:

@@ -9,6 +9,7 @@
 #include "tests/broken/caught.hpp"
 #include "tests/broken/twins.hpp"
 #include "tests/laws/toy_set.hpp"
+#include "tests/paths.hpp"
 
 using toy::mistake;
 
@@ -99,7 +100,7 @@ TEST_CASE("reports: a mutator that forgets to report") { caught<twin::silent_sco
 TEST_CASE("reports: a merge that forgets to report") { caught<twin::silent_score<true>>("reports", 1); }
 
 TEST_CASE("every law has a broken twin") {
-  std::ifstream in(std::filesystem::path(__FILE__).parent_path() / "test_twins.cpp");
+  std::ifstream in(testing::source_path("tests/broken/test_twins.cpp"));
   const std::string text(std::istreambuf_iterator<char>(in), {});
   for (const auto& law : hearsay::laws::catalogue<toy::set<>>()) {
     CAPTURE(law.name);

@@ -3,9 +3,11 @@
 
 #include <string>
 
+#include "tests/paths.hpp"
+
 namespace testing {
 
 /// The path of an example's program.
-inline std::string example(const std::string& name) { return EXAMPLES "/" + name + "/" + name; }
+inline std::string example(const std::string& name) { return build_path("examples/" + name + "/" + name); }
 
 }  // namespace testing

@@ -7,6 +7,7 @@
 #include "example.hpp"
 #include "program.hpp"
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 
 namespace your_own_type_test {
 
@@ -51,7 +52,7 @@ TEST_CASE("the laws hold for the cart and fail for the broken cart") {
 }
 
 TEST_CASE("docs/guide/testing-types.md quotes the program and its counterexample") {
-  const auto root = std::filesystem::path(__FILE__).parent_path() / "../..";
+  const std::filesystem::path root = testing::source_path(".");
   const auto page = contents(root / "docs/guide/testing-types.md");
   CHECK(printed().find(block(page, "\ntype     broken_cart\n")) != std::string::npos);
   const auto code = block(page, "cpp\n  const auto good = ");

@@ -11,6 +11,7 @@
 #include <hearsay/crdt/concepts.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/wire/samples.hpp"
 
 namespace golden {
@@ -30,7 +31,7 @@ class golden_file {
  public:
   /// With `only`, reads only the line of that name, and lines whose names continue it after a comma.
   explicit golden_file(const std::string& name, const std::string& only = {}) : name_(name) {
-    std::ifstream file(HEARSAY_GOLDEN_DIR "/" + name);
+    std::ifstream file(testing::source_path("tests/golden/" + name));
     REQUIRE(file);
     for (std::string line; std::getline(file, line);) {
       line.resize(std::min(line.size(), line.find('#')));

@@ -9,6 +9,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/golden/narrator.hpp"
+#include "tests/paths.hpp"
 
 namespace conversations {
 
@@ -77,7 +78,7 @@ class stage {
 
 TEST_CASE("nodes say what the golden conversations say") {
   const std::string name = GENERATE("update", "join", "death", "comparison");
-  const std::string path = HEARSAY_GOLDEN_DIR "/conversations/" + name + ".txt";
+  const std::string path = testing::source_path("tests/golden/conversations/" + name + ".txt");
   CAPTURE(path);
   std::ifstream file(path);
   REQUIRE(file);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "tests/laws/shopping_cart.hpp"
+#include "tests/paths.hpp"
 
 // [mutate
 #include <hearsay/laws.hpp>
@@ -106,7 +107,7 @@ struct hearsay::laws::mutate<wrong_cart> {
 };
 
 TEST_CASE("docs/guide/testing-types.md quotes code that compiles and the report that is printed") {
-  const auto here = std::filesystem::path(__FILE__).parent_path();
+  const std::filesystem::path here = testing::source_path("tests/laws");
   const auto page = contents(here / "../../docs/guide/testing-types.md");
   std::size_t compared = 0;
   for (const auto* file : {"shopping_cart.hpp", "test_your_own_type.cpp"}) {
@@ -124,7 +125,7 @@ TEST_CASE("docs/guide/testing-types.md quotes code that compiles and the report 
 }
 
 TEST_CASE("docs/reference/laws.md has a section for each law") {
-  const auto page = contents(std::filesystem::path(__FILE__).parent_path() / "../../docs/reference/laws.md");
+  const auto page = contents(testing::source_path("docs/reference/laws.md"));
   for (const auto& law : hearsay::laws::catalogue<my::shopping_cart>()) {
     CAPTURE(law.name);
     CHECK(page.find("\n### `" + std::string(law.name) + "`") != page.npos);

@@ -12,7 +12,6 @@ target_link_libraries(netns_peer PRIVATE hearsay::node)
 
 hearsay_add_test(netns SOURCES test_links.cpp LIBS hearsay::crdt TIMEOUT 1200)
 add_dependencies(netns netns_peer)
-target_compile_definitions(netns PRIVATE PEER="$<TARGET_FILE:netns_peer>")
 set_tests_properties(netns PROPERTIES SKIP_RETURN_CODE 77 PROCESSORS 2 COST 3)
 
 # The programs on hosts with names, NATs and changing addresses, and in containers.

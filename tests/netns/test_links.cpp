@@ -12,6 +12,7 @@
 #include <hearsay/membership/options.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 #include "tests/process/process.hpp"
 
 using namespace std::chrono_literals;
@@ -40,6 +41,8 @@ bool ip(const std::string& process_id, const std::string& commands, const std::s
   return pclose(shell) == 0;
 }
 
+const std::string peer_program = testing::build_path("tests/netns/netns_peer");
+
 std::string address(std::size_t i) { return fmt::format("10.77.0.{}", i + 1); }
 
 /// An event that a node reported about a member.
@@ -55,7 +58,7 @@ struct member_event {
 /// nothing. A namespace ends with its process, and its cable with it.
 class network {
  public:
-  explicit network(std::size_t nodes) : hub_({PEER}), hub_id_(hub_.read_line()) {
+  explicit network(std::size_t nodes) : hub_({peer_program}), hub_id_(hub_.read_line()) {
     std::string build;
     for (const auto* bridge : {"one", "other"}) {
       build += fmt::format("link add {0} type bridge\nlink set {0} up\n", bridge);
@@ -67,7 +70,7 @@ class network {
     }
     for (std::size_t i = 0; i < nodes; ++i) {
       auto& node = *nodes_.emplace_back(
-          new process({PEER, fmt::format("{}", i), address(i), address(i == 0 ? 1 : 0)}));
+          new process({peer_program, fmt::format("{}", i), address(i), address(i == 0 ? 1 : 0)}));
       ids_.push_back(node.read_line());
       const bool plugged =
           ip(hub_id_, fmt::format("link add port{0} type veth peer name eth0 netns {1}\n"

@@ -26,9 +26,6 @@ set_target_properties(process_plugin PROPERTIES CXX_VISIBILITY_PRESET hidden)
 hearsay_add_test(process_nodes SOURCES test_nodes.cpp test_fork.cpp test_upgrade.cpp test_modules.cpp module.cpp
                  LIBS hearsay::node ${CMAKE_DL_LIBS})
 add_dependencies(process_nodes process_peer process_forker process_plugin)
-target_compile_definitions(process_nodes PRIVATE PEER="$<TARGET_FILE:process_peer>"
-                                                 PLUGIN="$<TARGET_FILE:process_plugin>"
-                                                 FORKER="$<TARGET_FILE:process_forker>")
 
 add_executable(process_writer writer.cpp)
 hearsay_program(process_writer)
@@ -40,8 +37,6 @@ target_include_directories(process_rewriter PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(process_rewriter PRIVATE hearsay::node)
 hearsay_add_test(process_disk SOURCES test_disk.cpp test_trouble.cpp LIBS hearsay::node)
 add_dependencies(process_disk process_writer process_rewriter)
-target_compile_definitions(process_disk PRIVATE WRITER="$<TARGET_FILE:process_writer>"
-                                                REWRITER="$<TARGET_FILE:process_rewriter>")
 
 # Two versions of one program.
 foreach(version IN ITEMS 1 2)
@@ -51,5 +46,4 @@ foreach(version IN ITEMS 1 2)
   target_compile_definitions(upgraded_${version} PRIVATE VERSION=${version})
   target_link_libraries(upgraded_${version} PRIVATE hearsay::node)
   add_dependencies(process_nodes upgraded_${version})
-  target_compile_definitions(process_nodes PRIVATE UPGRADED_${version}="$<TARGET_FILE:upgraded_${version}>")
 endforeach()

@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 #include "tests/process/writers.hpp"
 #include "tests/unit/node/node_test.hpp"
 
@@ -45,7 +46,7 @@ void kill_rewriters(int processes) {
   } const folder;
   int saved = 0, kept = 0;
   for (int left = processes; left > 0; --left) {
-    process one({REWRITER, folder.path});
+    process one({testing::build_path("tests/process/process_rewriter"), folder.path});
     const std::string found = one.read_line();
     REQUIRE((found == "has " + std::to_string(saved) || found == "has " + std::to_string(saved + 1)));
     kept += found == "has " + std::to_string(saved) ? 0 : 1;

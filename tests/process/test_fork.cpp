@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/paths.hpp"
 #include "tests/process/process.hpp"
 
 namespace fork_test {
@@ -10,7 +11,7 @@ TEST_CASE("a program with a node can fork", "[process]") {
                                     "listener", "writers", "pairs", "stay", "twice", "sockets");
   CAPTURE(what);
   const testing::folder folder;
-  testing::process forker({FORKER, what, folder.path("data")});
+  testing::process forker({testing::build_path("tests/process/process_forker"), what, folder.path("data")});
   CHECK(forker.read_line() == "right");
   CHECK(forker.wait() == 0);
 }

@@ -5,13 +5,15 @@
 
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/paths.hpp"
 #include "tests/process/module.hpp"
 #include "tests/unit/node/node_test.hpp"
 
 namespace modules_test {
 
 TEST_CASE("a program and a plugin with its own copy of hearsay share nodes and objects", "[process]") {
-  void* const plugin = dlopen(PLUGIN, RTLD_NOW | RTLD_LOCAL);
+  void* const plugin =
+      dlopen(testing::build_path("tests/process/libprocess_plugin.so").c_str(), RTLD_NOW | RTLD_LOCAL);
   REQUIRE(plugin != nullptr);
   const module_functions* first = functions_of_module();
   const module_functions* second =

@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 #include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
 
@@ -29,7 +30,8 @@ struct trio {
   }
 
   void start(std::size_t i) {
-    nodes[i] = std::make_unique<process>(std::vector<std::string>{PEER, places[i], places[(i + 1) % 3]});
+    nodes[i] = std::make_unique<process>(std::vector<std::string>{
+        testing::build_path("tests/process/process_peer"), places[i], places[(i + 1) % 3]});
     ids[i] = nodes[i]->read_line();
     REQUIRE(ids[i].starts_with("here "));
   }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 #include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
 
@@ -35,8 +36,9 @@ class writers {
 
   /// `with` is a command that runs the node.
   void start(std::size_t i, std::vector<std::string> with = {}) {
-    for (const std::string& each : {std::string(WRITER), folder(i), places_[i], "n" + std::to_string(i),
-                                    places_[(i + 1) % 3], places_[(i + 2) % 3]})
+    for (const std::string& each :
+         {testing::build_path("tests/process/process_writer"), folder(i), places_[i], "n" + std::to_string(i),
+          places_[(i + 1) % 3], places_[(i + 2) % 3]})
       with.push_back(each);
     nodes_[i] = std::make_unique<process>(std::move(with));
   }

@@ -3,6 +3,5 @@ set(parts 4)
 math(EXPR last "${parts} - 1")
 foreach(part RANGE ${last})
   hearsay_add_test(every_type_${part} SOURCES test_every_type.cpp ../memory.cpp LIBS hearsay::laws hearsay::document)
-  target_compile_definitions(every_type_${part} PRIVATE
-    PART=${part} PARTS=${parts} HEARSAY_GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
+  target_compile_definitions(every_type_${part} PRIVATE PART=${part} PARTS=${parts})
 endforeach()

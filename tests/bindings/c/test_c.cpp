@@ -17,6 +17,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/node/node_test.hpp"
 
 namespace {
@@ -206,7 +207,7 @@ TEST_CASE("the example shows what another node writes, and hands its lines over"
   // Its input ends when it has printed the line of the other node.
   testing::program chat({"/bin/bash", "-ec", R"(mkfifo "$2"; exec 4>&1; set -o pipefail
       { echo one; echo two; grep -q 'ann: hello.*bob: two' <&3; exec >&-; cat <&3 >&4; } 3<"$2" | "$0" bob "$1" >"$2")",
-                         EXAMPLES + std::string("/c/chat"), options.dump(), home.path("output")});
+                         testing::build_path("examples/c/chat"), options.dump(), home.path("output")});
   CHECK(chat.wait() == 0);
   CHECK_THAT(chat.text(), Catch::Contains("2 lines in all"));
   CHECK(testing::eventually([&] { return value(lines) == 2; }));

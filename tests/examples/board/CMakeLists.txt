@@ -10,13 +10,10 @@ hearsay_add_test(board_model_test SOURCES test_place.cpp test_actions.cpp test_r
 
 # For tests that start boards as processes and talk to them over HTTP.
 add_library(board_client INTERFACE)
-target_include_directories(board_client INTERFACE ${PROJECT_SOURCE_DIR})
-target_link_libraries(board_client INTERFACE PkgConfig::httplib nlohmann_json::nlohmann_json)
+target_link_libraries(board_client INTERFACE hearsay_test_paths PkgConfig::httplib nlohmann_json::nlohmann_json)
 target_compile_features(board_client INTERFACE cxx_std_20)
-target_compile_definitions(board_client INTERFACE BOARD="$<TARGET_FILE:board>")
 
 hearsay_add_test(board_nodes SOURCES test_nodes.cpp LIBS board_client hearsay::crdt)
-target_compile_definitions(board_nodes PRIVATE THREE_NODES="${PROJECT_SOURCE_DIR}/examples/board/three_nodes")
 add_dependencies(board_nodes board)
 
 hearsay_add_browser_test(board_browser SOURCES test_browser.cpp PROGRAMS board)

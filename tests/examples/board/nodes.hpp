@@ -11,11 +11,12 @@
 #include <string>
 #include <vector>
 
+#include "tests/paths.hpp"
 #include "tests/process/process.hpp"
 
 namespace testing {
 
-/// A running board program and an HTTP client for it. BOARD is the path of the program.
+/// A running board program and an HTTP client for it.
 class board_node {
  public:
   using json = nlohmann::json;
@@ -113,7 +114,7 @@ class board_node {
  private:
   static std::vector<std::string> command(const std::string& name, const std::vector<std::string>& seeds,
                                           const std::vector<std::string>& more) {
-    std::vector<std::string> all{BOARD, "--name", name, "--listen",
+    std::vector<std::string> all{testing::build_path("examples/board/board"), "--name", name, "--listen",
                                  "tcp://127.0.0.1:" + std::to_string(free_port())};
     if (std::ranges::count(more, "--http") == 0) all.insert(all.end(), {"--http", "0"});
     for (const auto& each : seeds) all.insert(all.end(), {"--seeds", each});

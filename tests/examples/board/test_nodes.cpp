@@ -12,6 +12,7 @@
 
 #include "nodes.hpp"
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 
 using testing::board_node;
 using json = nlohmann::json;
@@ -265,7 +266,7 @@ TEST_CASE("the program refuses wrong arguments, and exits cleanly on SIGINT") {
                                                                  {"--http", std::to_string(node.port())},
                                                                  {"--name", ""},
                                                                  {"--listen", "tcp://example.com:1"}}) {
-    std::vector<std::string> command{BOARD};
+    std::vector<std::string> command{testing::build_path("examples/board/board")};
     command.insert(command.end(), wrong.begin(), wrong.end());
     CAPTURE(wrong);
     testing::process other(command);
@@ -277,7 +278,8 @@ TEST_CASE("the program refuses wrong arguments, and exits cleanly on SIGINT") {
 }
 
 TEST_CASE("the demo starts three nodes that share a board, prints their addresses and stops them all") {
-  testing::process demo({THREE_NODES, BOARD});
+  testing::process demo(
+      {testing::source_path("examples/board/three_nodes"), testing::build_path("examples/board/board")});
   std::vector<std::unique_ptr<httplib::Client>> pages;
   for (const std::string name : {"Ann", "Bob", "Cleo"}) {
     const auto line = demo.read_line();

@@ -9,4 +9,3 @@ hearsay_add_test(hearsay_cli SOURCES test_program.cpp test_text.cpp
                  ${PROJECT_SOURCE_DIR}/programs/agent/text.cpp ${PROJECT_SOURCE_DIR}/programs/agent/words.cpp
                  LIBS hearsay::node nlohmann_json::nlohmann_json PkgConfig::httplib)
 add_dependencies(hearsay_cli hearsay)
-target_compile_definitions(hearsay_cli PRIVATE PROGRAM="$<TARGET_FILE:hearsay>" RELEASED="${PROJECT_SOURCE_DIR}/tests/released")

@@ -16,12 +16,15 @@
 #include "programs/agent/protocol.hpp"
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/paths.hpp"
 #include "tests/process/descriptors.hpp"
 #include "tests/process/process.hpp"
 
 namespace program_test {
 
 namespace {
+
+const std::string executable = testing::build_path("examples/hearsay/hearsay");
 
 using namespace std::chrono_literals;
 using nlohmann::json;
@@ -34,7 +37,7 @@ struct outcome {
 
 words command(const std::string& ipc, const words& rest) {
   setenv("HEARSAY_KEYS", "/nonexistent", 1);  // the tests must not use the keys of this user
-  words all{PROGRAM, "--ipc", ipc};
+  words all{executable, "--ipc", ipc};
   all.insert(all.end(), rest.begin(), rest.end());
   return all;
 }
@@ -224,7 +227,8 @@ TEST_CASE("three agents share what commands write, and see who comes and goes") 
     const auto file = home.file(
         "commands",
         "put m \"a key\" \"say \\\"hi\\\"\"\n\nget m\nget none\nincr n x\nincr n \"5\nincr n -- -2\n");
-    testing::program batch({"/bin/sh", "-c", "exec " PROGRAM " --ipc \"$0\" batch < \"$1\"", a.ipc(), file});
+    testing::program batch(
+        {"/bin/sh", "-c", "exec '" + executable + "' --ipc \"$0\" batch < \"$1\"", a.ipc(), file});
     CHECK(batch.wait() == 1);
     CHECK(batch.text() ==
           "a key = say \"hi\"\n"
@@ -276,7 +280,8 @@ TEST_CASE("three agents share what commands write, and see who comes and goes") 
 
 #ifdef __linux__  // has /dev/full
   SECTION("an answer that cannot be written is no success") {
-    testing::program full({"/bin/sh", "-c", "exec " PROGRAM " --ipc \"$0\" members > /dev/full", a.ipc()});
+    testing::program full(
+        {"/bin/sh", "-c", "exec '" + executable + "' --ipc \"$0\" members > /dev/full", a.ipc()});
     CHECK(full.wait() == 1);
     CHECK(full.text().find("standard output") != std::string::npos);
   }
@@ -314,7 +319,7 @@ TEST_CASE("a program of release 0.1.0 can use an agent of today") {
 
 TEST_CASE("an agent with the data of release 0.1.0 joins a cluster of today") {
   const testing::folder home;
-  std::filesystem::copy(RELEASED "/0.1/agent/data", home.path("data"),
+  std::filesystem::copy(testing::source_path("tests/released/0.1/agent/data"), home.path("data"),
                         std::filesystem::copy_options::recursive);
   std::filesystem::permissions(home.path("data"), std::filesystem::perms::owner_all);
   const agent fresh(home.path("a"), words{"--name", "beta"});
@@ -359,7 +364,8 @@ TEST_CASE("a counter above 64 bits does not hide what else has its name") {
   CHECK(one({"get", "stock", "colour"}).text == "green\n");
   CHECK(one.ask({"names"}).size() == 4);
   const auto file = home.file("commands", "get stock\nget stock colour\n");
-  testing::program batch({"/bin/sh", "-c", "exec " PROGRAM " --ipc \"$0\" batch < \"$1\"", one.ipc(), file});
+  testing::program batch(
+      {"/bin/sh", "-c", "exec '" + executable + "' --ipc \"$0\" batch < \"$1\"", one.ipc(), file});
   CHECK(batch.wait() == 1);
   CHECK(batch.text() == "set:\npear\nmap:\ncolour = green\nhearsay: line 1: " + why + "\ngreen\n");
 
@@ -379,7 +385,8 @@ TEST_CASE("a set that is too large for a reply does not hide what else has its n
   for (int i = 0; i < 1'200; ++i)
     commands += "add big " + std::string(60'000, 'x') + std::to_string(i) + '\n';
   const auto file = home.file("commands", commands);
-  testing::program batch({"/bin/sh", "-c", "exec " PROGRAM " --ipc \"$0\" batch < \"$1\"", one.ipc(), file});
+  testing::program batch(
+      {"/bin/sh", "-c", "exec '" + executable + "' --ipc \"$0\" batch < \"$1\"", one.ipc(), file});
   REQUIRE(batch.wait() == 0);
   const auto [code, text] = one({"get", "big"});
   CHECK(code == 1);
@@ -398,10 +405,10 @@ TEST_CASE("no agent is an exit code and a message that helps") {
   CHECK(json::parse(as_json.text).at("code") == 3);
 
   const auto runtime = "XDG_RUNTIME_DIR=" + home.path("run");
-  testing::program by_default({"/usr/bin/env", "-u", "HEARSAY_IPC", runtime, PROGRAM, "leave"});
+  testing::program by_default({"/usr/bin/env", "-u", "HEARSAY_IPC", runtime, executable, "leave"});
   CHECK(by_default.wait() == 3);
   CHECK(by_default.text().find(home.path("run/hearsay/agent")) != std::string::npos);
-  testing::program chosen({"/usr/bin/env", "HEARSAY_IPC=" + ipc, runtime, PROGRAM, "leave"});
+  testing::program chosen({"/usr/bin/env", "HEARSAY_IPC=" + ipc, runtime, executable, "leave"});
   CHECK(chosen.wait() == 3);
   CHECK(chosen.text() == text);
 }
@@ -777,8 +784,8 @@ TEST_CASE("commands write keys with a TTL") {
 TEST_CASE("commands read what a program of release 0.2.0 has stored, or name its type") {
   const testing::folder home;
   const agent one(home.path("a"));
-  REQUIRE(one({"import", RELEASED "/0.2/data/export.sqlite"}).code == 0);
-  REQUIRE(one({"import", RELEASED "/0.2/data-0.1/export.sqlite"}).code == 0);
+  REQUIRE(one({"import", testing::source_path("tests/released/0.2/data/export.sqlite")}).code == 0);
+  REQUIRE(one({"import", testing::source_path("tests/released/0.2/data-0.1/export.sqlite")}).code == 0);
   CHECK(one({"get", "marks"}).text == "The uick fox.A azy dog.\n");
   const std::string why =
       "hearsay: g_counter has the type g_counter, which this command cannot read; it knows the types in "
@@ -847,8 +854,8 @@ TEST_CASE("agents share files, also with one that no command has asked") {
   // A get that a signal ends leaves no partial file.
   std::filesystem::create_directory(home.path("out"));
   b.process().send_signal(SIGSTOP);
-  testing::program waiting(
-      {PROGRAM, "--ipc", b.ipc(), "--timeout", "60", "files", "get", "photos", "cat", home.path("out/cat")});
+  testing::program waiting({executable, "--ipc", b.ipc(), "--timeout", "60", "files", "get", "photos", "cat",
+                            home.path("out/cat")});
   CHECK(in_time(60s, [&] { return !std::filesystem::is_empty(home.path("out")); }));
   waiting.send_signal(SIGTERM);
   CHECK(waiting.wait() == 1000 + SIGTERM);
@@ -866,7 +873,7 @@ TEST_CASE("commands and keys are read as editors save them") {
   const agent one(home.path("a"));
   const std::string file =
       home.file("commands", "# it's day one\rincr n +5\rput m k 'a\rb'\r\rincr n +-1\r\nget m k --raw\r");
-  testing::program batch({"/bin/sh", "-c", "\"$0\" --ipc \"$1\" batch <\"$2\"", PROGRAM, one.ipc(), file});
+  testing::program batch({"/bin/sh", "-c", "\"$0\" --ipc \"$1\" batch <\"$2\"", executable, one.ipc(), file});
   CHECK(batch.wait() == 2);
   CHECK(batch.text() == "5\nhearsay: line 5: '+-1' is not a whole number of 64 bits\na\rb\n");
 

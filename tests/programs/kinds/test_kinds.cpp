@@ -17,6 +17,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/paths.hpp"
 #include "tests/programs/kinds/c_program.hpp"
 #include "tests/programs/kinds/http_page.hpp"
 
@@ -73,7 +74,9 @@ class cluster {
   hearsay_object* c() { return c_.object(); }
   /// Runs a statement in a new process, in which `x` is the object.
   void python(const std::string& statement) const {
-    REQUIRE(testing::program({PYTHON_PROGRAM, node_.endpoint(), kind_, statement}).wait() == 0);
+    REQUIRE(testing::program(
+                {testing::source_path("tests/programs/kinds/program.py"), node_.endpoint(), kind_, statement})
+                .wait() == 0);
   }
   void run(const words& rest) const { REQUIRE(testing::program(command(rest)).wait() == 0); }
 
@@ -145,7 +148,8 @@ class cluster {
   testing::program agent_{command({"agent", "--seed", node_.endpoint()})};
   testing::program server_{serve()};
   testing::c_program c_;
-  testing::program python_{{PYTHON_PROGRAM, node_.endpoint(), kind_}};
+  testing::program python_{
+      {testing::source_path("tests/programs/kinds/program.py"), node_.endpoint(), kind_}};
   std::optional<testing::program> watch_;
   std::optional<http_page> page_;
 };

@@ -7,7 +7,6 @@ set(simulate ${PROJECT_SOURCE_DIR}/programs/simulate)
 hearsay_add_test(simulate SOURCES test_program.cpp test_parts.cpp ${simulate}/theory.cpp ${simulate}/layout.cpp
                  LIBS hearsay::sim)
 add_dependencies(simulate hearsay-sim)
-target_compile_definitions(simulate PRIVATE PROGRAM="$<TARGET_FILE:hearsay-sim>")
 
 # The pages in a browser. Skipped if there is none.
 add_test(NAME simulate_browser COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/browser $<TARGET_FILE:hearsay-sim>)

@@ -11,6 +11,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/paths.hpp"
 
 namespace program_test {
 
@@ -28,7 +29,7 @@ struct outcome {
   std::string text;
 };
 outcome run(words arguments, bool terminal = false) {
-  arguments.insert(arguments.begin(), PROGRAM);
+  arguments.insert(arguments.begin(), testing::build_path("examples/simulate/hearsay-sim"));
   testing::program one(std::move(arguments), terminal);
   const int code = one.wait();
   return {code, one.text()};

@@ -6,11 +6,12 @@
 
 #include "browser.hpp"
 #include "tests/catch.hpp"
+#include "tests/examples/example.hpp"
 #include "tests/process/process.hpp"
 
 namespace canvas_test {
 
-const std::string executable = std::string(EXAMPLES) + "/07_shared_canvas/07_shared_canvas";
+const std::string executable = testing::example("07_shared_canvas");
 
 TEST_CASE("two people draw on one canvas") {
   std::vector<std::string> ports;

@@ -10,13 +10,14 @@
 
 #include "browser.hpp"
 #include "tests/catch.hpp"
+#include "tests/examples/example.hpp"
 #include "tests/process/process.hpp"
 
 using json = nlohmann::json;
 
 namespace {
 
-const std::string executable = std::string(EXAMPLES) + "/06_shared_page/06_shared_page";
+const std::string executable = testing::example("06_shared_page");
 
 const std::string control = "\xee\x80\x89", shift = "\xee\x80\x88";  // key codes of WebDriver
 

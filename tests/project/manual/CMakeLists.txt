@@ -17,7 +17,7 @@ endif()
 if(HEARSAY_WITH_NODE)
   # The tutorial builds the library with the system's compiler and full optimization. That build also looks for warnings. CI has no
   # time for the optimizer, and the stage gcc looks for the other warnings of that compiler.
-  set(settings "set(HEARSAY_WERROR ON CACHE BOOL \"\")\n")
+  set(settings "set(HEARSAY_WERROR ON CACHE BOOL \"\")\nset(CMAKE_CXX_COMPILER_LAUNCHER \"${CMAKE_CXX_COMPILER_LAUNCHER}\")\n")
   if(HEARSAY_TEST_CI)
     string(APPEND settings "set(CMAKE_CXX_COMPILER ${CMAKE_CXX_COMPILER})\nset(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG CACHE STRING \"\")\n")
   endif()

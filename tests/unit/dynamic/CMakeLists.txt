@@ -4,4 +4,3 @@ if(NOT TARGET hearsay_dynamic)
 endif()
 
 hearsay_add_unit_test(unit_dynamic hearsay::dynamic)
-target_compile_definitions(unit_dynamic PRIVATE RELEASED="${PROJECT_SOURCE_DIR}/tests/released")

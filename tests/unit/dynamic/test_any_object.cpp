@@ -11,6 +11,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/dynamic/watched_copy.hpp"
 
 namespace any_object_test {
@@ -194,7 +195,7 @@ TEST_CASE("any_object reads what releases have stored") {
   const auto stored = [&](const std::string& folder, kind type, const std::string& name) {
     auto options = testing::quick_options();
     options.data_dir = home.path(name);
-    std::filesystem::copy(RELEASED + folder, options.data_dir);
+    std::filesystem::copy(testing::source_path("tests/released" + folder), options.data_dir);
     std::filesystem::permissions(options.data_dir, std::filesystem::perms::owner_all);
     hearsay::node node(options);
     return any_object(node, type, name);

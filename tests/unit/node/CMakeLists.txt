@@ -2,4 +2,3 @@
 hearsay_add_unit_test(unit_node hearsay::node)
 # To send any ZeroMQ messages, to replace the disk, and to count calls of libzmq.
 target_link_libraries(unit_node PRIVATE cppzmq SQLite::SQLite3 ${CMAKE_DL_LIBS})
-target_compile_definitions(unit_node PRIVATE HEARSAY_GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")

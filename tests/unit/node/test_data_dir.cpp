@@ -11,6 +11,7 @@
 #include <hearsay/crdt.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/node/node_test.hpp"
 
 namespace data_dir_test {
@@ -286,7 +287,7 @@ TEST_CASE("two members with one key are reported", "[data_dir][keys]") {
 // golden file. HEARSAY_WRITE_GOLDEN=1 writes it.
 TEST_CASE("data of the first format can be read, and data of a later one is refused", "[data_dir]") {
   const folder here;
-  const fs::path golden = HEARSAY_GOLDEN_DIR "/state-1.sqlite";
+  const fs::path golden = testing::source_path("tests/golden/state-1.sqlite");
   const auto add = [](auto& set, const std::string& name) {
     set.update([&](auto& all, auto& me) { return all.add(me, name); });
   };
