@@ -7,6 +7,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 
 namespace document_storm_test {
 
@@ -24,7 +25,7 @@ TEST_CASE("documents and trees lose nothing in a storm", "[oracle]") {
   sim::oracle oracle({.most_changes = 30});
   oracle.add<document>("document", random_change<document>);
   oracle.add<tree<document>>("tree", random_change<tree<document>>);
-  for (const std::uint64_t seed : sim::seeds(testing::scaled(16u), 5'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(16u), 5'000)) {
     INFO("replay: " << sim::replay(seed));
     CHECK_NOTHROW(oracle.run(seed));
   }

@@ -13,6 +13,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 
 namespace comparisons_test {
 
@@ -127,7 +128,7 @@ class history {
 }  // namespace
 
 TEST_CASE("nothing is lost or forgotten while nodes compare their objects") {
-  for (const std::uint64_t seed : sim::seeds(testing::scaled(200u), 100'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(200u), 100'000)) {
     INFO("replay: " << sim::replay(seed));
     history(seed).run();
   }

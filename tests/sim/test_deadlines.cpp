@@ -11,6 +11,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 
 namespace deadline_test {
 
@@ -124,7 +125,7 @@ TEST_CASE("listeners learn which keys are gone") {
 }
 
 TEST_CASE("nodes with wrong clocks, partitions and restarts agree on the entries with deadlines") {
-  for (const std::uint64_t seed : sim::seeds(testing::scaled(20u), 2'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(20u), 2'000)) {
     INFO("replay: " << sim::replay(seed));
     std::mt19937_64 random(seed);
     sim::cluster all(seed, {.latency_max = 20ms, .loss = 0.05});

@@ -8,6 +8,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 
 namespace nonsense_test {
 
@@ -65,7 +66,7 @@ sim::duration run(std::uint64_t seed, bool members, double part) {
 }  // namespace
 
 TEST_CASE("a member that sends nonsense does not damage the data of others") {
-  for (const std::uint64_t seed : sim::seeds(testing::scaled(20u), 1'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(20u), 1'000)) {
     for (const bool members : {false, true}) CHECK(run(seed, members, 0.3) <= run(seed, members, 0) + 5s);
   }
 }

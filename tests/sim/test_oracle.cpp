@@ -8,6 +8,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/seeds.hpp"
 #include "tests/sim/oracle_objects.hpp"
 
 namespace oracle_test {
@@ -18,7 +19,7 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   add_objects(oracle);
   add_values(oracle);
   std::size_t failures = 0;
-  for (const std::uint64_t seed : sim::seeds(200, 20'000)) {
+  for (const std::uint64_t seed : testing::seeds(200, 20'000)) {
     try {
       oracle.run(seed);
     } catch (const sim::violation& failure) {

@@ -11,6 +11,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/seeds.hpp"
 
 namespace storm_test {
 
@@ -265,7 +266,7 @@ TEST_CASE("no fault breaks an invariant, and a core that heals converges and fal
 }
 
 TEST_CASE("no invariant breaks in many random runs", "[long]") {
-  auto seeds = sim::seeds(200, 10'000);
+  auto seeds = testing::seeds(200, 10'000);
   if (seeds.size() > 100) seeds.erase(seeds.begin(), seeds.begin() + 100);  // those of the test above
   run(seeds);
 }

@@ -10,6 +10,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 
 namespace trouble_test {
 
@@ -122,7 +123,7 @@ class members {
 }  // namespace
 
 TEST_CASE("trouble with the disk and the clock of one node costs the others nothing") {
-  for (const std::uint64_t seed : sim::seeds(testing::scaled(30u), 5'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(30u), 5'000)) {
     INFO("replay: " << sim::replay(seed));
     members(seed).run(120s);
   }

@@ -13,6 +13,7 @@
 
 #include "programs/redis/unshown.hpp"
 #include "tests/catch.hpp"
+#include "tests/seeds.hpp"
 
 namespace keyspace_test {
 
@@ -23,7 +24,7 @@ using redis::keyspace;
 using redis::kind;
 
 TEST_CASE("after a partition of 60 s with writes on all sides, counts and sets are exact within a second") {
-  for (const std::uint64_t seed : sim::seeds(10, 1000)) {
+  for (const std::uint64_t seed : testing::seeds(10, 1000)) {
     INFO("replay: " << sim::replay(seed));
     std::mt19937_64 random(seed);
     sim::cluster all(seed, {.latency_max = 5ms});
@@ -92,7 +93,7 @@ using released_keyspace =
                                           released_cells, released_cells, released_cells>>>;
 
 TEST_CASE("a keyspace merges and is encoded like a map of records, and its deltas hold all changes") {
-  for (const std::uint64_t seed : sim::seeds(20, 1000)) {
+  for (const std::uint64_t seed : testing::seeds(20, 1000)) {
     INFO("replay: " << sim::replay(seed));
     std::mt19937_64 random(seed);
     replica writers[2];

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "tests/catch.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/membership/group.hpp"
 
 namespace cluster_test {
@@ -354,7 +355,7 @@ TEST_CASE("a leaving node does not wait for a silent member", "[membership]") {
 
 // A megabyte takes longer than a leaving node waits for progress.
 TEST_CASE("members that leave at the same time do not wait for each other in vain") {
-  for (const std::uint64_t seed : hearsay::sim::seeds(50, 2000)) {
+  for (const std::uint64_t seed : testing::seeds(50, 2000)) {
     INFO(hearsay::sim::replay(seed));
     group all(seed, 3);
     REQUIRE(all.settle_and_rest());

@@ -4,6 +4,7 @@
 #include "group.hpp"
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 
 namespace folding_test {
 
@@ -230,7 +231,7 @@ TEST_CASE("a new node receives the updates of origins that were folded away, wit
 }
 
 TEST_CASE("no update is lost after a partition in which both sides forget each other", "[membership]") {
-  for (const std::uint64_t seed : hearsay::sim::seeds(testing::scaled(20u), 500)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(20u), 500)) {
     INFO("seed " << seed);
     auto options = folding_options();
     group all(seed, 8, {.latency_max = 5ms, .loss = seed % 2 == 0 ? 0.1 : 0.0}, options);

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "tests/catch.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/membership/group.hpp"
 
 namespace leaves_test {
@@ -57,7 +58,7 @@ struct fleet : group {
 };
 
 std::uint64_t draw_seed() {
-  const std::uint64_t seed = GENERATE(from_range(hearsay::sim::seeds(3, 200)));
+  const std::uint64_t seed = GENERATE(from_range(testing::seeds(3, 200)));
   UNSCOPED_INFO(hearsay::sim::replay(seed));
   return seed;
 }
