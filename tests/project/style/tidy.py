@@ -15,6 +15,8 @@ import shlex
 import subprocess
 import sys
 
+import tidy_cache
+
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 # The steps of the static analyzer in each function. With its default, a file takes up to a minute.
 STEPS = 225_000 if os.environ.get("HEARSAY_NIGHTLY") == "1" else 10_000
@@ -95,21 +97,27 @@ def check(unit: Unit, source: pathlib.Path, wanted: set[pathlib.Path]) -> bool:
     """Prints the findings in a unit. Returns true if there are none."""
     source = source.with_suffix(".c") if unit.files[0].suffix == ".c" else source
     source.write_text(unit.source())
-    options = ["--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
-               "--line-filter=" + json.dumps([{"name": str(file)} for file in wanted])]
+    options = ["--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*"]
     if unit.files[0].is_relative_to(ROOT / "tests"):  # the sanitizers run these paths
         options.append("--checks=-clang-analyzer-*")
     analyzer = ["-Xclang", "-analyzer-config", "-Xclang", f"max-nodes={STEPS}"]
-    result = subprocess.run(["clang-tidy-14", *options, str(source), "--", *unit.flags, "-w", *analyzer],
+    flags = [*unit.flags, "-w", *analyzer]
+    key = tidy_cache.key(ROOT, source, flags, wanted)
+    if tidy_cache.has_passed(key):
+        return True
+    options.append("--line-filter=" + json.dumps([{"name": str(file)} for file in wanted]))
+    result = subprocess.run(["clang-tidy-14", *options, str(source), "--", *flags],
                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     # The analyzer of Clang 14 takes the structured bindings in Boost.PFR for uninitialized.
     errors = re.findall(r"^(\S*):\d+:\d+: error: ", result.stdout, re.MULTILINE)
     passed = result.returncode == 0 or (result.returncode == 1 and bool(errors) and all("/boost/pfr/" in each for each in errors))
     if not passed and unit.programs:  # some programs do not compile within a namespace
         print(f"clang-tidy: checks the files in {unit.files[0].parent} one by one", flush=True)
-        return all([check(each, source, wanted) for each in unit.programs])
-    if not passed:
+        passed = all([check(each, source, wanted) for each in unit.programs])
+    elif not passed:
         print(result.stdout, flush=True)
+    if passed:
+        tidy_cache.note_pass(key)
     return passed
 
 
@@ -122,6 +130,7 @@ def main() -> int:
     sources = [build / "tidy" / f"UnifiedSource{number}.cpp" for number in range(len(units))]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         passed = list(pool.map(lambda unit, source: check(unit, source, wanted), units, sources))
+    tidy_cache.trim()
     print(f"clang-tidy: {len(wanted)} files in {len(units)} units, of which {passed.count(False)} failed")
     return 0 if all(passed) else 1
 
