@@ -60,19 +60,6 @@ TEST_CASE("the oracle lets a writer use the dots of erased entries again that ha
   CHECK_NOTHROW(oracle.run(2826));
 }
 
-TEST_CASE("a continued writer gives new numbers to the batches that it makes while it loads", "[oracle]") {
-  sim::oracle oracle({.networks = false});
-  add_objects(oracle);
-  CHECK_NOTHROW(oracle.run(3048));
-}
-
-TEST_CASE("a hub gets what only a node behind a NAT has, although their version vectors are equal",
-          "[oracle]") {
-  sim::oracle oracle;
-  add_objects(oracle);
-  CHECK_NOTHROW(oracle.run(614));
-}
-
 TEST_CASE("the oracle finds a change that is missing from the delta", "[oracle]") {
   sim::oracle oracle;
   oracle.add<or_set<number>>("set", [](or_set<number>& set, replica& me, sim::choice& draw) {

@@ -176,6 +176,32 @@ TEST_CASE("a node that continues its writer keeps one sum") {
   }
 }
 
+TEST_CASE("a continued writer gives new numbers to the batches that it makes while it loads") {
+  nodes<sales> all(3, {});
+  const replica_id id = all[1].self().id();
+  all.change(1, count("apples", 1));
+  all.cut({2});
+  const auto before = all.disk_of(1).records();
+  all.change(0, count("figs", 1));
+  const auto with_figs = all.disk_of(1).records();
+  all.change(0, count("pears", 1));
+  const std::uint64_t used = all[1].versions().at(id);
+  all.crash(0), all.crash(1);
+
+  // The batch with the pears follows a gap on the disk, so the writer has to send it as its own.
+  auto records = all.disk_of(1).records();
+  std::erase_if(records, [&](const auto& each) {
+    return with_figs.contains(each.first) && !before.contains(each.first);
+  });
+  all.disk_of(1).restore(records);
+  all.restart_as_same_writer(1, all.options), all.open(1);
+  all.heal();
+  all.run_for(3s);
+  REQUIRE(all[1].self().id() == id);
+  CHECK(all[2].versions().at(id) == used + 1);
+  CHECK(all.shown() == "{apples: 1, pears: 1}");
+}
+
 TEST_CASE("a restart of a member is reported as nothing alarming") {
   gossip::options options;
   options.members->name = "laptop";

@@ -93,6 +93,20 @@ TEST_CASE("a node that can be dialled never shows itself as a leaf", "[leaves]")
   }
 }
 
+TEST_CASE("a hub gets what only its leaf has, although their version vectors are equal", "[leaves]") {
+  fleet all(draw_seed(), 2, 1);  // a hub without another ordinary member would audit its leaves
+  REQUIRE(all.settle_and_rest());
+  const auto at_hub = all[0].open<g_counter>("n", all.now()),
+             at_leaf = all[2].open<g_counter>("n", all.now());
+  // No batch has these 40, as if the leaf had got them in a comparison with a node that has died since.
+  at_leaf->read([](const g_counter& n) {
+    hearsay::replica gone(replica_id{7});
+    const_cast<g_counter&>(n).increment(gone, 40);
+  });
+  CHECK(all.spread(2) < 1min);
+  CHECK(at_hub->read([](const g_counter& n) { return n.value(); }) == 41);
+}
+
 TEST_CASE("a leaf has three hubs at most, and sends nothing to other members", "[leaves]") {
   fleet all(draw_seed(), 6, 6);
   REQUIRE(all.settle_and_rest());
