@@ -31,7 +31,7 @@ inline bool eventually(const std::function<bool()>& holds) {
   const auto end = std::chrono::steady_clock::now() + deadline;
   while (!holds()) {
     if (std::chrono::steady_clock::now() > end) return false;
-    std::this_thread::yield();
+    std::this_thread::sleep_for(1ms);  // leaves the processor to the tests that run beside this one
   }
   return true;
 }
