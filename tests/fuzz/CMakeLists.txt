@@ -8,7 +8,7 @@ function(hearsay_add_fuzz_target name)
   set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
 
   add_executable(replay_${name} replay.cpp fuzz_${name}.cpp)
-  add_test(NAME replay_${name} COMMAND replay_${name} ${corpus} ${arg_MUTATIONS})
+  hearsay_test(replay_${name} COMMAND replay_${name} ${corpus} ${arg_MUTATIONS})
   set(targets replay_${name})
 
   if(HEARSAY_SANITIZE MATCHES "fuzzer")

@@ -8,6 +8,6 @@ hearsay_add_unit_test(laws hearsay::laws)
 
 if(with_longest)
   file(GLOB compositions CONFIGURE_DEPENDS compositions/*.cpp)
-  hearsay_add_test(laws_of_compositions LIBS hearsay::laws hearsay::document TIMEOUT 3600 SOURCES ${compositions})
+  hearsay_add_test(laws_of_compositions LIBS hearsay::laws hearsay::document SOURCES ${compositions})
   set_tests_properties(laws_of_compositions PROPERTIES COST 3)
 endif()

@@ -5,37 +5,32 @@ endif()
 
 # released_test(<name> <command>...): a test of what `release` has promised.
 function(released_test name)
-  add_test(NAME released.${release}.${name} COMMAND ${ARGN})
-  set_tests_properties(released.${release}.${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900)
+  hearsay_test(released.${release}.${name} COMMAND ${ARGN})
 endfunction()
 
-find_program(HEARSAY_PYTHON python3 DOC "Compares this version with releases")
 set(check ${CMAKE_CURRENT_SOURCE_DIR}/check)
 if(NOT HEARSAY_PYTHON)
   set(check sh -c "echo skipped: python3 is missing && exit 77")
 endif()
 
-add_test(NAME released.version COMMAND ${check} version ${PROJECT_SOURCE_DIR}/include/hearsay/version.hpp ${PROJECT_SOURCE_DIR})
-set_tests_properties(released.version PROPERTIES SKIP_RETURN_CODE 77)
+hearsay_test(released.version COMMAND ${check} version ${PROJECT_SOURCE_DIR}/include/hearsay/version.hpp ${PROJECT_SOURCE_DIR})
 
 # Names of a version before the first release.
 add_executable(earlier_names earlier_names.cpp)
 hearsay_program(earlier_names)
 target_compile_options(earlier_names PRIVATE -Wno-deprecated-declarations)
 target_link_libraries(earlier_names PRIVATE hearsay::node)
-add_test(NAME released.earlier_names COMMAND earlier_names)
+hearsay_test(released.earlier_names COMMAND earlier_names)
 
 # The interfaces for C and Python. Lines may be added to these lists, but never removed.
 if(TARGET hearsay_c)
   add_dependencies(project_tests hearsay_c)
-  add_test(NAME released.c COMMAND ${check} c ${CMAKE_CURRENT_SOURCE_DIR}/c.txt ${PROJECT_SOURCE_DIR}/include/hearsay.h $<TARGET_FILE:hearsay_c>)
-  set_tests_properties(released.c PROPERTIES SKIP_RETURN_CODE 77)
+  hearsay_test(released.c COMMAND ${check} c ${CMAKE_CURRENT_SOURCE_DIR}/c.txt ${PROJECT_SOURCE_DIR}/include/hearsay.h $<TARGET_FILE:hearsay_c>)
 endif()
 if(TARGET hearsay_python)
   add_dependencies(project_tests hearsay_python)
-  add_test(NAME released.python COMMAND ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python>
+  hearsay_test(released.python COMMAND ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python>
            ${check} python ${CMAKE_CURRENT_SOURCE_DIR}/python.txt)
-  set_tests_properties(released.python PROPERTIES SKIP_RETURN_CODE 77)
 endif()
 
 # Each folder is a release, made by ./make. Its programs are compiled with the headers of today; a program that does not
@@ -49,7 +44,7 @@ foreach(release IN LISTS releases)
   if(release VERSION_GREATER_EQUAL 0.3)
     list(APPEND libraries hearsay::document hearsay::dynamic)
     if(NOT TARGET hearsay_dynamic)
-      message(STATUS "hearsay: the tests of release ${release} are left out, since nlohmann json is missing")
+      hearsay_skip(released.${release} "nlohmann json is missing")
       continue()
     endif()
   endif()
@@ -116,8 +111,10 @@ foreach(release IN LISTS releases)
   file(STRINGS commits.txt commit REGEX "^${release} ")
   if(commit AND TARGET hearsay AND HEARSAY_PYTHON AND with_longest)
     string(REPLACE "${release} " "" commit "${commit}")
-    released_test(mixed_cluster ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
-    set_tests_properties(released.${release}.mixed_cluster PROPERTIES TIMEOUT 3600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+    hearsay_test(released.${release}.mixed_cluster BUILDS_LIBRARY
+                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
+    set_tests_properties(released.${release}.mixed_cluster PROPERTIES COST 5
+                         ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER};CMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}")
   endif()
 endforeach()
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS commits.txt)

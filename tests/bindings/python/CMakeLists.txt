@@ -7,12 +7,16 @@ add_dependencies(programs_tests hearsay_python write_flags)
 file(GLOB parts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} test_*.py)
 list(TRANSFORM parts REPLACE "^test_(.*)[.]py$" "\\1")
 if(NOT with_longest)
-  list(REMOVE_ITEM parts from_sources) # compiles the library twice
+  list(REMOVE_ITEM parts from_sources) # compiles the library
 endif()
 foreach(part IN LISTS parts)
-  add_test(NAME python.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed $<TARGET_FILE:hearsay_python>
+  set(limit "")
+  if(part STREQUAL from_sources)
+    set(limit BUILDS_LIBRARY)
+  endif()
+  hearsay_test(python.${part} ${limit} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed $<TARGET_FILE:hearsay_python>
            python3 -m pytest -q -p no:cacheprovider --basetemp ${CMAKE_CURRENT_BINARY_DIR}/${part} ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
-  set_tests_properties(python.${part} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1800 ENVIRONMENT WRITE_FLAGS=$<TARGET_FILE:write_flags>)
+  set_tests_properties(python.${part} PROPERTIES ENVIRONMENT WRITE_FLAGS=$<TARGET_FILE:write_flags>)
 endforeach()
 if(HEARSAY_TEST_CI) # each end is a new process
   set_property(TEST python.endings APPEND PROPERTY ENVIRONMENT HEARSAY_EFFORT=5)

@@ -5,6 +5,6 @@ endif()
 
 add_dependencies(programs_tests hearsay-pages hearsay-sim board 06_shared_page 07_shared_canvas)
 foreach(part IN ITEMS connection editor editing deployed access package typing)
-  add_test(NAME pages.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR} ${part}.mjs)
-  set_tests_properties(pages.${part} PROPERTIES SKIP_RETURN_CODE 77 PROCESSORS 2 RESOURCE_LOCK npm TIMEOUT 1800)
+  hearsay_test(pages.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR} ${part}.mjs)
+  set_tests_properties(pages.${part} PROPERTIES PROCESSORS 2)
 endforeach()

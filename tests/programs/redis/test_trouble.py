@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
 """Wrong clocks, slow disks, and servers that are away."""
-import os
 import signal
 import threading
 import time
@@ -107,8 +106,6 @@ class Trouble(Case):
         self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
 
     def test_a_disk_that_stays_silent_ends_the_wait(self):
-        if os.environ.get("HEARSAY_NIGHTLY") != "1":
-            self.skipTest("takes more than 30 s")
         a = self.server(faults=True)
         a.faults(disk_hangs=True)
         until(lambda: "disk does not answer" in a("SET", time.time_ns(), "x" * 100000))

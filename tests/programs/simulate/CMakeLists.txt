@@ -9,5 +9,4 @@ hearsay_add_test(simulate SOURCES test_program.cpp test_parts.cpp ${simulate}/th
 add_dependencies(simulate hearsay-sim)
 
 # The pages in a browser. Skipped if there is none.
-add_test(NAME simulate_browser COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/browser $<TARGET_FILE:hearsay-sim>)
-set_tests_properties(simulate_browser PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900)
+hearsay_test(simulate_browser COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/browser $<TARGET_FILE:hearsay-sim>)

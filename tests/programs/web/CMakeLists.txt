@@ -15,7 +15,8 @@ if(HEARSAY_NODEJS)
   add_executable(web_simulated_nodes simulated_nodes.cpp)
   hearsay_program(web_simulated_nodes)
   target_link_libraries(web_simulated_nodes PRIVATE hearsay_web)
-  add_test(NAME web_simulation
+  hearsay_test(web_simulation
            COMMAND ${HEARSAY_NODEJS} ${CMAKE_CURRENT_SOURCE_DIR}/simulation.mjs $<TARGET_FILE:web_simulated_nodes>)
-  set_tests_properties(web_simulation PROPERTIES TIMEOUT 300)
+else()
+  hearsay_skip(web_simulation "Node.js is missing")
 endif()

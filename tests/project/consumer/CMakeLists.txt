@@ -4,14 +4,13 @@
 function(consumer name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "COMPONENT" "OPTIONS")
   list(JOIN sanitizer_flags " " flags)
-  add_test(NAME consumer.${name} COMMAND ${CMAKE_CTEST_COMMAND}
+  hearsay_test(consumer.${name} COMMAND ${CMAKE_CTEST_COMMAND}
     --build-and-test ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_BINARY_DIR}/${name}
     --build-generator ${CMAKE_GENERATOR}
     --build-options -DCOMPONENT=${arg_COMPONENT} ${arg_OPTIONS}
       -DCMAKE_BUILD_TYPE=$<CONFIG> -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}
       -DCMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER} "-DCMAKE_CXX_FLAGS=${flags}"
     --test-command consumer)
-  set_tests_properties(consumer.${name} PROPERTIES TIMEOUT 300)
 endfunction()
 
 # ZeroMQ hidden: whoever wants counters only must not need it.
@@ -40,12 +39,12 @@ if(HEARSAY_DPKG_DEB)
 else()
   set(install "${CMAKE_COMMAND} --install ${PROJECT_BINARY_DIR} --config $<CONFIG> --prefix root/usr")
 endif()
-add_test(NAME consumer.install COMMAND sh -ec "rm -rf package root; ${install}" WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+hearsay_test(consumer.install COMMAND sh -ec "rm -rf package root; ${install}")
 set_tests_properties(consumer.install PROPERTIES FIXTURES_SETUP installed)
 
 consumer(installed_crdt COMPONENT crdt OPTIONS ${no_zeromq} -DCMAKE_PREFIX_PATH=${root}/usr)
-add_test(NAME consumer.pkg_config COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pkg_config ${root}/usr crdt ${CMAKE_CXX_COMPILER} ${sanitizer_flags})
-add_test(NAME consumer.versions COMMAND ${CMAKE_COMMAND} -S ${CMAKE_CURRENT_SOURCE_DIR}/versions -B ${CMAKE_CURRENT_BINARY_DIR}/versions
+hearsay_test(consumer.pkg_config COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pkg_config ${root}/usr crdt ${CMAKE_CXX_COMPILER} ${sanitizer_flags})
+hearsay_test(consumer.versions COMMAND ${CMAKE_COMMAND} -S ${CMAKE_CURRENT_SOURCE_DIR}/versions -B ${CMAKE_CURRENT_BINARY_DIR}/versions
   -G ${CMAKE_GENERATOR} -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} -DINSTALLED=${root}/usr
   -DMAJOR=${PROJECT_VERSION_MAJOR} -DMINOR=${PROJECT_VERSION_MINOR} -DPATCH=${PROJECT_VERSION_PATCH})
 set(tests consumer.installed_crdt consumer.pkg_config consumer.versions)
@@ -53,35 +52,38 @@ if(HEARSAY_WITH_NODE)
   consumer(installed_node COMPONENT node OPTIONS -DCMAKE_PREFIX_PATH=${root}/usr)
   list(APPEND tests consumer.installed_node)
   if(with_longest)
-    add_test(NAME consumer.warnings COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/warnings ${root}/usr ${CMAKE_CXX_COMPILER})
+    hearsay_test(consumer.warnings COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/warnings ${root}/usr ${CMAKE_CXX_COMPILER})
     list(APPEND tests consumer.warnings)
   endif()
 endif()
 if(TARGET hearsay_dynamic)
   add_dependencies(project_tests hearsay_dynamic)
   consumer(installed_dynamic COMPONENT dynamic OPTIONS -DCMAKE_PREFIX_PATH=${root}/usr)
-  add_test(NAME consumer.pkg_config_dynamic COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pkg_config ${root}/usr dynamic ${CMAKE_CXX_COMPILER} ${sanitizer_flags})
+  hearsay_test(consumer.pkg_config_dynamic COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pkg_config ${root}/usr dynamic ${CMAKE_CXX_COMPILER} ${sanitizer_flags})
   list(APPEND tests consumer.installed_dynamic consumer.pkg_config_dynamic)
 endif()
 if(TARGET hearsay_c AND NOT HEARSAY_SANITIZE)
-  add_test(NAME consumer.c COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/c ${root}/usr ${PROJECT_SOURCE_DIR}/examples/c ${CMAKE_C_COMPILER})
+  hearsay_test(consumer.c COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/c ${root}/usr ${PROJECT_SOURCE_DIR}/examples/c ${CMAKE_C_COMPILER})
   list(APPEND tests consumer.c)
 endif()
 if(TARGET hearsay AND TARGET hearsay-sim)
-  add_test(NAME consumer.programs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/programs ${root}/usr ${PROJECT_VERSION})
+  hearsay_test(consumer.programs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/programs ${root}/usr ${PROJECT_VERSION})
   list(APPEND tests consumer.programs)
 endif()
 if(HEARSAY_DPKG_DEB AND TARGET hearsay AND TARGET hearsay_redis AND NOT HEARSAY_SANITIZE AND NOT BUILD_SHARED_LIBS)
-  add_test(NAME consumer.services COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/services ${CMAKE_CURRENT_BINARY_DIR}/package)
-  set_tests_properties(consumer.services PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
+  hearsay_test(consumer.services COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/services ${CMAKE_CURRENT_BINARY_DIR}/package)
   list(APPEND tests consumer.services)
+else()
+  hearsay_skip(consumer.services "it needs the Debian packages of a static build without sanitizers")
 endif()
 find_program(HEARSAY_HELP2MAN help2man DOC "Makes the manual pages")
 # The list describes a complete build with static libraries. The examples with pages need all optional packages.
 if(TARGET board AND TARGET hearsay AND HEARSAY_HELP2MAN AND NOT BUILD_SHARED_LIBS)
   list(TRANSFORM promised REPLACE "(.+)" "$<TARGET_NAME_IF_EXISTS:\\1>")
-  add_test(NAME consumer.interface COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/interface ${PROJECT_BINARY_DIR} ${root}/usr "${promised}"
+  hearsay_test(consumer.interface COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/interface ${PROJECT_BINARY_DIR} ${root}/usr "${promised}"
            "$<TARGET_PROPERTY:hearsay_node,INTERFACE_INCLUDE_DIRECTORIES>")
   list(APPEND tests consumer.interface)
+else()
+  hearsay_skip(consumer.interface "it needs help2man and a complete build with static libraries")
 endif()
 set_tests_properties(${tests} PROPERTIES FIXTURES_REQUIRED installed)

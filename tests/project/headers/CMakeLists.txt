@@ -35,7 +35,7 @@ if(HEARSAY_CLANG AND HEARSAY_WITH_NODE AND NOT CMAKE_CXX_COMPILER_ID MATCHES "Cl
   list(TRANSFORM all REPLACE "(.+)" "#include \"\\1\"")
   list(JOIN all "\n" all)
   file(CONFIGURE OUTPUT all.cpp CONTENT "${all}\n" @ONLY)
-  add_test(NAME clang COMMAND ${HEARSAY_CLANG} -std=c++20 -fsyntax-only -Wall -Wextra -Wconversion -Werror
+  hearsay_test(clang COMMAND ${HEARSAY_CLANG} -std=c++20 -fsyntax-only -Wall -Wextra -Wconversion -Werror
     "-I$<JOIN:$<TARGET_PROPERTY:hearsay_headers,INCLUDE_DIRECTORIES>,;-I>" -I${PROJECT_SOURCE_DIR} all.cpp
     COMMAND_EXPAND_LISTS)
 endif()

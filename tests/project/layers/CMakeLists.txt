@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-add_test(NAME layers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check)
+hearsay_test(layers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check)
 
 # The check finds its mistakes in a small tree that breaks one rule of each kind.
 set(broken ${CMAKE_CURRENT_BINARY_DIR}/broken)
@@ -12,7 +12,7 @@ file(WRITE ${broken}/transport/sqlite/database.cpp "#include <zmq.hpp>\n")
 file(WRITE ${broken}/transport/zmq/inbox.cpp "#include \"../node/runner.hpp\"\n")
 file(WRITE ${broken}/programs/agent/main.cpp "#include \"transport/node/runner.hpp\"\n")
 file(WRITE ${broken}/programs/common/system.cpp "#include \"agent/protocol.hpp\"\n")
-add_test(NAME layers_broken COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check ${broken})
+hearsay_test(layers_broken COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check ${broken})
 string(JOIN ".*" findings "low.hpp:1:" "crdt must not include this" "detector.cpp:1:" "membership must not include this"
   "engine.cpp:1:" "gossip must not include this" "engine.cpp:2:" "from its caller" "fork.cpp:1:" "keys.cpp:1:" "database.cpp:1:"
   "inbox.cpp:1:" "main.cpp:1:" "system.cpp:1:")

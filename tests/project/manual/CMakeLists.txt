@@ -22,19 +22,22 @@ if(HEARSAY_WITH_NODE)
     string(APPEND settings "set(CMAKE_CXX_COMPILER ${CMAKE_CXX_COMPILER})\nset(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG CACHE STRING \"\")\n")
   endif()
   file(CONFIGURE OUTPUT settings.cmake CONTENT "${settings}")
-  add_test(NAME getting_started COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/getting_started ${PROJECT_SOURCE_DIR})
-  set_tests_properties(getting_started PROPERTIES TIMEOUT 1800 PROCESSORS 2 COST 5
-                       ENVIRONMENT CMAKE_TOOLCHAIN_FILE=${CMAKE_CURRENT_BINARY_DIR}/settings.cmake)
+  hearsay_test(getting_started BUILDS_LIBRARY COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/getting_started ${PROJECT_SOURCE_DIR})
+  set_tests_properties(getting_started PROPERTIES PROCESSORS 2 COST 5 ENVIRONMENT CMAKE_TOOLCHAIN_FILE=${CMAKE_CURRENT_BINARY_DIR}/settings.cmake)
 endif()
 if(HEARSAY_INSTALL AND HEARSAY_DPKG_DEB AND TARGET hearsay)
-  add_test(NAME deploying COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/deploying ${PROJECT_SOURCE_DIR}/docs/operating/deploying.md
+  hearsay_test(deploying COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/deploying ${PROJECT_SOURCE_DIR}/docs/operating/deploying.md
            ${PROJECT_BINARY_DIR}/tests/project/consumer/package)
-  set_tests_properties(deploying PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED installed)
+  set_tests_properties(deploying PROPERTIES FIXTURES_REQUIRED installed)
+else()
+  hearsay_skip(deploying "this build makes no Debian package of the agent")
 endif()
 
 # The site builds: every public name has a description, and every link leads somewhere.
 find_program(HEARSAY_DOXYGEN doxygen DOC "Makes the API reference")
 find_program(HEARSAY_MKDOCS mkdocs DOC "Makes the site of the manual")
 if(HEARSAY_DOXYGEN AND HEARSAY_MKDOCS)
-  add_test(NAME docs COMMAND ${PROJECT_SOURCE_DIR}/scripts/docs)
+  hearsay_test(docs COMMAND ${PROJECT_SOURCE_DIR}/scripts/docs)
+else()
+  hearsay_skip(docs "Doxygen or MkDocs is missing")
 endif()

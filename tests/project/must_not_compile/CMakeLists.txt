@@ -6,7 +6,7 @@ set(includes "-I$<JOIN:$<TARGET_PROPERTY:hearsay_sim,INTERFACE_INCLUDE_DIRECTORI
 
 # Parsing the headers would take most of the time, so a first test precompiles them.
 file(CONFIGURE OUTPUT common.hpp CONTENT "#include <hearsay/crdt.hpp>\n#include <hearsay/node.hpp>\n#include <hearsay/wire.hpp>\n")
-add_test(NAME must_not_compile.headers COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -x c++-header common.hpp -o common.hpp.gch "${includes}"
+hearsay_test(must_not_compile.headers COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -x c++-header common.hpp -o common.hpp.gch "${includes}"
          COMMAND_EXPAND_LISTS)
 set_tests_properties(must_not_compile.headers PROPERTIES FIXTURES_SETUP common_headers)
 
@@ -23,10 +23,10 @@ foreach(source IN LISTS sources)
   if(NOT options AND NOT name MATCHES without_its_header)
     list(APPEND compile -include ${CMAKE_CURRENT_BINARY_DIR}/common.hpp)
   endif()
-  add_test(NAME must_not_compile.${name} COMMAND ${compile} "${includes}" COMMAND_EXPAND_LISTS)
+  hearsay_test(must_not_compile.${name} COMMAND ${compile} "${includes}" COMMAND_EXPAND_LISTS)
   set_tests_properties(must_not_compile.${name} PROPERTIES FIXTURES_REQUIRED common_headers PASS_REGULAR_EXPRESSION "error: .*${expected}")
   if(with_longest)
-    add_test(NAME must_not_compile.${name}.control COMMAND ${compile} "${includes}" -DWITHOUT_MISTAKE COMMAND_EXPAND_LISTS)
+    hearsay_test(must_not_compile.${name}.control COMMAND ${compile} "${includes}" -DWITHOUT_MISTAKE COMMAND_EXPAND_LISTS)
     set_tests_properties(must_not_compile.${name}.control PROPERTIES FIXTURES_REQUIRED common_headers)
   endif()
 endforeach()

@@ -10,8 +10,7 @@ function(hearsay_test_page name)
   add_executable(${target} ${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp)
   hearsay_program(${target})
   target_link_libraries(${target} PRIVATE hearsay::node)
-  add_test(NAME ${target} COMMAND ${extract} ${page} $<TARGET_FILE:${target}>)
-  set_tests_properties(${target} PROPERTIES TIMEOUT 60)
+  hearsay_test(${target} COMMAND ${extract} ${page} $<TARGET_FILE:${target}>)
 endfunction()
 
 if(HEARSAY_WITH_NODE)
@@ -19,12 +18,12 @@ if(HEARSAY_WITH_NODE)
 endif()
 
 # Links between pages lead somewhere, and quoted code is in an example.
-add_test(NAME pages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check)
+hearsay_test(pages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check)
 
 # The check finds mistakes.
 set(broken ${CMAKE_CURRENT_BINARY_DIR}/broken)
 file(WRITE ${broken}/examples/main.cpp "int answer = 42;\n")
 file(WRITE ${broken}/examples/README.md "[a](gone.md)\n```cpp\nint answer = 42;\n```\n```cpp\nint answer = 43;\n```\n")
-add_test(NAME pages_broken COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check ${broken})
+hearsay_test(pages_broken COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check ${broken})
 set_tests_properties(pages_broken PROPERTIES PASS_REGULAR_EXPRESSION
   "^examples/README.md leads nowhere: gone.md\nexamples/README.md quotes what is in no example: int answer = 43;\n$")

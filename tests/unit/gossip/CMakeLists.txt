@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: BSL-1.0
-hearsay_add_unit_test(unit_gossip hearsay::sim)
+hearsay_add_unit_test(unit_gossip hearsay::sim BY_SOURCE)

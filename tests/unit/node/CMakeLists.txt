@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: BSL-1.0
-hearsay_add_unit_test(unit_node hearsay::node)
+hearsay_add_unit_test(unit_node hearsay::node BY_SOURCE)
 # To send any ZeroMQ messages, to replace the disk, and to count calls of libzmq.
 target_link_libraries(unit_node PRIVATE cppzmq SQLite::SQLite3 ${CMAKE_DL_LIBS})

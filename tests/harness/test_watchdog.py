@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: BSL-1.0
+"""Hangs, skips and failures reach the result of a run."""
+import sys
+import unittest
+
+from support import ROOT, Case, run, write
+
+HERE = ROOT / "tests/harness"
+
+
+def watch(script, seconds=200):
+    return run(sys.executable, HERE / "watchdog.py", str(seconds), "sh", "-c", script)
+
+
+class Watchdog(Case):
+    def test_a_skip_is_no_pass_and_hides_no_failure(self):
+        for script, status in (("true", 0), ("false", 1), ("kill -KILL $$", 1), ("exit 77", 1), ("echo 'nothing was skipped: good'", 0),
+                               ("echo '  skipped: why' >&2", 77), ("echo skipped: why; exit 77", 77), ("echo skipped: why; false", 1)):
+            with self.subTest(script):
+                self.assertEqual(watch(script).returncode, status)
+
+    def test_a_hang_shows_where_each_process_is(self):
+        self.need("gdb")
+        write(self.folder, {"hang.py": "import signal\ndef wait_for_ever(): signal.pause()\nwait_for_ever()\n"})
+        done = watch(f"'{sys.executable}' '{self.folder}/hang.py'; true", seconds=10)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("line 2 in wait_for_ever", done.stdout)
+        self.assertRegex(done.stdout, r"#\d .*pause|ptrace: Operation not permitted")
+
+    def test_no_process_outlives_its_test(self):
+        self.need("setsid")
+        done = watch("setsid tail -f /dev/null & echo $!")
+        self.assertEqual(done.returncode, 0)
+        self.assertNotIn("tail -f", run("ps", "-o", "args", "-p", done.stdout.strip()).stdout)
+
+    def test_a_complete_run_allows_only_the_listed_skips(self):
+        write(self.folder, {"CMakeLists.txt": f"""
+            cmake_minimum_required(VERSION 3.22)
+            project(skips NONE)
+            enable_testing()
+            include("{HERE}/add_test.cmake")
+            hearsay_test(passes COMMAND true)
+            hearsay_test(in_part COMMAND echo "skipped: one case")
+            hearsay_skip(absent "no tool")
+            hearsay_skip(traces "no data")"""})
+        self.succeed("cmake", ".", cwd=self.folder)
+        for test, status in (("passes", 0), ("traces", 0), ("in_part", 1), ("absent", 1)):
+            with self.subTest(test):
+                self.succeed("ctest", "--output-junit", "ctest.xml", "-R", test, cwd=self.folder)
+                self.assertEqual("was skipped" in self.succeed(HERE / "report.py", self.folder), test != "passes")
+                self.assertEqual(run(HERE / "report.py", "--complete", self.folder).returncode, status)
+
+
+unittest.main()
