@@ -25,9 +25,9 @@ using sales = hearsay::counter_map<std::string>;
 
 std::string key(std::uint64_t number) { return fmt::format("key {:08}", number); }
 
-void add(prices& to, replica& me, std::uint64_t number) { to.put(me, key(number), number); }
-void add(names& to, replica& me, std::uint64_t number) { to.add(me, key(number)); }
-void add(sales& to, replica& me, std::uint64_t number) { to.increment(me, key(number)); }
+void add_key(prices& to, replica& me, std::uint64_t number) { to.put(me, key(number), number); }
+void add_key(names& to, replica& me, std::uint64_t number) { to.add(me, key(number)); }
+void add_key(sales& to, replica& me, std::uint64_t number) { to.increment(me, key(number)); }
 void remove(names& from, replica& me, std::uint64_t number) { from.remove(me, key(number)); }
 void remove(auto& from, replica& me, std::uint64_t number) { from.erase(me, key(number)); }
 
@@ -50,7 +50,7 @@ struct trio : cluster {
 
   /// Adds new keys, and erases the oldest ones.
   void churn(T& state, replica& me, std::uint64_t added, std::uint64_t erased) {
-    for (; added > 0; --added) ::add(state, me, end++);
+    for (; added > 0; --added) add_key(state, me, end++);
     for (; erased > 0; --erased) remove(state, me, stride * first++);
   }
   void churn(std::size_t i, std::uint64_t added, std::uint64_t erased) {
@@ -104,7 +104,7 @@ void come_back(std::string_view what, std::uint64_t stride) {
   all.run_for(1min);
   all.cut({2});
   all[2].update(
-      all.open(2), [](T& state, replica& me) { add(state, me, 999'999); }, all.now());
+      all.open(2), [](T& state, replica& me) { add_key(state, me, 999'999); }, all.now());
   all.run_for(1s);
   all.crash(2);
   all.heal();

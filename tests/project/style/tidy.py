@@ -3,7 +3,7 @@
 """tests/project/style/tidy.py BUILD FILE...: runs clang-tidy on C++ files, with the compile commands of a build folder.
 
 Parsing the headers takes most of the time. So the files of one target are checked together, as the build compiles them together.
-The small programs of one folder are checked together, too, each in a namespace of its own.
+The small programs below one top folder are checked together, too, each in a namespace of its own.
 """
 import concurrent.futures
 import dataclasses
@@ -20,6 +20,8 @@ import tidy_cache
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 # The steps of the static analyzer in each function. With its default, a file takes up to a minute.
 STEPS = 225_000 if os.environ.get("HEARSAY_NIGHTLY") == "1" else 10_000
+# Functions of C and specializations of hearsay's templates, which cannot move into a namespace.
+GLOBAL_ONLY = re.compile(r'extern "C"|^struct hearsay::', re.MULTILINE)
 
 
 @dataclasses.dataclass
@@ -79,16 +81,16 @@ def units_of(build: pathlib.Path, wanted: set[pathlib.Path]) -> dict[str, Unit]:
 
 
 def combine_programs(units: list[Unit]) -> list[Unit]:
-    """Combines the units that are one C++ source file in the same folder."""
+    """Combines the units that are one C++ source file below the same top folder."""
     combined = []
-    folders: dict[pathlib.Path, list[Unit]] = {}
+    folders: dict[str, list[Unit]] = {}
     for unit in units:
-        if len(unit.files) == 1 and unit.files[0].suffix == ".cpp":
-            folders.setdefault(unit.files[0].parent, []).append(unit)
+        if len(unit.files) == 1 and unit.files[0].suffix == ".cpp" and not GLOBAL_ONLY.search(unit.files[0].read_text()):
+            folders.setdefault(unit.files[0].relative_to(ROOT).parts[0], []).append(unit)
         else:
             combined.append(unit)
-    for folder, programs in folders.items():
-        flags = [f"-iquote{folder}", *(flag for each in programs for flag in each.flags)]
+    for programs in folders.values():
+        flags = [flag for each in programs for flag in (f"-iquote{each.files[0].parent}", *each.flags)]
         combined.append(Unit(flags, [each.files[0] for each in programs], programs) if len(programs) > 1 else programs[0])
     return combined
 
@@ -112,12 +114,12 @@ def check(unit: Unit, source: pathlib.Path, wanted: set[pathlib.Path]) -> bool:
     errors = re.findall(r"^(\S*):\d+:\d+: error: ", result.stdout, re.MULTILINE)
     passed = result.returncode == 0 or (result.returncode == 1 and bool(errors) and all("/boost/pfr/" in each for each in errors))
     if not passed and unit.programs:  # some programs do not compile within a namespace
-        print(f"clang-tidy: checks the files in {unit.files[0].parent} one by one", flush=True)
-        passed = all([check(each, source, wanted) for each in unit.programs])
-    elif not passed:
-        print(result.stdout, flush=True)
+        print(f"clang-tidy: checks the programs in {os.path.commonpath(unit.files)} one by one", flush=True)
+        return all([check(each, source, wanted) for each in unit.programs])
     if passed:
         tidy_cache.note_pass(key)
+    else:
+        print(result.stdout, flush=True)
     return passed
 
 
