@@ -40,7 +40,8 @@ class browser {
 
   static std::string driver() { return program_of({"chromedriver"}); }
   static std::string chromium() {
-    return program_of({"chromium", "chromium-browser", "google-chrome", "google-chrome-stable"});
+    return program_of(
+        {"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable"});
   }
   /// The program that is missing here, or an empty string if the browser can start.
   static std::string missing() {
