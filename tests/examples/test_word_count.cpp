@@ -127,10 +127,13 @@ TEST_CASE("every file that cannot be read is named") {
   CHECK(text == "word_count: " + here.path("gone") + ": No such file or directory\n" +  //
                     "word_count: " + here.path("fifo") + ": is not a regular file\n" +  //
                     "word_count: " + here.path(".") + ": is a directory\n");
-  if (geteuid() != 0) {
-    REQUIRE(chmod(good.c_str(), 0) == 0);
-    CHECK(run({good}).text == "word_count: " + good + ": Permission denied\n");
-  }
+  REQUIRE(chmod(good.c_str(), 0) == 0);
+  std::vector<std::string> command{executable, good};
+  if (geteuid() == 0)
+    command.insert(command.begin(), {"/usr/bin/setpriv", "--bounding-set=-all", "--inh-caps=-all"});
+  testing::program refused(command);
+  CHECK(refused.wait() == 2);
+  CHECK(refused.text() == "word_count: " + good + ": Permission denied\n");
 }
 
 TEST_CASE("wrong arguments are refused with a hint to --help") {

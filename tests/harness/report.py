@@ -27,7 +27,7 @@ def print_slowest(what: str, seconds: dict[str, float]) -> None:
 
 def report_build(folder: pathlib.Path) -> None:
     steps = (line.split("\t") for line in read(folder / "ninja.log").splitlines() if not line.startswith("#"))
-    units = {output: (int(end) - int(begin)) / 1000 for begin, end, _, output, _ in steps if output.endswith((".o", ".pch"))}
+    units = {output: (int(end) - int(begin)) / 1000 for begin, end, _, output, _ in steps if output.endswith((".o", ".pch", ".gch"))}
     print_slowest("compiled units", units)
     if units:
         hits = re.findall(r"^(?:direct|preprocessed)_cache_hit$", read(folder / "ccache.log"), re.MULTILINE)

@@ -15,6 +15,7 @@ def watch(script, seconds=200):
 class Watchdog(Case):
     def test_a_skip_is_no_pass_and_hides_no_failure(self):
         for script, status in (("true", 0), ("false", 1), ("kill -KILL $$", 1), ("exit 77", 1), ("echo 'nothing was skipped: good'", 0),
+                               ("echo ..skipped: why", 77), ("echo 'OK (skipped=1)'", 77),
                                ("echo '  skipped: why' >&2", 77), ("echo skipped: why; exit 77", 77), ("echo skipped: why; false", 1)):
             with self.subTest(script):
                 self.assertEqual(watch(script).returncode, status)

@@ -17,6 +17,7 @@ import threading
 import time
 
 SKIPPED = 77
+SKIP_LINE = re.compile(rb"[ .]*skipped: |OK \(skipped=")  # Python's unittest prints the dots, and the second form
 DEBUGGER_SECONDS = 60  # for all processes together
 LAST_WORDS_SECONDS = 10
 PR_SET_CHILD_SUBREAPER = 36
@@ -24,6 +25,8 @@ PR_SET_CHILD_SUBREAPER = 36
 
 def descendants() -> dict[int, str]:
     """The processes below this one, parents first, each with a line that describes it."""
+    if not shutil.which("ps"):
+        return {}
     with subprocess.Popen(["ps", "-Aww", "-o", "ppid,pid,stat,time,args"], stdout=subprocess.PIPE, errors="replace") as ps:
         rows = re.findall(r"^ *(\d+) +(\d+) +([^Z ].*)", ps.communicate()[0], re.MULTILINE)
 
@@ -62,7 +65,7 @@ class Test:
 
     def __init__(self, command: list[str]) -> None:
         self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                        env={**os.environ, "PYTHONFAULTHANDLER": "1"})
+                                        env={**os.environ, "PYTHONFAULTHANDLER": "1", "PYTHONUNBUFFERED": "1"})
         self.status = 1
         self.skipped = False
         self.output = threading.Thread(target=self.copy_output, daemon=True)
@@ -72,7 +75,7 @@ class Test:
 
     def copy_output(self) -> None:
         for line in self.process.stdout or ():
-            self.skipped |= line.lstrip().startswith(b"skipped: ")
+            self.skipped |= bool(SKIP_LINE.match(line))
             sys.stdout.buffer.write(line)
             sys.stdout.buffer.flush()
 
@@ -88,7 +91,10 @@ def main() -> int:
         sys.exit(__doc__)
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # orphans stay below this process
-    test = Test(sys.argv[2:])
+    try:
+        test = Test(sys.argv[2:])
+    except OSError as error:
+        sys.exit(f"watchdog: cannot start {sys.argv[2]}: {error.strerror}. Build it, and make sure that it is executable.")
     try:
         test.end.join(float(sys.argv[1]))
         if test.end.is_alive():
@@ -105,9 +111,11 @@ def main() -> int:
         test.output.join(LAST_WORDS_SECONDS)
     if test.status < 0:
         print(f"watchdog: a signal has ended the test: {signal.strsignal(-test.status)}")
-    # A status of 77 without a reason is a failure: Catch2 exits with the number of failed assertions.
+    # The status alone proves no skip: Catch2 exits with the number of failed assertions.
     if test.skipped and test.status in (0, SKIPPED):
         return SKIPPED
+    if test.status == SKIPPED:
+        print(f"watchdog: the status {SKIPPED} counts as a failure, since the test has given no reason for a skip")
     return int(test.status != 0)
 
 

@@ -249,7 +249,7 @@ TEST_CASE("a large set reaches a node over a slow link, and nobody is declared d
   constexpr std::size_t numbers = 100'000;
   network all(3);
   if (!all.slow_down(2, "1mbit")) {
-    WARN("skipped: this kernel has no tbf");
+    REPORT_SKIP("this kernel has no tbf");
     return;
   }
   all.events.clear();

@@ -82,7 +82,7 @@ TEST_CASE("what was saved survives many kills", "[process][long]") { run(50); }
 TEST_CASE("with a full disk updates fail, gossip goes on, and writing resumes when there is room",
           "[process]") {
   if (::geteuid() != 0) {
-    WARN("skipped: only root can mount a small file system");
+    REPORT_SKIP("only root can mount a small file system");
     return;
   }
   writers all;
@@ -108,7 +108,7 @@ TEST_CASE("with a full disk updates fail, gossip goes on, and writing resumes wh
 
 TEST_CASE("errors of the disk do not make a node acknowledge what may be lost", "[process]") {
   if (!fs::exists("/usr/bin/strace")) {
-    WARN("skipped: strace is missing");
+    REPORT_SKIP("strace is missing");
     return;
   }
   writers all;

@@ -20,8 +20,7 @@ namespace {
 
 std::string folder() {
   const auto* const name = std::getenv("HEARSAY_TRACES");
-  if (name == nullptr) WARN("skipped: HEARSAY_TRACES does not name a folder with editing traces");
-  SUCCEED();
+  if (name == nullptr) REPORT_SKIP("HEARSAY_TRACES does not name a folder with editing traces");
   return name == nullptr ? "" : name;
 }
 

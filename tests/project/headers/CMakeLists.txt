@@ -38,4 +38,6 @@ if(HEARSAY_CLANG AND HEARSAY_WITH_NODE AND NOT CMAKE_CXX_COMPILER_ID MATCHES "Cl
   hearsay_test(clang COMMAND ${HEARSAY_CLANG} -std=c++20 -fsyntax-only -Wall -Wextra -Wconversion -Werror
     "-I$<JOIN:$<TARGET_PROPERTY:hearsay_headers,INCLUDE_DIRECTORIES>,;-I>" -I${PROJECT_SOURCE_DIR} all.cpp
     COMMAND_EXPAND_LISTS)
+elseif(NOT HEARSAY_CLANG)
+  hearsay_skip(clang "clang++ is missing")
 endif()
