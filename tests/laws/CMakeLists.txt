@@ -4,10 +4,9 @@
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 1)
 
 # The law checker itself. tests/types checks the laws of every type.
-hearsay_add_unit_test(laws hearsay::laws)
+hearsay_add_unit_test(laws hearsay::laws BY_SOURCE)
 
 if(with_longest)
   file(GLOB compositions CONFIGURE_DEPENDS compositions/*.cpp)
-  hearsay_add_test(laws_of_compositions LIBS hearsay::laws hearsay::document SOURCES ${compositions})
-  set_tests_properties(laws_of_compositions PROPERTIES COST 3)
+  hearsay_add_test(laws_of_compositions OPTIMIZED BY_SOURCE LIBS hearsay::laws hearsay::document SOURCES ${compositions})
 endif()

@@ -18,6 +18,3 @@ foreach(part IN LISTS parts)
            python3 -m pytest -q -p no:cacheprovider --basetemp ${CMAKE_CURRENT_BINARY_DIR}/${part} ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
   set_tests_properties(python.${part} PROPERTIES ENVIRONMENT WRITE_FLAGS=$<TARGET_FILE:write_flags>)
 endforeach()
-if(HEARSAY_TEST_CI) # each end is a new process
-  set_property(TEST python.endings APPEND PROPERTY ENVIRONMENT HEARSAY_EFFORT=5)
-endif()

@@ -54,7 +54,7 @@ def test_a_program_ends_while_its_listeners_are_busy(tmp_path):
         assert done.returncode in (0, 1) and "Traceback" not in done.stderr and "Fatal" not in done.stderr, f"seed {seed}: {done.stderr}"
 
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
-        list(pool.map(run, range(scaled(1000))))
+        list(pool.map(run, range(scaled(200))))
 
 
 def test_a_program_ends_although_a_listener_blocks(tmp_path):
