@@ -3,7 +3,7 @@ find_package(Catch2 REQUIRED)
 if(TARGET hearsay_web)
   find_package(nlohmann_json REQUIRED)
 endif()
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 16) # the sources of a batch share their instances of templates
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 18) # the sources of a batch share their instances of templates
 
 include(harness/add_test.cmake)
 
@@ -20,6 +20,11 @@ function(hearsay_check_folder folder label)
   if(tests)
     message(SEND_ERROR "These tests in tests/${folder} have no time limit: ${tests}. Add them with hearsay_test instead of add_test.")
   endif()
+  get_directory_property(below DIRECTORY ${folder} SUBDIRECTORIES)
+  foreach(each IN LISTS below)
+    file(RELATIVE_PATH each ${CMAKE_CURRENT_SOURCE_DIR} ${each})
+    hearsay_check_folder(${each} ${label})
+  endforeach()
 endfunction()
 
 # hearsay_add_tests(<label> <folder>...): adds the folders, and gives their tests this label. The target <label>_tests builds the

@@ -25,3 +25,8 @@ if(HEARSAY_WITH_NODE)
     target_link_libraries(hearsay_dynamic PUBLIC hearsay_node hearsay_document)
   endif()
 endif()
+
+# In the everyday tests, each of the two largest libraries has two halves. A change of one file then compiles only its half.
+if(HEARSAY_BUILD_TESTS AND CMAKE_BUILD_TYPE STREQUAL Debug AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND HEARSAY_WITH_NODE AND NOT HEARSAY_SANITIZE)
+  set_target_properties(hearsay_gossip hearsay_node PROPERTIES UNITY_BUILD_BATCH_SIZE 26)
+endif()

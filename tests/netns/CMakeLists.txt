@@ -19,7 +19,7 @@ if(TARGET hearsay AND TARGET hearsay-pages AND TARGET hearsay_redis AND TARGET b
   add_dependencies(library_tests hearsay hearsay-pages hearsay_redis board)
   foreach(part IN ITEMS names nats large programs containers)
     hearsay_test(netns.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR}/examples ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
-    set_tests_properties(netns.${part} PROPERTIES PROCESSORS 2)
+    set_tests_properties(netns.${part} PROPERTIES PROCESSORS 2 COST 3)
   endforeach()
 else()
   hearsay_skip(netns.programs "this build lacks one of the programs")

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <thread>
 
 #include "programs/agent/channel.hpp"
 #include "programs/agent/protocol.hpp"
@@ -88,6 +89,7 @@ bool in_time(std::chrono::seconds most, const std::function<bool()>& holds) {
   const auto end = std::chrono::steady_clock::now() + most;
   do {
     if (holds()) return true;
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));  // most conditions start a process
   } while (std::chrono::steady_clock::now() < end);
   return false;
 }
@@ -378,7 +380,7 @@ TEST_CASE("a counter above 64 bits does not hide what else has its name") {
   CHECK(watch.text() == "5\n+ pear\ncolour = green\nhearsay: " + why + "\n+ plum\n9223372036854775802\n");
 }
 
-TEST_CASE("a set that is too large for a reply does not hide what else has its name") {
+TEST_CASE("a set that is too large for a reply does not hide what else has its name", "[long]") {
   const testing::folder home;
   const agent one(home.path("a"));
   std::string commands = "incr big 5\nput big colour green\n";

@@ -92,7 +92,7 @@ TEST_CASE("the first update after a pause takes one trip, and those that follow 
   CHECK(there->read(value) == 33);
 }
 
-TEST_CASE("an update reaches the survivors within a second when nine of ten peers are gone") {
+TEST_CASE("an update reaches the survivors within a second when nine of ten peers are gone", "[long]") {
   constexpr std::size_t nodes = 200;
   const std::size_t survivors = GENERATE(20u, 200u);
   for (std::uint64_t seed = 1; seed <= (survivors == nodes ? 1 : 3); ++seed) {

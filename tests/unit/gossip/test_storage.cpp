@@ -194,7 +194,7 @@ TEST_CASE("checkpoints keep the storage small, and contain everything") {
   CHECK(net.equal());
 }
 
-TEST_CASE("an object that the program does not open any more stays on the disk") {
+TEST_CASE("an object that the program does not open any more stays on the disk", "[long]") {
   durable_network net(1);
   net.options.set_aside_bytes = 0;
   net.count(0, 7);

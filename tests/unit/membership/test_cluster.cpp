@@ -84,7 +84,7 @@ TEST_CASE("if the connections to a member break, its neighbours on the ring prob
 
 // A confirmation shortens the timeout of a suspicion, so that the end can lie in the past. The node must not
 // take this for a timer that fired late because the process stood still.
-TEST_CASE("the end of a suspicion by a confirmation does not count as a late timer", "[membership]") {
+TEST_CASE("the end of a suspicion by a confirmation does not count as a late timer", "[membership][long]") {
   for (const std::uint64_t seed : {1u, 2u, 3u}) {
     INFO("seed " << seed);
     group all(seed, 64);
@@ -121,7 +121,8 @@ TEST_CASE("idle members compare their states through probe answers, and send dig
 }
 
 // Each contact with another member needs a connection.
-TEST_CASE("an idle member contacts few others, even if there are many or most have died", "[membership]") {
+TEST_CASE("an idle member contacts few others, even if there are many or most have died",
+          "[membership][long]") {
   constexpr std::size_t nodes = 64, survivors = 16;
   group all(7, nodes);
   REQUIRE(all.settle_and_rest());

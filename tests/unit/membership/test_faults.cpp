@@ -75,7 +75,7 @@ TEST_CASE("a node with a single working link does not cause false deaths among o
   }
 }
 
-TEST_CASE("after a long partition both sides find each other again", "[membership]") {
+TEST_CASE("after a long partition both sides find each other again", "[membership][long]") {
   for (const std::uint64_t seed : {1u, 2u}) {
     INFO("seed " << seed);
     auto options = group::default_options();
@@ -147,7 +147,7 @@ TEST_CASE("nodes that are paused again and again do not declare healthy ones dea
   }
 }
 
-TEST_CASE("a cluster forgets the old processes of nodes that restart again and again", "[membership]") {
+TEST_CASE("a cluster forgets the old processes of nodes that restart again and again", "[membership][long]") {
   auto options = group::default_options();
   options.members->forget_after = 60s;
   group all(4, 6, {}, options);

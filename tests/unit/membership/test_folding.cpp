@@ -44,7 +44,7 @@ std::size_t size(group& all, std::size_t i) {
   return all[i].open<names>("names")->read([](const names& set) { return set.size(); });
 }
 
-TEST_CASE("data that grows with every restart of a node is folded away", "[membership]") {
+TEST_CASE("data that grows with every restart of a node is folded away", "[membership][long]") {
   const auto restarts = static_cast<int>(hearsay::sim::seeds(400, 10'000).size());
   auto options = folding_options();
   group all(1, 4, {.latency_max = 5ms}, options);

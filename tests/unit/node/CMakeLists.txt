@@ -2,3 +2,5 @@
 hearsay_add_unit_test(unit_node hearsay::node BY_SOURCE)
 # To send any ZeroMQ messages, to replace the disk, and to count calls of libzmq.
 target_link_libraries(unit_node PRIVATE cppzmq SQLite::SQLite3 ${CMAKE_DL_LIBS})
+get_directory_property(tests TESTS)
+set_tests_properties(${tests} PROPERTIES COST 1) # tests that wait start first
