@@ -4,10 +4,10 @@
 
 find_program(HEARSAY_PYTHON python3 HINTS /usr/bin DOC "Runs the watchdog of each test")
 
-# hearsay_test(<name> [BUILDS_LIBRARY] COMMAND <word>...): runs a command or a target under the watchdog. The limit is 5 minutes, or 30 for
-# a test that builds the library.
+# hearsay_test(<name> [BUILDS_LIBRARY] [HOST_NETWORK] COMMAND <word>...): runs a command or a target under the watchdog. The limit is
+# 5 minutes, or 30 for a test that builds the library. The test has a network of its own, unless it asks for HOST_NETWORK.
 function(hearsay_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "BUILDS_LIBRARY;COMMAND_EXPAND_LISTS" "" "COMMAND")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "BUILDS_LIBRARY;HOST_NETWORK;COMMAND_EXPAND_LISTS" "" "COMMAND")
   set(seconds 300)
   if("$ENV{HEARSAY_NIGHTLY}" STREQUAL "1")
     set(seconds 36000)
@@ -22,6 +22,9 @@ function(hearsay_test name)
   set(watchdog "")
   if(HEARSAY_PYTHON AND CMAKE_HOST_UNIX)
     set(watchdog ${HEARSAY_PYTHON} -IS ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/watchdog.py ${seconds})
+    if(NOT arg_HOST_NETWORK AND NOT CMAKE_CROSSCOMPILING)
+      list(PREPEND watchdog ${HEARSAY_PYTHON} -IS ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/own_network.py)
+    endif()
     math(EXPR seconds "${seconds} + 90") # CTest waits until the watchdog has printed the stacks
   endif()
   set(expand "")
@@ -85,7 +88,7 @@ function(hearsay_add_browser_test name)
   target_link_libraries(${name} PRIVATE hearsay_test_paths Catch2::Catch2WithMain nlohmann_json::nlohmann_json PkgConfig::httplib)
   target_compile_features(${name} PRIVATE cxx_std_20)
   add_dependencies(${name} ${arg_PROGRAMS})
-  hearsay_test(${name} COMMAND ${PROJECT_SOURCE_DIR}/tests/programs/web/browser $<TARGET_FILE:${name}>)
+  hearsay_test(${name} HOST_NETWORK COMMAND ${PROJECT_SOURCE_DIR}/tests/programs/web/browser $<TARGET_FILE:${name}>)
   set_tests_properties(${name} PROPERTIES PROCESSORS 2 COST 4)
 endfunction()
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSL-1.0
 """Hangs, skips and failures reach the result of a run."""
+import socket
 import sys
 import unittest
 
@@ -33,6 +34,15 @@ class Watchdog(Case):
         done = watch("setsid tail -f /dev/null & echo $!")
         self.assertEqual(done.returncode, 0)
         self.assertNotIn("tail -f", run("ps", "-o", "args", "-p", done.stdout.strip()).stdout)
+
+    def test_a_test_has_its_own_ports(self):
+        self.need("unshare")
+        if run("unshare", "--net", "true").returncode != 0:
+            self.skipTest("namespaces need root privileges")
+        with socket.create_server(("127.0.0.1", 0)) as taken:
+            use = f"import socket; at = {taken.getsockname()}; server = socket.create_server(at); socket.create_connection(at)"
+            self.assertNotEqual(run(sys.executable, "-c", use).returncode, 0)
+            self.succeed(sys.executable, HERE / "own_network.py", sys.executable, "-c", use)
 
     def test_a_complete_run_allows_only_the_listed_skips(self):
         write(self.folder, {"CMakeLists.txt": f"""

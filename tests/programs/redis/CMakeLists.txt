@@ -26,7 +26,7 @@ foreach(server IN ITEMS redis valkey)
     list(REMOVE_ITEM parts trouble) # Valkey binds a module to the C library itself, past LD_PRELOAD
   endif()
   foreach(part IN LISTS parts)
-    hearsay_test(${server}.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${HEARSAY_${server}} ${PROJECT_BINARY_DIR} test_${part})
+    hearsay_test(${server}.${part} HOST_NETWORK COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${HEARSAY_${server}} ${PROJECT_BINARY_DIR} test_${part})
   endforeach()
 endforeach()
 if(NOT HEARSAY_redis AND NOT HEARSAY_valkey)
