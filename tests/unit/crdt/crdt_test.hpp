@@ -17,6 +17,7 @@
 #include <hearsay/wire.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 
 namespace crdt_test {
 

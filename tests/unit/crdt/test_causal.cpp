@@ -229,7 +229,7 @@ struct history {
 
 template <class Key, class Payload, class MakeKey, class MakePayload>
 void check_histories(std::uint64_t seeds, MakeKey make_key, MakePayload make_payload) {
-  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     history<Key, Payload> world;

@@ -98,7 +98,7 @@ TEST_CASE("a gap adds an interval until it is filled") {
 }
 
 TEST_CASE("contexts behave like naive sets of dots") {
-  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(300U); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     const auto [x, naive_x] = some(choose);

@@ -134,7 +134,7 @@ void check_dots(const dot_index& index, const std::map<dot, slot_number>& model,
 }  // namespace
 
 TEST_CASE("a dot index finds the slots of dots") {
-  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(60U); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     dot_index index;
@@ -205,7 +205,7 @@ struct numbered {
 
 template <class Entry, class Make>
 void check_keys(Make make, std::uint64_t seeds = 20, std::uint64_t keys = 100, std::uint64_t steps = 500) {
-  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     slot_table<Entry> table;

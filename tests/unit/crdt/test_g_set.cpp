@@ -52,7 +52,7 @@ std::uint8_t octet(std::uint64_t i) { return static_cast<std::uint8_t>(i); }
 
 template <class T>
 void check_histories(T (*element)(std::uint64_t)) {
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(100U); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     const auto alphabet = 1 + choose.below(seed % 2 == 0 ? 3 : 60);

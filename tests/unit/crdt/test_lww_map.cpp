@@ -202,7 +202,7 @@ struct operation {
 template <class K>
 void check_histories(std::uint64_t seeds, K (*key)(std::uint64_t)) {
   using map = lww_map<K, std::uint64_t>;
-  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     const auto count = 2 + choose.below(3);

@@ -146,7 +146,7 @@ struct replica_model {
 
 template <class T>
 void check_histories(std::uint64_t seeds, const std::function<T(std::uint64_t)>& element) {
-  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
     CAPTURE(seed);
     choices choose(seed);
     const auto count = 2 + choose.below(3);
