@@ -49,7 +49,7 @@ struct device {
 
 TEST_CASE("two devices that were offline meet through a node that does not know their type") {
   const std::string secret = hearsay::key_pair().secret();
-  const hearsay::node hub({.name = "hub", .secret = secret});
+  hearsay::node hub({.name = "hub", .secret = secret});
   device laptop(secret), phone(secret);
   laptop.start({hub.endpoint()}), phone.start({hub.endpoint()});
   laptop("add home"), laptop("add garden"), laptop("in 1 milk");
@@ -63,12 +63,14 @@ TEST_CASE("two devices that were offline meet through a node that does not know 
   };
   REQUIRE(shows(phone, {first}) == first);
 
+  hub.set_online(false);  // even without a seed, a device finds the members that its folder names
   CHECK(laptop.start() == first);
   CHECK(phone.start() == first);
   laptop("done 2"), laptop("move 1 3");
   phone("name 2 oat milk"), phone("move 3 1");
   CHECK(phone("move 1 2").find("into itself") != std::string::npos);
 
+  hub.set_online(true);
   laptop.start({hub.endpoint()}), phone.start({hub.endpoint()});
   const std::string one_way = "  1 [ ] garden\n  2   [ ] home\n  3     [x] oat milk\n";
   const std::string other_way = "  1 [ ] home\n  2   [x] oat milk\n  3   [ ] garden\n";  // at equal times
