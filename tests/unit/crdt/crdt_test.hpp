@@ -17,7 +17,6 @@
 #include <hearsay/wire.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/effort.hpp"
 
 namespace crdt_test {
 

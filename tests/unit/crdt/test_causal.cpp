@@ -7,6 +7,7 @@
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/detail/stores/dot_map.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace causal_test {

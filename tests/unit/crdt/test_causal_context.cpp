@@ -7,6 +7,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace causal_context_test {

@@ -14,6 +14,7 @@
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/detail/stores/dot_index.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace detail_test {

@@ -9,6 +9,7 @@
 
 #include <hearsay/crdt/g_set.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace g_set_test {

@@ -8,6 +8,7 @@
 
 #include <hearsay/crdt/or_set.hpp>
 
+#include "tests/effort.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace or_set_test {
