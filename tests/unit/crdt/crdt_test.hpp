@@ -131,4 +131,7 @@ void check_parts(T& x, std::size_t max_bytes, Change change) {
   CHECK(below_or_equal(together, x));
 }
 
+/// A key that is too long for the buffer within a std::string.
+inline std::string text_key(std::uint64_t i) { return "a key of some length, number " + std::to_string(i); }
+
 }  // namespace crdt_test
