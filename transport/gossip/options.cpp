@@ -2,6 +2,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <stdexcept>
 
 #include <hearsay/gossip/options.hpp>
@@ -25,6 +26,50 @@ duration keep_removals_of(const options& all) {
                     seconds(kept)));
   }
   return kept;
+}
+
+void limit_time(duration& time, const char* name, duration most) {
+  if (time < duration{0}) {
+    throw std::invalid_argument(fmt::format(
+        "the option {} is {}: it must not be negative. For no limit, set it to gossip::duration::max()", name,
+        time));
+  }
+  time = std::min(time, most);
+}
+
+// The protocol multiplies pauses, for example by the number of peers.
+constexpr duration longest_interval = std::chrono::hours(24);
+
+void limit_times(options& all) {
+  limit_time(all.round_min, "round_min", longest_interval);
+  limit_time(all.round_max, "round_max", longest_interval);
+  limit_time(all.flush_delay, "flush_delay", longest_interval);
+  limit_time(all.first_rtt, "first_rtt", longest_interval);
+  limit_time(all.max_wait, "max_wait", longest_interval);
+  limit_time(all.hello_min, "hello_min", longest_interval);
+  limit_time(all.hello_max, "hello_max", longest_interval);
+  limit_time(all.hot_window, "hot_window", for_ever);
+  limit_time(all.hello_after, "hello_after", for_ever);
+  limit_time(all.forget_peer, "forget_peer", for_ever);
+  limit_time(all.demotion_time, "demotion_time", for_ever);
+  limit_time(all.audit_interval, "audit_interval", for_ever);
+  limit_time(all.max_clock_lead, "max_clock_lead", for_ever);
+  limit_time(all.presence_ttl, "presence_ttl", for_ever);
+}
+
+void limit_times(membership::options& own) {
+  limit_time(own.probe_interval, "members->probe_interval", longest_interval);
+  limit_time(own.direct_timeout, "members->direct_timeout", longest_interval);
+  limit_time(own.probe_timeout, "members->probe_timeout", longest_interval);
+  limit_time(own.suspicion_min, "members->suspicion_min", longest_interval);
+  limit_time(own.retry_min, "members->retry_min", longest_interval);
+  limit_time(own.retry_max, "members->retry_max", longest_interval);
+  limit_time(own.max_timer_delay, "members->max_timer_delay", for_ever);
+  limit_time(own.forget_after, "members->forget_after", for_ever);
+  limit_time(own.fold_interval, "members->fold_interval", for_ever);
+  limit_time(own.report_after, "members->report_after", for_ever);
+  limit_time(own.leave_timeout, "members->leave_timeout", for_ever);
+  limit_time(own.leave_limit, "members->leave_limit", for_ever);
 }
 
 }  // namespace
@@ -57,6 +102,7 @@ options with_current_names(options all) {
   all.audit.move_to(all.audit_interval);
   all.unopened_bytes.move_to(all.set_aside_bytes);
   all.keep_removals = keep_removals_of(all);
+  limit_times(all);
   if (!all.members) return all;
   membership::options& own = *all.members;
   own.strangers.move_to(own.random_probe_every);
@@ -65,6 +111,7 @@ options with_current_names(options all) {
   own.forget.move_to(own.forget_after);
   own.fold.move_to(own.fold_interval);
   own.handover.move_to(own.handover_members);
+  limit_times(own);
   return all;
 }
 

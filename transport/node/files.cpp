@@ -132,9 +132,8 @@ file_info files::put(const std::string& name, std::istream& from) {
   return file;
 }
 
-bool files::get(const std::string& name, std::ostream& to, std::chrono::nanoseconds timeout) const {
-  const gossip::instant end =
-      transport::steady_now() + std::min<std::chrono::nanoseconds>(timeout, std::chrono::hours(24 * 365));
+bool files::get(const std::string& name, std::ostream& to, time_limit timeout) const {
+  const gossip::instant end = transport::steady_now() + timeout.value();
   return with_disk(name, [&] {
     return state_->service().wait_for(state_->key(name), end, [&] { return state_->copy_current(name, to); });
   });

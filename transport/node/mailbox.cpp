@@ -62,9 +62,8 @@ void mailbox::notify() {
   changed_.notify_all();
 }
 
-bool mailbox::wait_for(std::chrono::nanoseconds timeout, const std::function<bool()>& holds) {
-  const auto deadline = std::chrono::steady_clock::now() +
-                        std::min(timeout, std::chrono::nanoseconds(std::chrono::hours(1 << 16)));
+bool mailbox::wait_for(time_limit timeout, const std::function<bool()>& holds) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout.value();
   std::unique_lock lock(mutex_);
   for (;;) {
     const std::uint64_t seen = activity_;

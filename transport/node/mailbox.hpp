@@ -15,6 +15,7 @@
 
 #include <hearsay/gossip/object.hpp>
 #include <hearsay/node/options.hpp>
+#include <hearsay/node/time_limit.hpp>
 
 namespace hearsay::gossip {
 class engine;
@@ -48,7 +49,7 @@ class mailbox {
   /// Lets all threads in `wait_for` look again.
   void notify();
   /// See `node::wait_for`.
-  bool wait_for(std::chrono::nanoseconds timeout, const std::function<bool()>& holds);
+  bool wait_for(time_limit timeout, const std::function<bool()>& holds);
   /// Asks the node's thread to end.
   void stop();
   /// Whether the node's thread has ended.

@@ -153,9 +153,9 @@ bool node::leave() {
   return done && files_held;
 }
 
-bool node::catch_up(std::chrono::nanoseconds quiet, std::chrono::nanoseconds most) const {
+bool node::catch_up(time_limit quiet, time_limit most) const {
   const auto begin = std::chrono::steady_clock::now();
-  const auto left = [&] { return most - (std::chrono::steady_clock::now() - begin); };
+  const auto left = [&] { return most.value() - (std::chrono::steady_clock::now() - begin); };
   bool done = false;
   std::uint64_t before = 0, received = 0;
   const auto changed = [&] {
@@ -166,7 +166,7 @@ bool node::catch_up(std::chrono::nanoseconds quiet, std::chrono::nanoseconds mos
     });
     return done || received != before;
   };
-  while (!done && left().count() > 0 && wait_for(std::min(quiet, left()), changed)) before = received;
+  while (!done && left().count() > 0 && wait_for(std::min(quiet.value(), left()), changed)) before = received;
   return done;
 }
 
@@ -175,7 +175,7 @@ void node::set_online(bool online) { core_->set_online(online); }
 bool node::online() const { return core_->online(); }
 void node::set_trusted(std::set<public_key> keys) { core_->set_trusted(std::move(keys)); }
 shared<key_list> node::keys() const { return shared<key_list>(core_, core_->keys()); }
-bool node::wait_for(std::chrono::nanoseconds timeout, const std::function<bool()>& holds) const {
+bool node::wait_for(time_limit timeout, const std::function<bool()>& holds) const {
   return core_->mail().wait_for(timeout, holds);
 }
 void node::stop() noexcept {

@@ -55,10 +55,9 @@ void node::sync() const {
   core_->save();
 }
 
-saved_copies node::sync(std::size_t copies, std::chrono::nanoseconds timeout) const {
+saved_copies node::sync(std::size_t copies, time_limit timeout) const {
   require_no_lock();
-  const gossip::instant end =
-      transport::steady_now() + std::min<std::chrono::nanoseconds>(timeout, 24h * 365);
+  const gossip::instant end = transport::steady_now() + timeout.value();
   if (!core_->save(end)) return {};
   saved_copies found;
   replica_id own{};

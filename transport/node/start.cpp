@@ -88,8 +88,7 @@ void check(const node_options& o) {
     require(time >= std::chrono::milliseconds(1) && time <= longest,
             "connect_timeout, handshake_timeout and stall_timeout must be from 1 ms to a day");
   }
-  require(o.stop_timeout >= o.stop_timeout.zero() && o.stop_timeout <= longest,
-          "stop_timeout must be from 0 to a day");
+  require(o.stop_timeout >= o.stop_timeout.zero(), "stop_timeout must not be negative");
   require(o.callback_queue >= 1, "callback_queue must be at least 1");
   require(!o.keep_writer || !o.data_dir.empty(), "keep_writer needs data_dir, where the node keeps its id");
   require(o.time != nullptr, "time must not be empty");
@@ -105,6 +104,7 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
   using namespace transport;
   options.pool.move_to(options.max_connections);
   options.farewell.move_to(options.stop_timeout);
+  options.stop_timeout = std::min(options.stop_timeout, gossip::for_ever);
   options.gossip = with_current_names(std::move(options.gossip));
   apply_secret(options);
   unite_with_engine(options);

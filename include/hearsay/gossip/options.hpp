@@ -24,6 +24,8 @@ namespace hearsay::gossip {
 using instant = std::chrono::nanoseconds;
 /// A span of time.
 using duration = std::chrono::nanoseconds;
+/// Longer times in options and calls count as this one, a century, so that no sum of times overflows.
+inline constexpr duration for_ever = std::chrono::hours(24 * 36'525);
 
 /// The direction in which batches flow in the rounds that this node starts.
 enum class mode : std::uint8_t {
@@ -150,7 +152,8 @@ struct options {
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.
-/// Throws `std::invalid_argument` if `keep_removals` is negative, or has two different values.
+/// Also shortens times whose sums would overflow. Throws `std::invalid_argument` if a time is negative, or if
+/// `keep_removals` has two different values.
 options with_current_names(options all);
 
 /// Selects the changes that a listener receives.

@@ -16,6 +16,7 @@
 
 #include <hearsay/crdt/replica_id.hpp>
 #include <hearsay/node/subscription.hpp>
+#include <hearsay/node/time_limit.hpp>
 
 namespace hearsay {
 
@@ -65,7 +66,7 @@ class files {
   /// of other files. Returns false, and writes nothing, if that takes longer than `timeout` or the node
   /// stops. Throws `std::runtime_error` if the stream fails. Throws `gossip::storage_error` if the bytes on
   /// the disk turn out to be damaged; discard what was written then. The node fetches them again.
-  bool get(const std::string& name, std::ostream& to, std::chrono::nanoseconds timeout) const;
+  bool get(const std::string& name, std::ostream& to, time_limit timeout) const;
   /// The same without waiting. While the bytes of the last put have not arrived, it writes those of the file
   /// that this put has replaced, if they are here.
   bool get_local(const std::string& name, std::ostream& to) const;

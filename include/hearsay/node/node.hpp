@@ -18,6 +18,7 @@
 #include <hearsay/node/presence.hpp>
 #include <hearsay/node/shared.hpp>
 #include <hearsay/node/stats.hpp>
+#include <hearsay/node/time_limit.hpp>
 
 namespace hearsay {
 
@@ -188,7 +189,7 @@ class node {
   /// of the files that this process has put, which it fetches only if it has opened them. Throws
   /// `gossip::storage_error` like `sync`, and `std::logic_error` without the option `name` or
   /// `gossip.members`.
-  saved_copies sync(std::size_t copies, std::chrono::nanoseconds timeout) const;
+  saved_copies sync(std::size_t copies, time_limit timeout) const;
 
   /// Writes all objects to a new file, as they are at one moment, with the bytes of the `files` that are
   /// here. The node continues to work. Throws `gossip::storage_error` if that fails, and `std::logic_error`
@@ -204,8 +205,7 @@ class node {
   /// node, too. A program without `node_options::data_dir` calls this before it shows its objects. Returns
   /// false if nothing has arrived for the time `quiet`, for example because no peer answers, or after the
   /// time `most`.
-  bool catch_up(std::chrono::nanoseconds quiet,
-                std::chrono::nanoseconds most = std::chrono::minutes(1)) const;
+  bool catch_up(time_limit quiet, time_limit most = std::chrono::minutes(1)) const;
 
   /// Contacts another node as if it were a seed. Throws `std::invalid_argument` for an endpoint that the
   /// constructor would refuse.
@@ -230,7 +230,7 @@ class node {
   /// Waits until `holds()` returns true. Calls it at once, and again each time the node has done something or
   /// a listener or callback has returned. The calls are made on this thread and without any lock. Returns the
   /// last result, which is false if `timeout` has passed or the node has stopped.
-  bool wait_for(std::chrono::nanoseconds timeout, const std::function<bool()>& holds) const;
+  bool wait_for(time_limit timeout, const std::function<bool()>& holds) const;
 
   /// Stops the node. Offers the last updates to other nodes, waits at most `node_options::stop_timeout` until
   /// one has requested them, closes the sockets and ends the thread. Reads, updates and `open` still work on
