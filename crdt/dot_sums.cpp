@@ -49,13 +49,13 @@ void dot_sums::count(causal_context& context, replica& by, std::uint64_t amount,
     // keeps none.
     if (!each.erased() && (each.until <= until || each.until == deadline()))
       running = std::max(running.value_or(each.until), each.until);
-    if (which.by == by.id() && each.age == 0) std::tie(at, sums) = std::pair(which, each);
+    if (which.by == by.author() && each.age == 0) std::tie(at, sums) = std::pair(which, each);
   });
   checked(all);
   until = running.value_or(until);
   const bool fresh = at.counter == 0 || (sums.erased() && sums.until != until);
   if (fresh) {
-    at = {by.id(), context.next(by.id())};
+    at = {by.author(), context.next(by.author())};
     sums = {.until = until};
   }
   std::uint64_t& sum = down ? sums.down : sums.up;

@@ -13,7 +13,7 @@ dw_flag dw_flag::enable(replica&) {
 
 dw_flag dw_flag::disable(replica& by) {
   dw_flag delta;
-  store_.write(context_, by.id(), {}, delta.context_, delta.store_);
+  store_.write(context_, by.author(), {}, delta.context_, delta.store_);
   return report(*this, std::move(delta));
 }
 

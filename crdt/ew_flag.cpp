@@ -7,7 +7,7 @@ namespace hearsay {
 
 ew_flag ew_flag::enable(replica& by) {
   ew_flag delta;
-  store_.write(context_, by.id(), {}, delta.context_, delta.store_);
+  store_.write(context_, by.author(), {}, delta.context_, delta.store_);
   return report(*this, std::move(delta));
 }
 

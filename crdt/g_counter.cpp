@@ -16,7 +16,7 @@ g_counter g_counter::increment(replica& by, detail::amount amount) {
   if (more == 0) return delta;
   if (sums_.total() + more > detail::max_sum)
     throw std::overflow_error("g_counter: the value would exceed 2^64 - 1");
-  delta.sums_.append(by.id(), sums_.add(by.id(), more));
+  delta.sums_.append(by.author(), sums_.add(by.author(), more));
   detail::report_in_place(*this, delta);
   return delta;
 }

@@ -105,7 +105,7 @@ marks marks::write(replica& by, const text_contents& in, const marked_span& span
       if (each.name == span.name) made.rank = std::max(made.rank, each.rank + 1);
     });
     marks fresh;
-    const dot event{by.id(), context_.next(by.id())};
+    const dot event{by.author(), context_.next(by.author())};
     fresh.context_.insert(event);
     fresh.store_.insert(event, std::move(made));
     delta.merge(fresh);

@@ -75,7 +75,7 @@ pn_counter pn_counter::add(replica& by, bool down, std::uint64_t amount) {
       !difference(sums_.up.total() + (down ? 0 : amount), sums_.down.total() + (down ? amount : 0))) {
     throw std::overflow_error("pn_counter: the value or a sum would not fit into 64 bits");
   }
-  (down ? delta.sums_.down : delta.sums_.up).append(by.id(), sums.add(by.id(), amount));
+  (down ? delta.sums_.down : delta.sums_.up).append(by.author(), sums.add(by.author(), amount));
   detail::report_in_place(*this, delta);
   return delta;
 }

@@ -36,7 +36,7 @@ resettable_counter resettable_counter::count(replica& by, std::uint64_t amount, 
   if (amount == 0) return delta;
   const auto change = static_cast<detail::dot_counts::total>(amount);
   checked(store_.value() + (down ? -change : change));
-  store_.count(context_, by.id(), amount, down, delta.context_, delta.store_);
+  store_.count(context_, by.author(), amount, down, delta.context_, delta.store_);
   return report(*this, std::move(delta));
 }
 

@@ -37,7 +37,7 @@ text text_history::replace(text& x, replica& by, std::size_t position, std::size
         position, std::min(count, x.size() - position),
         [&](const text_piece& piece, interval counters) { erased.push_back(cut(piece, counters)); });
   }
-  const auto before = x.context().max(by.id());
+  const auto before = x.context().max(by.author());
   auto delta = x.replace(by, position, count, string);
   if (delta.is_bottom()) return delta;
 
@@ -59,8 +59,8 @@ text text_history::replace(text& x, replica& by, std::size_t position, std::size
     keep(each.last() + 1);
     now.inserted.erase(each.first.by, all);
   }
-  if (const auto last = x.context().max(by.id()); last != before)
-    now.inserted.insert(by.id(), {before + 1, last}, true);
+  if (const auto last = x.context().max(by.author()); last != before)
+    now.inserted.insert(by.author(), {before + 1, last}, true);
   return delta;
 }
 
@@ -80,7 +80,7 @@ text text_history::revert(text& x, replica& by, std::deque<step>& from, std::deq
     });
     for (auto& each : there) {
       const auto position = store.find(each.first)->first;
-      store.replace(context, by.id(), position, static_cast<std::size_t>(each.size), {}, seen, news);
+      store.replace(context, by.author(), position, static_cast<std::size_t>(each.size), {}, seen, news);
       add(inverse.erased, std::move(each));
     }
   });
@@ -93,9 +93,9 @@ text text_history::revert(text& x, replica& by, std::deque<step>& from, std::deq
                            return true;
                          });
     for (const auto& each : places) {
-      const auto first = context.next(by.id());
-      store.restore(context, by.id(), each.first, each.text, seen, news);
-      inverse.inserted.insert(by.id(), {first, first + (each.size - 1)}, true);
+      const auto first = context.next(by.author());
+      store.restore(context, by.author(), each.first, each.text, seen, news);
+      inverse.inserted.insert(by.author(), {first, first + (each.size - 1)}, true);
     }
   }
   to.push_back(std::move(inverse));

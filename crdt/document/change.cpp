@@ -15,7 +15,8 @@ document_change::document_change(const document& state, replica& by, timestamp w
       written_(written),
       delta_(causal_access::store(delta)),
       seen_(causal_access::context(delta)) {
-  if (const std::uint64_t last = state.context().max(by.id()); last != 0) used_.insert({by.id(), last});
+  if (const std::uint64_t last = state.context().max(by.author()); last != 0)
+    used_.insert({by.author(), last});
 }
 
 document_change::target document_change::reach(slot_number old) {
@@ -99,7 +100,7 @@ void document_change::fill(const target& to, const nlohmann::json& value) {
     }
   } else if (kind == json_kind::text) {
     dot_text typed;
-    dot_text().replace(used_, by_.id(), 0, 0, characters_in(value), seen_, typed);
+    dot_text().replace(used_, by_.author(), 0, 0, characters_in(value), seen_, typed);
     delta_.put(to.at, typed);
   } else {
     // The writer continues its old sum, so that a counter which is set again and again does not grow.

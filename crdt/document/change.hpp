@@ -41,7 +41,7 @@ class document_change {
 
   target reach(slot_number old);
   target child(const target& parent, path_step step);
-  dot next_dot() const { return {by_.id(), used_.next(by_.id())}; }
+  dot next_dot() const { return {by_.author(), used_.next(by_.author())}; }
   void add(const target& to, const path_store::content& what);
   void mark(const target& to, json_kind kind);
   void fill(const target& to, const nlohmann::json& value);

@@ -85,7 +85,7 @@ document document::splice(replica& by, const json_path& path, std::size_t positi
   if (!marker.is_bottom()) marker = commit(std::move(marker));
   const detail::slot_number text = marker.is_bottom() ? x : wanted.require(store_);  // a merge can renumber
   detail::dot_text typed;
-  store_.splice(text, context_, by.id(), position, count, characters, delta.context_, typed);
+  store_.splice(text, context_, by.author(), position, count, characters, delta.context_, typed);
   delta.store_.put(delta.store_.reach(store_, text), typed);
   detail::journal::limits_of(this).count(characters.size());
   detail::report_in_place(*this, delta);

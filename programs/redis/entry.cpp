@@ -117,7 +117,7 @@ void write_cell(const writer& by, Fields& now, Fields& news, const change& what)
 void write(const writer& by, entry& now, entry& news, const change& what) {
   const auto end_at = [&](std::int64_t at) {
     edit<ends_field>(now, news, [&](endings& ends, endings& added) {
-      ends.store_.write(by.context, by.me.id(), {at, text_stamp(now)}, by.seen, added.store_);
+      ends.store_.write(by.context, by.me.author(), {at, text_stamp(now)}, by.seen, added.store_);
     });
   };
   if (what.does == change::expire) return end_at(what.number);

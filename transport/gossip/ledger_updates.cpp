@@ -42,7 +42,7 @@ own_updates ledger::own_deltas(const std::shared_ptr<object>& of, instant now) {
     return true;
   });
   touched(of, now);
-  return {self().id(), std::move(all)};
+  return {std::move(all)};
 }
 
 void ledger::import(std::vector<object_delta> parts, instant now) {

@@ -295,8 +295,10 @@ object::tidied object_state::tidy(const expiry& expired, instant now) {
   state_.forget_tombstones(state_.expired_tombstones(expired));
   object::tidied result;
   if (sweeper_.due(expired, now)) {
+    expiry own = expired;
+    own.writer = authors_.of(expired.writer);
     result.updated = update_itself(
-        [&](any_value& removed) { result.aged = sweeper_.sweep(state_, receipts_, expired, now, removed); });
+        [&](any_value& removed) { result.aged = sweeper_.sweep(state_, receipts_, own, now, removed); });
     listeners_.complete();
     const std::size_t kept = sweeper_.kept_bytes(), waste = kept + receipts_.scattered_bytes();
     wasted_ = waste > object::much_waste && waste + kept > state_.memory() ? waste : 0;

@@ -51,6 +51,7 @@ void object_table::restore(const object_key& key, entry known, const std::string
 }
 
 void object_table::continue_writer(timestamp start) {
+  continued_ = true;
   // A peer that has read a part from the earlier process must not continue with its cursor.
   last_strays_.fill(strays_ = start.value);
   // New updates contain the writer's earlier sums. So they cannot outlive an erasure that this node has
@@ -102,6 +103,7 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
       throw std::invalid_argument("'" + key.name + "' is open already, with another kind of mutex");
     return slot.state;
   }
+  fresh->authors().skip_to(unused_generation(key.name));
   slot.state = std::move(fresh);
   slot.state->adopt(limits_);
   const std::uint64_t wall = time.wall();
@@ -185,14 +187,23 @@ bool object_table::enter_era(const object_key& key, replica_id by, instant now) 
   return true;
 }
 
+// Where nobody knows which generations this id has used, the number of the era is above all of them.
+std::uint64_t object_table::unused_generation(const std::string& name) const {
+  const entry* const erased = find({name, 0, era(name)});
+  const std::uint64_t known = erased != nullptr ? erased->generation : 0;
+  return erased == nullptr || continued_ ? std::max(known, era(name)) : known;
+}
+
 void object_table::begin_era(const object_key& key, instant now) {
   release_erased();
   std::vector<entry> held;
+  std::uint64_t generation = unused_generation(key.name);
   auto at = objects_.lower_bound({key.name});
   while (at != objects_.end() && at->first.name == key.name) {
     take_waiting(at);
     incomplete_.erase(at->first);
     erased_.erase({at->second.since, at->first});
+    if (at->second.state) generation = std::max(generation, at->second.state->authors().unused());
     if (at->second.state.use_count() > 1) {
       held.push_back({.state = at->second.state, .opened = at->second.opened});
     }
@@ -204,7 +215,7 @@ void object_table::begin_era(const object_key& key, instant now) {
     retry_at(held_.back(), now);  // in case the program uses the object
   }
   if (make_room()) {
-    objects_.emplace(key, entry{.since = now});
+    objects_.emplace(key, entry{.since = now, .generation = generation});
     erased_.emplace(now, key);
     changed(key);
   } else if (held.empty()) {
@@ -228,6 +239,8 @@ void object_table::release_erased() {
     if (found->second.state.use_count() > 1) {
       held_.push_back(key);
     } else if (looks_empty(*found->second.state)) {
+      if (const auto name = objects_.find({key.name, 0, key.era}); name != objects_.end())
+        name->second.generation = std::max(name->second.generation, found->second.state->authors().unused());
       take_waiting(found);
       incomplete_.erase(key);
       remove(found);

@@ -36,7 +36,7 @@ void receipts::add(const causal_context& more) {
 
 const causal_context& receipts::all() {
   if (reached_ > first_) all_.insert(writer_, {first_ + 1, reached_});
-  if (deltas_ != 0) all_.insert(numbers_of(writer_), {1, deltas_});
+  if (deltas_ != 0) all_.insert(numbers_of(author_), {1, deltas_});
   return all_;
 }
 
@@ -88,12 +88,13 @@ void receipts::begin(replica& writer) {
   assert(issued_ == reached_ && "entries of the writer before would be in no receipt");
   all();
   writer_ = writer.id();
+  author_ = writer.author();
   begun_ = true;
   // A clock that was never read is at 0. An interval from there would also cover the dots of a product's
   // first field.
   const timestamp wall = timestamp::from_milliseconds(std::max<std::uint64_t>(writer.time().wall(), 1) - 1);
   first_ = issued_ = reached_ = std::max(writer.time().last(), wall).value;
-  deltas_ = all_.max(numbers_of(writer_));
+  deltas_ = all_.max(numbers_of(author_));
 }
 
 void receipts::observe(const rival_writes& pair, replica& writer) {
@@ -121,14 +122,14 @@ causal_context receipts::issue() {
   if (reached_ > issued_) made.insert(writer_, {issued_ + 1, reached_});
   issued_ = reached_;
   if (sums_ && writer_ != replica_id{} && deltas_ != last_number)
-    made.insert({numbers_of(writer_), ++deltas_});
+    made.insert({numbers_of(author_), ++deltas_});
   return made;
 }
 
 causal_context receipts::finish(replica_id writer) {
   if (!sums_ || writer != writer_ || deltas_ == last_number) return {};
   causal_context made = issue();
-  made.insert(numbers_of(writer_), {std::exchange(deltas_, last_number), last_number});
+  made.insert(numbers_of(author_), {std::exchange(deltas_, last_number), last_number});
   return made;
 }
 

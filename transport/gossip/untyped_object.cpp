@@ -91,10 +91,19 @@ void untyped_object::erase(std::uint64_t era, std::optional<own_updates> own) {
     if (own) {
       for (const bytes& each : own->deltas) kept->merge(*state_.parse(each, most_));
       pending_.merge_into(*kept);
-      // Other writers use their dots again in the new era. Removals of their old events would hit new ones.
-      kept->keep_written_by(own->writer);
+      // An import can bring back the events of other writers, and nodes before version 0.4 use their dots
+      // again. Removals of their old events would hit those.
+      const value_ptr all = state_.blank();
+      all->move_from(*kept);
+      kept->assign(*state_.blank());
+      for (const replica_id author : authors_.used()) {
+        const value_ptr events = all->copy();
+        events->keep_written_by(author);
+        kept->merge(*events);
+      }
     }
     pending_ = {};
+    authors_.begin_era(own.has_value());
     restart(*kept);
     add_all_to_pending();
   });

@@ -257,7 +257,7 @@ class list : public causal<list<T>, list_contents<T>> {
   /// it is not inserted.
   template <class F>
   list insert(replica& by, std::size_t position, F&& f) requires(nested&& std::invocable<F&, T&>) {
-    const dot id{by.id(), this->context_.next(by.id())};
+    const dot id{by.author(), this->context_.next(by.author())};
     auto delta = insert_item(by, position, nothing());
     try {
       delta.merge(edit(by, id, f));
@@ -309,7 +309,7 @@ class list : public causal<list<T>, list_contents<T>> {
     if (from == to) return {};
     const auto& at = this->store_[this->store_.order().at(from)];
     auto moved = at.cell.joined();
-    moved.place = place(from < to ? to + 1 : to, {by.id(), this->context_.next(by.id())});
+    moved.place = place(from < to ? to + 1 : to, {by.author(), this->context_.next(by.author())});
     ++moved.moves;
     return write(by, at.key, std::move(moved));
   }
@@ -394,7 +394,7 @@ class list : public causal<list<T>, list_contents<T>> {
       failure = detail::causal_access::change(at.second, this->context_, news.second, f, most);
       delta.context_ = std::move(detail::causal_access::context(news.second));
       if (delta.context_.empty()) return;
-      at.write(this->context_, by.id(), at.joined(), delta.context_, news);
+      at.write(this->context_, by.author(), at.joined(), delta.context_, news);
     });
     if (!failure) return report(*this, std::move(delta));
     report(*this, std::move(delta));
@@ -403,14 +403,14 @@ class list : public causal<list<T>, list_contents<T>> {
 
   list insert_item(replica& by, std::size_t position, decltype(item::value) value) {
     require(position <= this->size(), position);
-    const dot fresh{by.id(), this->context_.next(by.id())};
+    const dot fresh{by.author(), this->context_.next(by.author())};
     return write(by, fresh, {place(position, fresh), 0, std::move(value), 0});
   }
   list write(replica& by, dot id, item what) {
     detail::journal::require_sendable<nested ? 4 : 3>(this, what);
     list delta;
     this->store_.edit(id, delta.context_, delta.store_, [&](element& at, element& news) {
-      at.write(this->context_, by.id(), std::move(what), delta.context_, news);
+      at.write(this->context_, by.author(), std::move(what), delta.context_, news);
     });
     return report(*this, std::move(delta));
   }

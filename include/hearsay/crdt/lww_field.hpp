@@ -53,7 +53,7 @@ struct dot_writes : dot_values<Write> {
     const timestamp replaced = newest();
     const bool wrong = replaced > by.time().last() && by.time().is_future(replaced);
     made.written = by.time().now(wrong ? timestamp{} : replaced);
-    this->write(context, by.id(), std::move(made), seen, delta);
+    this->write(context, by.author(), std::move(made), seen, delta);
   }
 
   /// The write that counts, or null.

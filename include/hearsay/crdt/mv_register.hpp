@@ -74,7 +74,7 @@ class mv_register : public causal<mv_register<T>, mv_register_contents<T>> {
   mv_register set(replica& by, T value) {
     detail::journal::require_sendable<2>(this, value);
     mv_register delta;
-    this->store_.write(this->context_, by.id(), std::move(value), delta.context_, delta.store_);
+    this->store_.write(this->context_, by.author(), std::move(value), delta.context_, delta.store_);
     return report(*this, std::move(delta));
   }
 

@@ -92,7 +92,7 @@ class or_set : public causal<or_set<T>, or_set_contents<T>> {
     detail::journal::require_sendable<2>(this, element);
     or_set delta;
     this->store_.edit(std::move(element), delta.context_, delta.store_, [&](auto& cell, auto& news) {
-      cell.write(this->context_, by.id(), {}, delta.context_, news);
+      cell.write(this->context_, by.author(), {}, delta.context_, news);
     });
     detail::report_in_place(*this, delta);
     return delta;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <optional>
 #include <utility>
 
 #include <hearsay/crdt/clock.hpp>
@@ -19,18 +20,27 @@ class replica {
   /// A new writer with a random id and the system clock.
   replica() : replica(replica_id::random()) {}
   /// A writer with this id and clock. No other live replica may have the same id.
-  explicit replica(replica_id id, class clock ticks = clock()) : id_(id), clock_(std::move(ticks)) {}
+  explicit replica(replica_id id, class clock ticks = clock())
+      : id_(id), author_(id), clock_(std::move(ticks)) {}
+  /// The same writer with another `author`. It uses the clock of `writer`, which has to outlive it.
+  replica(replica& writer, replica_id author) : id_(writer.id_), author_(author), borrowed_(&writer.time()) {}
 
   /// The id, which never changes.
   replica_id id() const noexcept { return id_; }
+  /// The id under which data types number the events of this writer, and keep its counts. It is `id()`,
+  /// except in a node's updates of an erased object: the numbers begin again there, and an import can bring
+  /// back the earlier ones.
+  replica_id author() const noexcept { return author_; }
   /// The clock that stamps the writes.
   class clock& time() noexcept {
-    return clock_;
+    return borrowed_ != nullptr ? *borrowed_ : *clock_;
   }
 
  private:
   replica_id id_;
-  class clock clock_;
+  replica_id author_;
+  std::optional<class clock> clock_;
+  class clock* borrowed_ = nullptr;
 };
 
 }  // namespace hearsay

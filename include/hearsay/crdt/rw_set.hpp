@@ -110,7 +110,7 @@ class rw_set : public causal<rw_set<T>, rw_set_contents<T>> {
     detail::journal::require_sendable<3>(this, element);
     rw_set delta;
     this->store_.edit(std::move(element), delta.context_, delta.store_, [&](auto& cell, auto& news) {
-      cell.write(this->context_, by.id(), added, delta.context_, news);
+      cell.write(this->context_, by.author(), added, delta.context_, news);
     });
     return report(*this, std::move(delta));
   }

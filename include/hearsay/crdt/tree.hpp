@@ -214,7 +214,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   using reports_changes = tree;
 
   /// The id that the next item of this replica gets, unless the replica makes another change first.
-  dot next_id(const replica& by) const { return {by.id(), this->context_.next(by.id())}; }
+  dot next_id(const replica& by) const { return {by.author(), this->context_.next(by.author())}; }
 
   /// Inserts an item before the child at `position`, or after the last one, and changes it by `f`; see
   /// `update`. If `f` throws, or leaves a record without its `required` members, the item is not inserted.
@@ -343,7 +343,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     detail::journal::require_sendable<4>(this, edge);
     tree delta;
     this->store_.edit(item, delta.context_, delta.store_, [&](cell& at, cell& news) {
-      at.first.write(this->context_, by.id(), std::move(edge), delta.context_, news.first);
+      at.first.write(this->context_, by.author(), std::move(edge), delta.context_, news.first);
     });
     detail::report_in_place(*this, delta);
     return delta;

@@ -194,9 +194,11 @@ class replicated final : public untyped_object {
   bool run_update(writer_source writer, any_change change, notifier notify) override {
     const program_turn mine(*this);
     const std::lock_guard writing(mutexes_[writing_lock]);
-    replica& me = writer();
+    replica& node = writer();
+    replica renamed(node, authors_.use(node.id()));
+    replica& me = renamed.author() == node.author() ? node : renamed;
     if constexpr (value_of<T>::facts.restampable || value_of<T>::facts.sums) {
-      if (!receipts_.writes_as(me.id())) begin_writer(me);
+      if (!receipts_.writes_as(me)) begin_writer(me);
     }
     ++version_;
     const bool waiting = has_unsent();
@@ -332,7 +334,13 @@ bool update_together(const std::shared_ptr<replicated<A, Mutex>>& a,
     };
     many = b->update(writer, in_both, [&] { notify(b); });
   };
-  return a->update(writer, in_a, [&] { notify(a); }) || many;
+  // Within the two reads, neither object begins another era.
+  return a->read([&](const A&) {
+    return b->read([&](const B&) {
+      agree(a->authors(), b->authors());
+      return a->update(writer, in_a, [&] { notify(a); }) || many;
+    });
+  });
 }
 
 }  // namespace hearsay::gossip

@@ -13,6 +13,7 @@
 
 #include <hearsay/crdt/bytes.hpp>
 #include <hearsay/crdt/strips.hpp>
+#include <hearsay/gossip/detail/authors.hpp>
 #include <hearsay/gossip/detail/state_hash.hpp>
 #include <hearsay/gossip/object_key.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -34,7 +35,6 @@ struct ended_note {
 
 /// What a node has written to an object that it opened after an erasure, before it learned of the erasure.
 struct own_updates {
-  replica_id writer;          ///< the id of the node
   std::vector<bytes> deltas;  ///< the encoded deltas that it has flushed
 };
 
@@ -234,6 +234,8 @@ class object {
   const std::string& type_name() const { return type_name_; }
   /// True if entries of this type can have deadlines.
   bool ends() const { return ends_; }
+  /// The ids under which this node writes to the object.
+  virtual gossip::authors& authors() = 0;
   /// Takes over the options of a node, before the program gets the object.
   void adopt(const options& sizes) {
     part_bytes_ = sizes.flush_bytes;

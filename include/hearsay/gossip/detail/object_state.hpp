@@ -68,6 +68,7 @@ class object_state : public object::content {
   merged outcome_;                     // since the engine last asked
   inboxes listeners_;
   receipts receipts_;
+  gossip::authors authors_;
 
  private:
   merged merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget,

@@ -47,6 +47,7 @@ class object_table {
     std::vector<ended_note> ended{};  ///< from the storage, until the program opens the object
     bytes ages{};                     ///< likewise; see `sweeper::saved`
     std::size_t wasted = 0;           ///< see `object::tidied`
+    std::uint64_t generation = 0;     ///< of an erased name: see `authors::unused`
     /// With `ended_early` in `lacks`: the batches that a peer must have to repair the object.
     causal_context doubted{};
     bool merging = false;  ///< true while the object has parts that it has not merged yet
@@ -221,6 +222,7 @@ class object_table {
   void report_forgotten(const std::string& name);
   void begin_era(const object_key& key, instant now);
   void release_erased();
+  std::uint64_t unused_generation(const std::string& name) const;
   map::iterator make(const object_key& key);
   map::iterator remove(map::iterator which);
   /// Merges a delta, or returns why it has to wait.
@@ -271,6 +273,7 @@ class object_table {
   std::array<std::uint64_t, 64> last_strays_{};  // by `stray_group`
   bool news_ = false;                            // set when an object has changed, or a delta was set aside
   bool keep_all_ = false;
+  bool continued_ = false;  // see `continue_writer`
 
   std::set<object_key> incomplete_;
   bool overflowed_ = false;

@@ -21,7 +21,7 @@ namespace hearsay::gossip {
 ///
 /// - Under the writer's id: "this delta has all my lww_map entries with these times". An entry whose stamp is
 ///   here, and that would still win, has lost to a tombstone that is gone.
-/// - Under the complement of this id: "this is my delta with this number", for a type with sums. The last
+/// - Under the complement of its author: "this is my delta with this number", for a type with sums. The last
 ///   receipt of a writer has all remaining numbers. So an object with all numbers has the writer's final
 ///   sums.
 ///
@@ -59,7 +59,7 @@ class receipts {
   /// @{
 
   /// True if `begin` was called for this writer last.
-  bool writes_as(replica_id writer) const { return writer == writer_ && begun_; }
+  bool writes_as(const replica& writer) const { return writer.author() == author_ && begun_; }
   /// Begins the receipts of a writer, before its first update. Those of the one before must have been issued.
   void begin(replica& writer);
   /// Notes an entry that an update writes.
@@ -87,7 +87,8 @@ class receipts {
   std::vector<stamp> losers_;   // since the last `add`
   std::vector<stamp> foreign_;  // since the last `take_foreign`
 
-  replica_id writer_{};
+  replica_id writer_{};  // of stamps
+  replica_id author_{};  // of sums
   bool begun_ = false;
   // Three readings of the writer's clock: before its first update, for the last receipt, and at its last
   // entry.

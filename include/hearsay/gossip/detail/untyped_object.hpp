@@ -30,6 +30,7 @@ class untyped_object : public object, protected object_state, private object::up
   /// an update of both; see `update_together`.
   void tie(const std::shared_ptr<object>& other);
 
+  gossip::authors& authors() final { return authors_; }
   turn try_turn(purpose wanted = purpose::any) override;
   turn private_turn() override;
   flush_turn try_flush() override;

@@ -75,7 +75,7 @@ class dot_sums : public dot_values<tally> {
     total all = amount;
     for_each([&](dot which, const tally& each) {
       all += total{each.up} + each.down;
-      if (which.by == by.id()) at = which;
+      if (which.by == by.author()) at = which;
     });
     if (at.counter == 0 || (all >> 63) != 0) return false;
     tally& mine = *find(at);
