@@ -16,14 +16,26 @@ namespace {
 
 constexpr duration flush_again = std::chrono::milliseconds(2);  // after an object that the program uses
 
+// Busy threads never leave all tied objects alone at once. So a flush that has failed for a while lets new
+// updates wait. It does so only for a part of each period, because the cause may be one long update.
+bool holds_updates(duration waited) {
+  constexpr duration patience = std::chrono::milliseconds(30), period = 5 * object::longest_flush_wait;
+  return waited >= patience && (waited - patience) % period < object::longest_flush_wait;
+}
+
 }  // namespace
 
 // The first update after a pause leaves at once. Those that follow it closely share a batch.
 void ledger::schedule_flush(instant now) { flush_at_ = std::min(flush_at_, std::max(now, next_flush_)); }
 
 void ledger::touched(std::shared_ptr<object> object, instant now) {
-  touched_.insert(std::move(object));
+  touched_.try_emplace(std::move(object), ++touches_);
   schedule_flush(now);
+}
+
+bool ledger::has_flushed(std::uint64_t touches) const {
+  return erased_.empty() &&
+         std::ranges::all_of(touched_, [&](const auto& each) { return each.second > touches; });
 }
 
 void ledger::erase(const std::string& name, instant now) {
@@ -68,7 +80,8 @@ void ledger::flush(instant now) {
   flush_at_ = instant::max();
   // The order is by key and not by address, so that a simulation depends only on its seed.
   std::map<object_key, std::shared_ptr<object>> ordered;
-  for (const auto& each : std::exchange(touched_, {})) ordered.emplace(each->key(), each);
+  const auto due = std::exchange(touched_, {});
+  for (const auto& [each, number] : due) ordered.emplace(each->key(), each);
   std::vector<object_delta> small;  // these share a batch
   std::size_t small_bytes = 0;
   std::vector<std::vector<object_delta>> large;  // these come last, so that no small update waits for them
@@ -88,13 +101,16 @@ void ledger::flush(instant now) {
   for (const auto& [key, each] : ordered) {
     auto updates = take_updates(each, blocked);
     if (!updates) {
-      touched_.insert(each);
+      touched_.insert_or_assign(each, due.at(each));
+      blocked_since_ = std::min(blocked_since_, now);
+      each->set_flush_waits(holds_updates(now - blocked_since_));
       flush_at_ = std::min(flush_at_, now + flush_again);
       continue;
     }
     const std::size_t before = large.size();
     for (auto& update : *updates) add(std::move(update), large.size() != before);
   }
+  if (blocked.empty()) blocked_since_ = instant::max();
   seal(std::move(small), now);
   for (auto& update : large) seal(std::move(update), now);
 }

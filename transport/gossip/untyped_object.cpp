@@ -69,7 +69,10 @@ object::flush_turn untyped_object::try_flush() {
   return updating_ == 0 ? std::move(mine) : nullptr;
 }
 
-void untyped_object::tie(const std::shared_ptr<object>& other) { ties_.insert(other); }
+void untyped_object::tie(const std::shared_ptr<object>& other) {
+  ties_.insert(other);
+  tied_ = true;
+}
 const object::tied_objects& untyped_object::ties() const { return ties_; }
 
 std::unique_ptr<object::taken_updates> untyped_object::take() {
@@ -78,6 +81,7 @@ std::unique_ptr<object::taken_updates> untyped_object::take() {
   auto taken = std::make_unique<pending_updates>();
   std::swap(*taken, pending_);
   ties_.clear();
+  tied_ = flush_waits_ = false;
   return taken;
 }
 

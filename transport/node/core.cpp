@@ -14,9 +14,11 @@ void core_ptr::renew_identity() const {
   (*this)->run([](gossip::engine& engine) { engine.renew_identity(transport::steady_now()); });
 }
 
-void core_ptr::wait_for_disk() const {
+void core_ptr::wait_to_update(const gossip::object& object) const {
   transport::database* const disk = (*this)->disk();
   if (disk != nullptr && disk->full() && lock_count::held == 0) disk->wait_for_room();
+  if (!object.flush_waits() || lock_count::held != 0) return;
+  (*this)->mail().wait_for(gossip::object::longest_flush_wait, [&] { return !object.flush_waits(); });
 }
 
 void core_ptr::touched(const std::shared_ptr<gossip::object>& object) const {

@@ -142,14 +142,15 @@ bool runner::save(instant end) {
 // of threads.
 std::optional<std::uint64_t> runner::flush(instant end) {
   std::unique_lock engine(engine_mutex_);
-  const instant now = steady_now();
   mail_->take_updates(engine_);
-  while (!engine_.flush(now)) {  // an update is running
+  const std::uint64_t earlier = engine_.touches();
+  while (!engine_.flush(steady_now()) && !engine_.has_flushed(earlier)) {  // an update is running
     engine.unlock();
     if (steady_now() >= end) return std::nullopt;
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
     engine.lock();
   }
+  mail_->notify();  // updates may be waiting for this flush
   return disk_ ? disk_->written() : 0;
 }
 
@@ -306,6 +307,7 @@ gossip::duration runner::loop() {
     take_news(now);
     if (engine_.next_tick() <= now) {
       const std::uint64_t changes = engine_.stats().changes;
+      busy |= engine_.pending();  // updates may be waiting for this flush
       engine_.tick(now);
       busy |= engine_.stats().changes != changes;
       busy |= engine_.detector() && engine_.detector()->leaving();  // `node::leave` waits for times, too

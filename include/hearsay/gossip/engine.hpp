@@ -192,6 +192,10 @@ class engine {
     ledger_.flush(now);
     return !ledger_.pending();
   }
+  /// Names the updates so far, for `has_flushed`.
+  std::uint64_t touches() const { return ledger_.touches(); }
+  /// True if these updates are in batches.
+  bool has_flushed(std::uint64_t touches) const { return ledger_.has_flushed(touches); }
 
   /// @name Membership. Without `options::members`, there are no members.
   /// @{

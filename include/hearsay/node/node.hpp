@@ -96,7 +96,8 @@ class node {
   void update(const shared<A>& a, const shared<B>& b, Change&& change) {
     require_own(a.core_, a.name());
     require_own(b.core_, b.name());
-    a.core_.wait_for_disk();
+    a.core_.wait_to_update(*a.object_);
+    b.core_.wait_to_update(*b.object_);
     const auto notify = [&](const auto& object) { a.core_.touched(object); };
     if (a.with_lock(
             [&] { return gossip::update_together(a.object_, b.object_, a.writer(), change, notify); }))

@@ -87,7 +87,7 @@ class shared {
   /// repeated instead.
   template <class Change>
   void update(Change&& change) {
-    core_.wait_for_disk();
+    core_.wait_to_update(*object_);
     const bool many =
         with_lock([&] { return object_->update(writer(), change, [this] { core_.touched(object_); }); });
     if (many) core_.flush();

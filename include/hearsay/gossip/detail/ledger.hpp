@@ -111,6 +111,10 @@ class ledger {
   instant collects_until() const { return next_flush_; }
   /// True while updates wait for a flush.
   bool pending() const { return flush_at_ != instant::max(); }
+  /// Counts the calls of `touched`.
+  std::uint64_t touches() const { return touches_; }
+  /// True if the updates of so many calls are in batches. Under steady writes, some later ones always wait.
+  bool has_flushed(std::uint64_t touches) const;
   /// The number of this node's batches that the storage has not confirmed. Peers do not see these yet.
   std::size_t unconfirmed() const { return unconfirmed_.size(); }
   /// The number of batches that this node has made under its id.
@@ -295,7 +299,9 @@ class ledger {
   object_table objects_;
   unfinished_trains trains_;
 
-  std::set<std::shared_ptr<object>, std::less<>> touched_;
+  std::map<std::shared_ptr<object>, std::uint64_t> touched_;  // with the number of the call of `touched`
+  std::uint64_t touches_ = 0;
+  instant blocked_since_ = instant::max();  // since then, each flush has met a running update
   std::set<object_key> erased_;  // since the last flush
   std::map<object_key, std::string> unsent_;
   instant flush_at_ = instant::max();

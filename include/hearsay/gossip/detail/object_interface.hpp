@@ -92,6 +92,9 @@ class object {
   /// After this many pauses in a row, it drops the steps so far, and turns to other objects.
   static constexpr unsigned most_pauses = 40;
 
+  /// The longest time for which `flush_waits` delays an update.
+  static constexpr duration longest_flush_wait = std::chrono::milliseconds(100);
+
   /// The state of a locked object.
   class content {
    public:
@@ -250,6 +253,10 @@ class object {
   [[nodiscard]] virtual turn private_turn() = 0;
   /// Locks the updates that wait for a flush. Returns null while an update is running.
   [[nodiscard]] virtual flush_turn try_flush() = 0;
+  /// True while new updates should wait, so that a flush can lock this object and those that are tied to it.
+  bool flush_waits() const { return flush_waits_; }
+  /// Sets that. It has no effect on an object without ties.
+  void set_flush_waits(bool waits) { flush_waits_ = waits && tied_; }
 
   /// @name Orders
   /// The next thread that locks the object first carries out all orders, whether it belongs to the engine or
@@ -285,6 +292,8 @@ class object {
   object_key key_;
   std::string type_name_;
   bool ends_;
+  std::atomic<bool> tied_ = false;  // `updates::ties` is not empty
+  std::atomic<bool> flush_waits_ = false;
   std::size_t part_bytes_ = 32 * 1024;        // see `options::flush_bytes`
   std::size_t update_bytes_ = 16 << 20;       // see `options::update_bytes`
   wire::limits wire_ = wire::limits::none();  // see `options::wire`

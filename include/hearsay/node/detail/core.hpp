@@ -63,8 +63,9 @@ class core_ptr : public process_ptr<transport::runner> {
   /// Continues under a new replica id; see `gossip::engine::renew_identity`.
   void renew_identity() const;
   /// Waits while too many updates wait for the disk. Throws `gossip::storage_error` if none can be saved.
-  /// Does nothing within an update or a read, whose object would wait, too.
-  void wait_for_disk() const;
+  /// Also waits while `gossip::object::flush_waits`. Does nothing within an update or a read, whose object
+  /// would wait, too.
+  void wait_to_update(const gossip::object& object) const;
   /// Reports an update to the node's thread, and returns at once.
   void touched(const std::shared_ptr<gossip::object>& object) const;
   /// Waits until the node's thread has taken the updates of all objects. Does nothing within an update or a
