@@ -89,7 +89,7 @@ class agent {
   };
 
   hearsay::node_options with_events() {
-    hearsay::node_options node = options_.settings.node;
+    hearsay::node_options node = hearsay::merge_all_kinds(options_.settings.node);
     node.on_event = [this](const hearsay::gossip::event& event) {
       if (event.kind == hearsay::gossip::event_kind::erased) data_.dropped(event.object);
       if (event.kind == hearsay::gossip::event_kind::unopened_object) new_object_.notify();

@@ -60,7 +60,7 @@ void run(arguments& given) {
   given.pages.save = !given.settings.node.data_dir.empty();
   given.pages.documents = given.opens ? given.documents : 0;
   const auto check_access = given.auth.empty() ? web::access_check() : web::ask_application(given.auth);
-  hearsay::node node(given.settings.node);
+  hearsay::node node(hearsay::merge_all_kinds(given.settings.node));
   const auto keys = given.settings.keep_keys(node);
   web::pages pages(node, given.pages);
   pages.on_access(check_access);

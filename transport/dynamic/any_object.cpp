@@ -207,6 +207,20 @@ subscription watch_as_json(shared<T>& object, news_listener listen) {
 }  // namespace
 }  // namespace dynamic
 
+node_options merge_all_kinds(node_options options) {
+  options.gossip.make_object = [others = std::move(options.gossip.make_object)](
+                                   const std::string& name, std::uint32_t type, const wire::limits& most) {
+    for (const kind each : all_kinds) {
+      auto made = dynamic::with_type(each, [&]<class T>(std::type_identity<T>) {
+        return gossip::type_tag(type_name<T>()) == type ? detail::new_object<T>(name, most) : nullptr;
+      });
+      if (made) return made;
+    }
+    return others ? others(name, type, most) : nullptr;
+  };
+  return options;
+}
+
 std::optional<kind> kind_of_type(std::string_view type) {
   for (const kind each : all_kinds) {
     if (dynamic::with_type(each, []<class T>(std::type_identity<T>) { return type_name<T>(); }) == type)

@@ -78,11 +78,7 @@ class answers::finding {
     if (!mine || key().type == 0) return true;
     if (!mine->state) {
       for (const ended_note& each : mine->ended) note_ended(each.until);
-      causal_context receipts;
-      for (const set_aside_delta& each : mine->waiting.all()) {
-        if (asked_.receipts) receipts.merge(each.parts.receipt);
-      }
-      return add_receipts(receipts) || add_waiting(mine->waiting.all());
+      return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
     }
     const std::shared_ptr<object> type = mine->state;
     const object::turn state = from.sealed_turn(type, now);
@@ -97,8 +93,7 @@ class answers::finding {
 
   /// The result of all steps. Nothing if there is nothing to say.
   std::optional<piece> take(const object_table& objects) {
-    made_.lacks = objects.missing(key());
-    if (ended_early_) made_.lacks.insert(ended_early);
+    made_.lacks = gaps::encode(objects.missing(key()), ended_early_);
     const object_table::entry* const mine = objects.find(key());
     const bool erased = mine && key().type == 0;
     if (!erased && made_.has == piece::extent::some && made_.next.end && made_.parts.empty() &&
@@ -227,6 +222,7 @@ class answers::draft {
         room_(std::min(shared.options.chunk_bytes, asked_.demand.bytes())) {
     if (!asked_.claims) return;
     made.claims = shared.ledger.claims();
+    made.unlisted = shared.ledger.objects().missing(gaps::unlisted());
     if (made.claims->strays >= asked_.strays) made.calm = shared.ledger.objects().calm_since(asked_.strays);
   }
 

@@ -20,17 +20,12 @@ constexpr duration busy_wait = std::chrono::seconds(10);          // for an obje
 constexpr duration offer_pause = std::chrono::milliseconds(500);  // between two offers to a peer
 constexpr duration repair_min = std::chrono::milliseconds(100);   // between two repairs
 constexpr duration repair_max = std::chrono::minutes(1);
+constexpr duration listing_pause = std::chrono::minutes(10);  // see `next_listing_`
 constexpr duration hold_time = std::chrono::seconds(10);  // see `hold_back`
 constexpr duration least_hold = std::chrono::seconds(1);
 constexpr duration old_audit_pause = std::chrono::minutes(1);
-// After this time an object no longer lacks `ended_early`, since the entries may be nowhere. Audits go on.
+// After this time an object loses its `gap::doubt`, since the entries may be nowhere. Audits go on.
 constexpr duration longest_doubt = std::chrono::minutes(5);
-
-causal_context only_doubt() {
-  causal_context lacks;
-  lacks.insert(ended_early);
-  return lacks;
-}
 
 }  // namespace
 
@@ -52,6 +47,12 @@ void comparison::hold_back(instant now) {
 
 void comparison::on_offer(const peer& from, const offer& body, instant now) {
   version_vector::check(body.vector);
+  if (body.answer) return compaction_.on_merged(from, body, now);
+  if (body.number != 0) {
+    std::erase_if(merges_, [this](const auto& each) { return shared_.peers.find(each.first) == nullptr; });
+    if (!run_ || run_->request != body.number) merges_.insert_or_assign(from.id, body);
+    return;
+  }
   if (body.turn) {
     std::erase_if(turns_, [this](replica_id who) { return shared_.peers.find(who) == nullptr; });
     turns_.insert(from.id);
@@ -77,12 +78,24 @@ bool comparison::follows_audit(const peer& of, instant now) {
   return true;
 }
 
-void comparison::begin(replica_id peer, scope kind, instant now) {
+void comparison::begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects) {
   if (run_ && run_->kind == scope::turn) turns_.insert(run_->peer);  // it has to wait
   if (kind == scope::turn) turns_.erase(peer);
   stop();
-  run_ = run{.peer = peer, .kind = kind};
+  run_ = run{.peer = peer, .kind = kind, .objects = std::move(objects)};
   pass(now);
+}
+
+bool comparison::is_open(const object_key& key) const {
+  const object_table::entry* const entry = shared_.ledger.objects().find(key);
+  return entry != nullptr && entry->state;
+}
+
+void comparison::begin_merge(instant now) {
+  auto next = merges_.extract(merges_.begin());
+  std::erase_if(next.mapped().objects, [this](const object_key& key) { return !is_open(key); });
+  begin(next.key(), scope::merge, now, std::move(next.mapped().objects));
+  if (run_) run_->request = next.mapped().number;
 }
 
 void comparison::stop() {
@@ -116,12 +129,13 @@ void comparison::pass(instant now) {
   for (auto& [key, each] : my.about)
     each.lacks = {}, each.busy_since = instant::max(), each.has_receipts = false;
   const auto ask_about = [&](const object_key& key) {
-    my.open.emplace(key, question{.object = key, .tells = question::about::sum});
+    my.open.emplace(key, is_open(key) ? question{.object = key, .tells = question::about::sum}
+                                      : question{.object = key, .receipts = receipts_request()});
   };
   if (my.kind == scope::all) {
     my.done = object_key();
-  } else if (my.kind == scope::repair) {
-    for (const object_key& key : shared_.ledger.objects().incomplete()) my.about[key], ask_about(key);
+  } else if (my.kind != scope::check && my.kind != scope::turn) {
+    for (const object_key& key : my.objects) my.about[key], ask_about(key);
   } else {
     for (const std::shared_ptr<object>& each : shared_.ledger.objects().opened()) ask_about(each->key());
   }
@@ -191,8 +205,7 @@ void comparison::skip(const object_key& key) {
   run_->open.erase(key);
   run_->busy.erase(key);
   run_->about[key];  // `finish` marks it
-  copies_.refuse(key);
-  skipped_.insert(key);
+  copies_.refuse(key, gap_cause::locked);
 }
 
 void comparison::ask(instant now) {
@@ -258,6 +271,7 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
   }
   run& my = *run_;
   const fetch asked = std::move(my.asked);
+  my.unlisted.merge(body.unlisted);
   const bool at_end = my.first && !my.done && my.open.empty() && asked.questions.empty() && !asked.others;
   // A peer of version 0.2 makes no claims while it has updates that are in no batch yet.
   const bool refuses_claims = asked.claims && !body.claims;
@@ -304,7 +318,7 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
 // Takes what the peer had when it began an answer.
 void comparison::on_claims(claims told, std::uint64_t calm, instant now) {
   run& my = *run_;
-  if (my.first) return copies_.on_claims(*my.first, told, calm, now);
+  if (my.first) return copies_.on_claims(my.peer, *my.first, told, calm, now);
   my.first = std::move(told);
   if (my.kind == scope::all) shared_.ledger.look_ahead(my.first->vector);
 }
@@ -320,8 +334,27 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
   if (take_receipts(found, asked ? *asked : first)) return;
   if (found.has != piece::extent::none) known.busy_since = instant::max();
   if (found.has == piece::extent::none && skip_if_stuck(found.object, now)) return;
+  known.from_state = found.open;
+  if (!found.parts.empty() && shared_.ledger.list(found.object, now) != found.object)
+    copies_.refuse(found.object, gap_cause::too_many_objects);
+  // Deltas replace nothing. They are worth fetching only for an incomplete object, and while there is room.
+  const object_table& objects = shared_.ledger.objects();
+  const bool wanted = objects.incomplete().contains(found.object) &&
+                      objects.set_aside_bytes() < objects.unopened_limit() / 8 * 7;
+  if (run_->kind == scope::compact && !found.open && !wanted)
+    copies_.refuse(found.object, gap_cause::no_room);
+  for (const bytes& part : found.parts) known.received += part.size();
   copies_.add(found.object, std::move(found.parts), asked && asked->tells == question::about::events);
+  if (copies_.refused(found.object)) return void(run_->open.erase(found.object));
   advance(asked ? *asked : first, &found);
+}
+
+bool comparison::is_snapshot(const object_key& key) const {
+  const auto known = run_->about.find(key);
+  if (known == run_->about.end() || !known->second.from_state || is_open(key)) return false;
+  const causal_context& lacks = known->second.lacks;
+  return lacks.empty() ||
+         lacks.intersection(gaps::encode(version_vector::batches(run_->first->vector), true)).empty();
 }
 
 // Takes a page of receipts. Returns true if the piece says nothing else.
@@ -346,11 +379,20 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
 void comparison::finish(instant now) {
   run done = std::move(*run_);
   run_.reset();
-  if (done.kind == scope::all || done.kind == scope::repair) note_lacks(done, now);
+  if (done.kind != scope::check && done.kind != scope::turn) note_lacks(done, now);
+  std::size_t wasted = 0;
+  for (const auto& [key, found] : done.about) wasted += copies_.refused(key) ? found.received : 0;
+  if (done.kind == scope::compact) compaction_.finished(wasted, now);
+  std::erase_if(done.objects, [&](const object_key& key) {
+    return copies_.refused(key) || !is_open(key) || done.about[key].from_state;
+  });
   copies_.clear(true);
   if (done.kind == scope::all) ++shared_.stats.transfers;
   peer* const with = shared_.peers.find(done.peer);
-  if (!with || done.kind == scope::repair) return;
+  if (!with || done.kind == scope::repair || done.kind == scope::compact) return;
+  if (done.kind == scope::merge)
+    return shared_.out.send(
+        with->endpoint, offer{.vector = {}, .number = done.request, .objects = done.objects, .answer = true});
   with->strays = done.first->strays;
   if (now < held_until_ && done.kind == scope::all && compared_with_ == replica_id{}) {
     // The peer's comparison takes about as long as this one. Then the other peers get their offers.
@@ -370,32 +412,63 @@ void comparison::note_lacks(run& done, instant now) {
   ledger& mine = shared_.ledger;
   const bool all = done.kind == scope::all;
   const causal_context told = version_vector::batches(done.first->vector);
-  const causal_context fresh = all ? told.minus(mine.objects().all_batches()) : causal_context();
+  causal_context fresh;  // folded origins are in no version vector, but are not new either
+  told.for_each_interval([&](replica_id origin, interval batches) {
+    if (all && mine.reached(origin) < batches.hi)
+      fresh.insert(origin, {mine.reached(origin) + 1, batches.hi});
+  });
   const causal_context meanwhile = done.last->since(*done.first);
   mine.join(now);
-  for (const auto& [key, entry] : mine.objects().all()) {
-    if (all && !entry.complete()) done.about[key];
+  gaps& lacking = mine.gaps();
+  if (all) {
+    for (const auto& each : lacking.all()) done.about[each.first];
+    done.about[gaps::unlisted()];
+    // The peer says nothing of an object for which it has no room.
+    for (const auto& each : mine.objects().all()) {
+      if (!done.unlisted.empty() && each.first.type != 0) done.about[each.first];
+    }
   }
-  for (auto& [key, found] : done.about) {
-    const object_table::entry* const entry = mine.objects().find(key);
-    if (entry && entry->lacks_all) continue;
-    const causal_context before = entry ? entry->lacks : causal_context();
-    causal_context missing = before;
-    const bool doubted = before.contains(ended_early);
-    if (doubted) missing = missing.minus(only_doubt());
+  // Objects without room share one gap, which stays if any of them lacks something.
+  std::map<object_key, gap> reported;
+  for (const auto& [object, found] : done.about) {
+    if (object.era != mine.objects().era(object.name)) continue;
+    gap theirs = gaps::decode(found.lacks);
+    if (all && found.received == 0) theirs.batches.merge(gaps::decode(done.unlisted).batches);
     // A later batch that the object lacks may have replaced something that this node was still to read.
-    const bool in_vain = copies_.refused(key) || !meanwhile.intersection(missing).empty();
-    const causal_context& theirs = in_vain ? told : found.lacks;
-    causal_context lacks = missing.minus(told.minus(theirs));
-    lacks.merge(theirs.intersection(fresh));
-    // Nobody knows which batches wrote the entries that have ended early. So only a peer that had all
-    // batches, and no doubt of its own, has sent them.
-    const bool repaired = doubted && !in_vain && theirs.empty() && told.covers(entry->doubted);
-    if (doubted ? !repaired && now - entry->since < longest_doubt
-                : !fresh.empty() && found.lacks.contains(ended_early))
-      lacks.insert(ended_early);
-    if (lacks != before) mine.set_lacks(key, std::move(lacks), now);
+    const bool overtaken = !meanwhile.intersection(lacking.of(object).batches).empty();
+    const auto refused = copies_.refused(object);
+    if (refused || overtaken) theirs.batches = told;
+    const object_key key = theirs.batches.empty() && !theirs.doubt ? object : mine.list(object, now);
+    gap& sum = reported[key];
+    sum.batches.merge(theirs.batches);
+    if (theirs.doubt) sum.doubt.emplace();
+    if (refused || overtaken) sum.cause = refused.value_or(lacking.of(object).cause);
   }
+  for (const auto& [key, theirs] : reported) {
+    causal_context unknown = fresh;
+    unknown.merge(lacking.of(key).batches);
+    lacking.add(key, theirs.batches.intersection(unknown), theirs.cause, now);
+    if (all || key != gaps::unlisted()) lacking.close(key, told.minus(theirs.batches));
+    if (theirs.cause == gap_cause::inherited) lacking.compared(key);
+    note_doubt(key, theirs, told, !fresh.empty(), now);
+    mine.repair_from_log(key, now);
+  }
+}
+
+// Nobody knows which batches wrote the entries that are in doubt. So only a peer that had all batches, and no
+// doubt of its own, has sent them.
+void comparison::note_doubt(const object_key& key, const gap& theirs, const causal_context& told,
+                            bool inherits, instant now) {
+  gaps& lacking = shared_.ledger.gaps();
+  const gap& mine = lacking.of(key);
+  if (!mine.doubt) {
+    if (inherits && theirs.doubt)
+      lacking.doubt(key, shared_.ledger.objects().all_batches(), gap_cause::expired_early, now);
+    return;
+  }
+  const bool repaired = theirs.batches.empty() && !theirs.doubt && told.covers(*mine.doubt);
+  const bool at_limit = theirs.cause == gap_cause::no_room || theirs.cause == gap_cause::too_many_objects;
+  if (repaired || (now - mine.since >= longest_doubt && !at_limit)) lacking.end_doubt(key);
 }
 
 void comparison::on_batches(instant now) {
@@ -416,18 +489,25 @@ void comparison::repair(instant now) {
   const peer* const from = shared_.peers.random_peer(shared_.random, now);
   repair_pause_ = std::clamp(2 * repair_pause_, repair_min, repair_max);
   repair_at_ = now + repair_pause_;
-  if (from) return begin(from->id, scope::repair, now);
-  if (!shared_.peers.all().empty()) return;
-  for (const object_key& key :
-       std::set(shared_.ledger.objects().incomplete()))  // nobody else has the entries
-    shared_.ledger.set_lacks(key, shared_.ledger.objects().find(key)->lacks.minus(only_doubt()), now);
+  const object_table& objects = shared_.ledger.objects();
+  std::vector<object_key> keys;
+  for (const auto& each : objects.incomplete()) keys.push_back(each.first);
+  if (shared_.peers.all().empty()) {  // nobody else has the entries
+    for (const object_key& key : keys) shared_.ledger.gaps().end_doubt(key);
+  }
+  if (from == nullptr) return;
+  // Only a comparison of all objects shows whether those without room fit by now.
+  if (keys.front() == gaps::unlisted() &&
+      (objects.size() < shared_.options.max_objects || next_listing_ <= now)) {
+    next_listing_ = now + listing_pause;
+    return begin_all(*from, false, now);
+  }
+  std::erase_if(keys, [this](const object_key& key) { return !is_open(key); });  // see `compaction`
+  if (!keys.empty()) begin(from->id, scope::repair, now, std::move(keys));
 }
 
 void comparison::tick(instant now) {
   const std::size_t incomplete = shared_.ledger.objects().incomplete().size();
-  if (!run_)
-    std::erase_if(skipped_,
-                  [&](const auto& key) { return !shared_.ledger.objects().incomplete().contains(key); });
   if (incomplete != incomplete_) {  // another object is incomplete, or the last repair succeeded
     incomplete_ = incomplete;
     repair_pause_ = {};
@@ -441,14 +521,18 @@ void comparison::tick(instant now) {
   }
   if (run_ && run_->retry <= now) proceed(now);
   if (run_ && run_->pull <= now) pull(now);
-  if (!run_ && incomplete != 0 && repair_at_ <= now) repair(now);
+  if (!run_ && !shared_.ledger.objects().incomplete().empty() && repair_at_ <= now) repair(now);
+  if (!run_ && !merges_.empty()) begin_merge(now);
+  if (auto job = run_ ? std::nullopt : compaction_.take_job(now))
+    begin(job->peer, scope::compact, now, std::move(job->objects));
   if (!run_ && !turns_.empty() && held_until_ <= now) begin(*turns_.begin(), scope::turn, now);
 }
 
 instant comparison::next() const {
   if (run_) return std::min({run_->retry, run_->pull, copies_.next()});
-  return std::min(turns_.empty() ? instant::max() : held_until_,
-                  shared_.ledger.objects().incomplete().empty() ? instant::max() : repair_at_);
+  if (!merges_.empty()) return instant{0};
+  return std::min({turns_.empty() ? instant::max() : held_until_, compaction_.next(),
+                   shared_.ledger.objects().incomplete().empty() ? instant::max() : repair_at_});
 }
 
 }  // namespace hearsay::gossip

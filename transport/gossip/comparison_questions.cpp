@@ -207,7 +207,8 @@ void comparison::advance(const question& asked, const piece* found) {
     known->second.unasked.pop_back();
   }
   run_->open.erase(asked.object);
-  next ? void(run_->open.emplace(asked.object, std::move(*next))) : copies_.complete(asked.object);
+  next ? void(run_->open.emplace(asked.object, std::move(*next)))
+       : copies_.complete(asked.object, is_snapshot(asked.object));
 }
 
 // Replaces a question whose answer does not fit into a frame by its halves. False if that is of no use.

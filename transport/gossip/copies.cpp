@@ -38,7 +38,7 @@ void copies::add(const object_key& key, std::vector<bytes> parts, bool unseen) {
   const object_table::entry* const mine = shared_.ledger.objects().find(key);
   // The parts of an unopened object will be set aside, so more than there is room for are of no use.
   if ((!mine || !mine->state) && (held.size > shared_.options.set_aside_bytes || size_ > limit()))
-    refuse(key);
+    refuse(key, gap_cause::no_room);
 }
 
 void copies::add(const object_key& key, const causal_context& receipts) {
@@ -49,11 +49,11 @@ void copies::add(const object_key& key, const causal_context& receipts) {
   if (encoded_bytes(held) <= limit()) held.merge(receipts);  // it is safe to leave some out
 }
 
-void copies::refuse(const object_key& key) {
+void copies::refuse(const object_key& key, gap_cause why) {
   if (const auto held = copies_.extract(key)) size_ -= held.mapped().size;
   complete_.erase(key);
   due_.erase(key);
-  refused_.insert(key);
+  refused_.emplace(key, why);
 }
 
 std::vector<object_key> copies::waiting() const {
@@ -62,14 +62,19 @@ std::vector<object_key> copies::waiting() const {
   return keys;
 }
 
-void copies::complete(const object_key& key) {
-  if (copies_.contains(key)) complete_.insert(key);
+void copies::complete(const object_key& key, bool snapshot) {
+  const auto held = copies_.find(key);
+  if (held == copies_.end()) return;
+  held->second.snapshot = snapshot;
+  complete_.insert(key);
 }
 
-void copies::on_claims(const claims& before, const claims& after, std::uint64_t calm, instant now) {
+void copies::on_claims(replica_id peer, const claims& before, const claims& after, std::uint64_t calm,
+                       instant now) {
   const std::set<object_key> read = std::exchange(complete_, {});
   if (read.empty()) return;
-  const auto waits_for = std::make_shared<const condition>(condition{after, after.since(before)});
+  const auto waits_for = std::make_shared<const condition>(
+      condition{after, {peer, version_vector::batches(before.vector), after.since(before)}});
   for (const object_key& key : read) {
     // What the peer has copied itself meanwhile is in no batch that this node could wait for.
     if (before.strays == after.strays || (calm >> stray_group(key.name) & 1) != 0)
@@ -90,7 +95,7 @@ bool copies::decode_next(const object_key& key) {
       held->second.removals.push_back(std::move(removals));
     return true;
   } catch (const std::exception&) {
-    refuse(key);
+    refuse(key, gap_cause::unreadable);
     return false;
   }
 }
@@ -122,38 +127,53 @@ void copies::tick(instant now) {
       (std::ranges::all_of(needed.vector, here) && std::ranges::all_of(needed.later, here) ? met : unmet) =
           waits_for;
     if (waits_for != met || shared_.ledger.objects().waits_for_program(key)) continue;
-    const object_table::entry* const mine = shared_.ledger.objects().find(key);
-    if (mine && !waits_for->meanwhile.intersection(mine->lacks).empty()) refuse(key);  // it has dropped one
-    if (!hand_over(key, true, now)) continue;
+    add_missed(key, waits_for->source.meanwhile);
+    if (!hand_over(key, &waits_for->source, now)) continue;
     due_.erase(key);
     --left;
   }
   next_ = left == 0 ? now : due_.empty() && size_ <= limit() ? instant::max() : now + object::step_pause;
 }
 
+// An object at its limit refuses the batches that make the parts whole. They join the parts, or it would
+// never get room again while its writers go on.
+void copies::add_missed(const object_key& key, const causal_context& meanwhile) {
+  if (!copies_.contains(key)) return;  // an object can be due twice
+  const bool listed = shared_.ledger.objects().find(key) != nullptr;
+  const gap& lacks = shared_.ledger.gaps().of(listed ? key : gaps::unlisted());
+  copy& held = copies_.at(key);
+  const causal_context missed = meanwhile.intersection(lacks.batches).minus(held.missed);
+  auto parts = shared_.ledger.logged_parts(key, missed);
+  if (!parts) return refuse(key, lacks.cause);
+  held.missed.merge(missed);
+  std::ranges::move(*parts, std::back_inserter(held.parts.encoded));
+}
+
 // Without `whole`, the removals stay here. Returns false while the program uses the object.
-bool copies::hand_over(const object_key& key, bool whole, instant now) {
+bool copies::hand_over(const object_key& key, const snapshot_source* whole, instant now) {
   while (decode_next(key)) {  // the program has opened the object after its parts arrived
   }
   const auto found = copies_.find(key);
   if (found == copies_.end()) return true;
   copy& held = found->second;
   const std::size_t live = held.parts.decoded.size();
-  if (whole) std::ranges::copy(held.removals, std::back_inserter(held.parts.decoded));
-  const object_table::entry* const mine = shared_.ledger.objects().find(key);
+  if (whole != nullptr) std::ranges::copy(held.removals, std::back_inserter(held.parts.decoded));
   // An object that could not merge its first half is incomplete.
-  const bool all_parts = whole && (!held.halved || (mine != nullptr && mine->complete()));
+  const bool all_parts =
+      whole != nullptr && (!held.halved || !shared_.ledger.objects().incomplete().contains(key));
   held.parts.receipt = all_parts ? held.receipts : causal_context();
-  const object_table::taken result = shared_.ledger.take_parts(key, held.parts, now);
-  if (result == object_table::taken::busy) {
+  const object_table::taken result =
+      shared_.ledger.take_parts(key, held.parts, now, held.snapshot ? whole : nullptr);
+  if (result.busy) {
     held.parts.decoded.resize(live);
     return false;
   }
+  if (!result.refused && whole != nullptr) shared_.ledger.gaps().close(key, held.missed);
   assert(held.size <= size_);
   size_ -= held.size;
   held = {.removals = std::move(held.removals), .receipts = std::move(held.receipts), .halved = true};
-  if (result == object_table::taken::refused) refuse(key);
-  if (whole) copies_.erase(key);
+  if (result.refused) refuse(key, *result.refused);
+  if (whole != nullptr) copies_.erase(key);
   assert((!copies_.empty() || size_ == 0) && "or `have_room` would stay false");
   return true;
 }
@@ -168,7 +188,7 @@ void copies::hand_over_half(const char* why, instant now) {
     if (key.era != shared_.ledger.objects().era(key.name)) open.push_back(key);  // this drops the parts
   }
   for (const object_key& key : open) {
-    if (!hand_over(key, false, now) || key.era != shared_.ledger.objects().era(key.name)) continue;
+    if (!hand_over(key, nullptr, now) || key.era != shared_.ledger.objects().era(key.name)) continue;
     shared_.events.add(event_kind::partial_copy, {}, key.name,
                        fmt::format("a part of a peer's copy was merged without the rest, because {}", why));
   }

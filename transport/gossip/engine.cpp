@@ -34,7 +34,9 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
       out_(options_, ledger_.self().id(), stats_),
       answers_(shared_),
       comparison_(shared_),
-      rounds_(shared_, comparison_, now),
+      rounds_(
+          shared_, comparison_, catching_up_, [this](const peer& by, auto entries) { on_shown(by, entries); },
+          now),
       presences_(shared_),
       contacts_(shared_, load(how, now), now) {
   for (const std::string& each : options_.seeds) add_peer(each, now);
@@ -47,13 +49,18 @@ saved_contacts engine::load(gossip::start how, instant now) {
         "an engine continues an earlier writer only from its storage: set options::storage");
   saved_contacts found =
       how == start::same_writer ? ledger_.load(now, [this] { return new_id(); }) : ledger_.load(now);
+  ledger_.open_known_types(now);
   out_.set_sender(self().id());
   return found;
 }
 
 std::shared_ptr<object> engine::open(const std::shared_ptr<object>& fresh, instant now) {
+  const object_key& key = fresh->key();
+  const object_table::entry* const before = objects().find({key.name, key.type, objects().era(key.name)});
+  const bool first_use = before == nullptr || !before->used;
   std::shared_ptr<object> state = ledger_.open(fresh, now);
-  if (state == fresh && ledger_.may_reuse_dots(state->key())) {
+  if (first_use && objects().incomplete().contains(state->key())) comparison_.hurry();
+  if (first_use && ledger_.may_reuse_dots(state->key())) {
     events_.add(
         event_kind::id_in_use, {}, state->key().name,
         fmt::format("an earlier process with the id {} may have written to this object, and this node lacks "
@@ -198,6 +205,7 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
   }
   report_clock_leads(now);
   rounds_.on_frame();
+  catching_up_.check();
   check_identity(now);
   if (group_) group_->run_intents(now);  // a ping is answered at once
   return fault;
@@ -278,7 +286,12 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
   if (!fresh) return;
   events_.add(event_kind::peer_joined, sender, {}, body.endpoint);
   presences_.greet(body.endpoint);
+  comparison_.on_new_peer(now);
   rounds_.wake(now);
+}
+
+void engine::on_shown(const peer& by, std::span<const version_vector::entry> entries) {
+  catching_up_.on_vector(by, entries);
 }
 
 void engine::on_digest(peer& from, const digest& body, instant now) {
@@ -331,6 +344,7 @@ void engine::tick(instant now) {
   pushes_.tick(now);
   comparison_.tick(now);
   answers_.tick(now);
+  catching_up_.check();
   if (group_) {
     presences_.remove([this](replica_id who) {
       const membership::member* const member = group_->known().find(who);

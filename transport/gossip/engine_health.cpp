@@ -12,14 +12,16 @@ namespace hearsay::gossip {
 
 std::vector<problem> engine::health(instant now) const {
   using subject = problem::subject;
+  static constexpr duration long_lock =
+      std::chrono::seconds(2);  // a shorter one is an ordinary read or update
   std::vector<problem> all;
   const auto tell = [&](subject about, std::string name, std::string text) {
     all.push_back({about, std::move(name), std::move(text)});
   };
+  for (const auto& [key, lacks] : objects().incomplete())
+    tell(subject::object, key.name, std::string(to_string(lacks.cause)));
   for (const auto& [key, entry] : objects().all()) {
     if (!entry.state) continue;  // the program does not use it
-    if (!entry.complete())
-      tell(subject::object, key.name, "updates are missing, and peers are asked for them");
     if (entry.wasted != 0 && options_.keep_removals == duration{0}) {
       tell(subject::object, key.name,
            fmt::format("its tombstones take {} MiB, more than its live data. They stay for nodes that are "
@@ -27,16 +29,15 @@ std::vector<problem> engine::health(instant now) const {
                        "option keep_removals to the longest absence, or copy the data to a new object",
                        entry.wasted >> 20));
     }
-    if (const auto& waiting = entry.waiting.all(); !waiting.empty()) {
+    const auto stuck = [now](const set_aside_delta& each) {
+      return each.reason != obstacle::busy || now - each.since >= long_lock;
+    };
+    const auto& waiting = entry.waiting.all();
+    if (const auto first = std::ranges::find_if(waiting, stuck); first != waiting.end()) {
       tell(subject::object, key.name,
            fmt::format("{} updates are set aside, the first one because {}", waiting.size(),
-                       to_string(waiting.front().reason)));
+                       to_string(first->reason)));
     }
-  }
-  if (objects().overflowed()) {
-    tell(subject::object, {},
-         fmt::format("there are more objects than the {} that the option max_objects allows",
-                     options_.max_objects));
   }
   for (const auto& [endpoint, remote] : peers_.all()) {
     if (remote.demoted_until > now) tell(subject::peer, endpoint, "it has sent a frame that cannot be read");

@@ -15,10 +15,6 @@ namespace {
 constexpr std::size_t most_recalled = 1024;    // batches that one call of `recall` decodes
 constexpr std::uint64_t ending_step = 16'000;  // ms; a hash in steps takes less
 
-// An origin that no replica has. Its sequence in a version vector is a horizon of the members. It means that
-// the objects contain everything from the origins that were forgotten up to this horizon.
-constexpr replica_id folded_origins{};
-
 }  // namespace
 
 ledger::ledger(const gossip::options& options, replica self, writer_test forgotten, counters& stats,
@@ -29,10 +25,18 @@ ledger::ledger(const gossip::options& options, replica self, writer_test forgott
       stats_(stats),
       events_(events),
       log_(options.log_bytes),
-      objects_(
-          options, versions_, stats, events,
-          [this](const auto& of, instant now) { return own_deltas(of, now); },
-          [this](const auto& of, instant now) { touched(of, now); }) {
+      objects_(options, versions_, stats, events,
+               {.touched = [this](const auto& of, instant now) { touched(of, now); },
+                .outliving = [this](const auto& key, const auto& of,
+                                    std::uint64_t era) { return outliving(key, of, era); },
+                .repaired =
+                    [this](const causal_context& batches) {
+                      // The disk gets them only with the next checkpoint.
+                      if (recorder_)
+                        batches.for_each_interval([this](replica_id origin, interval some) {
+                          recorder_->skipped(origin, some.lo - 1);
+                        });
+                    }}) {
   self.time().limit_lead(static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(options.max_clock_lead).count()));
   replicas_.push_back(std::make_unique<replica>(std::move(self)));
@@ -69,6 +73,7 @@ void ledger::retire(replica_id next, replica_id heir, instant now) {
 
 std::shared_ptr<object> ledger::open(const std::shared_ptr<object>& fresh, instant now) {
   std::shared_ptr<object> state = objects_.open(fresh, self().time(), now);
+  if (state == fresh) repair_from_log(state->key(), now);
   // A process that runs for seconds must remove tombstones, too.
   if (const object::turn locked = state == fresh ? state->try_turn() : nullptr) tidy(state, *locked, now);
   return state;
@@ -78,8 +83,8 @@ bool ledger::may_reuse_dots(const object_key& key) const {
   if (continued_ != self().id()) return false;
   const object_table::entry* const entry = objects_.find(key);
   if (entry == nullptr) return false;
-  const auto stored = [](const set_aside_delta& each) { return each.kept; };
-  return !entry->complete() || std::ranges::any_of(entry->waiting.all(), stored);
+  const auto stored = [this](const set_aside_delta& each) { return each.number <= loaded_deltas_; };
+  return objects_.incomplete().contains(key) || std::ranges::any_of(entry->waiting.all(), stored);
 }
 
 void ledger::correct_clock(replica_id id, instant now) {
@@ -109,14 +114,32 @@ void ledger::renew(replica_id id, instant now) {
 }
 
 bool ledger::enter_era(const object_key& key, replica_id by, instant now) {
-  if (key.era > objects_.era(key.name)) objects_.strayed(key);
-  return objects_.enter_era(key, by, now);
+  if (key.era > objects_.era(key.name)) {
+    objects_.strayed(key);
+    if (recorder_) recorder_->copied();
+  }
+  const bool current = objects_.enter_era(key, by, now);
+  repeat_writes(now);
+  return current;
 }
 
-object_table::taken ledger::take_parts(const object_key& key, delta_parts& parts, instant now) {
-  const object_table::taken result = objects_.take_parts(key, parts, self().time(), now);
-  if (recorder_ && result != object_table::taken::busy) recorder_->copied();
+object_table::taken ledger::take_parts(const object_key& key, delta_parts& parts, instant now,
+                                       const snapshot_source* snapshot) {
+  using source = object_table::source;
+  mingle();
+  const source from = !ahead_.empty() || objects_.incomplete().contains(key) ? source::copy : source::check;
+  const object_table::taken result = objects_.take(key, parts, {}, from, self().time(), now, snapshot);
+  // A checkpoint writes the deltas of an unopened object at once. It need not begin again for each snapshot.
+  const object_table::entry* const entry = objects_.find(key);
+  const bool open = entry != nullptr && entry->state;
+  if (recorder_ && !result.busy && (open || (result.news && snapshot == nullptr))) recorder_->copied();
+  if (recorder_ && result.news && gaps().of(key).doubt) recorder_->skipped(folded_origins, 0);
   return result;
+}
+
+// From now on, the next process cannot tell this node's writes from those of others.
+void ledger::mingle() {
+  if (!std::exchange(mingled_, true) && recorder_) recorder_->forget_own_since();
 }
 
 void ledger::raise(replica_id origin, std::uint64_t sequence, instant now) {
@@ -129,7 +152,7 @@ void ledger::raise(replica_id origin, std::uint64_t sequence, instant now) {
 }
 
 causal_context ledger::recall(const object_key& key, const causal_context& batches, std::size_t most,
-                              const std::function<bool(delta_parts&)>& take) const {
+                              const std::function<bool(delta_parts&, dot)>& take) const {
   causal_context recalled;
   batches.for_each_interval([&](replica_id origin, interval range) {
     for (auto sequence = std::max(range.lo, log_.floor(origin) + 1); most > 0 && sequence <= range.hi;
@@ -151,17 +174,31 @@ causal_context ledger::recall(const object_key& key, const causal_context& batch
           whole = more = false;
         }
       }
-      if (whole && (parts.encoded.empty() || take(parts))) recalled.insert(origin, {first, sequence - 1});
+      if (whole && (parts.encoded.empty() || take(parts, {origin, first})))
+        recalled.insert(origin, {first, sequence - 1});
     }
   });
   return recalled;
 }
 
-void ledger::set_lacks(const object_key& key, causal_context lacks, instant now) {
-  const causal_context recalled = recall(key, lacks, most_recalled, [&](delta_parts& parts) {
-    return take_parts(key, parts, now) == object_table::taken::merged;
+void ledger::repair_from_log(const object_key& key, instant now) {
+  if (objects_.find(key) == nullptr) return;
+  const causal_context lacks = gaps().of(key).batches;
+  gaps().close(key, recall(key, lacks, most_recalled, [&](delta_parts& parts, dot batch) {
+                 const auto result =
+                     objects_.take(key, parts, batch, object_table::source::log, self().time(), now);
+                 return !result.busy && !result.refused;
+               }));
+}
+
+std::optional<std::vector<bytes>> ledger::logged_parts(const object_key& key,
+                                                       const causal_context& batches) const {
+  std::vector<bytes> all;
+  const causal_context found = recall(key, batches, SIZE_MAX, [&](delta_parts& parts, dot) {
+    std::ranges::move(parts.encoded, std::back_inserter(all));
+    return true;
   });
-  objects_.set_lacks(key, lacks.minus(recalled), now);
+  return found.covers(batches) ? std::optional(std::move(all)) : std::nullopt;
 }
 
 gossip::claims ledger::claims() const {
@@ -264,7 +301,7 @@ void ledger::fold(timestamp horizon, instant now) {
     versions_.drop(origin);
     recent_.drop(origin);
     log_.drop(origin);
-    objects_.forget(origin);
+    objects_.forget(origin, now);
   }
   foldable_ = std::move(others);
   if (std::exchange(horizon_, horizon) == horizon && horizon.value > versions_.at(folded_origins)) {
@@ -299,7 +336,8 @@ void ledger::undo_endings(const std::function<void()>& new_id, instant now) {
     if (!locked || locked->ended_until() <= wall + wall_clock::tolerance) continue;
     new_id();
     locked->undo_endings(wall);
-    objects_.doubt(key, now);
+    objects_.strayed(key);
+    gaps().doubt(key, objects_.all_batches(), gap_cause::expired_early, now);
     if (recorder_) recorder_->copied();
   }
   if (!busy) objects_.ending().none_after(wall);

@@ -76,7 +76,14 @@ void ledger::commit(train whole, instant now) {
   const auto [origin, first] = whole.first;
   const bool next = first == reached(origin) + 1;  // else this node looks ahead
   assert(next || first == merged(origin) + 1);
-  for (whole_delta& each : whole.deltas) objects_.apply(std::move(each), whole.first, self().time(), now);
+  std::vector<object_key> refused;
+  for (whole_delta& each : whole.deltas) {
+    object_key key = each.object;
+    if (objects_.apply(std::move(each), whole.first, object_table::source::peer, self().time(), now).refused)
+      refused.push_back(std::move(key));
+  }
+  repeat_writes(now);  // before the disk gets the erasure
+  mingle();
   stats_.merged += whole.batches.size();
   if (!next) {
     if (recorder_) recorder_->copied();
@@ -86,6 +93,7 @@ void ledger::commit(train whole, instant now) {
   if (recorder_ && recorder_->full()) {
     recorder_->skipped(origin, first - 1);
   } else if (recorder_) {
+    if (!refused.empty()) recorder_->note_refused(whole.first, refused);
     recorder_->add(whole.first, whole.batches, self().time().last());
   }
   if (origin == self().id()) sealed_ = whole.last();

@@ -19,16 +19,15 @@ saved_contacts ledger::load(instant now, const std::function<replica_id()>& new_
   } else if (new_id) {
     continued_ = self().id();
   }
-  objects_.accept(found.last);
+  objects_.accept(std::max(found.last, found.accepted));
   if (!self().time().is_future(found.last)) self().time().witness(found.last);
-  objects_.keep_all(true);
+  written_.origins = std::move(found.own_origins);
   for (auto& [object, parts] : found.objects) {
-    object_table::entry entry{.lacks = std::move(object.lacks),
-                              .lacks_all = object.lacks_all,
-                              .ended = std::move(found.ended[object.key]),
+    object_table::entry entry{.ended = std::move(found.ended[object.key]),
                               .ages = std::move(found.ages[object.key])};
     for (auto each = parts.begin(); each != parts.end();) {
-      set_aside_delta delta{{}, each->batch};
+      set_aside_delta delta{
+          .parts = {}, .batch = each->batch, .merged_before = each->of_state() && each->batch == dot()};
       if (!each->receipts.empty()) {
         delta.parts.receipt = std::move(each++->receipts);
         entry.waiting.add(std::move(delta));
@@ -49,23 +48,31 @@ saved_contacts ledger::load(instant now, const std::function<replica_id()>& new_
     log_.skip_to(origin, sequence);
     raise(origin, sequence, now);
   }
+  for (const auto& [object, parts] : found.objects)
+    restore_gap(object.key, object.lacks_all ? objects_.all_batches() : object.lacks, now);
+  restore_gap(gaps::unlisted(), found.unlisted, now);
   train saved;
   std::vector<std::vector<object_delta>> strays;
   for (auto& [name, body] : found.batches) {
     try {
       batch contents = decode_batch(body, name, wire::limits::none());
       if (saved.finished || name != dot{saved.first.by, saved.last() + 1})
-        strays.push_back(load(std::exchange(saved, {.first = name}), found.damaged != 0, now));
+        strays.push_back(load(std::exchange(saved, {.first = name}), found, now));
       saved.add(std::move(body), std::move(contents));
     } catch (const decode_error&) {
       ++found.damaged;
     }
   }
-  strays.push_back(load(std::move(saved), found.damaged != 0, now));
+  strays.push_back(load(std::move(saved), found, now));
   // New batches come last: a continued id knows only now which numbers it has used.
   sealed_ = continued_ == self().id() ? versions_.at(continued_) : 0;
   for (std::vector<object_delta>& each : strays) seal(std::move(each), now);
-  objects_.keep_all(false);
+  loaded_deltas_ = objects_.last_set_aside();
+  for (const auto& [key, time] : found.own_since) {
+    if (objects_.find(key) == nullptr) continue;
+    objects_.restore_own_since(key, time);
+    written_.objects[key];
+  }
   if (continued_ == self().id()) objects_.continue_writer(self().time().now());
   events_.take();  // the program learns nothing new from its own storage
   if (self().time().is_future(found.last)) tell_correction(found.last);
@@ -84,13 +91,19 @@ saved_contacts ledger::load(instant now, const std::function<replica_id()>& new_
   return std::move(found.contacts);
 }
 
+void ledger::restore_gap(const object_key& key, const causal_context& lacks, instant now) {
+  const gap saved = gaps::decode(lacks);
+  gaps().add(key, saved.batches, gap_cause::inherited, now);
+  if (saved.doubt) gaps().doubt(key, objects_.all_batches(), gap_cause::inherited, now);
+}
+
 // Takes over a batch or a train from the storage. Returns its parts if this node has to send them as its own.
-std::vector<object_delta> ledger::load(train saved, bool damaged, instant now) {
+std::vector<object_delta> ledger::load(train saved, const recorder::content& found, instant now) {
   if (saved.batches.empty()) return {};
   const auto [origin, first] = saved.first;
   // Damage has torn this train, and a half could remove old values without their replacements. Otherwise, a
   // half is what a node of version 0.2 has merged.
-  const bool torn = damaged && (saved.headless || !saved.finished);
+  const bool torn = found.damaged != 0 && (saved.headless || !saved.finished);
   const bool stray = torn || first > reached(origin) + 1;
   std::vector<object_delta> again;
   for (whole_delta& each : saved.deltas) {
@@ -98,7 +111,11 @@ std::vector<object_delta> ledger::load(train saved, bool damaged, instant now) {
     for (const bytes& part : each.parts.encoded) {
       if (stray) again.push_back({each.object, each.type_name, part});
     }
-    objects_.apply(std::move(each), saved.first, self().time(), now);
+    const auto refused = found.refused.find(saved.first);
+    const bool accepted =
+        stray || refused == found.refused.end() || std::ranges::count(refused->second, each.object) == 0;
+    objects_.apply(std::move(each), saved.first,
+                   accepted ? object_table::source::storage : object_table::source::peer, self().time(), now);
   }
   for (std::uint64_t sequence = first; sequence <= saved.last(); ++sequence) {
     if (stray) recorder_->stray({origin, sequence});
@@ -118,6 +135,7 @@ void ledger::save_again() {
               "the data in this node's storage were removed or damaged. The node saves everything again");
   const saved_contacts contacts = recorder_->contacts();
   recorder_.emplace(options_, *options_.storage, objects_, recorder_->writes());
+  if (!written_.origins.empty()) recorder_->note_own_origins(written_.origins);
   if (contacts != saved_contacts()) recorder_->save(contacts);
   for (const auto& [key, entry] : objects_.all()) objects_.changed(key);
   for (const auto& [origin, sequence] : versions_.entries()) recorder_->skipped(origin, 0);
@@ -161,8 +179,12 @@ void ledger::confirm(instant now) {
 }
 
 std::uint64_t ledger::saved(replica_id origin) {
-  const std::uint64_t known = objects_.complete_up_to(origin);
-  return recorder_ ? recorder_->saved(origin, known) : known;
+  // When an origin is folded, the gaps of its batches become doubts.
+  const auto of_folded = [](const auto& each) {
+    return each.second.doubt && each.second.cause != gap_cause::expired_early;
+  };
+  if (origin == folded_origins && std::ranges::any_of(gaps().all(), of_folded)) return 0;
+  return gaps().complete_up_to(origin, stored(origin));
 }
 
 }  // namespace hearsay::gossip

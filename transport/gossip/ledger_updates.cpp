@@ -43,18 +43,50 @@ void ledger::erase(const std::string& name, instant now) {
   schedule_flush(now);
 }
 
-// This node has opened an object after its erasure, and has learned of the erasure only after its updates.
-// Those that are still in the log are kept, and sent again.
-own_updates ledger::own_deltas(const std::shared_ptr<object>& of, instant now) {
-  causal_context own;
-  if (sealed_ != 0) own.insert(self().id(), {1, sealed_});
-  std::vector<bytes> all;
-  recall(of->key(), own, SIZE_MAX, [&](delta_parts& parts) {
-    std::ranges::move(parts.encoded, std::back_inserter(all));
-    return true;
-  });
-  touched(of, now);
-  return {std::move(all)};
+// Writes outlive an erasure if this node had opened the object after it, and has only learned of it now.
+std::optional<own_updates> ledger::outliving(const object_key& key, const object_table::entry& of,
+                                             std::uint64_t era) {
+  const auto written = written_.objects.extract(key);
+  const object_key next{key.name, key.type, era};
+  own_updates own{.deltas = {},
+                  .whole_state = of.own_since > era_start(era),
+                  .imported = written && written.mapped().imported};
+  if (!own.whole_state && of.opened <= era_start(era)) return std::nullopt;
+  if (own.whole_state) {
+    for (const set_aside_delta& each : of.waiting.all())
+      std::ranges::copy(each.parts.encoded, std::back_inserter(own.deltas));
+  } else if (auto logged = logged_parts(key, written ? written.mapped().batches : causal_context())) {
+    own.deltas = std::move(*logged);
+  } else {
+    const std::string& why = unsent_[{key.name, 0, era}] =
+        "it was made before this node learned of an earlier erasure, and had left the log by then (option "
+        "log_bytes)";
+    events_.add(event_kind::updates_lost, {}, key.name, "an update of this node is lost: " + why);
+  }
+  if (own.imported) written_.objects[next].imported = true;
+  std::vector<object_delta>& parts = to_repeat_.emplace_back();
+  if (of.state) return own;
+  for (bytes& each : own.deltas) parts.push_back({next, objects_.type_name(key.type), std::move(each)});
+  return std::nullopt;
+}
+
+void ledger::repeat_writes(instant now) {
+  if (to_repeat_.empty()) return;
+  ++written_.repeats;
+  for (std::vector<object_delta>& parts : std::exchange(to_repeat_, {})) take_over(std::move(parts), now);
+  if (recorder_)
+    recorder_->copied();  // a running checkpoint would remove the old era without saving the new one
+}
+
+void ledger::note_write(const object_key& key, dot batch) {
+  objects_.changed(key);
+  if (key.name.starts_with(reserved_names))
+    return;  // nobody erases these, and the program does not write them
+  if (written_.add_origin(batch.by) && recorder_) recorder_->note_own_origins(written_.origins);
+  const object_table::entry* const entry = recorder_ && !mingled_ ? objects_.find(key) : nullptr;
+  if (entry != nullptr && entry->own_since != 0 && written_.objects[key].batches.empty())
+    recorder_->note_own_since(key, entry->own_since);
+  written_.add(key, batch);
 }
 
 void ledger::import(std::vector<object_delta> parts, instant now) {
@@ -71,8 +103,17 @@ void ledger::take_over(std::vector<object_delta> parts, instant now) {
   }
   if (deltas.empty()) return;
   assert(deltas.size() == 1);
-  if (objects_.apply(std::move(deltas.front()), {self().id(), sealed_ + 1}, self().time(), now))
-    seal(std::move(parts), now);
+  const object_key key = deltas.front().object;
+  const bool erases = key.era > objects_.era(key.name);
+  if (!enter_era(key, self().id(), now)) return;
+  if (key.type != 0) objects_.prepare_import(key, self().time(), now);
+  const dot batch{self().id(), sealed_ + 1};
+  if (!objects_.apply(std::move(deltas.front()), batch, object_table::source::own, self().time(), now).news &&
+      !erases)
+    return;
+  seal(std::move(parts), now);
+  if (const auto written = written_.objects.find(key); written != written_.objects.end())
+    written->second.imported = true;
 }
 
 void ledger::flush(instant now) {
@@ -175,6 +216,7 @@ void ledger::seal(std::vector<object_delta> parts, instant now) {
   const dot first{self().id(), sealed_ + 1};
   std::vector<bytes> bodies;
   std::size_t trains = 0;
+  std::uint64_t train_start = 0;
   for (const batch& contents : make_batches(std::move(parts), options_)) {
     if ((contents.train & batch::continues) == 0 && ++trains == 2) {
       events_.add(
@@ -183,7 +225,8 @@ void ledger::seal(std::vector<object_delta> parts, instant now) {
                       "it. Make smaller updates, or raise the option on all nodes",
                       options_.update_bytes));
     }
-    for (const object_delta& each : contents.deltas) objects_.changed(each.object);
+    if ((contents.train & batch::continues) == 0) train_start = sealed_ + 1;
+    for (const object_delta& each : contents.deltas) note_write(each.object, {first.by, train_start});
     bodies.push_back(encode_batch(contents, {first.by, ++sealed_}));
     ++stats_.flushed;
     stats_.flushed_bytes += bodies.back().size();

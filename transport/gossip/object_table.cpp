@@ -42,12 +42,14 @@ bool looks_empty(object& state) {
 void object_table::restore(const object_key& key, entry known, const std::string& type_name, instant now) {
   if (!type_name.empty()) types_.try_emplace(key.type, type_name);
   if (key.type == 0) erased_.emplace(now, key);
-  const causal_context lacks = std::exchange(known.lacks, {});
   std::vector<set_aside_delta> waiting = known.waiting.take();
   known.since = now;
   const auto at = objects_.insert_or_assign(key, std::move(known)).first;
   for (set_aside_delta& each : waiting) set_aside(at, std::move(each), {}, now);
-  set_lacks(key, lacks, now);
+}
+
+void object_table::restore_own_since(const object_key& key, std::uint64_t time) {
+  if (const auto at = objects_.find(key); at != objects_.end()) at->second.own_since = time;
 }
 
 void object_table::continue_writer(timestamp start) {
@@ -79,65 +81,87 @@ std::shared_ptr<object> object_table::open(std::shared_ptr<object> fresh, clock&
                                             limits_.max_name_bytes, key.name.size()));
   }
   if (const std::uint64_t now_in = era(key.name); now_in != 0) fresh->erase(now_in);
-  auto at = objects_.find(key);
-  if (at == objects_.end()) {
-    // An object that the program opens may replace an unopened one.
-    if (!make_room()) {
-      const auto unopened =
-          std::ranges::find_if(objects_, [](const auto& each) { return !each.second.state; });
-      if (unopened == objects_.end()) {
-        throw std::length_error(
-            fmt::format("cannot open object '{}': {} objects are open already (option max_objects)", key.name,
-                        objects_.size()));
-      }
-      drop_waiting(unopened, now);
-      remove(unopened);
-      overflowed_ = true;
-    }
-    at = make(key);
-  }
+  const auto at = make_for_program(key, time, now);
   entry& slot = at->second;
   if (slot.state) {
     const object &here = *slot.state, &wanted = *fresh;
     if (typeid(here) != typeid(wanted))
       throw std::invalid_argument("'" + key.name + "' is open already, with another kind of mutex");
-    return slot.state;
+  } else {
+    attach(at, std::move(fresh), time, now);
   }
+  if (!std::exchange(slot.used, true)) report_conflict(key.name);
+  return slot.state;
+}
+
+void object_table::prepare_import(const object_key& key, clock& time, instant now) {
+  open_if_known(make_for_program(key, time, now), time, now);
+}
+
+// The objects of peers must not keep those of the program out, so these can take as much room again.
+object_table::map::iterator object_table::make_for_program(const object_key& key, clock& time, instant now) {
+  auto at = objects_.find(key);
+  if (at == objects_.end()) {
+    const auto used = [](const auto& each) { return each.second.used; };
+    if (!make_room() &&
+        (objects_.size() / 2 >= limits_.max_objects ||
+         std::cmp_greater_equal(std::ranges::count_if(objects_, used), limits_.max_objects))) {
+      throw std::length_error(
+          fmt::format("cannot open object '{}': {} objects are open already (option max_objects)", key.name,
+                      objects_.size()));
+    }
+    at = make(key, now);
+    at->second.own_since = time.wall();
+  }
+  if (at->second.opened == 0) at->second.opened = time.wall();
+  return at;
+}
+
+void object_table::open_known_types(clock& time, instant now) {
+  opens_known_ = limits_.make_object != nullptr;
+  for (auto at = objects_.begin(); opens_known_ && at != objects_.end(); ++at) open_if_known(at, time, now);
+}
+
+void object_table::open_if_known(map::iterator which, clock& time, instant now) {
+  const auto& [name, type, era] = which->first;
+  if (!opens_known_ || which->second.state || type == 0) return;
+  std::shared_ptr<object> fresh = limits_.make_object(name, type, limits_.wire);
+  if (!fresh) return;
+  if (era != 0) fresh->erase(era);
+  attach(which, std::move(fresh), time, now);
+}
+
+// Gives an entry its object, which merges the deltas that were set aside for it.
+void object_table::attach(map::iterator at, std::shared_ptr<object> fresh, clock& time, instant now) {
+  const object_key& key = at->first;
+  entry& slot = at->second;
   fresh->authors().skip_to(unused_generation(key.name));
+  if (continued_) fresh->authors().assume_used();
   slot.state = std::move(fresh);
   slot.state->adopt(limits_);
   const std::uint64_t wall = time.wall();
-  if (slot.opened == 0) slot.opened = wall;
   if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
   types_.try_emplace(key.type, slot.state->type_name());
-  if (std::exchange(slot.lacks_all, false)) slot.lacks = all_batches();
   for (const ended_note& each : std::exchange(slot.ended, {})) {
     try {
       // The saved parts lack these entries. If the clock has gone back, peers have to send them again.
       if (each.until > wall + wall_clock::tolerance)
-        slot.lacks.insert(ended_early);
+        gaps_.doubt(key, all_batches(), gap_cause::expired_early, now);
       else
         slot.state->private_turn()->restore(each);
     } catch (const decode_error&) {
-      slot.lacks.insert(ended_early);
+      gaps_.doubt(key, all_batches(), gap_cause::expired_early, now);
     }
   }
-  if (slot.lacks.contains(ended_early)) slot.doubted = all_batches();
   bool all_merged = true;
   for (set_aside_delta& each : take_waiting(at)) {
-    // A receipt without parts comes from the storage, where it covers all deltas before it.
+    // A receipt without parts covers all deltas before it.
     if (each.parts.encoded.empty() && !all_merged) continue;
-    auto refused = merge_or_refuse(at, each.parts, time, now, {.kept = each.kept, .at_once = true});
+    auto refused = merge_or_refuse(at, each.parts, time, now, {.kept = each.merged_before, .at_once = true});
     all_merged &= !refused;
     if (refused && !each.parts.encoded.empty()) postpone(key, std::move(each), std::move(*refused), now);
   }
   endings_.note(slot.state);
-  if (!slot.lacks.empty()) {
-    slot.since = now;
-    incomplete_.insert(key);
-  }
-  report_conflict(key.name);
-  return slot.state;
 }
 
 std::string object_table::announce(const object_key& key) {
@@ -175,14 +199,14 @@ std::uint64_t object_table::era(const std::string& name) const {
 
 object_key object_table::erase(const std::string& name, clock& time, instant now) {
   const object_key erased{name, 0, next_era(name, era(name), time.wall())};
-  begin_era(erased, now);
+  begin_era(erased, false, now);
   return erased;
 }
 
 bool object_table::enter_era(const object_key& key, replica_id by, instant now) {
   const std::uint64_t here = era(key.name);
   if (key.era <= here || !valid_era(key.name, key.era)) return key.era == here;
-  begin_era({key.name, 0, key.era}, now);
+  begin_era({key.name, 0, key.era}, true, now);
   events_.add(event_kind::erased, by, key.name, "another node has erased the object");
   return true;
 }
@@ -194,24 +218,29 @@ std::uint64_t object_table::unused_generation(const std::string& name) const {
   return erased == nullptr || continued_ ? std::max(known, era(name)) : known;
 }
 
-void object_table::begin_era(const object_key& key, instant now) {
+void object_table::begin_era(const object_key& key, bool by_peer, instant now) {
   release_erased();
-  std::vector<entry> held;
+  std::vector<std::pair<entry, std::optional<own_updates>>> held;
   std::uint64_t generation = unused_generation(key.name);
-  auto at = objects_.lower_bound({key.name});
-  while (at != objects_.end() && at->first.name == key.name) {
-    take_waiting(at);
-    incomplete_.erase(at->first);
-    erased_.erase({at->second.since, at->first});
-    if (at->second.state) generation = std::max(generation, at->second.state->authors().unused());
-    if (at->second.state.use_count() > 1) {
-      held.push_back({.state = at->second.state, .opened = at->second.opened});
+  for (auto at = objects_.lower_bound({key.name}); at != objects_.end() && at->first.name == key.name;) {
+    entry& slot = at->second;
+    // An erasure on this node comes after all its writes, whatever its clock says.
+    if (!by_peer) slot.own_since = 0, slot.opened = std::min(slot.opened, era_start(key.era));
+    std::optional<own_updates> own = owner_.outliving(at->first, slot, key.era);
+    if (slot.state) generation = std::max(generation, slot.state->authors().unused());
+    if (slot.state.use_count() > (own ? 0 : 1)) {
+      const std::uint64_t since = own && own->whole_state ? slot.own_since : slot.opened;
+      held.emplace_back(
+          entry{.state = slot.state, .used = slot.used, .own_since = since, .opened = slot.opened},
+          std::move(own));
     }
+    take_waiting(at);
+    erased_.erase({slot.since, at->first});
     at = remove(at);
   }
-  for (const entry& slot : held) {
+  for (const auto& [slot, own] : held) {
     held_.push_back({key.name, slot.state->key().type, key.era});
-    objects_.emplace(held_.back(), slot);
+    make(held_.back(), now)->second = slot;
     retry_at(held_.back(), now);  // in case the program uses the object
   }
   if (make_room()) {
@@ -221,10 +250,9 @@ void object_table::begin_era(const object_key& key, instant now) {
   } else if (held.empty()) {
     report_forgotten(key.name);
   }
-  forget_missing();
-  for (const entry& slot : held) {  // last, because this calls listeners
-    const bool outlives = slot.opened > era_start(key.era);
-    slot.state->erase(key.era, outlives ? std::optional(own_(slot.state, now)) : std::nullopt);
+  for (auto& [slot, own] : held) {  // last, because this calls listeners
+    if (own) owner_.touched(slot.state, now);
+    slot.state->erase(key.era, std::move(own));
   }
 }
 
@@ -238,60 +266,88 @@ void object_table::release_erased() {
     if (found == objects_.end() || !found->second.state) continue;
     if (found->second.state.use_count() > 1) {
       held_.push_back(key);
-    } else if (looks_empty(*found->second.state)) {
+    } else if (looks_empty(*found->second.state) && found->second.waiting.all().empty() &&
+               !incomplete().contains(key)) {
       if (const auto name = objects_.find({key.name, 0, key.era}); name != objects_.end())
         name->second.generation = std::max(name->second.generation, found->second.state->authors().unused());
-      take_waiting(found);
-      incomplete_.erase(key);
       remove(found);
     }
   }
 }
 
-object_table::map::iterator object_table::make(const object_key& key) {
+object_table::map::iterator object_table::make(const object_key& key, instant now) {
   changed(key);
-  return objects_.emplace(key, entry{.lacks_all = overflowed_}).first;
+  // It may be one of those for which there was no room.
+  const gap& unlisted = gaps_.of(gaps::unlisted());
+  gaps_.add(key, unlisted.batches, unlisted.cause, now);
+  if (unlisted.doubt) gaps_.doubt(key, *unlisted.doubt, unlisted.cause, now);
+  return objects_.try_emplace(key).first;
+}
+
+object_key object_table::list(const object_key& key, clock& time, instant now) {
+  if (objects_.contains(key)) return key;
+  if (key == gaps::unlisted() || !make_room()) return gaps::unlisted();
+  open_if_known(make(key, now), time, now);
+  return key;
 }
 
 object_table::map::iterator object_table::remove(map::iterator which) {
   assert(which->second.waiting.size_bytes() == 0 &&
          "its deltas would count against set_aside_bytes for ever");
-  assert(!incomplete_.contains(which->first) && "the node would try to repair it for ever");
+  gaps_.erase(which->first);
   changed(which->first);
   retries_.erase(which->first);
   return objects_.erase(which);
 }
 
-bool object_table::apply(whole_delta delta, dot batch, clock& time, instant now) {
+object_table::taken object_table::apply(whole_delta delta, dot batch, source from, clock& time, instant now) {
   const object_key& key = delta.object;
   const std::uint64_t before = era(key.name);
-  if (!enter_era(key, batch.by, now)) return false;
-  if (key.type == 0) return key.era != before;
+  if (!enter_era(key, batch.by, now)) return {};
+  if (key.type == 0) return {.news = key.era != before};
+  const bool known = objects_.contains(key);
+  const taken result = take(key, delta.parts, batch, from, time, now);
+  if (!objects_.contains(key)) return result;
+  name_type(key.type, delta.type_name);
+  if (!known) events_.add(event_kind::unopened_object, batch.by, key.name, type_name(key.type));
+  if (!delta.type_name.empty()) report_conflict(key.name);
+  return result;
+}
+
+object_table::taken object_table::take(const object_key& key, delta_parts& parts, dot batch, source from,
+                                       clock& time, instant now, const snapshot_source* snapshot) {
+  if (key.era != era(key.name)) return {};  // it has been erased meanwhile
+  const bool copied = from == source::copy || from == source::check;
+  const bool limited = from != source::storage && from != source::own;
+  const auto refuse = [&](const object_key& lacking, gap_cause why) {
+    ++stats_.dropped;
+    if (!copied) gaps_.add(lacking, batch, why, now);
+    return taken{.refused = why};
+  };
   auto at = objects_.find(key);
   if (at == objects_.end()) {
-    if (!make_room()) {
-      if (!std::exchange(overflowed_, true))
-        events_.add(
-            event_kind::no_room, batch.by, key.name,
-            fmt::format(
-                "updates of a new object are dropped: there are {} objects already (option max_objects)",
-                objects_.size()));
-      dropped(batch);
-      return true;
-    }
-    at = make(key);
-    if (!delta.type_name.empty()) types_.try_emplace(key.type, delta.type_name);
-    events_.add(event_kind::unopened_object, batch.by, key.name, type_name(key.type));
+    if (!make_room() && limited) return refuse(gaps::unlisted(), gap_cause::too_many_objects);
+    at = make(key, now);
+    open_if_known(at, time, now);
   }
-  if (!delta.type_name.empty()) {
-    types_.try_emplace(key.type, delta.type_name);
-    report_conflict(key.name);
-  }
+  if (from != source::own) at->second.own_since = 0;
   changed(key);
   news_ = false;
-  if (auto refused = merge_or_refuse(at, delta.parts, time, now, {.writer = batch.by}))
-    postpone(key, {std::move(delta.parts), batch}, std::move(*refused), now);
-  return news_;
+  const bool stray = copied || from == source::log;
+  const bool open = at->second.state != nullptr;
+  bool kept = true;
+  if (copied && !open) {
+    kept = snapshot != nullptr ? keep_snapshot(at, std::move(parts), *snapshot, now)
+                               : keep_copy(at, std::move(parts), now);
+  } else if (auto waits = merge_or_refuse(at, parts, time, now, {.writer = batch.by, .stray = stray})) {
+    if (stray && waits->reason == obstacle::busy) return {.busy = true};
+    // Unlike a batch, a copy can be fetched again, and from another peer.
+    if (copied && (waits->reason != obstacle::future || from == source::check))
+      return {.news = news_, .refused = gap_cause::unreadable};
+    kept = postpone(key, {std::move(parts), batch}, std::move(*waits), now, limited);
+  }
+  if (stray && !open && news_) strayed(key);  // a peer that is reading the deltas has to begin again
+  return kept ? taken{.news = news_} : refuse(key, gap_cause::no_room);
 }
 
 void object_table::prepare(whole_delta& delta, clock& time, instant now) {
@@ -389,7 +445,7 @@ void object_table::after_merge(const std::shared_ptr<object>& state, const objec
   const auto tell = [&](event_kind kind, std::string text) {
     if (!text.empty()) events_.add(kind, {}, key.name, std::move(text));
   };
-  if (result.updated) touched_(state, now);
+  if (result.updated) owner_.touched(state, now);
   news_ |= result.changed;
   stats_.changes += result.changed ? 1 : 0;
   if (!result.collision.empty()) ++stats_.collisions;
@@ -401,7 +457,7 @@ void object_table::after_merge(const std::shared_ptr<object>& state, const objec
   if (!resumed || result.error.empty()) return;
   // Nobody has the bytes of the parts that the object has dropped.
   tell(event_kind::unreadable, "an update cannot be merged: " + result.error);
-  set_lacks(key, all_batches(), now);
+  gaps_.add(key, all_batches(), gap_cause::unreadable, now);
 }
 
 std::size_t object_table::merge_budget() const {
@@ -415,21 +471,62 @@ void object_table::retry_at(const object_key& key, instant when) {
   retry_at_ = std::min(retry_at_, next);
 }
 
-void object_table::postpone(const object_key& key, set_aside_delta delta, refusal why, instant now) {
+bool object_table::postpone(const object_key& key, set_aside_delta delta, refusal why, instant now,
+                            bool limited) {
   const auto to = objects_.find(key);
-  if (to == objects_.end()) return;  // a listener has erased the object
-  if (why.rest)
-    delta = {{std::move(*why.rest), {}, std::move(delta.parts.receipt)}, delta.batch, {}, {}, delta.kept};
+  if (to == objects_.end()) return true;  // a listener has erased the object
+  if (why.rest) delta.parts.encoded = std::move(*why.rest);
   if (why.reason != obstacle::busy) delta.parts.decoded.clear();
   delta.reason = why.reason;
   delta.retry = why.retry;
+  const std::size_t most = to->second.state ? limits_.set_aside_bytes : unopened_limit();
+  if (limited && set_aside_bytes_ + delta.memory() > most) return false;
   set_aside(to, std::move(delta), why.text, now);
+  return true;
+}
+
+// Two nodes that have not opened an object send each other all its deltas in each comparison.
+bool object_table::keep_copy(map::iterator to, delta_parts parts, instant now) {
+  to->second.waiting.remove_known(parts);
+  const auto keep = [&](delta_parts some) {
+    return postpone(to->first, {std::move(some), {}}, {obstacle::unopened}, now, true);
+  };
+  // The receipts also cover the parts that were known, so they count only after all deltas.
+  return (parts.encoded.empty() || keep({std::move(parts.encoded)})) &&
+         (parts.receipt.empty() || keep({{}, {}, std::move(parts.receipt)}));
+}
+
+bool object_table::keep_snapshot(map::iterator to, delta_parts parts, const snapshot_source& from,
+                                 instant now) {
+  set_aside_delta snapshot{.parts = std::move(parts), .batch = {}, .holder = from.peer};
+  std::size_t freed = 0;
+  for (const set_aside_delta& each : to->second.waiting.all())
+    freed += from.contains(each) ? each.memory() : 0;
+  if (snapshot.memory() > freed && set_aside_bytes_ - freed + snapshot.memory() > unopened_limit())
+    return false;
+  std::vector<set_aside_delta> before = take_waiting(to);
+  // First, because a receipt that stays may cover entries of a delta that goes.
+  set_aside(to, std::move(snapshot), {}, now);
+  for (set_aside_delta& each : before) {
+    if (!from.contains(each)) set_aside(to, std::move(each), {}, now);
+  }
+  to->second.compacted = 0;
+  for (const set_aside_delta& each : to->second.waiting.all()) {
+    if (!each.is_named_in(versions_)) to->second.compacted += each.memory();  // the peer will get the others
+  }
+  return true;
+}
+
+void object_table::set_holder(const object_key& key, replica_id peer, std::uint64_t number) {
+  const auto at = objects_.find(key);
+  if (at == objects_.end()) return;
+  at->second.waiting.set_holder(peer, number);
+  at->second.compacted = 0;  // the next snapshot of this peer replaces more than the last one
 }
 
 void object_table::set_aside(map::iterator to, set_aside_delta delta, const std::string& text, instant now) {
   entry& slot = to->second;
-  delta.kept |= keep_all_;
-  if (slot.lacks_all && !delta.kept) return dropped(delta.batch);
+  if (delta.number == 0) delta.number = ++last_set_aside_, delta.since = now;
   const obstacle reason = delta.reason;
   const auto alike = [reason](const set_aside_delta& each) { return each.reason == reason; };
   if (reason != obstacle::unopened && reason != obstacle::busy &&
@@ -445,8 +542,6 @@ void object_table::set_aside(map::iterator to, set_aside_delta delta, const std:
   by_size_.erase({before, to->first});
   by_size_.emplace(slot.waiting.size_bytes(), to->first);
   set_aside_bytes_ += slot.waiting.size_bytes() - before;
-  while (set_aside_bytes_ > limits_.set_aside_bytes)
-    drop_waiting(objects_.find(std::prev(by_size_.end())->second), now);
 }
 
 std::vector<set_aside_delta> object_table::take_waiting(map::iterator of) {
@@ -454,43 +549,6 @@ std::vector<set_aside_delta> object_table::take_waiting(map::iterator of) {
   assert(of->second.waiting.size_bytes() <= set_aside_bytes_);
   set_aside_bytes_ -= of->second.waiting.size_bytes();
   return of->second.waiting.take();
-}
-
-void object_table::drop_waiting(map::iterator of, instant now) {
-  entry& slot = of->second;
-  causal_context lacks = slot.lacks;
-  for (set_aside_delta& each : take_waiting(of)) {
-    if (each.kept) {
-      slot.waiting.add(std::move(each));
-      continue;
-    }
-    dropped(each.batch);
-    if (!slot.state) continue;
-    if (each.batch.counter == 0) {
-      lacks.merge(all_batches());
-    } else {
-      lacks.insert(each.batch);
-    }
-  }
-  changed(of->first);
-  if (slot.state) {
-    set_lacks(of->first, std::move(lacks), now);
-  } else {
-    slot.lacks_all = true;
-    slot.lacks = {};
-    strayed(of->first);  // a peer that is reading the deltas would keep half of one
-  }
-}
-
-void object_table::dropped(dot batch) {
-  ++stats_.dropped;
-  if (batch.counter != 0) return note_missing(batch);
-  for (const auto& [origin, sequence] : versions_.entries()) note_missing({origin, 1});
-}
-
-void object_table::note_missing(dot batch) {
-  std::uint64_t& first = missing_.try_emplace(batch.by, batch.counter).first->second;
-  first = std::min(first, batch.counter);
 }
 
 void object_table::retry(clock& time, instant now) {
@@ -519,51 +577,22 @@ void object_table::retry_waiting(map::iterator of, clock& time, instant now) {
     if (at == objects_.end()) return;  // a listener has erased the object
     const bool stray = each.reason != obstacle::busy || each.batch.counter == 0;
     const replica_id writer = each.reason == obstacle::busy ? each.batch.by : replica_id{};
-    auto refused = each.retry > now ? refusal{each.reason, {}, each.retry}
-                                    : merge_or_refuse(at, each.parts, time, now, {writer, stray, each.kept});
+    auto refused = each.retry > now
+                       ? refusal{each.reason, {}, each.retry}
+                       : merge_or_refuse(at, each.parts, time, now, {writer, stray, each.merged_before});
     if (refused) postpone(key, std::move(each), std::move(*refused), now);
   }
-}
-
-object_table::taken object_table::take_parts(const object_key& key, delta_parts& parts, clock& time,
-                                             instant now) {
-  if (key.era != era(key.name)) return taken::merged;  // it has been erased meanwhile
-  auto at = objects_.find(key);
-  if (at == objects_.end()) {
-    if (!make_room()) {
-      overflowed_ = true;
-      return taken::refused;
-    }
-    at = make(key);
-  }
-  changed(key);
-  if (!at->second.state) {
-    strayed(key);
-    set_aside(at, {std::move(parts), {}}, {}, now);
-    return at->second.lacks_all ? taken::refused : taken::merged;
-  }
-  const auto refused = merge_or_refuse(at, parts, time, now, {.stray = true});
-  return !refused ? taken::merged : refused->reason == obstacle::busy ? taken::busy : taken::refused;
 }
 
 bool object_table::tidy(const std::shared_ptr<object>& state, object::content& locked, const expiry& expired,
                         instant now) {
   const object::tidied result = locked.tidy(expired, now);
-  if (result.updated) touched_(state, now);
+  if (result.updated) owner_.touched(state, now);
   const auto at = objects_.find(state->key());
   if (at == objects_.end()) return false;  // a listener has erased the object
   at->second.wasted = result.wasted;
   if (result.aged) changed(at->first);
   return result.aged;
-}
-
-void object_table::doubt(const object_key& key, instant now) {
-  entry& slot = objects_.at(key);
-  causal_context lacks = slot.lacks;
-  lacks.insert(ended_early);
-  strayed(key);
-  set_lacks(key, std::move(lacks), now);
-  slot.doubted = all_batches();
 }
 
 std::map<replica_id, std::uint64_t> object_table::waiting_for_program() const {
@@ -593,10 +622,9 @@ bool object_table::waits_for_program(const object_key& key) const {
 
 causal_context object_table::missing(const object_key& key) const {
   const entry* const slot = find(key);
-  if (!slot) return overflowed_ ? all_batches() : causal_context();
-  if (slot->lacks_all) return all_batches();
-  causal_context all = slot->lacks;
-  if (slot->state) {
+  const gap& lacks = gaps_.of(slot != nullptr ? key : gaps::unlisted());
+  causal_context all = gaps::encode(lacks.batches, lacks.doubt.has_value());
+  if (slot != nullptr && slot->state) {
     for (const set_aside_delta& each : slot->waiting.all()) {
       each.batch.counter == 0 ? all.merge(all_batches()) : all.insert(each.batch);
     }
@@ -604,63 +632,22 @@ causal_context object_table::missing(const object_key& key) const {
   return all;
 }
 
-void object_table::set_lacks(const object_key& key, causal_context lacks, instant now) {
-  auto at = objects_.find(key);
-  if (at == objects_.end()) {
-    if (lacks.empty() || key.era != era(key.name)) return;
-    overflowed_ = overflowed_ || !make_room();
-    if (overflowed_) return;
-    at = make(key);
-  }
-  entry& slot = at->second;
-  const bool was = slot.lacks.empty();
-  if (slot.lacks != lacks) changed(key);
-  const bool doubted = lacks.contains(ended_early);
-  if (doubted != slot.lacks.contains(ended_early)) slot.doubted = doubted ? all_batches() : causal_context();
-  slot.lacks = std::move(lacks);
-  slot.lacks.for_each_interval([this](replica_id origin, interval batches) {
-    note_missing({origin, batches.lo});
-  });
-  if (slot.lacks.empty() == was) return;
-  slot.since = now;
-  if (!slot.state) return;
-  if (was) {
-    incomplete_.insert(key);
-    events_.add(event_kind::incomplete, {}, key.name,
-                doubted
-                    ? "entries may be missing because a wrong clock has ended them; peers are asked for them"
-                    : "updates are missing because there was no room for them (option set_aside_bytes), "
-                      "or a copy could not be merged; peers are asked for them");
-  } else {
-    incomplete_.erase(key);
-    events_.add(event_kind::repaired, {}, key.name, "peers have sent the missing updates");
-  }
-  forget_missing();
-}
-
-// Once all objects are complete, no batch is missing.
-void object_table::forget_missing() {
-  const auto complete = [](const auto& each) { return each.second.complete(); };
-  if (!missing_.empty() && incomplete_.empty() && !overflowed_ && std::ranges::all_of(objects_, complete))
-    missing_.clear();
-}
-
-void object_table::forget(replica_id origin) {
-  missing_.erase(origin);
+void object_table::forget(replica_id origin, instant now) {
   causal_context of_origin;
   of_origin.insert(origin, {1, std::numeric_limits<std::uint64_t>::max()});
-  for (const object_key& key : std::set(incomplete_)) {
-    const causal_context& lacks = objects_.at(key).lacks;
-    if (lacks.max(origin) == 0) continue;
-    events_.add(event_kind::updates_lost, origin, key.name,
-                fmt::format("updates of node {} are lost: no remaining node has them", origin));
-    set_lacks(key, lacks.minus(of_origin), {});
+  std::vector<object_key> lacking;
+  for (const auto& [key, each] : gaps_.all()) {
+    if (each.batches.max(origin) != 0) lacking.push_back(key);
   }
-}
-
-std::uint64_t object_table::complete_up_to(replica_id origin) const {
-  const auto found = missing_.find(origin);
-  return found == missing_.end() ? versions_.at(origin) : found->second - 1;
+  for (const object_key& key : lacking) {
+    if (const entry* const slot = find(key); slot != nullptr && slot->state) {
+      events_.add(event_kind::updates_lost, origin, key.name,
+                  fmt::format("updates of node {} are lost: no remaining node has them", origin));
+    } else {  // peers may have them, while this node has no room
+      gaps_.doubt(key, all_batches(), gaps_.of(key).cause, now);
+    }
+    gaps_.close(key, of_origin);
+  }
 }
 
 bool object_table::waits_for_time() const {
@@ -672,7 +659,7 @@ bool object_table::waits_for_time() const {
 
 bool object_table::can_hash() const {
   const auto early = [](const set_aside_delta& each) { return each.reason == obstacle::future; };
-  return !overflowed_ && std::ranges::all_of(by_size_, [&](const auto& each) {
+  return !incomplete().contains(gaps::unlisted()) && std::ranges::all_of(by_size_, [&](const auto& each) {
     return std::ranges::all_of(objects_.at(each.second).waiting.all(), early);
   });
 }
@@ -723,7 +710,7 @@ void object_table::report_conflict(const std::string& name) {
   std::string mine;
   std::vector<object_key> others;
   for (auto at = objects_.lower_bound({name, 0}); at != objects_.end() && at->first.name == name; ++at) {
-    if (at->second.state) {
+    if (at->second.used) {
       mine = at->second.state->type_name();
     } else {
       others.push_back(at->first);

@@ -38,7 +38,11 @@ enum class record_kind : char {
   ended = '5',
   receipts = '6',
   ages = '7',
-  contacts = '8'
+  contacts = '8',
+  more_head = '9',
+  own_origins = 'a',
+  own_since = 'b',
+  refused = 'c'
 };
 
 // These records belong to the object whose number is first in their key.
@@ -57,6 +61,12 @@ std::string key(record_kind kind, Numbers... numbers) {
   (add(numbers), ...);
   return made;
 }
+
+std::string own_since_key(const object_key& object) {
+  return key(record_kind::own_since, std::uint64_t{object.type}, object.era) + object.name;
+}
+
+storage_write::range only(const std::string& key) { return {key, key + '\0'}; }
 
 void erase_object(std::uint64_t number, storage_write& changes) {
   if (number == 0) return;
@@ -102,6 +112,8 @@ T decoded(std::span<const std::byte> value) {
 }
 
 }  // namespace
+
+bool recorder::saved_part::of_state() const { return place < after_state; }
 
 recorder::content recorder::load() {
   content found;
@@ -164,6 +176,20 @@ recorder::content recorder::load() {
         case record_kind::contacts:
           found.contacts = contacts_ = decoded<saved_contacts>(*value);
           break;
+        case record_kind::more_head:
+          std::tie(found.accepted, found.unlisted) = decoded<std::pair<timestamp, causal_context>>(*value);
+          break;
+        case record_kind::own_origins:
+          found.own_origins = decoded<std::vector<replica_id>>(*value);
+          break;
+        case record_kind::own_since:
+          found.own_since.insert(decoded<std::pair<object_key, std::uint64_t>>(*value));
+          has_own_since_ = true;
+          break;
+        case record_kind::refused:
+          found.refused[{replica_id{number}, number_in(key, 1)}] = decoded<std::vector<object_key>>(*value);
+          refused_.insert(replica_id{number});
+          break;
         default:  // of a later version, which may be back soon
           break;
       }
@@ -196,6 +222,9 @@ recorder::content recorder::load() {
 
 std::uint64_t recorder::write(storage_write changes) {
   changes.losses = losses_;
+  std::ranges::move(noted_.erased, std::back_inserter(changes.erased));
+  std::ranges::move(noted_.records, std::back_inserter(changes.records));
+  noted_ = {};
   storage_.write(std::move(changes));
   return ++writes_;
 }
@@ -210,6 +239,25 @@ std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp
   }
   unconfirmed_.emplace_back(first, write(std::move(changes)));
   return writes_;
+}
+
+void recorder::note_refused(dot batch, const std::vector<object_key>& objects) {
+  noted_.records.push_back({key(record_kind::refused, batch.by.value, batch.counter), wire::encode(objects)});
+  refused_.insert(batch.by);
+}
+
+void recorder::note_own_origins(const std::vector<replica_id>& origins) {
+  noted_.records.push_back({key(record_kind::own_origins), wire::encode(origins)});
+}
+
+void recorder::note_own_since(const object_key& key, std::uint64_t time) {
+  noted_.records.push_back({own_since_key(key), wire::encode(std::pair(key, time))});
+  has_own_since_ = true;
+}
+
+void recorder::forget_own_since() {
+  if (std::exchange(has_own_since_, false))
+    noted_.erased.push_back({key(record_kind::own_since), key(record_kind::refused)});
 }
 
 void recorder::save(const saved_contacts& all) {
@@ -265,8 +313,10 @@ std::size_t recorder::write_start(const object_table::entry& entry, object::cont
   };
   if (state != nullptr) add_receipts(state->all_receipts());
   for (const set_aside_delta& each : entry.waiting.all()) {
-    for (const bytes& part : each.parts.encoded) size += write_part(at++, part, each.batch, changes);
-    run_->waiting += static_cast<std::uint32_t>(each.parts.encoded.size());
+    const bool of_state = each.merged_before && state == nullptr;
+    for (const bytes& part : each.parts.encoded)
+      size += write_part(of_state ? run_->parts++ : at++, part, each.batch, changes);
+    if (!of_state) run_->waiting += static_cast<std::uint32_t>(each.parts.encoded.size());
     add_receipts(each.parts.receipt);
   }
   return size;
@@ -298,11 +348,12 @@ void recorder::write_parts(const locker& lock) {
           size += write_part(run.parts++, std::move(*body), {}, changes);
         if (!run.at.end) continue;
       }
+      const gap& lacks = objects_.gaps().of(which);
       run.headers.push_back({key(record_kind::object, run.current.number),
                              wire::encode(saved_object{which,
                                                        objects_.type_name(which.type),
-                                                       entry->lacks,
-                                                       entry->lacks_all,
+                                                       gaps::encode(lacks.batches, lacks.doubt.has_value()),
+                                                       false,
                                                        {},
                                                        run.parts + run.waiting})});
       if (const auto ended = state ? state->endings() : entry->ended; !ended.empty())
@@ -343,10 +394,20 @@ void recorder::finish(timestamp last) {
     object_bytes_ += at.bytes - before.bytes;
     before = at;
     if (at.number == 0) places_.erase(which);
+    if (at.number == 0 && has_own_since_) changes.erased.push_back(only(own_since_key(which)));
   }
   changes.records.push_back(
       {key(record_kind::head), wire::encode(head{run.vector, last, next_number_, places_.size()})});
+  changes.erased.push_back(only(key(record_kind::more_head)));
+  if (const causal_context unlisted = objects_.missing(gaps::unlisted());
+      objects_.accepted() > last || !unlisted.empty())
+    changes.records.push_back(
+        {key(record_kind::more_head), wire::encode(std::pair(objects_.accepted(), unlisted))});
   for (const saved_version& each : run.vector) {
+    if (refused_.contains(each.origin)) {
+      changes.erased.push_back({key(record_kind::refused, each.origin.value),
+                                key(record_kind::refused, each.origin.value, each.sequence + 1)});
+    }
     changes.erased.push_back({key(record_kind::batch, each.origin.value, std::uint64_t{0}),
                               key(record_kind::batch, each.origin.value, each.sequence + 1)});
   }

@@ -53,9 +53,12 @@ std::size_t payload(const exchange& body) {
 
 }  // namespace
 
-rounds::rounds(const resources& shared, gossip::comparison& compared, instant now)
+rounds::rounds(const resources& shared, gossip::comparison& compared, const catching_up& progress,
+               vector_observer shown, instant now)
     : shared_(shared),
       comparison_(compared),
+      catching_up_(progress),
+      shown_(std::move(shown)),
       audit_(shared, compared, now),
       search_(shared),
       interval_(shared.options.round_min),
@@ -214,6 +217,9 @@ void rounds::end_contact(instant now) {
     ++contacts_left_;
   }
   silent_hash_ = contact_->hash;
+  if (const peer* const silent = shared_.peers.find(contact_->peer);
+      silent != nullptr && catching_up_.needs_vector(now))
+    ask_vector(*silent, now);
   search_.on_silence(contact_->fresh, now);
   contact_.reset();
   if (may_retry()) try_another();
@@ -244,6 +250,7 @@ void rounds::compare(replica_id with, std::uint32_t hash, instant now) {
   if (hash == short_hash()) {
     remote->agreed = acked_hash_ = shared_.ledger.versions().hash();
     acked_at_ = now;
+    shown_(*remote, {});
   } else {
     remote->agreed = 0;
     shared_.peers.prefer(with);
@@ -251,17 +258,18 @@ void rounds::compare(replica_id with, std::uint32_t hash, instant now) {
   }
 }
 
-bool rounds::caught_up() const {
-  return goal_ && std::ranges::all_of(*goal_, [&](const version_vector::entry& each) {
-           return shared_.ledger.reached(each.origin) >= each.sequence;
-         });
+// A peer of any version sends its vector if it cannot read a digest.
+void rounds::ask_vector(const peer& to, instant now) {
+  shared_.out.send(to.endpoint, digest{.hash = ~shared_.ledger.versions().hash(),
+                                       .wishes = wishes_of(mode::pull),
+                                       .demand = peer_table::demand_for(to, now)});
 }
 
 void rounds::on_digest(peer& from, const digest& body, instant now) {
   const version_vector& versions = shared_.ledger.versions();
   if (body.hash == versions.hash()) {
     ++shared_.stats.equal_digests;
-    if (!goal_) goal_.emplace();
+    shown_(from, {});
     from.agreed = spread_hash_ = body.hash;
     if (body.states) audit_.check(from, *body.states, now);
     return;
@@ -356,7 +364,7 @@ void rounds::on_vector(peer& from, full_vector body, instant now) {
 bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                      const demand& demand, bool ranked, instant now) {
   ledger& mine = shared_.ledger;
-  if (!goal_) goal_ = theirs;
+  if (ranked || has(wishes, wish::request)) shown_(to, theirs);  // else see `send_vector`
   const bool may_send = has(wishes, wish::batches) && takes_more(to, theirs, now);
   exchange body;
   body.answers = demand.time;

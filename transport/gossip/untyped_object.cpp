@@ -93,8 +93,11 @@ void untyped_object::erase(std::uint64_t era, std::optional<own_updates> own) {
     gather();
     const value_ptr kept = state_.blank();
     if (own) {
+      if (own->whole_state) add_all_to_pending();
       for (const bytes& each : own->deltas) kept->merge(*state_.parse(each, most_));
       pending_.merge_into(*kept);
+    }
+    if (own && !own->whole_state && !own->imported) {
       // An import can bring back the events of other writers, and nodes before version 0.4 use their dots
       // again. Removals of their old events would hit those.
       const value_ptr all = state_.blank();

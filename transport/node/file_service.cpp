@@ -280,7 +280,7 @@ void file_service::sweep(const name_hash& of, instant now) {
   bool complete = false, caught_up = false;
   node_.run([&](gossip::engine& engine) {
     const gossip::object_table::entry* const known = engine.objects().find(swept.names->key());
-    complete = known != nullptr && known->complete();
+    complete = known != nullptr && !engine.objects().incomplete().contains(swept.names->key());
     caught_up = engine.caught_up();
   });
   const std::vector<file_folder::stored> listed = folder_.list(of);

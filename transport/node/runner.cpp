@@ -308,7 +308,9 @@ gossip::duration runner::loop() {
     if (engine_.next_tick() <= now) {
       const std::uint64_t changes = engine_.stats().changes;
       busy |= engine_.pending();  // updates may be waiting for this flush
+      const bool caught_up = engine_.caught_up();
       engine_.tick(now);
+      busy |= engine_.caught_up() != caught_up;
       busy |= engine_.stats().changes != changes;
       busy |= engine_.detector() && engine_.detector()->leaving();  // `node::leave` waits for times, too
     }

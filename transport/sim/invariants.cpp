@@ -88,9 +88,9 @@ void invariants::record(std::size_t i, std::uint64_t known) {
 void invariants::check_holds(std::size_t i, const gossip::object_delta& delta, dot batch) {
   const gossip::object_table& objects = std::as_const(all_)[i].objects();
   const auto* const here = objects.find(delta.object);
-  if (here == nullptr && !objects.overflowed())
-    throw violation("it has no object '" + delta.object.name + "'");
-  if (here == nullptr || here->lacks_all || here->lacks.contains(batch)) return;
+  if (objects.gaps().of(here != nullptr ? delta.object : gossip::gaps::unlisted()).batches.contains(batch))
+    return;
+  if (here == nullptr) throw violation("it has no object '" + delta.object.name + "'");
   const auto& waiting = here->waiting.all();
   if (std::ranges::find(waiting, batch, &gossip::set_aside_delta::batch) != waiting.end()) return;
   std::shared_ptr<gossip::object> state = here->state;
@@ -146,10 +146,12 @@ void invariants::check_limits(std::size_t i) const {
     if (size > most) fail(i, fmt::format("{}: {}, above the limit of {}", what, size, most));
   };
   within("log_bytes", engine.log().size_bytes(), limits.log_bytes);
-  within("max_objects", engine.objects().all().size(), limits.max_objects);
+  within("max_objects", (engine.objects().all().size() + 1) / 2,
+         limits.max_objects);  // and as many of the program
   within("max_origins", engine.versions().entries().size(), limits.max_origins);
   within("max_peers", engine.peers().all().size(), limits.max_peers + limits.seeds.size());
-  within("set_aside_bytes", engine.objects().set_aside_bytes(), limits.set_aside_bytes);
+  // A node keeps all deltas from its storage.
+  if (!limits.storage) within("set_aside_bytes", engine.objects().set_aside_bytes(), limits.set_aside_bytes);
 }
 
 }  // namespace hearsay::sim

@@ -139,4 +139,10 @@ class any_object {
   detail::any_handle handle_;
 };
 
+/// Returns options with which a node merges every object of a `kind` that it learns of, whether the program
+/// opens it or not. Such an object then takes the memory of its content, however often it is updated.
+///
+///     hearsay::node store(hearsay::merge_all_kinds({.name = "store", .data_dir = "data"}));
+[[nodiscard]] node_options merge_all_kinds(node_options options);
+
 }  // namespace hearsay

@@ -275,7 +275,7 @@ class engine {
   /// True while this node compares its objects with those of a peer.
   bool transferring() const { return comparison_.active(); }
   /// Whether this node has everything that the first peer had when it answered.
-  bool caught_up() const { return rounds_.caught_up() && !comparison_.has_skipped(); }
+  bool caught_up() const { return catching_up_.done(); }
 
  private:
   // Runs an update, and again under a new id if the numbers of this one are used up.
@@ -303,6 +303,7 @@ class engine {
   void introduce(instant now);
   void note_arrival(replica_id sender, arrival how, instant now);
   void on_hello(replica_id sender, const hello& body, instant now);
+  void on_shown(const peer& by, std::span<const version_vector::entry> entries);
   void on_digest(peer& from, const digest& body, instant now);
   void on_exchange(peer& from, exchange body, instant now);
   void on_ahead(const peer& from, const ahead& body, instant now);
@@ -321,6 +322,7 @@ class engine {
   fragments fragments_{shared_};
   answers answers_;
   comparison comparison_;
+  catching_up catching_up_{shared_};
   rounds rounds_;
   pushes pushes_{shared_, rounds_};
   seed_list seeds_{shared_};

@@ -279,12 +279,17 @@ struct offer {
   /// True if the sender has just compared its objects with those of the reader, which should now check its
   /// open objects in turn. `vector` is empty then, so version 0.2 ignores the offer.
   bool turn = false;
+  /// Not 0 in a request to merge all deltas that the sender has set aside for `objects`, and in its answer;
+  /// see `compaction`. `vector` is empty then, so earlier versions ignore the offer.
+  std::uint32_t number = 0;
+  std::vector<object_key> objects{};  ///< in the answer: those whose deltas the sender has merged
+  bool answer = false;                ///< true in the answer
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(vector);
-    appended(archive, turn);
+    appended(archive, turn, number, objects, answer);
   }
 };
 
@@ -428,13 +433,15 @@ struct chunk {
   std::optional<object_key> until{};  ///< if there was no room for everything: the last object that it covers
   /// With claims: bit i is set if no object in group i (`stray_group`) has had strays since `fetch::strays`.
   std::uint64_t calm = 0;
+  /// With claims: what the sender lacks of objects for which it has no room; see `gaps::unlisted`.
+  causal_context unlisted{};
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(check, number, answers, claims, pieces, until);
     appended_column pages(pieces, &piece::receipts);
-    appended(archive, calm, pages.values);
+    appended(archive, calm, pages.values, unlisted);
     pages.store(archive);
   }
 };

@@ -19,6 +19,8 @@
 
 namespace hearsay::gossip {
 
+class object;
+
 /// A point in time on the caller's monotonic clock. Only differences matter. The engine reads no clock
 /// itself.
 using instant = std::chrono::nanoseconds;
@@ -111,8 +113,8 @@ struct options {
   /// The size limit of the log, which keeps recent batches for peers that lack them.
   std::size_t log_bytes = std::size_t{64} << 20;
   /// The size limit for deltas that are set aside because their objects cannot take them yet. One reason is
-  /// that the program has not opened the object. Beyond the limit, the deltas of the object with the most
-  /// bytes are dropped.
+  /// that the program has not opened the object. It counts their memory. At the limit, the node refuses new
+  /// deltas, and does not confirm them.
   HEARSAY_RENAMED(std::size_t, set_aside_bytes, std::size_t{64} << 20, unopened_bytes);
   /// The bytes of updates and objects that one peer can get per second.
   std::size_t answer_rate = std::size_t{256} << 20;
@@ -149,6 +151,11 @@ struct options {
   /// The size up to which an update arrives as a whole, in encoded bytes. A larger one travels in pieces, and
   /// causes the event `update_split`. Set the same size on all nodes.
   std::size_t update_bytes = std::size_t{16} << 20;
+  /// Creates an empty object with this name and `type_tag`, or returns null for a type that it does not know.
+  /// The node then merges the object before the program opens it. `hearsay::merge_all_kinds` sets this.
+  std::function<std::shared_ptr<object>(const std::string& name, std::uint32_t type,
+                                        const wire::limits& most)>
+      make_object{};
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.

@@ -271,7 +271,7 @@ TEST_CASE("the limits on objects, set-aside bytes, origins and peers hold, and a
   CHECK(b.engine.versions().at(replica_id{9}) == 30);
   CHECK(b.has_event(event_kind::no_room));
   for (int i = 0; i < 10; ++i) CHECK_NOTHROW(b.engine.open<g_counter>("mine " + std::to_string(i)));
-  CHECK(b.engine.objects().all().size() == 10);
+  CHECK(b.engine.objects().all().size() == 20);  // none was dropped for them
   CHECK_THROWS_AS(b.engine.open<g_counter>("one more"), std::length_error);
   CHECK_THROWS_AS(b.engine.open<g_counter>(""), std::invalid_argument);
   CHECK_THROWS_AS(b.engine.open<g_counter>(std::string(257, 'x')), std::invalid_argument);

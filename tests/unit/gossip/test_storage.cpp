@@ -225,7 +225,7 @@ TEST_CASE("records of a later version stay, so that one can return to it") {
   durable_network net(2);
   net.count(0, 5);
   net.run_for(1s);
-  const std::string key = "9 new";
+  const std::string key = "z new";
   net.disk_of(0).write({.erased = {}, .records = {{key, bytes{std::byte{1}}}}});
   net.run_for(1s);
   for (int i = 0; i < 3; ++i) {

@@ -31,10 +31,10 @@ std::size_t left_out(const wire::frame& frame) {
     return std::ranges::any_of(items, [](const auto& each) { return each.receipts.has_value(); });
   };
   if (frame.kind == static_cast<std::uint8_t>(kind::offer))
-    return wire::decode<gossip::offer>(frame.body).turn ? 0 : 1;
+    return wire::decode<gossip::offer>(frame.body).turn ? 3 : 4;
   if (frame.kind == static_cast<std::uint8_t>(kind::chunk)) {
     const auto body = wire::decode<gossip::chunk>(frame.body);
-    return any_has_receipts(body.pieces) ? 0 : body.calm != 0 ? 1 : 2;
+    return any_has_receipts(body.pieces) ? 1 : body.calm != 0 ? 2 : 3;
   }
   if (frame.kind != static_cast<std::uint8_t>(kind::fetch)) return 0;
   const auto body = wire::decode<gossip::fetch>(frame.body);

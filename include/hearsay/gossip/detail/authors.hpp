@@ -25,10 +25,12 @@ class authors {
     const replica_id author = of(writer);
     if (used_.empty() || used_.back() != author) {
       used_.push_back(author);
-      unused_ = generation_ + 1;
+      assume_used();
     }
     return author;
   }
+  /// Notes that the current generation is used, for example by an earlier process with the same id.
+  void assume_used() { unused_ = generation_ + 1; }
   /// The authors of this node's events in the state.
   const std::vector<replica_id>& used() const { return used_; }
 
@@ -51,7 +53,8 @@ class authors {
   }
 
  private:
-  static constexpr std::uint64_t spread = 0x9e37'79b9'7f4a'7c15;  // odd, so no two generations meet
+  // Odd, so no two generations meet. A `product` shifts the ids of its fields by another number.
+  static constexpr std::uint64_t spread = 0xd6e8'feb8'6659'fd93;
 
   std::uint64_t generation_ = 0;
   std::atomic<std::uint64_t> unused_ = 0;

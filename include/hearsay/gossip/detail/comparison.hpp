@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include <hearsay/gossip/detail/compaction.hpp>
 #include <hearsay/gossip/detail/copies.hpp>
 #include <hearsay/gossip/detail/resources.hpp>
 #include <hearsay/gossip/message.hpp>
@@ -28,8 +29,10 @@ class comparison {
 
   /// True while this node compares its objects.
   bool active() const { return run_.has_value(); }
-  /// True if an object is incomplete because a program was using it for too long during a comparison.
-  bool has_skipped() const { return !skipped_.empty(); }
+  /// Repairs incomplete objects at once, because the program has opened one.
+  void hurry() { repair_at_ = repair_pause_ = {}; }
+  /// See `compaction::on_new_peer`.
+  void on_new_peer(instant now) { compaction_.on_new_peer(now); }
 
   /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
   void offer_to(peer& to, instant now);
@@ -75,14 +78,18 @@ class comparison {
     pausing,      // the peer has copied objects itself meanwhile, so this node will ask everything again
   };
   enum class scope : std::uint8_t {
-    all,     // all objects of the peer; this node then claims to have the peer's batches
-    repair,  // the incomplete objects
-    check,   // the open objects
-    turn,    // the same, after the peer has compared its objects with this node's
+    all,      // all objects of the peer; this node then claims to have the peer's batches
+    repair,   // the open objects that are incomplete
+    compact,  // unopened objects; see `compaction`
+    merge,    // the open objects that the peer wants to compact
+    check,    // the open objects
+    turn,     // the same, after the peer has compared its objects with this node's
   };
   // What this node has learned about an object, apart from its parts.
   struct notes {
-    causal_context lacks{};               // the batches that the peer lacks
+    causal_context lacks{};               // what the peer lacks; see `gaps::encode`
+    bool from_state = false;              // the peer has opened the object
+    std::size_t received = 0;             // bytes of parts
     std::vector<strips> unasked{};        // halves of questions whose answers were too large
     unsigned splits = 0;                  // of such questions
     instant busy_since = instant::max();  // at this node or at the peer
@@ -108,6 +115,9 @@ class comparison {
   struct run {
     replica_id peer;
     scope kind = scope::all;
+    std::vector<object_key> objects{};  // in the scopes repair, compact and merge
+    std::uint32_t request = 0;          // in the scope merge; see `offer::number`
+    causal_context unlisted{};          // see `chunk::unlisted`
     bool lagging = false;  // this node lacks batches of the peer; else the reason is an audit or a check
     bool missed = false;   // the peer has receipts that an object with content lacks here
     phase now_in = phase::asking;
@@ -127,7 +137,8 @@ class comparison {
   };
 
   void begin_all(const peer& with, bool lagging, instant now);
-  void begin(replica_id peer, scope kind, instant now);
+  void begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects = {});
+  void begin_merge(instant now);
   void enter(phase next);
   void cut_off(instant now);
   void pass(instant now);
@@ -149,18 +160,24 @@ class comparison {
   void catch_up(instant now);
   void finish(instant now);
   void note_lacks(run& done, instant now);
+  void note_doubt(const object_key& key, const gap& theirs, const causal_context& told, bool inherits,
+                  instant now);
+  bool is_snapshot(const object_key& key) const;
+  bool is_open(const object_key& key) const;
   void pull(instant now);
   void repair(instant now);
 
   resources shared_;
   std::optional<run> run_;
   copies copies_;
-  std::set<object_key> skipped_;
+  compaction compaction_{shared_};
+  std::map<replica_id, offer> merges_;  // requests of peers; at most one for each peer
   std::set<replica_id> turns_;  // peers that wait for a turn; at most one entry for each peer
   std::uint32_t number_ = 0;    // of the last question
   std::size_t incomplete_ = 0;  // number of incomplete objects at the last tick
   duration repair_pause_{0};
   instant repair_at_{0};
+  instant next_listing_{0};     // when a node with too many objects looks whether the others are gone
   instant held_until_{0};       // see `hold_back`
   replica_id compared_with_{};  // the peer in the last comparison of all objects
   instant next_old_audit_{0};   // see `follows_audit`

@@ -32,13 +32,14 @@ class copies {
   void add(const object_key& key, std::vector<bytes> parts, bool unseen);
   /// Adds receipts of an object, which the peer has read before the parts that follow.
   void add(const object_key& key, const causal_context& receipts);
-  /// Notes that the last part of an object has arrived.
-  void complete(const object_key& key);
+  /// Notes that the last part of an object has arrived. `snapshot` is true if the parts are the peer's state,
+  /// with all batches in its first claims.
+  void complete(const object_key& key, bool snapshot);
   /// True if a complete object waits for the peer's claims.
   bool want_claims() const { return !complete_.empty(); }
   /// The complete objects take their parts as soon as this node has the batches in `after`. `before` are the
   /// peer's claims before its first answer. See `chunk::calm` for `calm`.
-  void on_claims(const claims& before, const claims& after, std::uint64_t calm, instant now);
+  void on_claims(replica_id peer, const claims& before, const claims& after, std::uint64_t calm, instant now);
 
   /// Decodes some parts, and hands over those that have waited long enough.
   void tick(instant now);
@@ -55,11 +56,14 @@ class copies {
   /// nothing until it is done.
   std::optional<std::span<const std::shared_ptr<object::decoded>>> unseen(const object_key& key);
   /// Drops the parts of an object, and all further ones.
-  void refuse(const object_key& key);
+  void refuse(const object_key& key, gap_cause why);
   /// The complete objects that have not taken their parts yet.
   std::vector<object_key> waiting() const;
-  /// True if parts of this object were lost, because it could not merge them or there was no room.
-  bool refused(const object_key& key) const { return refused_.contains(key); }
+  /// Why parts of this object were lost, if any were.
+  std::optional<gap_cause> refused(const object_key& key) const {
+    const auto found = refused_.find(key);
+    return found == refused_.end() ? std::nullopt : std::optional(found->second);
+  }
 
   /// Drops all parts after a comparison was cut off, because another peer may lack the other half of an
   /// update in them. See `most_drops`.
@@ -72,17 +76,20 @@ class copies {
     delta_parts parts{};               // the decoded ones are without their removals
     object::decoded_parts removals{};  // of the decoded parts
     causal_context receipts{};         // count only with the last part
+    bool snapshot = false;             // see `complete`
+    causal_context missed{};           // batches whose deltas are among the parts; see `add_missed`
     bool halved = false;               // the object has taken some parts already
     std::size_t size = 0;              // of the encoded parts
     std::size_t unseen = 0;            // how many of the first parts have unseen events
   };
   struct condition {  // for handing over
     claims needed;
-    causal_context meanwhile;  // the batches that the peer has had since its first answer
+    snapshot_source source;
   };
 
   bool decode_next(const object_key& key);
-  bool hand_over(const object_key& key, bool whole, instant now);
+  void add_missed(const object_key& key, const causal_context& meanwhile);
+  bool hand_over(const object_key& key, const snapshot_source* whole, instant now);
   void hand_over_half(const char* why, instant now);
   std::size_t limit() const;
 
@@ -92,7 +99,7 @@ class copies {
   std::deque<object_key> arrived_;  // once for each part that is not decoded yet
   std::set<object_key> complete_;
   std::map<object_key, std::shared_ptr<const condition>> due_;
-  std::set<object_key> refused_;
+  std::map<object_key, gap_cause> refused_;
   instant next_ = instant::max();
   unsigned drops_ = 0;
 };

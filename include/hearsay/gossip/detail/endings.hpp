@@ -16,10 +16,6 @@
 
 namespace hearsay::gossip {
 
-/// In the batches that an object lacks, this dot says that it may lack entries which a wrong clock has ended.
-/// Nobody knows which batches wrote them. No replica has the id 0, so nodes of version 0.2 ignore the dot.
-inline constexpr dot ended_early{replica_id{}, 1};
-
 /// Removes the entries of objects whose deadline has passed. Every node does this by its own clock, so it
 /// sends nothing. See `ended_entries` for wrong clocks.
 class endings {

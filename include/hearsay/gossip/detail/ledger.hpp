@@ -18,6 +18,7 @@
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/gossip/detail/batch_log.hpp>
 #include <hearsay/gossip/detail/object_table.hpp>
+#include <hearsay/gossip/detail/own_writes.hpp>
 #include <hearsay/gossip/detail/recorder.hpp>
 #include <hearsay/gossip/detail/trains.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
@@ -78,6 +79,8 @@ class ledger {
   /// Continues under a new id with the same clock.
   void rename(replica_id id, instant now) { become(replica(id, self().time().successor()), now); }
 
+  /// See `object_table::open_known_types`.
+  void open_known_types(instant now) { objects_.open_known_types(self().time(), now); }
   /// See `object_table::open`.
   std::shared_ptr<object> open(const std::shared_ptr<object>& fresh, instant now);
   /// Opens the object with this name and type.
@@ -119,6 +122,13 @@ class ledger {
   std::size_t unconfirmed() const { return unconfirmed_.size(); }
   /// The number of batches that this node has made under its id.
   std::uint64_t sealed() const { return sealed_; }
+  /// What the program has written.
+  const own_writes& written() const { return written_; }
+  /// True if the log lacks writes that may have to outlive an erasure. Their objects still contain nothing
+  /// else, so the node has to learn their eras before it merges a batch.
+  bool needs_eras() const {
+    return !mingled_ && !written_.objects.empty() && (inherits_writes_ || log_.floor(self().id()) != 0);
+  }
   /// @}
 
   /// @name Batches of other nodes
@@ -170,12 +180,23 @@ class ledger {
   /// See `object_table::enter_era`.
   bool enter_era(const object_key& key, replica_id by, instant now);
 
-  /// See `object_table::take_parts`.
-  object_table::taken take_parts(const object_key& key, delta_parts& parts, instant now);
+  /// Hands a peer's copy to its object; see `object_table::take`.
+  object_table::taken take_parts(const object_key& key, delta_parts& parts, instant now,
+                                 const snapshot_source* snapshot = nullptr);
   /// See `object_table::name_type`.
   void name_type(std::uint32_t tag, std::string name) { objects_.name_type(tag, std::move(name)); }
-  /// Sets which batches an object lacks, after a peer has sent it. Applies those that are in the log.
-  void set_lacks(const object_key& key, causal_context lacks, instant now);
+  /// What the objects lack.
+  gossip::gaps& gaps() { return objects_.gaps(); }
+  /// See `object_table::list`.
+  object_key list(const object_key& key, instant now) { return objects_.list(key, self().time(), now); }
+  /// See `object_table::set_holder`.
+  void set_holder(const object_key& key, replica_id peer, std::uint64_t number) {
+    objects_.set_holder(key, peer, number);
+  }
+  /// Gives an object the batches that it lacks, as far as the log has them.
+  void repair_from_log(const object_key& key, instant now);
+  /// The parts of an object in these batches. Nothing if the log lacks one.
+  std::optional<std::vector<bytes>> logged_parts(const object_key& key, const causal_context& batches) const;
   /// What a peer can claim after it has copied all objects from here.
   gossip::claims claims() const;
   /// Accepts batches after those in `vector`, too, since the objects in between are being copied. Peers do
@@ -188,7 +209,7 @@ class ledger {
   /// True if the objects contain the batches of `origin` up to this one, or never can for lack of room.
   bool contains(const version_vector::entry& batch) const;
   /// Raises the version vector to `merged`. All objects must contain these batches, or lack them according
-  /// to `set_lacks`.
+  /// to their `gaps`.
   void join(instant now);
   /// @}
 
@@ -231,6 +252,12 @@ class ledger {
 
   /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
   std::uint64_t saved(replica_id origin);
+  /// The same, whatever the objects lack.
+  std::uint64_t stored(replica_id origin) {
+    return recorder_ ? recorder_->saved(origin, reached(origin)) : reached(origin);
+  }
+  /// What writes to the storage. Null if there is none.
+  const recorder* records() const { return recorder_ ? &*recorder_ : nullptr; }
 
   /// The objects with an update that cannot be encoded and stays on this node, and the reasons.
   std::map<object_key, std::string> unsent() const;
@@ -270,18 +297,23 @@ class ledger {
   /// Merges, saves and logs the next batches of an origin.
   void commit(train whole, instant now);
   void commit_part(train part, const char* why, instant now);
-  std::vector<object_delta> load(train saved, bool damaged, instant now);
+  std::vector<object_delta> load(train saved, const recorder::content& found, instant now);
   void confirm(instant now);
   void save_again();
   void become(replica fresh, instant now);
   void tell_correction(timestamp last);
   /// A batch that is in the log, or unconfirmed. Null if there is none.
   const bytes* find(dot batch) const;
-  own_updates own_deltas(const std::shared_ptr<object>& of, instant now);
-  /// Calls `take(parts)` for the delta of an object in each of these batches and trains, as far as the log
-  /// has them whole, and at most `most` times. Returns the batches for which it has returned true.
+  std::optional<own_updates> outliving(const object_key& key, const object_table::entry& of,
+                                       std::uint64_t era);
+  void repeat_writes(instant now);
+  void note_write(const object_key& key, dot batch);
+  void mingle();
+  void restore_gap(const object_key& key, const causal_context& lacks, instant now);
+  /// Calls `take(parts, first batch)` for the delta of an object in each of these batches and trains, as far
+  /// as the log has them whole, and at most `most` times. Returns the batches for which it has returned true.
   causal_context recall(const object_key& key, const causal_context& batches, std::size_t most,
-                        const std::function<bool(delta_parts&)>& take) const;
+                        const std::function<bool(delta_parts&, dot)>& take) const;
   void raise(replica_id origin, std::uint64_t sequence, instant now);
 
   const gossip::options& options_;
@@ -293,6 +325,7 @@ class ledger {
   std::vector<std::unique_ptr<replica>> replicas_;  // updates may still use the earlier ones
   std::atomic<replica*> self_, writer_;
   replica_id continued_{};  // the id of an earlier process that this one has begun with
+  std::uint64_t loaded_deltas_ = 0;  // the last `set_aside_delta::number` from the storage
   version_vector versions_;
   recent_changes recent_;
   batch_log log_;
@@ -304,6 +337,11 @@ class ledger {
   instant blocked_since_ = instant::max();  // since then, each flush has met a running update
   std::set<object_key> erased_;  // since the last flush
   std::map<object_key, std::string> unsent_;
+  own_writes written_;
+  // Writes that outlive an erasure, until `repeat_writes`. An open object keeps its parts itself.
+  std::vector<std::vector<object_delta>> to_repeat_;
+  bool inherits_writes_ = false;  // the storage had objects with only the writes of this node
+  bool mingled_ = false;          // this process has got data from a peer
   instant flush_at_ = instant::max();
   instant next_flush_ = instant::min();  // the earliest time for it
 

@@ -36,6 +36,8 @@ struct ended_note {
 /// What a node has written to an object that it opened after an erasure, before it learned of the erasure.
 struct own_updates {
   std::vector<bytes> deltas;  ///< the encoded deltas that it has flushed
+  bool whole_state = false;   ///< true if the state contains nothing else, so that `deltas` are not needed
+  bool imported = false;      ///< true if the deltas contain events of other writers
 };
 
 /// A replicated object, without its type. The engine uses this interface.

@@ -14,6 +14,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/gossip/detail/endings.hpp>
+#include <hearsay/gossip/detail/gaps.hpp>
 #include <hearsay/gossip/detail/set_aside.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/event.hpp>
@@ -25,22 +26,21 @@ namespace hearsay::gossip {
 
 /// All objects of a node, by name and type. This includes objects that the program has not opened.
 ///
-/// A received delta is merged into its object, or set aside for it. When the deltas that are set aside take
-/// too much room, those of the object with the most bytes are dropped. That object is then *incomplete* until
-/// a peer has repaired it. It stays usable, and no other object is affected.
+/// A received delta is merged into its object, or set aside for it. The table never drops a delta that it has
+/// accepted, because the node may have confirmed it. At a limit it refuses new deltas, and notes them in the
+/// `gaps`. Their object is then *incomplete* until a peer has repaired it. It stays usable.
 class object_table {
  public:
   /// An object and what is known about it.
   struct entry {
-    std::shared_ptr<object> state{};  ///< the object, null until the program opens it
+    std::shared_ptr<object>
+        state{};  ///< the object, null until the program or `options::make_object` opens it
     set_aside_deltas waiting{};       ///< the deltas that are set aside
-    // An exact set lets two incomplete nodes find the batches that neither has.
-    causal_context
-        lacks{};       ///< the missing batches, as (origin, sequence); the first batch stands for a train
-    instant since{0};  ///< when the object became incomplete or was erased
-    /// True if the deltas of this unopened object found no room. Nothing of it is kept, so it lacks all
-    /// batches.
-    bool lacks_all = false;
+    instant since{0};                 ///< when the name was erased
+    bool used = false;                ///< true if the program has opened the object
+    /// If the object contains only writes of this node: a time before all of them, in milliseconds. Else 0.
+    std::uint64_t own_since = 0;
+    std::size_t compacted = 0;  ///< what the last snapshot has left of `waiting`, without later batches
     std::uint64_t opened =
         0;                   ///< when the program opened the object, by the wall clock in milliseconds; or 0
     bool announced = false;  ///< true if this node has sent the name of the type to its peers
@@ -48,31 +48,27 @@ class object_table {
     bytes ages{};                     ///< likewise; see `sweeper::saved`
     std::size_t wasted = 0;           ///< see `object::tidied`
     std::uint64_t generation = 0;     ///< of an erased name: see `authors::unused`
-    /// With `ended_early` in `lacks`: the batches that a peer must have to repair the object.
-    causal_context doubted{};
     bool merging = false;  ///< true while the object has parts that it has not merged yet
-
-    /// True if no batch is missing.
-    bool complete() const { return lacks.empty() && !lacks_all; }
   };
   /// The objects in order.
   using map = std::map<object_key, entry>;
 
-  /// Returns this node's own deltas of an object, which an erasure that this node learns of does not erase.
-  using own_deltas = std::function<own_updates(const std::shared_ptr<object>& of, instant now)>;
-  /// Schedules the flush of an object.
-  using flusher = std::function<void(const std::shared_ptr<object>& of, instant now)>;
+  /// How the table calls its owner.
+  struct hooks {
+    /// Schedules the flush of an object.
+    std::function<void(const std::shared_ptr<object>& of, instant now)> touched{};
+    /// Called for an object that an erasure ends, with the new era. Returns the updates of this node that
+    /// outlive it, if there are any. Must not change the table.
+    std::function<std::optional<own_updates>(const object_key& key, const entry& of, std::uint64_t era)>
+        outliving{};
+    /// Reports that an object has got these batches, which it lacked.
+    std::function<void(const causal_context& batches)> repaired{};
+  };
 
-  /// Creates an empty table. `versions` is the version vector of the node. The table calls `own` for the
-  /// objects that this node has opened after their erasure, and before it learned of it.
+  /// Creates an empty table. `versions` is the version vector of the node.
   object_table(const options& limits, const version_vector& versions, counters& stats, event_list& events,
-               own_deltas own = {}, flusher touched = {})
-      : limits_(limits),
-        versions_(versions),
-        stats_(stats),
-        events_(events),
-        own_(std::move(own)),
-        touched_(std::move(touched)) {}
+               hooks owner)
+      : limits_(limits), versions_(versions), stats_(stats), events_(events), owner_(std::move(owner)) {}
 
   /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`,
   /// after it has merged the deltas that were set aside for it. Throws `std::invalid_argument` if the name is
@@ -82,8 +78,12 @@ class object_table {
 
   /// Adds an unopened object from the storage, before anything else happens.
   void restore(const object_key& key, entry known, const std::string& type_name, instant now);
-  /// While `on`, deltas that are set aside are never dropped.
-  void keep_all(bool on) { keep_all_ = on; }
+  /// Opens the objects whose types `options::make_object` knows, now and whenever one appears.
+  void open_known_types(clock& time, instant now);
+  /// Prepares an object for a write of this node without its type. Throws `std::length_error` like `open`.
+  void prepare_import(const object_key& key, clock& time, instant now);
+  /// Sets `entry::own_since` of an object from the storage.
+  void restore_own_since(const object_key& key, std::uint64_t time);
 
   /// All objects, and the names of erased ones.
   const map& all() const { return objects_; }
@@ -111,9 +111,28 @@ class object_table {
   /// Makes `announce` return the names of all types again.
   void announce_again();
 
-  /// Merges a delta into its object, or sets it aside. `batch` is the origin and the sequence of its batch.
-  /// Returns false if nothing has changed.
-  bool apply(whole_delta delta, dot batch, clock& time, instant now);
+  /// Where a delta comes from.
+  enum class source : std::uint8_t {
+    peer,     ///< a batch of another node
+    log,      ///< such a batch, after the delta was refused
+    storage,  ///< a batch that an earlier process has accepted; no limit applies
+    own,      ///< a batch of this node; no limit applies
+    copy,     ///< a peer's copy, after which this node will claim more batches
+    check,    ///< any other copy; stamps in the future are left out, since the node has or gets their batches
+  };
+  /// What became of a delta.
+  struct taken {
+    bool news = false;                   ///< the object has changed, or the delta was set aside
+    bool busy = false;                   ///< the program uses the object, and the caller keeps the copy
+    std::optional<gap_cause> refused{};  ///< why the delta is neither merged nor set aside
+  };
+  /// The only way into an object: merges a delta, sets it aside, or refuses it. `batch` is the origin and the
+  /// sequence of its batch, which a refusal adds to the `gaps`, or (0, 0) for a copy. A `snapshot` of an
+  /// unopened object replaces the deltas that it contains.
+  taken take(const object_key& key, delta_parts& parts, dot batch, source from, clock& time, instant now,
+             const snapshot_source* snapshot = nullptr);
+  /// The same after following the era and the name of the type in a batch.
+  taken apply(whole_delta delta, dot batch, source from, clock& time, instant now);
   /// Decodes the new parts of a delta whose train is still arriving, if its object is open.
   void prepare(whole_delta& delta, clock& time, instant now);
   /// Continues unfinished merges, and tries again to merge the deltas whose retry time has come.
@@ -122,20 +141,12 @@ class object_table {
   instant next_retry() const { return retry_at_; }
   /// Accepts stamps up to this one from now on, even if they are in the future.
   void accept(timestamp stamp) { accepted_ = std::max(accepted_, stamp); }
+  /// The latest of these stamps.
+  timestamp accepted() const { return accepted_; }
   /// Removes and returns the origins whose deltas were set aside because their stamps are too far ahead, and
   /// by how many milliseconds.
   std::map<replica_id, std::uint64_t> take_clock_leads() { return std::exchange(clock_leads_, {}); }
 
-  /// What became of parts of an object that are in no batch.
-  enum class taken : std::uint8_t {
-    merged,   ///< the object has them, or they are kept until it is opened, or it has been erased meanwhile
-    busy,     ///< the program uses the object
-    refused,  ///< they cannot be merged or kept
-  };
-  /// Hands such parts to their object. They stay in `parts` if the object is busy.
-  taken take_parts(const object_key& key, delta_parts& parts, clock& time, instant now);
-  /// Notes that an object may lack entries which a wrong clock has ended; see `ended_early`.
-  void doubt(const object_key& key, instant now);
   /// Removes the tombstones of an open object that are due. Returns true if a checkpoint has to save their
   /// ages.
   bool tidy(const std::shared_ptr<object>& state, object::content& locked, const expiry& expired,
@@ -162,22 +173,22 @@ class object_table {
   /// True if such a delta waits for this object.
   bool waits_for_program(const object_key& key) const;
 
-  /// The batches that a peer lacks after it has copied this object from here.
+  /// The batches that a peer lacks after it has copied this object from here; see `gaps::encode`.
   causal_context missing(const object_key& key) const;
-  /// Sets which batches an object lacks, after a peer has sent it.
-  void set_lacks(const object_key& key, causal_context lacks, instant now);
-  /// True if an object was ever rejected for lack of room. A new object may then lack any batch.
-  bool overflowed() const { return overflowed_; }
+  /// What the objects lack.
+  gossip::gaps& gaps() { return gaps_; }
+  const gossip::gaps& gaps() const { return gaps_; }
+  /// Adds an object of which a peer has told. Returns the key of its gap, which is `gaps::unlisted` if there
+  /// is no room.
+  object_key list(const object_key& key, clock& time, instant now);
   /// All batches that the version vector covers.
   causal_context all_batches() const { return version_vector::batches(versions_.entries()); }
-  /// The open objects that are incomplete.
-  const std::set<object_key>& incomplete() const { return incomplete_; }
+  /// The gaps of the incomplete objects.
+  const std::map<object_key, gap>& incomplete() const { return gaps_.all(); }
 
   /// Forgets an origin. If objects lack batches of it, these are lost, and the event `updates_lost` reports
   /// it.
-  void forget(replica_id origin);
-  /// The sequence up to which no object lacks a batch of `origin`. O(log origins).
-  std::uint64_t complete_up_to(replica_id origin) const;
+  void forget(replica_id origin, instant now);
 
   /// A hash of all objects and their states. See `object::content::hash`. Returns nothing while an object is
   /// unopened, in use or waiting for a flush. A delta that waits for its time is left out. O(writers, and the
@@ -199,8 +210,16 @@ class object_table {
   }
   /// The objects that have changed since the last call, and those that are gone. Empty without a storage.
   std::set<object_key> take_changed() { return std::exchange(changed_, {}); }
-  /// The size of all deltas that are set aside.
+  /// The memory of all deltas that are set aside.
   std::size_t set_aside_bytes() const { return set_aside_bytes_; }
+  /// How much of it unopened objects can fill. The rest is for the objects that the program uses.
+  std::size_t unopened_limit() const { return limits_.set_aside_bytes - limits_.set_aside_bytes / 8; }
+  /// The objects with such deltas, by their memory.
+  const std::set<std::pair<std::size_t, object_key>>& by_size() const { return by_size_; }
+  /// The latest `set_aside_delta::number`.
+  std::uint64_t last_set_aside() const { return last_set_aside_; }
+  /// See `set_aside_deltas::set_holder`.
+  void set_holder(const object_key& key, replica_id peer, std::uint64_t number);
 
  private:
   struct refusal {
@@ -212,7 +231,7 @@ class object_table {
   struct circumstances {   // of a merge
     replica_id writer{};   // the node warns this writer of stamps in the future
     bool stray = false;    // the delta is in no batch
-    bool kept = false;     // it comes from this node's storage, where any stamp counts
+    bool kept = false;     // see `set_aside_delta::merged_before`
     bool at_once = false;  // the merge must be finished afterwards
   };
 
@@ -220,10 +239,13 @@ class object_table {
   /// Makes room for one more object by forgetting the oldest erased name. False if there is no room.
   bool make_room();
   void report_forgotten(const std::string& name);
-  void begin_era(const object_key& key, instant now);
+  void begin_era(const object_key& key, bool by_peer, instant now);
   void release_erased();
   std::uint64_t unused_generation(const std::string& name) const;
-  map::iterator make(const object_key& key);
+  map::iterator make(const object_key& key, instant now);
+  map::iterator make_for_program(const object_key& key, clock& time, instant now);
+  void attach(map::iterator at, std::shared_ptr<object> fresh, clock& time, instant now);
+  void open_if_known(map::iterator which, clock& time, instant now);
   map::iterator remove(map::iterator which);
   /// Merges a delta, or returns why it has to wait.
   [[nodiscard]] std::optional<refusal> merge_or_refuse(map::iterator to, delta_parts& delta, clock& time,
@@ -238,21 +260,23 @@ class object_table {
   std::size_t merge_budget() const;
   void retry_waiting(map::iterator of, clock& time, instant now);
   void retry_at(const object_key& key, instant when);
-  void postpone(const object_key& key, set_aside_delta delta, refusal why, instant now);
+  // These return false if there is no room.
+  bool postpone(const object_key& key, set_aside_delta delta, refusal why, instant now, bool limited = false);
+  bool keep_copy(map::iterator to, delta_parts parts, instant now);
+  bool keep_snapshot(map::iterator to, delta_parts parts, const snapshot_source& from, instant now);
   void set_aside(map::iterator to, set_aside_delta delta, const std::string& text, instant now);
   std::vector<set_aside_delta> take_waiting(map::iterator of);
-  void drop_waiting(map::iterator of, instant now);
-  void dropped(dot batch);
-  void note_missing(dot batch);
-  void forget_missing();
   void report_conflict(const std::string& name);
 
   const options& limits_;
   const version_vector& versions_;
   counters& stats_;
   event_list& events_;
-  own_deltas own_;
-  flusher touched_;
+  hooks owner_;
+  gossip::gaps gaps_{events_, [this](const object_key& key, const causal_context& closed) {
+                       changed(key);
+                       if (!closed.empty()) owner_.repaired(closed);
+                     }};
   endings endings_{stats_, events_};
 
   map objects_;
@@ -272,13 +296,11 @@ class object_table {
   std::uint64_t strays_ = 0;
   std::array<std::uint64_t, 64> last_strays_{};  // by `stray_group`
   bool news_ = false;                            // set when an object has changed, or a delta was set aside
-  bool keep_all_ = false;
+  std::uint64_t last_set_aside_ = 0;
+  bool opens_known_ = false;  // see `open_known_types`
   bool continued_ = false;  // see `continue_writer`
 
-  std::set<object_key> incomplete_;
-  bool overflowed_ = false;
-  bool forgot_erased_ = false;                   // reported already
-  std::map<replica_id, std::uint64_t> missing_;  // the first batch of each origin that some object lacks
+  bool forgot_erased_ = false;  // reported already
 };
 
 }  // namespace hearsay::gossip

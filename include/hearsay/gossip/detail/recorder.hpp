@@ -51,8 +51,8 @@ class recorder {
   struct saved_object {
     object_key key;                   ///< the object
     std::string type_name;            ///< the name of its type
-    causal_context lacks;             ///< see `object_table::entry`
-    bool lacks_all = false;           ///< likewise
+    causal_context lacks;             ///< see `gaps::encode`
+    bool lacks_all = false;           ///< set before version 0.4: any batch may be missing
     std::vector<departure> departed;  ///< empty, except from version 0.2
     std::uint32_t parts = 0;          ///< how many parts there are
 
@@ -69,6 +69,9 @@ class recorder {
     causal_context receipts{};  ///< in place of a body, from a record of their own
     std::uint64_t place = 0;    ///< the number in the key of its record
 
+    /// See `set_aside_delta::merged_before`.
+    bool of_state() const;
+
     /// For cereal.
     template <class Archive>
     void serialize(Archive& archive) {
@@ -79,6 +82,11 @@ class recorder {
   struct content {
     std::vector<saved_version> vector;                                      ///< of the last checkpoint
     timestamp last;                                                         ///< no later stamp was in use
+    timestamp accepted;                                                     ///< see `object_table::accept`
+    causal_context unlisted;                         ///< see `gaps::unlisted` and `gaps::encode`
+    std::vector<replica_id> own_origins;             ///< see `own_writes::origins`
+    std::map<object_key, std::uint64_t> own_since;   ///< see `object_table::entry`
+    std::map<dot, std::vector<object_key>> refused;  ///< see `note_refused`
     std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
     std::map<object_key, std::vector<ended_note>> ended;  ///< entries that the parts of these objects lack
     std::map<object_key, bytes> ages;                     ///< of their tombstones; see `sweeper::saved`
@@ -96,7 +104,7 @@ class recorder {
     const version_vector versions;
     counters stats;
     event_list events;
-    object_table none(limits, versions, stats, events);
+    object_table none(limits, versions, stats, events, {});
     return recorder(limits, from, none).load();
   }
 
@@ -105,6 +113,20 @@ class recorder {
   /// Saves consecutive batches in one write, so that a crash leaves all of them or none. Returns the number
   /// of the write; see `storage::confirmed`.
   std::uint64_t add(dot first, std::span<const bytes> batches, timestamp last);
+  /// @name Facts that are saved with the next write
+  /// @{
+
+  /// The deltas of these objects in a batch found no room. The next process may refuse them, too, while it
+  /// has to keep all others.
+  void note_refused(dot batch, const std::vector<object_key>& objects);
+  /// See `own_writes::origins`.
+  void note_own_origins(const std::vector<replica_id>& origins);
+  /// See `object_table::entry::own_since`.
+  void note_own_since(const object_key& key, std::uint64_t time);
+  /// Removes these times, because the objects are about to get writes of other nodes.
+  void forget_own_since();
+  /// @}
+
   /// Replaces the contacts of this node.
   void save(const saved_contacts& all);
   /// The contacts that were loaded or saved last.
@@ -112,6 +134,10 @@ class recorder {
   /// Notes that objects have changed without a batch on the disk, for example because a peer has sent them as
   /// a whole. A checkpoint writes them soon.
   void copied() { ++copies_; }
+  /// Counts these calls.
+  std::uint64_t copies() const { return copies_; }
+  /// True if a checkpoint has written the changes of so many calls.
+  bool has_written(std::uint64_t copies) const { return saved_copies_ >= std::min(copies, copies_); }
   /// Notes that a batch from `load` has no place in the version vector. The next checkpoint removes it.
   void stray(dot batch);
 
@@ -132,7 +158,8 @@ class recorder {
   /// Notes that the disk lacks the batches of `origin` after the first `before`, until the next checkpoint
   /// ends. The objects contain them.
   void skipped(replica_id origin, std::uint64_t before) {
-    skipped_.try_emplace(origin, before);
+    std::uint64_t& known = skipped_.try_emplace(origin, before).first->second;
+    known = std::min(known, before);
     copied();
   }
   /// How many of the first `known` batches of `origin` the storage has confirmed.
@@ -186,6 +213,9 @@ class recorder {
   std::map<replica_id, std::uint64_t> skipped_;
   std::optional<checkpoint> run_;
   saved_contacts contacts_;
+  storage_write noted_;           // for the next write
+  std::set<replica_id> refused_;  // the origins that have records of `note_refused`
+  bool has_own_since_ = false;
 };
 
 }  // namespace hearsay::gossip

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include <hearsay/gossip/detail/auditor.hpp>
+#include <hearsay/gossip/detail/catching_up.hpp>
 #include <hearsay/gossip/detail/comparison.hpp>
 #include <hearsay/gossip/detail/peer_search.hpp>
 #include <hearsay/gossip/detail/resources.hpp>
@@ -24,8 +26,12 @@ namespace hearsay::gossip {
 /// only recent changes. docs/internals/gossip.md describes when rounds begin, and with which peer.
 class rounds {
  public:
+  /// Receives the entries in which the version vector of a peer may differ from this node's.
+  using vector_observer = std::function<void(const peer& of, std::span<const version_vector::entry> entries)>;
+
   /// Begins with a round at the time `now`.
-  rounds(const resources& shared, gossip::comparison& compared, instant now);
+  rounds(const resources& shared, gossip::comparison& compared, const catching_up& progress,
+         vector_observer shown, instant now);
 
   /// Answers a digest.
   void on_digest(peer& from, const digest& body, instant now);
@@ -54,8 +60,8 @@ class rounds {
   std::set<replica_id>& id_witnesses() { return id_witnesses_; }
   /// Until the time `end`, sends this node's endpoint with each digest, since most peers do not know it yet.
   void introduce_until(instant end) { introduce_until_ = end; }
-  /// Whether this node has everything that the first peer had when it answered.
-  bool caught_up() const;
+  /// Makes a peer answer with its whole version vector.
+  void ask_vector(const peer& to, instant now);
   /// Notes that a peer answered a digest with an offer or a whole version vector.
   void answered_by(const peer& from);
   /// Compares the version vectors of a member and this node. `hash` is the short hash in an ack of the
@@ -119,6 +125,8 @@ class rounds {
 
   resources shared_;
   gossip::comparison& comparison_;
+  const catching_up& catching_up_;
+  vector_observer shown_;
   auditor audit_;
   peer_search search_;
 
@@ -142,7 +150,6 @@ class rounds {
   unsigned contacts_left_ = 0;
   unsigned retries_left_ = 0;
   std::optional<contact> contact_;
-  std::optional<std::vector<version_vector::entry>> goal_;  // what the first peer had
   std::map<replica_id, claim> claims_;
   std::set<replica_id> id_witnesses_;
 };
