@@ -84,7 +84,7 @@ bool engine::forgotten(replica_id who) { return group_ && !group_->known().find(
 void engine::join(instant now) {
   group_.reset();
   if (!options_.members) return;
-  group_ = std::make_unique<group>(shared_, rounds_, contacts_, *options_.members, now);
+  group_ = std::make_unique<group>(shared_, rounds_, contacts_, holders_, *options_.members, now);
 }
 
 // Takes a new id if another process uses this one. A single peer that knows too many batches may have a bug,
@@ -117,6 +117,7 @@ replica_id engine::new_id() {
 
 void engine::introduce(instant now) {
   out_.set_sender(self().id());
+  holders_.forget_acks();
   peers_.schedule_hellos(now);
   join(now);
 }
@@ -205,6 +206,7 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
   }
   report_clock_leads(now);
   rounds_.on_frame();
+  delivery_.wake();
   catching_up_.check();
   check_identity(now);
   if (group_) group_->run_intents(now);  // a ping is answered at once
@@ -233,13 +235,16 @@ void engine::dispatch(const wire::frame& frame, instant now) {
   const auto kind = static_cast<gossip::kind>(frame.kind);
   if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, options_.wire), now);
   if (group_) group_->heard(frame.sender, now);
+  const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, options_.wire); };
+  if (kind == kind::inquiry) return delivery_.on_inquiry(frame.sender, body(inquiry()), now);
+  if (kind == kind::confirmation) return delivery_.on_confirmation(frame.sender, body(confirmation()), now);
   const bool about_members = kind >= kind::ping && kind <= kind::nack;
   if (about_members && group_) return group_->receive(frame, now);
   if (about_members || !from) {
     ++stats_.unknown_sender;  // the sender will say hello
     return;
   }
-  const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, options_.wire); };
+  if ((kind == kind::exchange || kind == kind::fragment) && delivery_.awaits_eras(*from, now)) return;
   switch (kind) {
     case kind::digest:
       return on_digest(*from, body(digest()), now);
@@ -251,7 +256,7 @@ void engine::dispatch(const wire::frame& frame, instant now) {
       rounds_.answered_by(*from);
       return comparison_.on_offer(*from, body(offer()), now);
     case kind::fetch:
-      if (group_) group_->progressed(now);
+      delivery_.progressed(now);
       return answers_.on_fetch(*from, body(fetch()), now);
     case kind::chunk:
       return comparison_.on_chunk(*from, body(chunk()), now);
@@ -279,6 +284,7 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
     return;
   }
   remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
+  remote->answers_inquiries = (body.abilities & hello::answers_inquiries) != 0;
   if (!body.answer) out_.answer(body.endpoint, hello{options_.endpoint, true});
   rounds_.on_hello(sender);
   seeds_.on_hello(sender, body.endpoint, now);
@@ -287,11 +293,13 @@ void engine::on_hello(replica_id sender, const hello& body, instant now) {
   events_.add(event_kind::peer_joined, sender, {}, body.endpoint);
   presences_.greet(body.endpoint);
   comparison_.on_new_peer(now);
+  delivery_.awaits_eras(*remote, now);
   rounds_.wake(now);
 }
 
 void engine::on_shown(const peer& by, std::span<const version_vector::entry> entries) {
   catching_up_.on_vector(by, entries);
+  holders_.on_vector(by, entries, caught_up());
 }
 
 void engine::on_digest(peer& from, const digest& body, instant now) {
@@ -308,8 +316,8 @@ void engine::on_digest(peer& from, const digest& body, instant now) {
 void engine::on_exchange(peer& from, exchange body, instant now) {
   // A member acknowledges a train only at its end. Until then, its requests show the progress.
   const auto own = std::ranges::find(body.missing, self().id(), &version_vector::entry::origin);
-  if (group_ && own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)
-    group_->progressed(now);
+  if (own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)
+    delivery_.progressed(now);
   rounds_.on_exchange(from, std::move(body), now);
 }
 
@@ -345,6 +353,7 @@ void engine::tick(instant now) {
   comparison_.tick(now);
   answers_.tick(now);
   catching_up_.check();
+  delivery_.tick(now);
   if (group_) {
     presences_.remove([this](replica_id who) {
       const membership::member* const member = group_->known().find(who);
@@ -357,17 +366,27 @@ void engine::tick(instant now) {
 void engine::expire(instant now) {
   if (next_expiry_ > now) return;
   next_expiry_ = now + (options_.members ? options_.members->fold_interval : expiry_pause);
+  holders_.forget([this](replica_id who) {
+    const membership::member* const member = known_members().find(who);
+    return peers_.find(who) == nullptr && (member == nullptr || !member->here());
+  });
   if (comparison_.active()) return;
   // Only audits detect that a node lacks batches of a folded origin. Members whose clocks are ahead look as
   // if they were forgotten, as long as what they have said of themselves waits.
-  if (group_ && options_.audit_interval > duration{0} && !objects().waits_for_time())
+  // A node that is cut off may have the only copy of some batches. Peers can confirm them only by their
+  // origins.
+  const bool cut_off = peers_.known() == 0 && (!seeds_.empty() || !contacts_.all_lost().empty()) &&
+                       versions().entries().size() < options_.max_origins / 2;
+  if (group_ && options_.audit_interval > duration{0} && !cut_off && !objects().waits_for_time())
     ledger_.fold(known_members().horizon(), now);
   ledger_.expire(peers_.agreed_time(self().time().wall(), now), now);
 }
 
 void engine::stored(instant now) {
+  const bool unpublished = !published();
   ledger_.publish(now);
   report_storage();
+  if (unpublished && published()) delivery_.wake();
   if (!comparison_.active()) ledger_.checkpoint(now);
 }
 
@@ -382,7 +401,8 @@ void engine::report_storage() {
 instant engine::next_tick() const {
   return std::min({fragments_.next(), rounds_.next(), pushes_.next(), peers_.next_hello(), ledger_.flush_at(),
                    ledger_.next_retry(), comparison_.next(), answers_.next(), presences_.next(), next_expiry_,
-                   ledger_.next_end(), contacts_.next(), group_ ? group_->next() : instant::max()});
+                   ledger_.next_end(), contacts_.next(), delivery_.next(),
+                   group_ ? group_->next() : instant::max()});
 }
 
 void engine::reconnect(instant now) {
@@ -413,12 +433,14 @@ void engine::set_endpoint(const std::string& endpoint, instant now) {
 }
 
 void engine::require_sent() const {
+  if (delivery_.has_late_updates()) throw storage_error("updates are not saved: the node has stopped");
   const auto all = ledger_.unsent();
   if (all.empty()) return;
-  throw storage_error(fmt::format(
-      "an update of '{}' can be neither saved nor sent: {}. Everything else was saved. Erase the object to "
-      "continue without this update",
-      all.begin()->first.name, all.begin()->second));
+  throw storage_error(
+      fmt::format("an update of '{}' can be neither saved nor sent: {}. Everything else was saved. {} to "
+                  "continue without this update",
+                  all.begin()->first.name, all.begin()->second,
+                  all.begin()->first.type == 0 ? "Restart the process" : "Erase the object"));
 }
 
 void engine::erase(const std::string& name, instant now) {
@@ -450,6 +472,24 @@ group& engine::joined() {
 
 void engine::set_tags(membership::tag_map tags, instant now) { joined().set_tags(std::move(tags), now); }
 
-void engine::leave(instant now) { joined().leave(now); }
+void engine::leave(instant now) {
+  joined();
+  delivery_.leave(now);
+}
+
+std::shared_ptr<const copy_count> engine::sync(std::size_t copies, instant now) {
+  joined();
+  return delivery_.sync(copies, now);
+}
+
+std::size_t engine::copies(std::uint64_t sequence) const {
+  const auto has_them = [&](const auto& each) { return sealed() - each.second >= sequence; };
+  return static_cast<std::size_t>(std::ranges::count_if(unacknowledged(), has_them));
+}
+
+void engine::stop(std::optional<duration> timeout, instant now) {
+  presences_.withdraw(now);
+  delivery_.stop(timeout, now);
+}
 
 }  // namespace hearsay::gossip

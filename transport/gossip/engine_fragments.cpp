@@ -38,7 +38,7 @@ void engine::on_fragment(peer& from, fragment body, instant now) {
 void engine::on_next(peer& from, next_fragment body, instant now) {
   if (body.time == 0) throw decode_error("a request for a fragment has no time");
   if (body.of.is != large_item::sort::file) {
-    if (group_) group_->progressed(now);
+    delivery_.progressed(now);
     fragments_.on_request(from, body, now);
   } else if (take_file_) {
     take_file_(from.id, std::move(body));

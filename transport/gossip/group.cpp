@@ -53,10 +53,11 @@ membership::options& named(membership::options& own, const std::string& endpoint
 }  // namespace
 
 group::group(const resources& shared, gossip::rounds& rounds, gossip::contacts& contacts,
-             membership::options& own, instant now)
+             gossip::holders& holders, membership::options& own, instant now)
     : shared_(shared),
       rounds_(rounds),
       contacts_(contacts),
+      holders_(holders),
       own_(named(own, shared.options.endpoint)),
       members_(shared.ledger.open<membership::members, no_mutex>(object_name, now)),
       detector_(own_, shared.ledger.self().id(), shared.options.endpoint, shared.random(), now),
@@ -65,6 +66,9 @@ group::group(const resources& shared, gossip::rounds& rounds, gossip::contacts& 
             for (const auto& [who, what] : changes.all()) changed_.push_back(who);
           },
           {.local = true})) {
+  detector_.lacks_batches = [this](replica_id who) {
+    return holders_.of(who).acked < shared_.ledger.sealed();
+  };
   bury_predecessors(now);
   for (const auto& [who, what] : known().all()) changed_.push_back(who);
   const replica_id self = shared_.ledger.self().id();
@@ -129,42 +133,63 @@ void group::set_tags(membership::tag_map tags, instant now) {
   own_.tags = std::move(tags);
 }
 
-void group::leave(instant now) {
-  shared_.ledger.flush(now);
-  detector_.leave(shared_.ledger.sealed(), now);
-}
-
-// Other members drop a member as soon as they learn that it has left. A node therefore hands over all other
-// batches before it announces that it has left. Then it hands over the batch with this announcement.
-bool group::may_leave() const {
-  const membership::member* const own = known().find(shared_.ledger.self().id());
-  return detector_.handed_over() && own && own->status != membership::status::left;
-}
-
-bool group::announce_leave(instant now) {
-  if (!may_leave()) return false;
+void group::announce_leave(instant now) {
   update([](auto& all, replica& me) { return all.leave(me); }, now);
-  shared_.ledger.flush(now);
-  detector_.leave(shared_.ledger.sealed(), now);
-  return true;
 }
 
 std::map<replica_id, std::uint64_t> group::unacknowledged() const {
   std::map<replica_id, std::uint64_t> found;
   const std::uint64_t own = shared_.ledger.sealed();
   for (const replica_id who : detector_.others()) {
-    const std::uint64_t known = detector_.known_by(who);
+    const std::uint64_t known = holders_.of(who).acked;
     found[who] = own - std::min(own, known);
   }
   return found;
 }
 
-std::size_t group::copies(std::uint64_t sequence, bool with_leaves) const {
-  const auto has_them = [&](replica_id who) {
-    const membership::member* const member = known().find(who);
-    return detector_.known_by(who) >= sequence && (with_leaves || (member != nullptr && !member->is_leaf()));
+std::vector<replica_id> group::others() const {
+  std::vector<replica_id> found;
+  for (const auto& [who, member] : known().all()) {
+    if ((member.here() || detector_.may_refute(who)) && member.profile.name != own_.name)
+      found.push_back(who);
+  }
+  return found;
+}
+
+// A member that was restarted has several ids. A live one stands for it, or else the latest.
+std::map<std::string_view, const membership::member*> group::by_name() const {
+  const auto rank = [](const membership::member& each) { return std::pair(each.here(), each.profile.since); };
+  std::map<std::string_view, const membership::member*> found;
+  for (const auto& [who, member] : known().all()) {
+    const membership::member*& latest = found[member.profile.name];
+    if (latest == nullptr || rank(*latest) < rank(member)) latest = &member;
+  }
+  return found;
+}
+
+std::size_t group::voters() const {
+  return static_cast<std::size_t>(std::ranges::count_if(by_name(), [](const auto& each) {
+    return each.second->status != membership::status::left && !each.second->is_leaf();
+  }));
+}
+
+bool group::remembers_others() const { return by_name().size() > 1; }
+
+bool group::misses_others() const {
+  const auto all = by_name();
+  const auto dead = [](const auto& each) { return each.second->status == membership::status::dead; };
+  // After a day without contact, the list of members has forgotten them.
+  const auto forgotten = [&](const saved_contacts::lost_peer& each) {
+    return !each.name.empty() && !all.contains(each.name);
   };
-  return static_cast<std::size_t>(std::ranges::count_if(detector_.others(), has_them));
+  return std::ranges::any_of(all, dead) || std::ranges::any_of(contacts_.all_lost(), forgotten);
+}
+
+void group::probe(replica_id who, instant now) {
+  const membership::member* const member = known().find(who);
+  if (member == nullptr || member->profile.endpoint.empty()) return;
+  detector_.ask(known(), who);
+  run_intents(now);
 }
 
 void group::receive(const wire::frame& frame, instant now) {
@@ -197,14 +222,12 @@ peer* group::restore_peer(replica_id sender, instant now) {
 }
 
 void group::tick(instant now) {
-  detector_.sealed(shared_.ledger.sealed());
   detector_.tick(known(), now);
   run_intents(now);
 }
 
 instant group::next() const {
-  const bool due =
-      !changed_.empty() || detector_.has_intents() || known().horizon() != horizon_ || may_leave();
+  const bool due = !changed_.empty() || detector_.has_intents() || known().horizon() != horizon_;
   return due ? instant{0} : detector_.next();
 }
 
@@ -225,7 +248,7 @@ void group::run_intents(instant now) {
     std::stable_partition(changed.begin(), changed.end(), is_here);
     for (const replica_id who : changed) detector_.observe(known(), who, now);
     const std::vector<membership::intent> wanted = detector_.take(now);
-    if (wanted.empty() && changed_.empty() && !announce_leave(now)) return;
+    if (wanted.empty() && changed_.empty()) return;
     for (const membership::intent& each : wanted) carry_out(each, now);
   }
 }
@@ -272,7 +295,8 @@ void group::carry_out(const membership::intent& wanted, instant now) {
       break;
     }
     case action::compare:
-      rounds_.compare(who, wanted.vector_hash, now);
+      holders_.on_ack(who, wanted.batches.of_asker);
+      rounds_.compare(who, wanted.batches.vector_hash, now);
       break;
     case action::report:
       report(wanted);

@@ -70,12 +70,29 @@ std::optional<own_updates> ledger::outliving(const object_key& key, const object
   return std::nullopt;
 }
 
+bool ledger::needs_eras(instant now) {
+  if (mingled_ || (!recorder_ && log_.floor(self().id()) == 0)) return false;
+  if (written_.objects.empty()) flush(now);
+  return !written_.objects.empty();
+}
+
 void ledger::repeat_writes(instant now) {
   if (to_repeat_.empty()) return;
   ++written_.repeats;
   for (std::vector<object_delta>& parts : std::exchange(to_repeat_, {})) take_over(std::move(parts), now);
   if (recorder_)
     recorder_->copied();  // a running checkpoint would remove the old era without saving the new one
+}
+
+std::vector<version_vector::entry> ledger::own_batches() const {
+  version_vector all;
+  for (const replica_id origin : written_.origins) {
+    const replica_id entry = versions_.at(origin) != 0 || origin == self().id() ? origin : folded_origins;
+    all.raise(entry, versions_.at(entry));
+  }
+  for (const unconfirmed_batch& each : unconfirmed_) all.raise(each.name.by, each.name.counter);
+  all.raise(self().id(), sealed_);
+  return {all.entries().begin(), all.entries().end()};
 }
 
 void ledger::note_write(const object_key& key, dot batch) {
@@ -89,12 +106,12 @@ void ledger::note_write(const object_key& key, dot batch) {
   written_.add(key, batch);
 }
 
-void ledger::import(std::vector<object_delta> parts, instant now) {
+void ledger::import(std::vector<object_delta> parts, instant now, bool even_if_known) {
   for (object_delta& each : parts) each.object.era = objects_.era(each.object.name);
-  take_over(std::move(parts), now);
+  take_over(std::move(parts), now, even_if_known);
 }
 
-void ledger::take_over(std::vector<object_delta> parts, instant now) {
+void ledger::take_over(std::vector<object_delta> parts, instant now, bool even_if_known) {
   flush(now);
   std::vector<whole_delta> deltas;
   for (object_delta& each : parts) {
@@ -104,12 +121,12 @@ void ledger::take_over(std::vector<object_delta> parts, instant now) {
   if (deltas.empty()) return;
   assert(deltas.size() == 1);
   const object_key key = deltas.front().object;
-  const bool erases = key.era > objects_.era(key.name);
+  const bool needed = even_if_known || key.era > objects_.era(key.name);
   if (!enter_era(key, self().id(), now)) return;
   if (key.type != 0) objects_.prepare_import(key, self().time(), now);
   const dot batch{self().id(), sealed_ + 1};
   if (!objects_.apply(std::move(deltas.front()), batch, object_table::source::own, self().time(), now).news &&
-      !erases)
+      !needed)
     return;
   seal(std::move(parts), now);
   if (const auto written = written_.objects.find(key); written != written_.objects.end())
@@ -231,6 +248,7 @@ void ledger::seal(std::vector<object_delta> parts, instant now) {
     ++stats_.flushed;
     stats_.flushed_bytes += bodies.back().size();
   }
+  if (written_.last_batch == dot{first.by, train_start}) written_.last_batch.counter = sealed_;
   stats_.trains += bodies.size() > 1 ? 1 : 0;
   const std::uint64_t write = recorder_ ? recorder_->add(first, bodies, self().time().last()) : 0;
   assert((unconfirmed_.empty() || unconfirmed_.back().write <= write) && "`confirm` publishes in this order");

@@ -78,6 +78,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.rtt = {};
     remote.shortest_trip = duration::max();
     remote.sent = {};
+    remote.answers_inquiries.reset();
     remote.agreed = remote.clock = remote.strays = 0;
     remote.demoted_until = {};
     by_id_[id] = &remote;

@@ -106,7 +106,6 @@ bool rounds::send_unasked(dot batch, std::uint64_t before, instant now) {
   unasked.runs.push_back({batch.by, batch.counter, {*body}});
   send(*to, unasked, now);
   to->agreed = noticed_;
-  unasked_bytes_ += body->size();
   return true;
 }
 

@@ -69,6 +69,7 @@ void seed_list::reached(const std::string& endpoint, replica_id who, instant now
 
 void seed_list::on_hello(replica_id who, const std::string& announced, instant now) {
   aliases_.erase(announced);
+  greeted_ = true;
   for (const auto& [endpoint, there] : aliases_) {
     peer* const remote = there == who ? shared_.peers.at(endpoint) : nullptr;
     if (remote != nullptr) shared_.peers.on_reached(*remote, now);
@@ -87,14 +88,36 @@ void seed_list::unreachable(const std::string& seed, const std::string& why) {
   if (std::exchange(found->second.failure, why) != why && !why.empty()) report(seed, {}, why);
 }
 
+// Null if the endpoint of a seed leads to this node.
+const peer* seed_list::other_at(const std::string& endpoint) const {
+  const auto alias = aliases_.find(endpoint);
+  return alias != aliases_.end() && alias->second == shared_.ledger.self().id() ? nullptr
+                                                                                : shared_.peers.at(endpoint);
+}
+
+bool seed_list::unanswered() const {
+  const auto unresolved = [](const auto& each) { return !each.second.failure.empty(); };
+  const auto other = [this](const auto& each) { return other_at(each.first) != nullptr; };
+  return !greeted_ &&
+         (resolving_ || std::ranges::any_of(seeds_, unresolved) || std::ranges::any_of(seeds_at_, other));
+}
+
+bool seed_list::may_answer(bool patient) const {
+  constexpr unsigned first_hellos = 3;
+  const auto hopeful = [&](const auto& each) {
+    const peer* const remote = other_at(each.first);
+    return remote != nullptr && (patient || remote->unanswered <= first_hellos) && !remote->closed &&
+           remote->failure.empty();
+  };
+  return !greeted_ && (resolving_ || std::ranges::any_of(seeds_at_, hopeful));
+}
+
 // Empty unless the seed is silent.
 std::string seed_list::trouble(const std::string& seed, const entry& known) const {
   std::string tried = known.failure;
   for (const std::string& each : known.endpoints) {
-    const peer* const remote = shared_.peers.at(each);
-    const auto alias = aliases_.find(each);
-    if (remote == nullptr || (alias != aliases_.end() && alias->second == shared_.ledger.self().id()))
-      continue;
+    const peer* const remote = other_at(each);
+    if (remote == nullptr) continue;
     if (remote->unanswered < silent_after) return {};
     const std::string why =
         remote->failure.empty()

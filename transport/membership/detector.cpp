@@ -14,7 +14,6 @@ namespace {
 
 constexpr std::size_t first_pings = 3;  // the first answer sets the health of a new node
 constexpr std::int64_t last_pings = 4;  // to a suspect
-constexpr duration handover_pause = std::chrono::milliseconds(25);
 constexpr std::size_t reconnect_greetings = 16;
 constexpr std::int64_t retry_growth = 64;
 constexpr std::size_t retry_crowd = 16;
@@ -168,9 +167,7 @@ bool detector::await_refutation(const members& all, replica_id who, const member
 }
 
 void detector::on_gone(replica_id who, const member* entry, instant now) {
-  if (role_of(who) == role::ring) hub_left_ = entry && entry->status == status::left;
   exit(who, seen_[who], entry);
-  if (entry) handover_.on_gone(entry->status, now);
   if (!entry || entry->status != status::dead) return;
   died_ = now;
   next_retry_ = std::min(next_retry_, now + random_up_to(retry_pause(now)));
@@ -380,31 +377,15 @@ void detector::greet_dead(const members& all, std::size_t most) {
 
 void detector::reconnect(const members& all) { greet_dead(all, reconnect_greetings); }
 
-void detector::hurry(instant until, instant now) {
-  hurry_until_ = std::max(hurry_until_, until);
-  next_probe_ = std::min(next_probe_, now);
-}
-
-void detector::leave(std::uint64_t sequence, instant now) {
-  // A leaf without hubs is cut off, and not the last member, unless it has seen all others leave.
-  const auto here = [](const auto& each) { return each.second.here; };
-  const bool cut_off = is_leaf() && (!hub_left_ || std::ranges::any_of(seen_, here));
-  handover_.leave(sequence, cut_off || died_ + options_.retry_max > now, now);
-  next_probe_ = now + handover_pause;
-}
-
 void detector::probe_next(const members& all, instant now) {
-  next_probe_ = now + (hurried(now) ? handover_pause : slowed(options_.probe_interval));
+  next_probe_ = now + slowed(options_.probe_interval);
   if (is_leaf()) return probe_hubs(all, now);
-  if (hurried(now) && !leaves_.empty()) next_leaf_ = now;
   bury_orphans(now);
   if (ring_.empty()) return;
-  if (!hurried(now)) {
-    const auto next = std::ranges::upper_bound(ring_, self_);
-    begin(all, next == ring_.end() ? ring_.front() : *next, false, now);
-    if (turn_-- != 0) return;
-    turn_ = std::max(1u, options_.random_probe_every) - 1;
-  }
+  const auto next = std::ranges::upper_bound(ring_, self_);
+  begin(all, next == ring_.end() ? ring_.front() : *next, false, now);
+  if (turn_-- != 0) return;
+  turn_ = std::max(1u, options_.random_probe_every) - 1;
   if (deck_.empty()) shuffle();
   if (deck_.empty()) return;
   const replica_id who = deck_.back();
@@ -415,7 +396,7 @@ void detector::probe_next(const members& all, instant now) {
 // Probes of the same few members need no new connections, however many others there are.
 void detector::shuffle() {
   std::ranges::copy_if(ring_, std::back_inserter(deck_),
-                       [this](replica_id who) { return is_confirmer(who) || handover_.lacks(who); });
+                       [this](replica_id who) { return is_confirmer(who) || lacks_batches(who); });
   draw::shuffle(random_, deck_);
 }
 

@@ -104,7 +104,7 @@ void detector::set_role(replica_id who, last_report& seen, role next) {
   seen.role = next;
   helped_.erase(who);
   std::erase_if(probes_, [who](const probe& each) { return each.who == who; });
-  if (next == role::none) return handover_.forget(who);
+  if (next == role::none) return;
   std::vector<replica_id>& to = next == role::ring ? ring_ : leaves_;
   to.insert(std::ranges::upper_bound(to, who), who);
   if (next == role::ring)

@@ -43,6 +43,8 @@ void detector::ask_others(const members& all, probe& running) {
   running.due = running.end;
   send_ping(all, running.who, running.number, true);
   const auto ask = [&](replica_id helper) {
+    // The next process at the same endpoint answers the ping, which would look like the answer of a helper.
+    if (disputes_.at(all.find(running.who)->profile.endpoint).contains(helper)) return;
     if (helper != running.who && std::ranges::binary_search(ring_, helper) &&
         std::ranges::find(running.helpers, helper) == running.helpers.end())
       running.helpers.push_back(helper);
@@ -66,7 +68,7 @@ void detector::ask_others(const members& all, probe& running) {
 }
 
 void detector::fail(const probe& running) {
-  if (leaving()) return handover_.unanswered(running.who);
+  if (leaving()) return;
   // If all helpers have sent a nack, this node receives frames, so the failure is not its own.
   // And a leaf may be switched off at any time.
   const bool own_fault = running.nacks < running.helpers.size() || running.helpers.empty();
@@ -126,11 +128,9 @@ void detector::receive(const members& all, kind kind, replica_id sender, std::sp
     case kind::ack: {
       const auto answer = read.operator()<ack>();
       check(answer.doubted);
-      if (role_of(sender) != role::none) {
-        handover_.acknowledged(sender, answer.known, now);
-        if (answer.vector_hash != 0)  // it is 0 in an answer to a relay
-          intents_.push_back({.action = action::compare, .who = sender, .vector_hash = answer.vector_hash});
-      }
+      if (role_of(sender) != role::none && answer.vector_hash != 0)  // it is 0 in an answer to a relay
+        intents_.push_back(
+            {.action = action::compare, .who = sender, .batches = {answer.known, answer.vector_hash}});
       answered(sender, answer.number, now);
       break;
     }

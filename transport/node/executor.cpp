@@ -134,9 +134,14 @@ void executor::destroy_call(lock& held, task& job) noexcept {
   progress_.notify_all();
 }
 
-void executor::close(std::chrono::nanoseconds grace) noexcept {
+void executor::drain(std::chrono::nanoseconds grace) noexcept {
   lock held(mutex_);
   if (!closed_) progress_.wait_for(held, grace, [&] { return due_.empty() && running_ <= own_threads(); });
+}
+
+void executor::close(std::chrono::nanoseconds grace) noexcept {
+  drain(grace);
+  lock held(mutex_);
   closed_ = true;
   work_.notify_all();
   while (!due_.empty() || !others_.empty()) drop(held, *(due_.empty() ? others_ : due_).front());

@@ -28,7 +28,9 @@ class executor : public std::enable_shared_from_this<executor> {
 
   /// Creates a callback. Exceptions from `call` are ignored. After `close`, a new callback has already ended.
   std::shared_ptr<detail::callback> add(std::function<void()> call);
-  /// Waits at most `grace` until all calls that are due have been made. Then ends all callbacks, without
+  /// Waits at most `grace` until all calls that are due have been made.
+  void drain(std::chrono::nanoseconds grace) noexcept;
+  /// The same. Then ends all callbacks, without
   /// waiting for running ones.
   void close(std::chrono::nanoseconds grace) noexcept;
   /// Waits until all threads have ended, except for the calling one. Requires `close` first.

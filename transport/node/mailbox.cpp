@@ -33,11 +33,10 @@ bool mailbox::run(const work& what) {
 
 void mailbox::touched(const std::shared_ptr<gossip::object>& object) {
   const std::lock_guard lock(mutex_);
-  if (closed_) return;
   const instant now = steady_now();
   if (updates_.objects.empty()) updates_.since = now;
   updates_.objects.insert(object);
-  if (wakes_at_ > std::max(now, collects_until_)) signal();
+  if (!closed_ && wakes_at_ > std::max(now, collects_until_)) signal();
 }
 
 void mailbox::take_updates(gossip::engine& engine) {

@@ -24,6 +24,14 @@ bool hand_over_files(transport::runner& here) {
   if (here.files() == nullptr || !here.options().members) return true;
   const membership::options& most = *here.options().members;
   std::vector<transport::file_id> left = here.files()->own(true);
+  // A node that has not heard from its seeds yet would take itself for the last member.
+  here.mail().wait_for(most.leave_timeout, [&] {
+    bool known = left.empty();
+    here.run([&](const gossip::engine& engine) {
+      known |= engine.members().size() > 1 || engine.knows_members();
+    });
+    return known;
+  });
   const gossip::instant end = steady_now() + most.leave_limit;
   std::uint64_t progress = here.files()->progress();
   for (gossip::instant moved = steady_now(); !left.empty();) {
@@ -124,15 +132,6 @@ void node::set_tags(const membership::tag_map& tags) {
 }
 
 bool node::leave() {
-  // A node that has not heard from its seeds yet would take itself for the last member.
-  wait_for(std::chrono::seconds(1), [&] {
-    bool known = false;
-    core_->run([&](const gossip::engine& engine) {
-      known = !engine.options().members || engine.members().size() > 1 || engine.caught_up() ||
-              transport::is_alone(engine);
-    });
-    return known;
-  });
   const bool files_held = hand_over_files(*core_);
   std::chrono::nanoseconds most{};
   core_->run([&](gossip::engine& engine) {

@@ -34,7 +34,9 @@ class publisher : public std::enable_shared_from_this<publisher> {
   /// From now on, passes lines to `log`, and events to `on_event`, if there is one. At most `most` lines and
   /// as many events wait for them, and the others are dropped. Without `log`, lines go to stderr.
   void start(std::size_t most, log_function log, event_function on_event);
-  /// Waits at most `grace` for calls that are due. Then destroys all functions of the program, except those
+  /// Waits at most `grace` for calls that are due.
+  void drain(std::chrono::nanoseconds grace) noexcept { threads_->drain(grace); }
+  /// The same. Then destroys all functions of the program, except those
   /// that run.
   void close(std::chrono::nanoseconds grace) noexcept { threads_->close(grace); }
   /// Waits for calls that run, except for one that calls this. Requires `close` first.

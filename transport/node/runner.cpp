@@ -14,15 +14,6 @@
 
 namespace hearsay::transport {
 
-bool is_alone(const gossip::engine& engine) {
-  constexpr unsigned first_hellos = 3;  // they take less than a second
-  const auto may_answer = [](const auto& each) {
-    const gossip::peer& remote = each.second;
-    return remote.seed && remote.unanswered <= first_hellos && !remote.closed && remote.failure.empty();
-  };
-  return engine.peers().known() == 0 && std::ranges::none_of(engine.peers().all(), may_answer);
-}
-
 runner::runner(node_options options)
     : options_(std::move(options)),
       keys_(options_.key ? std::make_unique<security>(*options_.key, options_.trusted) : nullptr),
@@ -100,6 +91,7 @@ void runner::start() {
 }
 
 void runner::stop() noexcept {
+  out_->drain(options_.stop_timeout);  // listeners may write
   mail_->stop();
   {
     const std::lock_guard lock(joining_);
@@ -111,16 +103,17 @@ void runner::stop() noexcept {
 void runner::run(const mailbox::work& what) {
   if (mail_->run(what)) return;
   const std::lock_guard alone(engine_mutex_);
+  mail_->take_updates(engine_);
   what(engine_);
 }
 
 void runner::pace_writer() {
   std::uint64_t made = 0;
-  run([&](gossip::engine& engine) {
+  const bool running = mail_->run([&](gossip::engine& engine) {
     engine.flush(steady_now());
     made = engine.versions().at(self().id());
   });
-  pacer_.wait(made, steady_now());
+  if (running) pacer_.wait(made, steady_now());
 }
 
 void runner::save() {
@@ -130,6 +123,7 @@ void runner::save() {
 }
 
 bool runner::save(instant end) {
+  if (mail_->closed()) return true;
   const auto last = flush(end);
   if (!last || (disk_ && !disk_->sync_until(*last, database::time_point(end)))) return false;
   const std::lock_guard engine(engine_mutex_);
@@ -249,8 +243,11 @@ void runner::main() {
   const std::lock_guard alone(engine_mutex_);
   if (files_) files_->stop();
   mail_->close(engine_, failure);
+  mail_->take_updates(engine_);
+  if (!failure) engine_.flush(steady_now());
   const writer_ticket ticket{self().id(), keys_ ? keys_->salt() : 0};
   if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
+  if (const std::string lost = engine_.close(steady_now()); !lost.empty()) out_->log().write(lost);
   go_offline(linger);
 }
 
@@ -299,20 +296,19 @@ gossip::duration runner::loop() {
     if (found.stop && !end) {
       end = now + options_.stop_timeout;
       retire(now);
-      engine_.flush(now);
-      engine_.presences().withdraw(now);
-      note_versions();
+      const bool limited = options_.stop_timeout != node_options::while_progressing || !network_;
+      engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now);
     }
     busy |= receive();
     take_news(now);
     if (engine_.next_tick() <= now) {
       const std::uint64_t changes = engine_.stats().changes;
       busy |= engine_.pending();  // updates may be waiting for this flush
+      busy |= engine_.waiting();
       const bool caught_up = engine_.caught_up();
       engine_.tick(now);
       busy |= engine_.caught_up() != caught_up;
       busy |= engine_.stats().changes != changes;
-      busy |= engine_.detector() && engine_.detector()->leaving();  // `node::leave` waits for times, too
     }
     const std::uint64_t saved = disk_ ? disk_->confirmed() : 0;
     if (options().storage) engine_.stored(now);
@@ -321,23 +317,21 @@ gossip::duration runner::loop() {
         taker_->post();
     }
     engine_.self().time().wall();  // read regularly, to notice the end of a clock jump
-    note_versions();
     apply_keys(now);
     if (files_) files_->tick(engine_, now);
     if (network_) network_->tick(now);
     busy |= send(now);
     busy |= publish_events(now);
     if (busy) mail_->notify();
-    const bool delivered =
-        engine_.published() && (versions_hash_ == 0 || exchanges() > exchanges_before_ || is_alone(engine_));
-    if (end && (delivered || now >= *end)) return *end - now;
+    if (engine_.stopped() || (end && !network_ && !engine_.pending()))
+      return std::max(*end - now, gossip::duration{0});
     const instant links_due =
         network_ ? std::min({network_->next_tick(), seeds_.next(), address_.next()}) : instant::max();
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
     const bool saving = disk_ ? disk_->written() > saved && !disk_->failing() : !engine_.published();
     const instant saved_soon = saving ? now + options_.gossip.flush_delay : instant::max();
     busy = sleep(std::min({engine_.next_tick(), links_due, invitations_end, saved_soon,
-                           files_ ? files_->next() : instant::max(), end.value_or(instant::max())}),
+                           files_ ? files_->next() : instant::max()}),
                  engine);
   }
 }
@@ -368,18 +362,6 @@ void runner::report_shared_key(replica_id member, instant now) {
                                  mine, endpoint)},
                     now);
   }
-}
-
-std::uint64_t runner::exchanges() const {
-  // Grows when this node sends batches that a peer asks for, and when a peer turns out to have the same ones.
-  return engine_.requested_bytes() + engine_.stats().equal_digests;
-}
-
-void runner::note_versions() {
-  const std::uint64_t hash = engine_.versions().hash();
-  if (hash == versions_hash_) return;
-  versions_hash_ = hash;
-  exchanges_before_ = exchanges();
 }
 
 }  // namespace hearsay::transport

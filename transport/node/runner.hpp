@@ -57,7 +57,7 @@ class runner {
   /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
   void save();
   /// The same, until `end` at the latest. Returns whether it has succeeded. Without a disk, the updates are
-  /// in batches then.
+  /// in batches then. Does nothing once the node has stopped.
   bool save(gossip::instant end);
   node_stats stats();
   void add_peer(const std::string& endpoint);
@@ -96,8 +96,6 @@ class runner {
 
   bool publish_events(instant now);
   void report_shared_key(replica_id member, instant now);
-  std::uint64_t exchanges() const;
-  void note_versions();
 
   node_options options_;  // `log` and `on_event` move to the publisher at the start
   const std::shared_ptr<mailbox> mail_ = std::make_shared<mailbox>(options_);
@@ -117,8 +115,6 @@ class runner {
   std::shared_ptr<file_service> files_;
   std::optional<admission> admission_;  // exists with `node_options::cluster_key`
 
-  std::uint64_t versions_hash_ = 0;     // of the version vector
-  std::uint64_t exchanges_before_ = 0;  // the result of `exchanges` when that hash last changed
   instant next_refusal_{0};             // earliest next report of a peer that refuses this node's key
   std::vector<zmq_pollitem_t> items_;
   pacer pacer_;
@@ -129,9 +125,5 @@ class runner {
   std::mutex joining_;
   std::thread thread_;
 };
-
-/// True if the node has no peer, and no seed that is still likely to answer. A node that has just started is
-/// not alone, although it knows nobody yet.
-bool is_alone(const gossip::engine& engine);
 
 }  // namespace hearsay::transport

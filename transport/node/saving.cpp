@@ -9,6 +9,7 @@
 #include <map>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -33,17 +34,25 @@ void require_no_lock() {
   }
 }
 
-// The number of members that count in a majority: those that have not left, and do not only dial out. Counts
-// names, since a member that was restarted has several ids. The latest of them says whether it is a leaf.
-std::size_t voters(const membership::members& all) {
-  std::map<std::string, const membership::member*> stayed;
-  for (const auto& [who, member] : all.all()) {
-    if (member.status == membership::status::left) continue;
-    const membership::member*& latest = stayed[member.profile.name];
-    if (latest == nullptr || latest->profile.since < member.profile.since) latest = &member;
+// Waits until the disk has all that the objects show. Returns `gossip::export_wait::flaw`.
+std::string prepare_export(transport::runner& here, const std::string& file) {
+  constexpr auto longest = 10min;
+  const gossip::instant begun = transport::steady_now();
+  std::optional<gossip::export_wait> wait;
+  for (bool ready = false;; std::this_thread::sleep_for(10ms)) {
+    here.save();
+    const gossip::instant now = transport::steady_now();
+    here.run([&](gossip::engine& engine) {
+      if (!wait) wait.emplace(engine.prepare_export(now));
+      ready = wait->ready(now);
+    });
+    if (ready || here.mail().closed()) return wait->flaw();
+    if (now - begun > longest)
+      throw gossip::storage_error(
+          fmt::format("cannot write {}: the node is still copying objects from a peer, or an object stays "
+                      "locked. Try again later",
+                      file));
   }
-  return static_cast<std::size_t>(
-      std::ranges::count_if(stayed, [](const auto& each) { return !each.second->is_leaf(); }));
 }
 
 }  // namespace
@@ -59,35 +68,21 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
   require_no_lock();
   const gossip::instant end = transport::steady_now() + timeout.value();
   if (!core_->save(end)) return {};
+  std::shared_ptr<const gossip::copy_count> count;
   saved_copies found;
-  replica_id own{};
-  std::uint64_t last = 0;
-  bool hopeless = false;
   auto files = core_->files() != nullptr ? core_->files()->own(false) : std::vector<transport::file_id>();
   const auto look = [&](gossip::engine& engine) {
-    if (std::exchange(own, engine.self().id()) != engine.self().id()) {  // it can take a new one
-      const gossip::instant now = transport::steady_now();
-      last = engine.sealed();
-      engine.seek_copies(end, now);
-    }
-    const bool majority_wanted = copies == node::majority;
-    const std::size_t wanted = majority_wanted ? 1 + voters(engine.known_members()) / 2 : copies;
-    const membership::detector& watch = *engine.detector();  // `seek_copies` has thrown if there is none
-    const std::size_t itself = majority_wanted && watch.is_leaf() ? 0 : 1;
-    std::size_t others = engine.copies(last, !majority_wanted);
+    if (!count) count = engine.sync(copies, transport::steady_now());
+    std::size_t others = count->others.size();
     if (!files.empty()) {
-      const auto peers = transport::other_members(engine, !majority_wanted);
-      others = std::min(others, core_->files()->copies(files, peers, wanted - itself));
+      const auto peers = transport::other_members(engine, copies != majority);
+      others = std::min(others, core_->files()->copies(files, peers, count->wanted - count->own));
     }
-    found.members = itself + others;
-    // Only its hubs acknowledge the batches of a leaf.
-    hopeless = !watch.via().empty() && wanted > membership::max_hubs + (majority_wanted ? 0 : 1);
-    // A storage of the program, which `save` has not waited for, may still lack the batches.
-    found.enough = found.members >= wanted && (core_->disk() != nullptr || engine.versions().at(own) >= last);
+    found = {count->own + others, count->enough && count->own + others >= count->wanted};
   };
   const auto over = [&] {
     core_->run(look);
-    return found.enough || hopeless;
+    return found.enough;
   };
   // No frame says that a peer has finished a file, so this thread asks again and again.
   while (!files.empty() && transport::steady_now() < end && !core_->mail().closed()) {
@@ -103,7 +98,7 @@ void node::export_to(const std::string& file) const {
   require_no_lock();
   const auto kept = core_->files()->keep_bytes();
   const std::filesystem::path path = std::filesystem::absolute(file);
-  core_->save();
+  const std::string flaw = prepare_export(*core_, file);
   core_->disk()->copy_to(path);
   try {
     transport::export_files(core_->files()->folder(), path);
@@ -112,6 +107,8 @@ void node::export_to(const std::string& file) const {
     std::filesystem::remove(path, ignored);
     throw gossip::storage_error(fmt::format("cannot write {}: {}", file, error.what()));
   }
+  if (!flaw.empty())
+    throw gossip::storage_error(fmt::format("{} is written, but incomplete: {}", file, flaw));
 }
 
 void node::import_from(const std::string& file) const {
@@ -119,14 +116,11 @@ void node::import_from(const std::string& file) const {
   std::vector<gossip::object_delta> all = transport::read_export(file);
   const auto kept = here.files() != nullptr ? here.files()->keep_bytes() : nullptr;
   if (here.files() != nullptr) transport::import_files(here.files()->folder(), file);
-  std::map<std::string, std::uint64_t> eras;  // earlier ones were erased
-  for (const auto& each : all) eras[each.object.name] = std::max(eras[each.object.name], each.object.era);
-  std::erase_if(all, [&](const gossip::object_delta& each) {
-    const auto& [name, type, era] = each.object;
-    return type == 0 || era != eras[name] || name.starts_with(gossip::reserved_names);
-  });
-  for (auto& parts : transport::by_object(std::move(all), here.options().update_bytes))
+  for (auto& parts : by_object(to_import(std::move(all)), here.options().update_bytes))
     here.run([&](gossip::engine& engine) { engine.import(std::move(parts), transport::steady_now()); });
+  if (here.disk() != nullptr && detail::lock_count::held == 0) here.save();
+  if (here.mail().closed())
+    throw gossip::storage_error(fmt::format("the objects in {} are not sent: the node has stopped", file));
 }
 
 }  // namespace hearsay

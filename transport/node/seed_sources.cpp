@@ -109,6 +109,11 @@ void seed_sources::tick(gossip::engine& engine, instant now) {
   for (auto each = sources_.begin(); names_ != 0 && each != sources_.end(); ++each) {
     if (each->name && each->name->update(now)) publish(engine, *each, now);
   }
+  const auto unresolved = [](const source& each) {
+    return each.name && each.name->known().addresses.empty() && each.name->known().failure.empty();
+  };
+  const bool first_search = lan_ && lan_addresses_.empty() && now - alone_since_.value_or(now) < 1s;
+  engine.resolving_seeds(first_search || (names_ != 0 && std::ranges::any_of(sources_, unresolved)));
   if (next_ > now) return;
   const bool alone = engine.peers().latest() == nullptr;
   for (source& each : sources_) {

@@ -76,11 +76,7 @@ bool runner::receive() {
   }
   if (engine_.stats().payload_in - payload >= much_payload) pacer_.merged(now - start, now);
   pacer_.sent(engine_.own_sent(), now);
-  if (engine_.stats().partial_answers != partial) {
-    pacer_.left_backlog(now);
-    exchanges_before_ =
-        exchanges();  // `stop` must not end in the middle of a train, which the peer would drop
-  }
+  if (engine_.stats().partial_answers != partial) pacer_.left_backlog(now);
   return received > 0;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <hearsay/gossip/fragment.hpp>
+#include <hearsay/gossip/inquiry.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/membership/message.hpp>
 #include <hearsay/sim/nonsense.hpp>
@@ -158,6 +159,10 @@ bytes nonsense(std::span<const std::byte> frame, std::uint32_t cluster, std::spa
         return change(gossip::fragment());
       case kind::next:
         return change(gossip::next_fragment());
+      case kind::inquiry:
+        return change(gossip::inquiry());
+      case kind::confirmation:
+        return change(gossip::confirmation());
       case kind::ping:
         return change(membership::ping());
       case kind::ack:

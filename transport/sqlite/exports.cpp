@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include <hearsay/gossip/detail/exports.hpp>
 #include <hearsay/gossip/detail/recorder.hpp>
 
 #include "transport/sqlite/record_file.hpp"
@@ -34,17 +35,6 @@ gossip::recorder::content load(const std::string& file) {
   return gossip::recorder::read(source);
 }
 
-std::vector<gossip::object_delta> deltas_of(gossip::recorder::content found) {
-  std::vector<gossip::object_delta> all;
-  for (auto& [object, parts] : found.objects) {
-    all.push_back({object.key, object.type_name, {}});
-    for (auto& each : parts) all.push_back({object.key, object.type_name, std::move(each.body)});
-  }
-  for (auto& [name, body] : found.batches)
-    std::ranges::move(gossip::decode_batch(body, name, wire::limits::none()).deltas, std::back_inserter(all));
-  return all;
-}
-
 }  // namespace
 
 std::vector<gossip::object_delta> read_export(const std::string& file) {
@@ -60,25 +50,6 @@ std::vector<gossip::object_delta> read_export(const std::string& file) {
   }
   if (found.damaged != 0) throw std::runtime_error(fmt::format("{} is damaged", file));
   return deltas_of(std::move(found));
-}
-
-std::vector<std::vector<gossip::object_delta>> by_object(std::vector<gossip::object_delta> all,
-                                                         std::size_t most_bytes) {
-  std::map<gossip::object_key, std::vector<gossip::object_delta>> sorted;
-  for (gossip::object_delta& each : all) {
-    if (!each.delta.empty() || each.object.type == 0)  // 0: the name was erased
-      sorted[each.object].push_back(std::move(each));
-  }
-  std::vector<std::vector<gossip::object_delta>> groups;
-  for (auto& [key, parts] : sorted) {
-    std::size_t size = most_bytes;
-    for (gossip::object_delta& each : parts) {
-      if (size + each.delta.size() >= most_bytes) groups.emplace_back(), size = 0;
-      size += each.delta.size();
-      groups.back().push_back(std::move(each));
-    }
-  }
-  return groups;
 }
 
 std::vector<gossip::object_delta> read_rest(const std::string& file) {

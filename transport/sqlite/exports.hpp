@@ -14,9 +14,5 @@ std::vector<gossip::object_delta> read_export(const std::string& file);
 /// The same, as far as the file can be read. If it is damaged, it stays under another name; see
 /// `record_file::rebuild`.
 std::vector<gossip::object_delta> read_rest(const std::string& file);
-/// Groups deltas by their objects, so that a node merges each object as a whole. A group has about
-/// `most_bytes` at most.
-std::vector<std::vector<gossip::object_delta>> by_object(std::vector<gossip::object_delta> all,
-                                                         std::size_t most_bytes);
 
 }  // namespace hearsay::transport

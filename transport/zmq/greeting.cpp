@@ -12,7 +12,7 @@ bytes greeting::seal(std::uint32_t cluster) const {
   const hello body{
       .endpoint = endpoint,
       .answer = true,
-      .abilities = hello::reads_connection | hello::takes_fragments | (can_move ? hello::can_move : 0) |
+      .abilities = hello::reads_connection | hello::of_engine | (can_move ? hello::can_move : 0) |
                    (endpoint_taken ? hello::endpoint_taken : 0) | (translated ? hello::translated : 0),
       .salt = salt};
   return wire::seal(static_cast<std::uint8_t>(hello::id), cluster, id, wire::encode(body));

@@ -15,6 +15,8 @@
 #include <hearsay/gossip/detail/answers.hpp>
 #include <hearsay/gossip/detail/comparison.hpp>
 #include <hearsay/gossip/detail/contacts.hpp>
+#include <hearsay/gossip/detail/delivery.hpp>
+#include <hearsay/gossip/detail/exports.hpp>
 #include <hearsay/gossip/detail/fragments.hpp>
 #include <hearsay/gossip/detail/group.hpp>
 #include <hearsay/gossip/detail/ledger.hpp>
@@ -117,7 +119,10 @@ class engine {
   /// the name is empty, too long or reserved.
   void erase(const std::string& name, instant now);
   /// Merges the parts of one object from an export, as if this node had made them in one update.
-  void import(std::vector<object_delta> parts, instant now) { ledger_.import(std::move(parts), now); }
+  void import(std::vector<object_delta> parts, instant now) {
+    // What a new process has from its disk may be erased by now, and the import has to outlive that.
+    ledger_.import(std::move(parts), now, !caught_up());
+  }
   /// Like `import`, but the parts have no effect if their object was erased after they were saved.
   void take_over(std::vector<object_delta> parts, instant now) { ledger_.take_over(std::move(parts), now); }
   /// Like `import`, for a single part.
@@ -126,9 +131,6 @@ class engine {
   void take_over(object_delta part, instant now) { take_over(std::vector{std::move(part)}, now); }
   /// Schedules the flush of an updated object, within `options::flush_delay`.
   void touched(std::shared_ptr<object> object, instant now) { ledger_.touched(std::move(object), now); }
-  /// The part of `counters::payload_out` that peers have asked for. The rest may have gone to a peer that is
-  /// dead, so a node must not stop because of it.
-  std::uint64_t requested_bytes() const { return rounds_.requested_bytes(); }
   /// The highest sequence of this node's own batches that it has put into an answer. A transport holds back
   /// writers that are far ahead of it.
   std::uint64_t own_sent() const { return rounds_.own_sent(); }
@@ -163,6 +165,19 @@ class engine {
   /// Keep the engine running until a peer or the storage has its batches. Later updates must use `writer()`,
   /// which has a new id and no rights.
   void retire(instant now);
+  /// Begins to deliver the last updates to a peer; see `node::stop`. Without a `timeout`, that goes on while
+  /// a peer makes progress. Keep the engine running until `stopped`.
+  void stop(std::optional<duration> timeout, instant now);
+  /// True if a peer has the last updates, or the engine has given up.
+  bool stopped() const { return delivery_.stopped(); }
+  /// Notes that nothing is saved or sent from now on. Returns a message if updates are lost that way.
+  std::string close(instant now) { return delivery_.close(now); }
+  /// True while `sync`, `leave` or `stop` waits. Each `tick` can then end the wait.
+  bool waiting() const { return delivery_.active(); }
+  /// Begins to wait until a copy of `options::storage`, which must be set, is a complete export.
+  export_wait prepare_export(instant now) const {
+    return {ledger_, [this] { return !knows_members(); }, now};
+  }
 
   /// Adds a seed.
   void add_peer(const std::string& endpoint, instant now) { seeds_.set(endpoint, {endpoint}, now); }
@@ -171,6 +186,8 @@ class engine {
   void set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now) {
     seeds_.set(seed, std::move(endpoints), now);
   }
+  /// Reports whether the transport is still looking for the first endpoints of a seed.
+  void resolving_seeds(bool resolving) { seeds_.set_resolving(resolving); }
   /// Reports that the node `who` has answered at the endpoint of a seed, but announces another endpoint.
   void reached(const std::string& endpoint, replica_id who, instant now) {
     seeds_.reached(endpoint, who, now);
@@ -213,23 +230,22 @@ class engine {
   /// Throws `std::logic_error` without `options::members`.
   void leave(instant now);
   /// True if this node is leaving and enough members have all its updates.
-  bool handed_over() const { return group_ && group_->detector().handed_over() && ledger_.unsent().empty(); }
+  bool handed_over() const { return delivery_.handed_over() && ledger_.unsent().empty(); }
   /// True if this node can stop, because `handed_over()` is true or it has given up. See `leave_timeout` and
   /// `leave_limit`.
-  bool left(instant now) const { return group_ && group_->detector().left(now); }
+  bool left(instant now) const { return delivery_.left(now); }
   /// For each other member that is alive or suspected: the number of this node's batches that it has not
   /// acknowledged.
   std::map<replica_id, std::uint64_t> unacknowledged() const;
   /// The number of batches that this node has made under its id.
   std::uint64_t sealed() const { return ledger_.sealed(); }
-  /// How many other members keep the first `sequence` batches of this node: on their disks, if they have a
-  /// storage. Members that only dial out count if `with_leaves` is true.
-  std::size_t copies(std::uint64_t sequence, bool with_leaves = true) const {
-    return group_ ? group_->copies(sequence, with_leaves) : 0;
-  }
-  /// Asks other members for their acks more often until then. Throws `std::logic_error` without
-  /// `options::members`.
-  void seek_copies(instant until, instant now) { joined().seek_copies(until, now); }
+  /// How many of these members have acknowledged the first `sequence` batches.
+  std::size_t copies(std::uint64_t sequence) const;
+  /// Begins to wait until so many members keep all earlier updates; see `node::sync`. The wait ends when the
+  /// result says `enough`, or is destroyed. Throws `std::logic_error` without `options::members`.
+  std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
+  /// False while a seed may still tell this node of other members.
+  bool knows_members() const { return delivery_.knows_members(); }
   /// The failure detector, or null without `options::members`.
   const membership::detector* detector() const { return group_ ? &group_->detector() : nullptr; }
   /// @}
@@ -265,8 +281,8 @@ class engine {
   const peer_table& peers() const { return peers_; }
   /// Statistics since the construction.
   const counters& stats() const { return stats_; }
-  /// Throws `storage_error` if an update cannot be encoded, so that it is neither saved nor sent. `flush`
-  /// finds out.
+  /// Throws `storage_error` if an update is neither saved nor sent: because `flush` could not encode it, or
+  /// because it came after `close`.
   void require_sent() const;
   /// True if the storage has confirmed all batches of this node, so that peers may see them.
   bool published() const { return ledger_.unconfirmed() == 0; }
@@ -328,7 +344,9 @@ class engine {
   seed_list seeds_{shared_};
   presence_table presences_;
   contacts contacts_;
+  holders holders_{shared_};
   std::unique_ptr<group> group_;
+  delivery delivery_{shared_, {holders_, rounds_, catching_up_, seeds_, group_}};
   std::function<void(replica_id, file_message)> take_file_;
   std::string storage_failure_;                   // as last reported
   instant next_other_cluster_{0};                 // earliest next report of another cluster

@@ -163,6 +163,10 @@ struct hello {
   /// @}
   /// A bit of `abilities` in every hello: the sender understands the messages of fragment.hpp.
   static constexpr std::uint64_t takes_fragments = 16;
+  /// Likewise: the sender understands the messages of inquiry.hpp.
+  static constexpr std::uint64_t answers_inquiries = 32;
+  /// The abilities of every engine of this version.
+  static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries;
 
   std::string endpoint;                       ///< the address of the sender
   bool answer = false;                        ///< true in the answer to a hello

@@ -116,9 +116,12 @@ struct node_options {
   /// A connection that has accepted no frame and moved no byte for this long is closed, and the frames that
   /// wait in it are dropped. The node then connects again.
   duration stall_timeout = std::chrono::seconds(3);
-  /// The time limit for `stop` to hand the last updates to another node. The same limit then applies to the
-  /// listeners and callbacks that process what is left for them.
-  HEARSAY_RENAMED(duration, stop_timeout, std::chrono::milliseconds(200), farewell);
+  /// The default of `stop_timeout`. Its nanosecond tells it from a time that the program has set.
+  static constexpr duration while_progressing = std::chrono::milliseconds(200) + duration(1);
+  /// The time limit for `stop` to hand the last updates to another node. By default, `stop` goes on while a
+  /// peer makes progress; see docs/guide/node.md. The same limit, by default 200 ms, applies to the listeners
+  /// and callbacks that process what is left for them, before and after that.
+  HEARSAY_RENAMED(duration, stop_timeout, while_progressing, farewell);
   /// @}
 
   /// Receives each line of the log, without a line break. If it is empty, the log goes to standard error.

@@ -63,6 +63,8 @@ class contacts {
   /// Notes that a node with this name, or at this endpoint, is there. O(lost peers).
   void found(const std::string& name, const std::string& endpoint);
 
+  /// The lost peers.
+  const std::vector<saved_contacts::lost_peer>& all_lost() const { return all_.lost; }
   /// Sends a hello to one of the lost members, if that is due.
   void tick(instant now);
   /// When `tick` must be called next.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <hearsay/gossip/detail/contacts.hpp>
+#include <hearsay/gossip/detail/holders.hpp>
 #include <hearsay/gossip/detail/resources.hpp>
 #include <hearsay/gossip/detail/rounds.hpp>
 #include <hearsay/membership/detail/detector.hpp>
@@ -25,8 +26,8 @@ class group {
 
   /// Joins the cluster. `own` describes this node. Throws `std::invalid_argument` if the endpoint is empty,
   /// or if the endpoint, the name or the tags are too long.
-  group(const resources& shared, gossip::rounds& rounds, gossip::contacts& contacts, membership::options& own,
-        instant now);
+  group(const resources& shared, gossip::rounds& rounds, gossip::contacts& contacts, gossip::holders& holders,
+        membership::options& own, instant now);
   group(const group&) = delete;
   group& operator=(const group&) = delete;
   /// Removes the listener from the list of members.
@@ -38,14 +39,22 @@ class group {
   std::vector<std::pair<replica_id, membership::member>> members() const;
   /// See `engine::unacknowledged`.
   std::map<replica_id, std::uint64_t> unacknowledged() const;
-  /// See `engine::copies`.
-  std::size_t copies(std::uint64_t sequence, bool with_leaves) const;
-  /// See `engine::seek_copies`.
-  void seek_copies(instant until, instant now) { detector_.hurry(until, now); }
+  /// The live members that are no earlier processes of this node.
+  std::vector<replica_id> others() const;
+  /// The number of members that count in a majority: those that have not left, and do not only dial out.
+  std::size_t voters() const;
+  /// True if this node knows of another member, even one that is dead or has left.
+  bool remembers_others() const;
+  /// True if another member is dead, and has not left.
+  bool misses_others() const;
+  /// Asks a member for an ack.
+  void probe(replica_id who, instant now);
   /// Changes the tags of this node. Throws `std::invalid_argument` if they are too long.
   void set_tags(membership::tag_map tags, instant now);
-  /// See `engine::leave`.
-  void leave(instant now);
+  /// See `membership::detector::leave`.
+  void leave() { detector_.leave(); }
+  /// Announces that this node has left.
+  void announce_leave(instant now);
   /// The failure detector.
   const membership::detector& detector() const { return detector_; }
 
@@ -74,8 +83,6 @@ class group {
   /// When `tick` must be called next: at once if a call of any other function or a change of the members has
   /// left work.
   instant next() const;
-  /// Reports that a member requested a part of an object. A leaving node then waits longer.
-  void progressed(instant now) { detector_.progressed(now); }
   /// Carries out the intents of the failure detector. `tick` does this by itself.
   void run_intents(instant now);
 
@@ -86,13 +93,13 @@ class group {
   membership::tag_map with_hubs(membership::tag_map tags) const;
   void bury_predecessors(instant now);
   void report(const membership::intent& wanted);
-  bool may_leave() const;
-  bool announce_leave(instant now);
+  std::map<std::string_view, const membership::member*> by_name() const;
   void carry_out(const membership::intent& wanted, instant now);
 
   resources shared_;
   gossip::rounds& rounds_;
   gossip::contacts& contacts_;
+  gossip::holders& holders_;
   membership::options& own_;
   std::shared_ptr<replicated<membership::members>> members_;
   membership::detector detector_;

@@ -28,6 +28,10 @@
 
 namespace hearsay::gossip {
 
+/// An origin that no replica has. Its sequence in a version vector is a horizon of the members. It means that
+/// the objects contain everything from the origins that were forgotten up to this horizon.
+inline constexpr replica_id folded_origins{};
+
 /// A predicate on writers.
 using writer_test = std::function<bool(replica_id)>;
 
@@ -98,10 +102,11 @@ class ledger {
   /// Erases the objects with this name on this node, and with the next flush on all others.
   void erase(const std::string& name, instant now);
   /// Merges the parts of one object from elsewhere, as if this node had made them in one update. Does nothing
-  /// if this node is known to have them already. They belong to the current era of their name.
-  void import(std::vector<object_delta> parts, instant now);
+  /// if this node is known to have them already, unless `even_if_known`. They belong to the current era of
+  /// their name.
+  void import(std::vector<object_delta> parts, instant now, bool even_if_known);
   /// The same for parts that keep their era, so they have no effect if their object was erased since.
-  void take_over(std::vector<object_delta> parts, instant now);
+  void take_over(std::vector<object_delta> parts, instant now, bool even_if_known = false);
   /// Puts all pending updates into batches. Those of objects with a running update stay pending.
   void flush(instant now);
   /// Locks an object, and flushes its updates. Whoever reads an object in several turns needs this: an update
@@ -122,13 +127,13 @@ class ledger {
   std::size_t unconfirmed() const { return unconfirmed_.size(); }
   /// The number of batches that this node has made under its id.
   std::uint64_t sealed() const { return sealed_; }
+  /// The last batch of this node's id, and of the earlier ids under which the program has written.
+  std::vector<version_vector::entry> own_batches() const;
   /// What the program has written.
   const own_writes& written() const { return written_; }
-  /// True if the log lacks writes that may have to outlive an erasure. Their objects still contain nothing
-  /// else, so the node has to learn their eras before it merges a batch.
-  bool needs_eras() const {
-    return !mingled_ && !written_.objects.empty() && (inherits_writes_ || log_.floor(self().id()) != 0);
-  }
+  /// True if writes may have to outlive an erasure without the log, which a restart or later writes empty.
+  /// Their objects still contain nothing else, so the node has to learn their eras before it merges a batch.
+  bool needs_eras(instant now);
   /// @}
 
   /// @name Batches of other nodes
@@ -340,7 +345,6 @@ class ledger {
   own_writes written_;
   // Writes that outlive an erasure, until `repeat_writes`. An open object keeps its parts itself.
   std::vector<std::vector<object_delta>> to_repeat_;
-  bool inherits_writes_ = false;  // the storage had objects with only the writes of this node
   bool mingled_ = false;          // this process has got data from a peer
   instant flush_at_ = instant::max();
   instant next_flush_ = instant::min();  // the earliest time for it

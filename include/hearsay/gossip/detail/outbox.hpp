@@ -31,7 +31,7 @@ class outbox {
   }
   /// Queues a hello, with the abilities of an engine.
   void send(const std::string& endpoint, hello body) {
-    body.abilities |= hello::takes_fragments;
+    body.abilities |= hello::of_engine;
     send(endpoint, hello::id, wire::encode(body));
   }
   /// Queues the answer to a hello.

@@ -29,7 +29,7 @@ struct own_writes {
   std::vector<replica_id>
       origins;                ///< under which this process and earlier ones have written, the latest last
   std::uint64_t number = 1;   ///< rises with each write; 1 stands for those of earlier processes
-  dot last_batch{};           ///< of the latest write
+  dot last_batch{};           ///< the last one of the latest write
   std::uint64_t repeats = 0;  ///< counts the times that writes had to be sent again
 
   /// Notes a write or an erasure in a new batch, or in the train that begins with it.

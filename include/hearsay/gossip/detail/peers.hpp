@@ -51,6 +51,7 @@ struct peer {
   std::uint64_t strays = 0;  ///< see `fetch::checked`
   std::uint64_t pushed = 0;  ///< the hash of the version vector in the last digest of `pushes`
   std::optional<bool> takes_fragments{};  ///< from its last hello; a member may have sent none yet
+  std::optional<bool> answers_inquiries{};  ///< likewise
   std::string failure{};  ///< why the transport has failed to connect to it since its last frame
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that

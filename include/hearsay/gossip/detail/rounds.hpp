@@ -70,8 +70,6 @@ class rounds {
   /// The short hash of this node's version vector.
   std::uint32_t short_hash() const { return static_cast<std::uint32_t>(shared_.ledger.versions().hash()); }
 
-  /// The part of `counters::payload_out` that peers have asked for.
-  std::uint64_t requested_bytes() const { return shared_.stats.payload_out - unasked_bytes_; }
   /// See `engine::own_sent`.
   std::uint64_t own_sent() const {
     return own_sent_.by == shared_.ledger.self().id() ? own_sent_.counter : 0;
@@ -137,7 +135,6 @@ class rounds {
   instant soonest_round_{0};  // earliest round because of changes
   instant introduce_until_{0};
   std::uint64_t flushed_bytes_ = 0;  // of this node, at the last round
-  std::uint64_t unasked_bytes_ = 0;  // see `requested_bytes`
   dot own_sent_{};                   // the latest batch of this node that a peer has been sent
   std::uint64_t noticed_own_ = 0;    // this node's sequence at the last `notice`
   std::uint64_t offered_ = 0;        // this node's sequence in the last `offer_own`

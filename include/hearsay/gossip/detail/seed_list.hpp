@@ -37,6 +37,14 @@ class seed_list {
   /// Reports the seeds that are silent, now that this peer has left `silent_after` hellos unanswered.
   void on_silent(const peer& remote, instant now);
 
+  /// See `engine::resolving_seeds`.
+  void set_resolving(bool resolving) { resolving_ = resolving; }
+  /// True if the program has named no seed.
+  bool empty() const { return seeds_.empty(); }
+  /// True if a seed stands for another node, and no node has ever said hello.
+  bool unanswered() const;
+  /// True if a seed that has not answered is likely to: within a second, or if `patient`, at all.
+  bool may_answer(bool patient = false) const;
   /// The silent seeds, each with what was tried and what to check.
   std::vector<std::pair<std::string, std::string>> silent() const;
 
@@ -47,11 +55,14 @@ class seed_list {
     instant next_report{0};  // for a seed with several endpoints
   };
 
+  const peer* other_at(const std::string& endpoint) const;
   void choose(const entry& seed, std::vector<std::string>& endpoints) const;
   std::string trouble(const std::string& seed, const entry& known) const;
   void report(const std::string& seed, replica_id who, const std::string& why) const;
 
   const resources shared_;
+  bool resolving_ = false;
+  bool greeted_ = false;  // by any node
   std::map<std::string, entry> seeds_;
   std::multimap<std::string, std::string> seeds_at_;  // by their endpoints
   std::map<std::string, replica_id> aliases_;         // endpoints whose node announces another one

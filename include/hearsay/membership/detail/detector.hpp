@@ -3,9 +3,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <random>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -13,7 +15,6 @@
 
 #include <hearsay/crdt/bytes.hpp>
 #include <hearsay/membership/detail/disputes.hpp>
-#include <hearsay/membership/detail/handover.hpp>
 #include <hearsay/membership/members.hpp>
 #include <hearsay/membership/message.hpp>
 #include <hearsay/membership/options.hpp>
@@ -44,8 +45,14 @@ enum class action : std::uint8_t {
   greet,         ///< send a hello to the endpoint `text`
   link,          ///< make `who`, at the endpoint `text`, a peer for gossip
   unlink,        ///< remove `who` from the peers for gossip
-  compare,       ///< compare this node's version vector with `vector_hash`, which `who` has sent
+  compare,       ///< take what the ack of `who` says about `batches`
   report,        ///< report `change` to the program
+};
+
+/// What a node knows about batches. An ack contains it.
+struct known_batches {
+  std::uint64_t of_asker = 0;     ///< how many of the asker's batches the node keeps
+  std::uint32_t vector_hash = 0;  ///< a short hash of the node's version vector
 };
 
 /// An action that the detector requests from its caller.
@@ -56,15 +63,9 @@ struct intent {
   membership::kind kind{};        ///< the kind of the frame
   bytes body{};                   ///< the body of the frame
   membership::change change{};    ///< the change to report
-  std::uint32_t vector_hash = 0;  ///< a short hash of a version vector
+  known_batches batches{};        ///< from an ack
   std::string endpoint{};         ///< in a report, that of the member
   bool replaced = false;          ///< in a report of a death: a live member has the same name or endpoint
-};
-
-/// What this node knows about batches. An ack contains it.
-struct known_batches {
-  std::uint64_t of_asker = 0;     ///< how many of the asker's batches are known here
-  std::uint32_t vector_hash = 0;  ///< a short hash of this node's version vector
 };
 
 /// The failure detector: decides which members are alive. It implements SWIM with Lifeguard (Dadgar, Phillips
@@ -80,8 +81,7 @@ struct known_batches {
 /// A member that only dials out, a *leaf*, is on no ring. It names up to three members as its *hubs*, and
 /// only a leaf and its hubs probe each other.
 ///
-/// The class `disputes` decides which member keeps a name or an endpoint. The class `handover` decides when
-/// this node may leave.
+/// The class `disputes` decides which member keeps a name or an endpoint.
 class detector {
  public:
   /// Creates a detector for the node `self` at `endpoint`. All randomness comes from `seed`.
@@ -113,9 +113,8 @@ class detector {
   /// sender. Throws `decode_error`.
   void receive(const members& all, kind kind, replica_id sender, std::span<const std::byte> body,
                const known_batches& known, const wire::limits& limits, instant now);
-  /// Notes the number of this node's last batch. The detector also probes the members that have not
-  /// acknowledged it.
-  void sealed(std::uint64_t sequence) { handover_.sealed(sequence); }
+  /// Returns true if a member has not acknowledged all batches of this node. The detector probes it, too.
+  std::function<bool(replica_id)> lacks_batches = [](replica_id) { return false; };
   /// Does the work that is due.
   void tick(const members& all, instant now);
   /// When `tick` must be called next. O(probes and suspicions).
@@ -128,21 +127,18 @@ class detector {
 
   /// Reports that the network is back. Contacts some members that are believed to be dead.
   void reconnect(const members& all);
-  /// Probes other members more often until then, because the program waits for their acks.
-  void hurry(instant until, instant now);
-  /// Begins to leave the cluster. Probes members until `options::handover_members` of them have this node's
-  /// batches up to `sequence`. One is enough if the others do not answer. Once this node has announced that
-  /// it left, it refutes nothing.
-  void leave(std::uint64_t sequence, instant now);
-  /// Notes that a member has received more of this node's data. Restarts `options::leave_timeout`.
-  void progressed(instant now) { handover_.progressed(now); }
-  /// True if this node is leaving and enough members have all its batches.
-  bool handed_over() const { return handover_.complete(ring_.size() + leaves_.size()); }
-  /// True if `handed_over()` is and no member needs this node to leave itself, or if the time to leave is
-  /// over.
-  bool left(instant now) const { return handover_.over(ring_.size() + leaves_.size(), now); }
+  /// Sends a ping to a member, because the program waits for its ack.
+  void ask(const members& all, replica_id who) {
+    send_ping(all, who, static_cast<std::uint32_t>(random_()), true);
+  }
+
+  /// Begins to leave the cluster. This node suspects nobody from now on. Once it has announced that it left,
+  /// it refutes nothing.
+  void leave() { leaving_ = true; }
   /// True after `leave`.
-  bool leaving() const { return handover_.leaving(); }
+  bool leaving() const { return leaving_; }
+  /// True if a member has died lately. It may only be slow.
+  bool recent_death(instant now) const { return died_ + options_.retry_max > now; }
 
   /// True if other nodes declared `who` dead without a suspicion before. It then has some time to refute
   /// that.
@@ -156,8 +152,11 @@ class detector {
   const std::string& via() const { return via_; }
   /// True if this node cannot learn whether `who` is alive: one of the two is a leaf whose hubs are all gone.
   bool unwatched(replica_id who) const;
-  /// The number of this node's batches that `who` has acknowledged.
-  std::uint64_t known_by(replica_id who) const { return handover_.known_by(who); }
+  /// The hubs of a member. Empty unless it is a leaf.
+  std::vector<replica_id> hubs_of(replica_id who) const {
+    const auto found = seen_.find(who);
+    return found == seen_.end() ? std::vector<replica_id>() : found->second.hubs;
+  }
   /// True if an older member that is alive or suspected has the same name or address. O(log n).
   bool refused(const members& all, replica_id who) const { return disputes_.refused(all, who); }
   /// The local health, from 0 (good) to `options::max_health`.
@@ -238,7 +237,6 @@ class detector {
   void probe_leaves(const members& all, instant now);
   void bury_orphans(instant now);
 
-  bool hurried(instant now) const { return leaving() || hurry_until_ > now; }
   void probe_next(const members& all, instant now);
   void shuffle();  // refills the deck
   void begin(const members& all, replica_id who, bool challenge, instant now);
@@ -273,7 +271,7 @@ class detector {
   std::string endpoint_;
   std::mt19937_64 random_;
   disputes disputes_{options_, self_};
-  handover handover_{options_};
+  bool leaving_ = false;
 
   // These two have members that are alive or suspected, in ascending order.
   std::vector<replica_id> ring_;    // those that are no leaves; on a leaf, its hubs
@@ -292,7 +290,6 @@ class detector {
   instant next_hub_{0};                   // when to try another member as a hub
   instant next_leaf_ = instant::max();    // when to probe the leaves after `last_leaf_`
   replica_id last_leaf_{};
-  bool hub_left_ = false;    // the last member to go from the ring has left in good order
   bool any_leaves_ = false;  // some member is a leaf, or was one
 
   std::vector<probe> probes_;
@@ -302,7 +299,6 @@ class detector {
   unsigned health_;
 
   instant promised_;  // when the next timer was due at the last `take`
-  instant hurry_until_{0};
   instant next_probe_, next_retry_, next_renewal_, next_forget_;
   instant died_;        // when a member last died
   instant entered_{0};  // when a member last joined
