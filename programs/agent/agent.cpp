@@ -38,7 +38,7 @@ namespace {
 
 constexpr std::chrono::milliseconds forever{-1};
 constexpr std::chrono::seconds seed_timeout{10};  // until an agent without a peer is ready
-constexpr std::chrono::seconds majority_timeout{8};
+constexpr std::chrono::seconds majority_timeout{8};  // for clients before version 0.4
 
 class agent {
  public:
@@ -304,11 +304,12 @@ class agent {
     }
   }
 
-  /// The bytes of a file can take long, so the client says how long it waits.
+  /// How long the client waits for a majority.
   static std::chrono::milliseconds patience_for(const request& wanted) {
-    return wanted.command == operation::put_file
-               ? std::chrono::milliseconds(std::clamp<std::int64_t>(wanted.amount, 0, 86'400'000))
-               : majority_timeout;
+    if (wanted.command == operation::put_file) return std::chrono::milliseconds(wanted.amount);
+    const auto told = wanted.tags.find(request::wait_tag);
+    if (told == wanted.tags.end() || !told->second) return majority_timeout;
+    return std::chrono::milliseconds(std::strtoll(told->second->c_str(), nullptr, 10));
   }
 
   /// Waits until what was written is where `wanted` asks for it.

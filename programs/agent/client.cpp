@@ -118,7 +118,13 @@ void client::send(const request& wanted) {
     sent_.push_back(wanted);
     return;
   }
-  const auto bytes = hearsay::wire::encode(wanted, request_limits);
+  request timed = wanted;
+  if (wanted.wait ==
+      copies::majority) {  // the agent gives up a moment earlier, so that its answer still arrives
+    const auto margin = std::min(options_.timeout / 10, std::chrono::milliseconds(500));
+    timed.tags[request::wait_tag] = std::to_string((options_.timeout - margin).count());
+  }
+  const auto bytes = hearsay::wire::encode(timed, request_limits);
   agent_->send(bytes);  // if the agent has closed, a reply may still be there
   for (std::size_t at = 0; at < wanted.json.size(); at += file_piece) {
     const auto piece =

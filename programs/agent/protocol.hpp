@@ -113,6 +113,9 @@ struct request {
     if (version >= with_texts) archive(lifetime, position);
   }
 
+  /// With `copies::majority`, this tag has the milliseconds that the agent waits. Older agents ignore it.
+  static constexpr const char* wait_tag = "hearsay.wait";
+
   bool reads_objects() const { return command == operation::get || command == operation::watch; }
   std::uint8_t version_of_reply() const {
     return all && reads_objects() ? std::max(version, with_texts) : version;
