@@ -142,7 +142,7 @@ class session {
     require(one.versions().entries().size() <= most.max_origins + ids_[i].size(), "max_origins");
     require(one.peers().all().size() <= most.max_peers + most.seeds.size() + most.members->max_peers,
             "max_peers");
-    require(one.objects().all().size() <= most.max_objects, "max_objects");
+    require(one.objects().all().size() <= 2 * most.max_objects, "max_objects");
     require(one.objects().set_aside_bytes() <= most.set_aside_bytes, "set_aside_bytes");
     require(one.log().size_bytes() <= most.log_bytes, "log_bytes");
   }

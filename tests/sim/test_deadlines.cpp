@@ -172,8 +172,8 @@ TEST_CASE("nodes with wrong clocks, partitions and restarts agree on the entries
     for (std::size_t i = 0; i < 4; ++i) all.clock_of(i).offset = 0;
     if (!all.run_until(all.now() + 60s, [&] { return all.equal(); })) {
       // If entries have ended early everywhere, the nodes look for them for five minutes, and have no hash.
-      const auto doubts = [](const auto& each) { return each.second.lacks.contains(gossip::ended_early); };
-      for (std::size_t i = 0; i < 4; ++i) CHECK(std::ranges::any_of(all[i].objects().all(), doubts));
+      const auto doubts = [](const auto& each) { return each.second.doubt.has_value(); };
+      for (std::size_t i = 0; i < 4; ++i) CHECK(std::ranges::any_of(all[i].objects().incomplete(), doubts));
     }
     CHECK(all.run_until(all.now() + 10min, [&] { return all.equal(); }));
     all.run_for(2min);

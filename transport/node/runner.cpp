@@ -91,7 +91,8 @@ void runner::start() {
 }
 
 void runner::stop() noexcept {
-  out_->drain(options_.stop_timeout);  // listeners may write
+  // Listeners may write. They may also wait for the node, and only its end releases them.
+  out_->drain(std::min(options_.stop_timeout, gossip::delivery::stop_patience));
   mail_->stop();
   {
     const std::lock_guard lock(joining_);
@@ -244,7 +245,6 @@ void runner::main() {
   if (files_) files_->stop();
   mail_->close(engine_, failure);
   mail_->take_updates(engine_);
-  if (!failure) engine_.flush(steady_now());
   const writer_ticket ticket{self().id(), keys_ ? keys_->salt() : 0};
   if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
   if (const std::string lost = engine_.close(steady_now()); !lost.empty()) out_->log().write(lost);
@@ -323,8 +323,10 @@ gossip::duration runner::loop() {
     busy |= send(now);
     busy |= publish_events(now);
     if (busy) mail_->notify();
-    if (engine_.stopped() || (end && !network_ && !engine_.pending()))
-      return std::max(*end - now, gossip::duration{0});
+    if (engine_.stopped() || (end && !network_ && !engine_.pending())) {
+      engine_.flush(now);  // the disk still gets what came after the call of `stop`
+      return std::clamp(*end - now, {}, gossip::delivery::stop_courtesy);
+    }
     const instant links_due =
         network_ ? std::min({network_->next_tick(), seeds_.next(), address_.next()}) : instant::max();
     const instant invitations_end = admission_ ? admission_->next() : instant::max();

@@ -103,6 +103,11 @@ gossip::engine& cluster::restart(std::size_t i, gossip::options options) {
   return start(i, std::move(options));
 }
 
+gossip::engine& cluster::restart_without_disk(std::size_t i, gossip::options options) {
+  nodes_[i].data.reset();
+  return start(i, std::move(options));
+}
+
 gossip::engine& cluster::restart_with_data(std::size_t i, gossip::options options) {
   if (!nodes_[i].data) throw std::logic_error("sim::cluster::restart_with_data: this node has no disk");
   return start(i, std::move(options));

@@ -88,11 +88,12 @@ bool history::accept_tidying(const any_state& state, std::uint64_t era, std::uin
   return true;
 }
 
-std::size_t history::carry(std::size_t index, std::uint64_t era) {
+std::size_t history::carry(std::size_t index, std::uint64_t era, const std::vector<replica_id>& authors) {
   past_update copy = updates[index];
   copy.era = era;
   copy.carried = true;
-  copy.delta = copy.delta->written_by(copy.writer);  // what it removed of others is erased anyway
+  if (!authors.empty()) copy.delta = object.bottom->copy();  // what it removed of others is erased anyway
+  for (const replica_id each : authors) copy.delta->merge(*updates[index].delta->written_by(each));
   copy.endings.clear();
   return add(std::move(copy), {});
 }

@@ -50,8 +50,9 @@ class history {
   /// Adds an update and returns its index. Throws `violation` if a new entry ends later than `asked`, or at
   /// a time that no update has asked for.
   std::size_t add(past_update made, std::optional<deadline> asked);
-  /// Adds a copy of an update to a later era, and returns the index of the copy.
-  std::size_t carry(std::size_t index, std::uint64_t era);
+  /// Adds a copy of an update to a later era, and returns the index of the copy. With `authors`, the copy
+  /// has only their events.
+  std::size_t carry(std::size_t index, std::uint64_t era, const std::vector<replica_id>& authors = {});
 
   /// Accepts what a state has beyond all updates, if that changes nothing for a reader of their join: removed
   /// sums, for example. Every later update is checked against it. Entries may have ended up to `ended`.
@@ -68,6 +69,7 @@ class history {
 
   const subject& object;
   std::vector<past_update> updates;
+  std::set<std::uint64_t> eras;  // that erasures have begun
   bool excused = false;  // an event has announced that nodes may show half an update
   timestamp expired{};   // some node may have removed the tombstones before this time
 

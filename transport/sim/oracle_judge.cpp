@@ -159,9 +159,11 @@ void judge::follow_era(std::size_t i, std::size_t o, bool erased_here) {
   if (era < it.shown->era())
     throw violation("check 2 (nothing goes back): an erasure is undone\n  " + place(i, o));
   update_set carried;
+  if (erased_here) it.opened_at = std::min(it.opened_at, gossip::era_start(era));
   if (it.opened_at > gossip::era_start(era)) {
     for (const std::size_t each : it.own) {
-      if (!past.updates[each].erased) carried.insert(past.carry(each, era));
+      if (!past.updates[each].erased)
+        carried.insert(past.carry(each, era, it.object->object()->authors().used()));
     }
   }
   const bool promised = !erased_here && plan_.options.log_bytes >= ample_log &&
@@ -173,11 +175,12 @@ void judge::follow_era(std::size_t i, std::size_t o, bool erased_here) {
 }
 
 // The disk has a node's own updates once they are published. It gets the batches of peers at once, but what
-// a comparison copies only with some later checkpoint.
+// a comparison or a repair brings only with some later checkpoint.
 void judge::follow_disk(std::size_t i) {
   node& it = nodes_[i];
   if (!plan_.disks || all_[i].pending()) return;
-  const bool copied = all_[i].stats().frames_in[static_cast<std::size_t>(gossip::kind::chunk)] != 0;
+  const bool copied = all_[i].stats().frames_in[static_cast<std::size_t>(gossip::kind::chunk)] != 0 ||
+                      all_[i].stats().dropped != 0;
   for (std::size_t o = 0; o < histories_.size(); ++o) {
     for (const std::size_t each : std::exchange(it.objects[o].unsaved, {})) {
       if (it.objects[o].own.contains(each) && !histories_[o].updates[each].carried) {
@@ -273,6 +276,11 @@ void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice dra
                                         .era = it.shown->era(),
                                         .delta = std::move(delta)},
                                        draw.asked_until() ? std::optional(draw.until()) : std::nullopt);
+    // An object with only the writes of this node outlives earlier erasures, even in a later process.
+    for (const std::uint64_t era : past.eras) {
+      const std::uint64_t since = all_[i].objects().find(it.object->object()->key())->own_since;
+      if (era > it.shown->era() && since > gossip::era_start(era)) past.carry(index, era);
+    }
     it.shown->owe(index);
     it.own.insert(index);
     it.unsaved.insert(index);
@@ -297,6 +305,7 @@ void judge::update_both(std::size_t i, std::size_t o, std::size_t twin, std::siz
 void judge::erase(std::size_t i, std::size_t o) {
   follow(i);
   all_[i].erase(histories_[o].object.name, all_.now());
+  histories_[o].eras.insert(all_[i].objects().era(histories_[o].object.name));
   follow_era(i, o, true);
 }
 

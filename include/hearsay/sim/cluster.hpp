@@ -55,6 +55,8 @@ class cluster {
   /// From now on, each process that starts has a disk, which confirms a write after `latency`. `restart`
   /// clears it, and `restart_with_data` does not.
   void use_disks(duration latency) { disk_latency_ = latency; }
+  /// Like `restart`, but the node has no disk, whatever `use_disks` says.
+  gossip::engine& restart_without_disk(std::size_t i, gossip::options options);
   /// The disk of node i.
   disk& disk_of(std::size_t i) { return *nodes_[i].data; }
   /// Starts a new process at the endpoint of node i, with a new replica id and the data on its disk. Needs

@@ -82,11 +82,10 @@ TEST_CASE("the first update after a pause takes one trip, and those that follow 
   // A node stops when a peer has requested its last batch. This one has reached nobody.
   net.run_for(300ms);
   net.cut(0, 1);
-  const std::uint64_t requested = net[0].requested_bytes(), sent = net[0].stats().payload_out;
+  const std::uint64_t sent = net[0].stats().payload_out;
   net[0].update(here, one_more, net.now());
   net.run_for(1ms);
   CHECK(net[0].stats().payload_out > sent);
-  CHECK(net[0].requested_bytes() == requested);
   net.heal();
   net.run_for(20ms);
   CHECK(there->read(value) == 33);

@@ -159,7 +159,7 @@ TEST_CASE("names that are erased again and again take no room from others") {
   for (const std::size_t i : {0u, 1u}) {
     CHECK(net[i].objects().all().size() <= 10);
     CHECK(net[i].objects().size() <= 3);
-    CHECK_FALSE(net[i].objects().overflowed());
+    CHECK(net[i].objects().incomplete().empty());
     CHECK(net[i].health(net.now()).empty());
   }
 }

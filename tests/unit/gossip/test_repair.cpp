@@ -109,13 +109,14 @@ TEST_CASE("an object that lacks an update stays usable, and a peer repairs it") 
   CHECK(net[1].versions() == net[0].versions());  // the vector advances all the same
   CHECK(net.has_event(1, event_kind::incomplete));
   CHECK(net[1].health(net.now()).size() == 1);
-  CHECK(net[1].objects().complete_up_to(net[0].self().id()) == 0);  // so that others do not rely on this node
+  CHECK(net[1].objects().gaps().complete_up_to(net[0].self().id(), 2) ==
+        0);  // so that others do not rely on this node
   fragile::broken.clear();
   REQUIRE(net.run_until(net.now() + 90s, [&] { return net.equal(); }));
   CHECK(net.has(1, 10));
   CHECK(net.has_event(1, event_kind::repaired));
   CHECK(net[1].health(net.now()).empty());
-  CHECK(net[1].objects().complete_up_to(net[0].self().id()) == 2);
+  CHECK(net[1].objects().gaps().complete_up_to(net[0].self().id(), 2) == 2);
 }
 
 TEST_CASE("two nodes that each lack something repair each other") {
@@ -215,7 +216,8 @@ TEST_CASE("a batch in the log that cannot be decoded stays missing") {
   after.open<or_set<std::string>, gossip::no_mutex>(name, 0s);
   causal_context lacks;
   lacks.insert(dot{replica_id{1}, 1});
-  after.set_lacks(set->key(), lacks, 0s);
+  after.gaps().add(set->key(), lacks, gossip::gap_cause::no_room, 0s);
+  after.repair_from_log(set->key(), 0s);
   CHECK(after.objects().incomplete().contains(set->key()));
 }
 
@@ -239,7 +241,7 @@ TEST_CASE("an unopened object takes no room from the others, and is complete soo
   net.run_for(1s);
   CHECK(there->read([](const auto& counter) { return counter.value(); }) == 300);
   CHECK(net[2].objects().set_aside_bytes() <= options.set_aside_bytes);
-  CHECK(net[2].health(net.now()).empty());  // an unopened object is no fault
+  CHECK(net[2].health(net.now()).at(0).name == "big");
   auto late = net[2].open<or_set<std::string>>("big", net.now());
   REQUIRE(net.run_until(net.now() + 10s,
                         [&] { return late->read([](const auto& set) { return set.size(); }) == 300; }));

@@ -45,7 +45,7 @@ TEST_CASE("an unopened object keeps each delta once, however often it arrives") 
     for (const auto& each : {first, second}) CHECK(one.add({{{each}}, {}}) == (times == 0));
   }
   CHECK(one.all().size() == 2);
-  CHECK(one.size_bytes() == 6);
+  CHECK(one.size_bytes() == 2 * one.all().front().memory());
 }
 
 // With these two constants, XXH3 multiplies the numbers beside them by zero. So all such deltas have the same
