@@ -48,7 +48,7 @@ std::size_t wait_for_copies(const hearsay::node& node, std::size_t copies, std::
   for (;;) {
     const auto until = std::min(end, steady::now() + std::chrono::milliseconds(500));
     saved = std::max(saved, node.sync(copies, until - steady::now()).members);
-    if (saved >= copies || steady::now() < until) return saved;  // early, if it cannot hear of so many
+    if (saved >= copies || steady::now() < until) return saved;  // early, if the node has stopped
     const hearsay::node_stats stats = node.stats();
     const auto others = std::ranges::count_if(
         stats.unacknowledged, [&](const auto& each) { return each.second <= stats.gossip.flushed - made; });

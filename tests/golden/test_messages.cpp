@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <hearsay/gossip/fragment.hpp>
+#include <hearsay/gossip/inquiry.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/membership/message.hpp>
 
@@ -95,6 +96,9 @@ TEST_CASE("the golden messages", "[golden]") {
   const gossip::large_item large{gossip::large_item::sort::chunk, wire::encode(7)};
   is_message(file, "next", gossip::next_fragment{large, 300, 5, 9});
   is_message(file, "fragment", gossip::fragment{large, 301, 300, 9, wire::encode(1)});
+  is_message(file, "offer to merge", gossip::offer{{}, false, 7, {visits}, true});
+  is_message(file, "inquiry", gossip::inquiry{7, a, b, {{a, 300}}, {visits}});
+  is_message(file, "confirmation", gossip::confirmation{7, a, b, {300}, {visits}, 3, true});
 }
 
 }  // namespace messages_test

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: BSL-1.0
-if(NOT TARGET hearsay_python OR NOT TARGET write_flags OR HEARSAY_SANITIZE) # the interpreter has no sanitizers
+if(NOT TARGET hearsay_python OR NOT TARGET write_flags OR NOT TARGET hearsay OR HEARSAY_SANITIZE) # the interpreter has no sanitizers
   return()
 endif()
 
-add_dependencies(programs_tests hearsay_python write_flags)
+add_dependencies(programs_tests hearsay_python write_flags hearsay)
 file(GLOB parts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} test_*.py)
 list(TRANSFORM parts REPLACE "^test_(.*)[.]py$" "\\1")
 if(NOT with_longest)
@@ -16,5 +16,5 @@ foreach(part IN LISTS parts)
   endif()
   hearsay_test(python.${part} ${limit} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed $<TARGET_FILE:hearsay_python>
            python3 -m pytest -q -p no:cacheprovider --basetemp ${CMAKE_CURRENT_BINARY_DIR}/${part} ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
-  set_tests_properties(python.${part} PROPERTIES ENVIRONMENT WRITE_FLAGS=$<TARGET_FILE:write_flags>)
+  set_tests_properties(python.${part} PROPERTIES ENVIRONMENT "WRITE_FLAGS=$<TARGET_FILE:write_flags>;AGENT=$<TARGET_FILE:hearsay>")
 endforeach()

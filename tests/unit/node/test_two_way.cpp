@@ -213,9 +213,9 @@ TEST_CASE("a member that only dials out counts in no majority", "[two_way]") {
 
   node& leaf = leaves.front();
   leaf.open<g_counter>("n").update(plus(1));
-  const auto hubs = leaf.sync(node::majority, deadline * 2);  // it finds its second hub by itself
+  const auto hubs = leaf.sync(node::majority, deadline);  // its hub asks the other server
   CHECK((hubs.enough && hubs.members == 2));
-  CHECK_FALSE(leaf.sync(5, std::chrono::hours(1)).enough);  // at once
+  CHECK(leaf.sync(5, deadline).members == 5);
 
   second.reset();
   first.open<g_counter>("n").update(plus(1));

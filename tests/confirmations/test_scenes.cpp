@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Cases that the storms do not reach, because they need days, wrong clocks or certain links.
+#include "tests/catch.hpp"
+#include "tests/confirmations/tokens.hpp"
+
+namespace confirmation_scenes {
+
+using namespace std::chrono_literals;
+namespace gossip = hearsay::gossip;
+namespace sim = hearsay::sim;
+using tokens::token_set;
+constexpr std::size_t set = 0, map = 1;
+constexpr std::int64_t day = 86'400'000;
+
+/// Members with disks.
+struct members : sim::cluster {
+  explicit members(std::size_t count, gossip::options with = {}) : cluster(1), options(std::move(with)) {
+    use_disks(1ms);
+    options.members->forget_after = 20min;
+    options.seeds = {name(0), name(1)};
+    while (size() < count) add(options);
+    run_for(5s);
+  }
+  void write(std::size_t i, std::size_t object, tokens::token which) {
+    tokens::write((*this)[i], object, which, now());
+  }
+  token_set read(std::size_t i, std::size_t object) { return tokens::read((*this)[i], object, 1'000, now()); }
+  bool sync(std::size_t i, std::size_t copies) {
+    return run_until(now() + 20s, [count = (*this)[i].sync(copies, now())] { return count->enough; });
+  }
+  bool leave(std::size_t i) {
+    (*this)[i].leave(now());
+    run_until(now() + 11min, [&] { return (*this)[i].left(now()); });
+    const bool done = (*this)[i].handed_over();
+    crash(i);
+    return done;
+  }
+  void churn(std::size_t i, int times) {
+    for (; times > 0; --times, run_for(20ms)) tokens::overwrite((*this)[i], 1, 1'000, now());
+  }
+
+  gossip::options options;
+};
+
+TEST_CASE("a member that is cut off for any time is not the last one") {
+  members all(2);
+  all.cut({0});
+  all.run_for(GENERATE(as<gossip::duration>(), 40s, 1h));
+  all.write(0, set, 1);
+  CHECK_FALSE(all.leave(0));
+}
+
+TEST_CASE("members that have crashed, started again and left count no longer") {
+  members all(3);
+  for (const std::size_t i : {1U, 2U}) {
+    all.restart_with_data(i, all.options);
+    all.run_for(5s);
+    REQUIRE(all.leave(i));
+  }
+  all.write(0, set, 1);
+  CHECK(all.sync(0, gossip::copy_count::majority));
+  CHECK(all.leave(0));
+}
+
+TEST_CASE("a leaf that reaches one server gets a majority") {
+  members all(5);
+  all.add(all.options);
+  all.set_behind_nat(5);
+  for (std::size_t i = 1; i < 5; ++i) all.cut(5, i);
+  all.write(5, set, 1);
+  REQUIRE(all.sync(5, gossip::copy_count::majority));
+  std::size_t copies = 0;
+  for (std::size_t i = 0; i < 5; ++i) copies += all.read(i, set).size();
+  CHECK(copies >= 3);
+}
+
+TEST_CASE("sync covers the writes of earlier processes that the members have forgotten") {
+  members all(2);
+  all.cut({1});
+  for (tokens::token each = 0; each < 3; ++each, all.run_for(30min)) {
+    all.write(1, set, each);
+    REQUIRE(all.sync(1, 1));
+    all.restart_with_data(1, all.options);
+  }
+  all.heal();
+  all.restart_with_data(1, all.options);
+  REQUIRE(all.sync(1, 2));
+  all.crash(1);
+  all.restart_with_data(0, all.options);
+  CHECK(all.read(0, set) == token_set{0, 1, 2});
+}
+
+TEST_CASE("a node that has caught up stays so when origins are folded") {
+  members all(3);
+  all.restart(1, all.options);
+  all.run_for(90min);
+  for (std::size_t i = 0; i < 3; ++i) CHECK(all[i].caught_up());
+}
+
+TEST_CASE("a store compacts an object through one writer after the other") {
+  members all(2, {.log_bytes = 10'000, .set_aside_bytes = 30'000});
+  token_set all_tokens;
+  for (tokens::token each = 0; each < 30; ++each) {
+    all.restart(1, all.options);
+    all.write(1, map, *all_tokens.insert(each).first);
+    all.churn(1, 40);
+    REQUIRE(all.sync(1, 2));
+    CHECK(all[0].objects().set_aside_bytes() <= 30'000);
+    all.crash(1);
+    all.run_for(2min);
+    if (each % 7 == 0) all.restart_with_data(0, all.options);
+  }
+  CHECK(all.read(0, map) == all_tokens);
+}
+
+TEST_CASE("a store at its limit keeps what it has confirmed, and restarts give it no more room") {
+  members all(2, {.set_aside_bytes = 30'000});
+  all.write(1, map, 1);
+  REQUIRE(all.sync(1, 2));
+  for (int start = 0; start < 4; ++start) {
+    tokens::overwrite(all[1], 40, 1'000, all.now());
+    CHECK_FALSE(all.sync(1, 2));
+    CHECK_THAT(all[0].health(all.now()).at(0).text, Catch::Contains("set_aside_bytes"));
+    all.restart_with_data(0, all.options);
+    CHECK(all[0].objects().set_aside_bytes() <= 30'000);
+  }
+  all.restart(1, all.options);
+  all.run_for(10s);
+  CHECK(all.read(1, map) == token_set{1});
+}
+
+TEST_CASE("what a store has refused stays unconfirmed when its origin is folded, until the store has room") {
+  members all(2, {.set_aside_bytes = 30'000});
+  tokens::overwrite(all[1], 40, 1'000, all.now());
+  all.write(1, map, 1);
+  REQUIRE_FALSE(all.sync(1, 2));
+  all.restart_with_data(1, all.options);
+  all.read(1, map);
+  all.run_for(30min);
+  CHECK_FALSE(all.sync(1, 2));
+  all.options.set_aside_bytes = 300'000;
+  all.restart_with_data(0, all.options);
+  REQUIRE(all.sync(1, 2));
+  CHECK(all[0].health(all.now()).empty());
+  all.crash(1);
+  all.restart_with_data(0, all.options);
+  CHECK(all.read(0, map) == token_set{1});
+}
+
+TEST_CASE("an import outlives an erasure that the disk of its node has missed") {
+  members all(2);
+  all.write(0, set, 1);
+  REQUIRE(all.sync(0, 2));
+  const auto backup = all.disk_of(0).records();
+  all.crash(1);
+  all[0].erase("set", all.now());
+  all.run_for(1min);
+  all.restart_with_data(1, all.options);
+  if (GENERATE(false, true)) all.read(1, set);
+  tokens::import(all[1], backup, all.now());
+  REQUIRE(all.sync(1, 2));
+  CHECK(all.read(0, set) == token_set{1});
+}
+
+TEST_CASE("a write from the future waits across a restart, and delays no confirmation") {
+  members all(2, {.log_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20),
+                  .checkpoint_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20)});
+  all.read(1, map);
+  all.clock_of(0).offset = day;
+  all.run_for(2min);
+  all.write(0, map, 1);
+  all.run_for(1s);
+  all.clock_of(0).offset = 0;
+  all.run_for(3min);
+  all.restart_with_data(1, all.options);
+  CHECK(all.read(1, map).empty());
+  all.write(0, set, 1);
+  CHECK(all.sync(0, 2));
+  for (int start = 0; start < 3; ++start, all.run_for(5s)) all.restart_with_data(0, all.options);
+  CHECK(all.read(0, map) == token_set{1});
+}
+
+TEST_CASE("only a long lock is a problem") {
+  members all(2);
+  sim::hold busy;
+  all[1].open<tokens::set, sim::mutex>("set", all.now())->read([&](const auto&) { busy.mark(); });
+  busy.begin();
+  all.write(0, set, 1);
+  all.run_for(1s);
+  CHECK(all[1].health(all.now()).empty());
+  all.run_for(2s);
+  CHECK(all[1].health(all.now()).size() == 1);
+  busy.end();
+}
+
+TEST_CASE("an update of an erased object and a bounded counter has new dots, and the rights of the node") {
+  members all(1);
+  const auto orders = all[0].open<tokens::set>("set", all.now());
+  const auto stock = all[0].open<hearsay::bounded_counter>("stock", all.now());
+  all[0].update(
+      orders, stock,
+      [](auto& open, auto& left, auto& me) { open.add(me, tokens::token{1}), left.increment(me, 5); },
+      all.now());
+  all.run_for(1s);
+  const auto backup = all.disk_of(0).records();
+  all[0].erase("set", all.now());
+  all[0].update(
+      orders, stock,
+      [](auto& open, auto& left, auto& me) {
+        open.add(me, tokens::token{2}), left.decrement(me, left.rights(me.id()));
+      },
+      all.now());
+  tokens::import(all[0], backup, all.now());
+  CHECK(all.read(0, set) == token_set{1, 2});
+  CHECK(stock->read([](const auto& left) { return left.value(); }) == 0);
+}
+
+TEST_CASE("an inquiry about more objects than fit into a frame finds the erased one") {
+  gossip::options options{.flush_bytes = 500, .chunk_bytes = 500};
+  options.wire.frame_bytes = 2'000;
+  members all(1, options);
+  all[0].erase("set", all.now());
+  all.run_for(1s);
+  all.options.mode = gossip::mode::push;
+  all.add(all.options);
+  for (int i = 0; i < 200; ++i)
+    all[1].update(
+        all[1].open<hearsay::g_counter>(std::to_string(i), all.now()),
+        [](auto& count, auto& me) { count.increment(me); }, all.now());
+  all.write(1, set, 1);
+  REQUIRE(all.sync(1, 2));
+  CHECK(all.read(0, set) == token_set{1});
+}
+
+}  // namespace confirmation_scenes
