@@ -67,14 +67,14 @@ class cart {
   static constexpr std::string_view crdt_name = Count::cart_name;
 
   cart put(hearsay::replica& me, const std::string& article) {
-    auto& mine = counts_[{article, me.id()}];
+    auto& mine = counts_[{article, me.author()}];
     mine.put();
     return {article, me, mine};
   }
 
   cart take(hearsay::replica& me, const std::string& article) {
     if (!items().contains(article)) return {};  // nothing to do, so nothing to send
-    auto& mine = counts_[{article, me.id()}];
+    auto& mine = counts_[{article, me.author()}];
     mine.take();
     return {article, me, mine};
   }
@@ -105,7 +105,7 @@ class cart {
 
  private:
   cart(const std::string& article, const hearsay::replica& by, const Count& count)
-      : counts_{{{article, by.id()}, count}} {}
+      : counts_{{{article, by.author()}, count}} {}
 
   std::map<std::pair<std::string, hearsay::replica_id>, Count> counts_;
 };

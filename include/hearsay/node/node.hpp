@@ -159,8 +159,8 @@ class node {
   /// Hands over this node's last updates and its rights, as `stop` does, announces that it has left, and
   /// stops it. Returns true if `membership::options::handover_members` members have these updates, or if
   /// every member that answers has them and there is at least one. The last member of a cluster returns true,
-  /// unless another member seems to have died just before. A member that only dials out is the last one only
-  /// if it has seen all others leave. Members that leave at the same time wait up to a second for each other.
+  /// but not while another member is dead, or if it has writes and no seed has answered.
+  /// Members that leave at the same time wait up to a second for each other.
   /// Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case.
   /// Before that, it waits in the same way until another member has the bytes of each file that is open here.
   /// Throws `std::logic_error` without the option.
@@ -185,16 +185,16 @@ class node {
   /// out do not count, neither among all nor among those that have the updates.
   static constexpr std::size_t majority = 0;
   /// Waits until `copies` members have these updates on their disks, this node included, but at most for the
-  /// time `timeout`. A member without a disk counts when it has them in memory. A member that only dials out
-  /// hears from at most three others, and returns at once if these are too few. A member also needs the bytes
+  /// time `timeout`. A member without a disk counts when it has them in memory. Reports no copies if an
+  /// update came after `stop`. A member also needs the bytes
   /// of the files that this process has put, which it fetches only if it has opened them. Throws
   /// `gossip::storage_error` like `sync`, and `std::logic_error` without the option `name` or
   /// `gossip.members`.
   saved_copies sync(std::size_t copies, time_limit timeout) const;
 
   /// Writes all objects to a new file, as they are at one moment, with the bytes of the `files` that are
-  /// here. The node continues to work. Throws `gossip::storage_error` if that fails, and `std::logic_error`
-  /// without `node_options::data_dir`.
+  /// here. The node continues to work. Throws `gossip::storage_error` if that fails or an object is
+  /// incomplete, and `std::logic_error` without `node_options::data_dir`.
   void export_to(const std::string& file) const;
   /// Merges the objects in such a file. They keep what they have, and elements that were removed since the
   /// export stay removed. To return to the exported state, `erase` the objects first. Throws
@@ -233,8 +233,8 @@ class node {
   /// last result, which is false if `timeout` has passed or the node has stopped.
   bool wait_for(time_limit timeout, const std::function<bool()>& holds) const;
 
-  /// Stops the node. Offers the last updates to other nodes, waits at most `node_options::stop_timeout` until
-  /// one has requested them, closes the sockets and ends the thread. Reads, updates and `open` still work on
+  /// Stops the node. Delivers the last updates to a peer (see `node_options::stop_timeout`), logs those that
+  /// are lost, closes the sockets and ends the thread. Reads, updates and `open` still work on
   /// the local copies. Without `node_options::keep_writer`, these last updates transfer the node's rights in
   /// each open `bounded_counter` to the peer that has answered last.
   ///
