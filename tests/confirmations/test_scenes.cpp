@@ -25,7 +25,9 @@ struct members : sim::cluster {
   void write(std::size_t i, std::size_t object, tokens::token which) {
     tokens::write((*this)[i], object, which, now());
   }
-  token_set read(std::size_t i, std::size_t object) { return tokens::read((*this)[i], object, 1'000, now()); }
+  token_set read(std::size_t i, std::size_t object) {
+    return tokens::read((*this)[i], object, tokens::counter_bits, now());
+  }
   bool sync(std::size_t i, std::size_t copies) {
     return run_until(now() + 20s, [count = (*this)[i].sync(copies, now())] { return count->enough; });
   }
@@ -35,6 +37,15 @@ struct members : sim::cluster {
     const bool done = (*this)[i].handed_over();
     crash(i);
     return done;
+  }
+  /// Leaves node `i` cut off, in a process that has started after node 0 has erased what both had.
+  void miss_erasure(std::size_t i, std::size_t object) {
+    write(0, object, 0);
+    REQUIRE(sync(0, size()));
+    cut({i});
+    (*this)[0].erase(tokens::names.at(object), now());
+    run_for(1s);
+    restart_with_data(i, options);
   }
   void churn(std::size_t i, int times) {
     for (; times > 0; --times, run_for(20ms)) tokens::overwrite((*this)[i], 1, 1'000, now());
@@ -161,6 +172,82 @@ TEST_CASE("an import outlives an erasure that the disk of its node has missed") 
   tokens::import(all[1], backup, all.now());
   REQUIRE(all.sync(1, 2));
   CHECK(all.read(0, set) == token_set{1});
+}
+
+TEST_CASE("offline processes keep their writes if they have started after the erasure") {
+  members all(2, {.checkpoint_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20)});
+  const std::size_t object = GENERATE(as<std::size_t>(), 0, 1, 2);
+  all.write(0, object, 0);
+  REQUIRE(all.sync(0, 2));
+  all.cut({1});
+  for (tokens::token each = 1; each < 5; ++each, all.run_for(30min)) {
+    all.restart_with_data(1, all.options);
+    all.write(1, object, each);
+    REQUIRE(all.sync(1, 1));
+    if (object != map) all.churn(1, 10);
+    if (each == 2) all[0].erase(tokens::names.at(object), all.now());
+  }
+  all.heal();
+  all.restart_with_data(1, all.options);
+  if (GENERATE(false, true)) all.read(1, object);
+  REQUIRE(all.sync(1, 2));
+  CHECK(all.read(0, object) == token_set{3, 4});
+  all.restart_with_data(1, all.options);
+  CHECK(all.read(1, object) == token_set{3, 4});
+}
+
+TEST_CASE("what an offline process has removed stays removed when its writes outlive an erasure") {
+  members all(2);
+  all.miss_erasure(1, set);
+  for (tokens::token each = 1; each < 4; ++each) all.write(1, set, each);
+  for (tokens::token each = 1; each < 3; ++each) {
+    REQUIRE(all.sync(1, 1));
+    all.restart_with_data(1, all.options);
+    all[1].update(
+        all[1].open<tokens::set>("set", all.now()), [&](auto& left, auto& me) { left.remove(me, each); },
+        all.now());
+  }
+  all.heal();
+  REQUIRE(all.sync(1, 2));
+  CHECK(all.read(0, set) == token_set{3});
+}
+
+TEST_CASE("offline writes survive a crash at any moment after the node has learned of the erasure") {
+  members all(2);
+  all.miss_erasure(1, set);
+  for (tokens::token each = 1; each < 3; ++each) {
+    all.restart_with_data(1, all.options);
+    all[1].update(
+        all[1].open<tokens::set, sim::mutex>("set", all.now()),
+        [&](auto& left, auto& me) { left.add(me, each); }, all.now());
+    REQUIRE(all.sync(1, 1));
+  }
+  sim::hold busy;
+  if (GENERATE(false, true))
+    all[1].open<tokens::set, sim::mutex>("set", all.now())->read([&](const auto&) { busy.mark(); });
+  busy.begin();
+  all.heal();
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].objects().era("set") != 0; }));
+  all.run_for(GENERATE(as<gossip::duration>(), 0us, 300us, 600us, 1ms, 100ms));
+  busy.end();
+  all.restart_with_data(1, all.options);
+  REQUIRE(all.sync(1, 2));
+  CHECK(all.read(0, set) == token_set{1, 2});
+}
+
+TEST_CASE("a node reports offline writes that were too many to outlive an erasure") {
+  members all(2, {.log_bytes = 20'000, .checkpoint_bytes = 1'000});
+  all.miss_erasure(1, map);
+  for (int left = 50; left > 0; --left) {
+    all.churn(1, 5);
+    all.restart_with_data(1, all.options);
+  }
+  CHECK(std::ranges::count_if(all.disk_of(1).records(),
+                              [](const auto& each) { return each.first[0] == 'd'; }) < 5);
+  all.heal();
+  all.run_for(10s);
+  CHECK(std::ranges::count(all[1].take_events(), gossip::event_kind::updates_lost, &gossip::event::kind) ==
+        1);
 }
 
 TEST_CASE("a write from the future waits across a restart, and delays no confirmation") {

@@ -213,11 +213,20 @@ class storm {
     ++counts_["exports"];
   }
 
+  // A job saves all objects, and one of them is erased after its end.
+  void leave_stale_disk() {
+    all_.roles[all_.job] = {};
+    all_.start(all_.job, false);
+    all_.run_for(3s);
+    all_.crash(all_.job);
+    erase(0, any_object());
+    calm_down();
+  }
   // Some writes of a server or a new job, which may restart or lose contact. Returns those that must survive.
-  content write_some(std::size_t i, bool troubled) {
-    const bool isolated = troubled && all_.one_in(3);
+  content write_some(std::size_t i, bool troubled, bool stale) {
+    const bool isolated = stale || (troubled && all_.one_in(3));
     if (isolated) all_.note(i, "is cut off"), all_.cut({i});
-    if (i == all_.job) all_.start_job();
+    if (i == all_.job) stale ? all_.start(i, true) : all_.start_job();
     const bool early = all_.one_in(2);
     if (!early) all_.run_for(all_.up_to(isolated ? 60s : 200ms));
     if (all_.one_in(2)) tokens::overwrite(all_[i], 4, 1'200, all_.now());
@@ -230,16 +239,19 @@ class storm {
       all_.run_until(all_.now() + 1s, [&] { return !all_[i].pending(); });
       all_.start(i, true);
     }
-    if (isolated && all_.one_in(2)) all_.heal();
+    if (stale || (isolated && all_.one_in(2))) all_.heal();
     return owed;
   }
 
   // Returns false if some remaining node may stay incomplete.
   bool test_a_call() {
-    const bool troubled = !all_.one_in(3);
+    bool troubled = !all_.one_in(3);
     if (troubled) make_trouble();
     const std::size_t i = all_.one_in(2) ? all_.job : any_writer();
-    const content owed = write_some(i, troubled);
+    const bool stale = i == all_.job && !troubled && !all_.floods && all_.one_in(3);
+    if (stale) leave_stale_disk();
+    troubled |= stale;
+    const content owed = write_some(i, troubled, stale);
     std::optional<std::size_t> holder;
     const std::string call = !all_.named || all_.one_in(4) ? "stop" : all_.one_in(3) ? "leave" : "sync";
     bool confirmed = false;

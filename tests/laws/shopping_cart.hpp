@@ -22,8 +22,8 @@ struct shopping_cart {
   std::map<std::pair<std::string, hearsay::replica_id>, std::uint64_t> counts;
 
   shopping_cart put(hearsay::replica& me, const std::string& article, std::uint64_t count) {
-    counts[{article, me.id()}] += count;
-    return {{{{article, me.id()}, counts[{article, me.id()}]}}};  // the delta
+    counts[{article, me.author()}] += count;
+    return {{{{article, me.author()}, counts[{article, me.author()}]}}};  // the delta
   }
 
   void merge(const shopping_cart& other) {

@@ -35,6 +35,7 @@ void catching_up::check() {
            (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
   };
   done_ = goal_.empty() && std::ranges::none_of(mine.objects().incomplete(), refused);
+  if (done_) shared_.ledger.eras_known(true);
 }
 
 }  // namespace hearsay::gossip

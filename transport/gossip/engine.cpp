@@ -375,11 +375,15 @@ void engine::expire(instant now) {
   // if they were forgotten, as long as what they have said of themselves waits.
   // A node that is cut off may have the only copy of some batches. Peers can confirm them only by their
   // origins.
-  const bool cut_off = peers_.known() == 0 && (!seeds_.empty() || !contacts_.all_lost().empty()) &&
-                       versions().entries().size() < options_.max_origins / 2;
+  const bool cut_off =
+      peers_.known() == 0 && expects_peers() && versions().entries().size() < options_.max_origins / 2;
   if (group_ && options_.audit_interval > duration{0} && !cut_off && !objects().waits_for_time())
     ledger_.fold(known_members().horizon(), now);
   ledger_.expire(peers_.agreed_time(self().time().wall(), now), now);
+}
+
+bool engine::expects_peers() const {
+  return peers_.known() != 0 || !seeds_.empty() || !contacts_.all_lost().empty();
 }
 
 void engine::stored(instant now) {
@@ -387,7 +391,7 @@ void engine::stored(instant now) {
   ledger_.publish(now);
   report_storage();
   if (unpublished && published()) delivery_.wake();
-  if (!comparison_.active()) ledger_.checkpoint(now);
+  if (!comparison_.active()) ledger_.checkpoint(expects_peers(), now);
 }
 
 void engine::report_storage() {

@@ -109,6 +109,7 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   known.pause = all || known.check ? duration{0} : std::clamp(2 * known.pause, inquiry_min, inquiry_max);
   known.next_question = now + known.pause;
   for (const object_key& each : body.erased) shared_.ledger.enter_era(each, body.holder, now);
+  if (known.checked == shared_.ledger.written().number) shared_.ledger.eras_known(false);
   return more;
 }
 

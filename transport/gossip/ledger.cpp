@@ -106,6 +106,7 @@ void ledger::tell_correction(timestamp last) {
 }
 
 void ledger::renew(replica_id id, instant now) {
+  offline_since_ = 0;  // whole states must not outlive an erasure
   rename(id, now);
   for (const std::shared_ptr<object>& each : objects_.opened()) {
     each->resend();

@@ -51,6 +51,7 @@ saved_contacts ledger::load(instant now, const std::function<replica_id()>& new_
   for (const auto& [object, parts] : found.objects)
     restore_gap(object.key, object.lacks_all ? objects_.all_batches() : object.lacks, now);
   restore_gap(gaps::unlisted(), found.unlisted, now);
+  offline_writes offline = read_offline(found);
   train saved;
   std::vector<std::vector<object_delta>> strays;
   for (auto& [name, body] : found.batches) {
@@ -73,7 +74,12 @@ saved_contacts ledger::load(instant now, const std::function<replica_id()>& new_
     objects_.restore_own_since(key, time);
     written_.objects[key];
   }
-  if (continued_ == self().id()) objects_.continue_writer(self().time().now());
+  if (continued_ == self().id()) {
+    objects_.continue_writer(self().time().now());
+  } else {
+    offline_since_ = self().time().wall();
+  }
+  restore_offline(std::move(offline), now);
   events_.take();  // the program learns nothing new from its own storage
   if (self().time().is_future(found.last)) tell_correction(found.last);
   if (found.damaged != 0) {
@@ -89,6 +95,44 @@ saved_contacts ledger::load(instant now, const std::function<replica_id()>& new_
   // Members announce themselves again and again, so their last stamp stands in for a missing record.
   if (found.contacts.last == 0 && options_.members) found.contacts.last = found.last.milliseconds();
   return std::move(found.contacts);
+}
+
+// Also removes the batches that a checkpoint has kept only for this.
+offline_writes ledger::read_offline(recorder::content& found) const {
+  offline_writes all;
+  const std::uint64_t wall = self().time().wall();
+  auto incomplete = found.offline;
+  for (const auto& [name, body] : found.batches) {
+    const auto by = found.offline.find(name.by);
+    if (by == found.offline.end() || name.counter < by->second.first) continue;
+    if (name.counter == by->second.first) incomplete.erase(name.by);
+    try {
+      for (const object_delta& each : decode_batch(body, name, wire::limits::none()).deltas)
+        all.add(each, std::min(by->second.started, wall));
+    } catch (const decode_error&) {
+      incomplete.insert(*by);
+    }
+  }
+  for (const auto& [origin, each] : incomplete) all.add_loss(std::min(each.started, wall));
+  std::erase_if(found.batches, [&](const auto& each) {
+    return found.offline.contains(each.first.by) && each.first.counter <= reached(each.first.by);
+  });
+  return all;
+}
+
+void ledger::restore_offline(offline_writes saved, instant now) {
+  offline_ = std::move(saved);
+  std::vector<object_key> erased;
+  for (const auto& [key, parts] : offline_.objects()) {
+    if (key.era < objects_.era(key.name)) {
+      erased.push_back(key);
+    } else if (key.type != 0) {
+      written_.objects[key].last = ++written_.number;  // `stop` owes them
+    }
+  }
+  // The last process has learned of these erasures, but may have crashed before it had repeated everything.
+  for (const object_key& key : erased) repeat_offline(key, objects_.era(key.name));
+  repeat_writes(now);
 }
 
 void ledger::restore_gap(const object_key& key, const causal_context& lacks, instant now) {
@@ -148,8 +192,9 @@ void ledger::save_again() {
   }
 }
 
-void ledger::checkpoint(instant now) {
+void ledger::checkpoint(bool expects_peers, instant now) {
   if (!recorder_) return;
+  if (knows_all_eras_) eras_known(true);  // an object may have been busy then
   if (!recorder_->running()) {
     if (!recorder_->due()) return;
     std::vector<recorder::saved_version> vector;
@@ -158,7 +203,7 @@ void ledger::checkpoint(instant now) {
     recorder_->begin(std::move(vector));
   }
   if (recorder_->proceed([&](const auto& state) { return sealed_turn(state, now); }))
-    recorder_->finish(self().time().last());
+    recorder_->finish(self().time().last(), expects_peers);
 }
 
 void ledger::publish(instant now) {

@@ -39,6 +39,7 @@ bool ledger::has_flushed(std::uint64_t touches) const {
 }
 
 void ledger::erase(const std::string& name, instant now) {
+  offline_.forget(name);
   erased_.insert(objects_.erase(name, self().time(), now));
   schedule_flush(now);
 }
@@ -51,6 +52,8 @@ std::optional<own_updates> ledger::outliving(const object_key& key, const object
   own_updates own{.deltas = {},
                   .whole_state = of.own_since > era_start(era),
                   .imported = written && written.mapped().imported};
+  // This process may have removed some writes of earlier ones.
+  if (!own.whole_state && repeat_offline(key, era)) own.imported = true;
   if (!own.whole_state && of.opened <= era_start(era)) return std::nullopt;
   if (own.whole_state) {
     for (const set_aside_delta& each : of.waiting.all())
@@ -64,14 +67,38 @@ std::optional<own_updates> ledger::outliving(const object_key& key, const object
     events_.add(event_kind::updates_lost, {}, key.name, "an update of this node is lost: " + why);
   }
   if (own.imported) written_.objects[next].imported = true;
+  repeat(next, of.state ? std::vector<bytes>() : own.deltas);  // an open object sends its writes itself
+  return of.state ? std::optional(std::move(own)) : std::nullopt;
+}
+
+void ledger::repeat(const object_key& key, std::vector<bytes> deltas) {
   std::vector<object_delta>& parts = to_repeat_.emplace_back();
-  if (of.state) return own;
-  for (bytes& each : own.deltas) parts.push_back({next, objects_.type_name(key.type), std::move(each)});
-  return std::nullopt;
+  for (bytes& each : deltas) parts.push_back({key, objects_.type_name(key.type), std::move(each)});
+}
+
+// Returns true if some writes of earlier processes outlive the erasure.
+bool ledger::repeat_offline(const object_key& key, std::uint64_t era) {
+  if (key.type != 0 && offline_.lost_since(era)) {
+    events_.add(event_kind::updates_lost, {}, key.name,
+                "earlier processes of this node did not know that the object was erased. Any updates that "
+                "they made to it may be lost, because they wrote too much while offline (option log_bytes)");
+  }
+  std::vector<bytes> deltas = offline_.take(key, era);
+  if (deltas.empty()) return false;
+  repeat({key.name, key.type, era}, std::move(deltas));
+  return true;
+}
+
+void ledger::eras_known(bool of_all) {
+  knows_all_eras_ |= of_all;
+  if (recorder_ && has_flushed(repeat_touches_)) recorder_->forget_offline();
 }
 
 bool ledger::needs_eras(instant now) {
-  if (mingled_ || (!recorder_ && log_.floor(self().id()) == 0)) return false;
+  // The batches of peers could push the writes out of a log that is small, or almost full.
+  const bool roomy =
+      log_.floor(self().id()) == 0 && log_.size_bytes() + options_.wire.frame_bytes < options_.log_bytes / 2;
+  if ((mingled_ || !recorder_) && roomy) return false;
   if (written_.objects.empty()) flush(now);
   return !written_.objects.empty();
 }
@@ -79,6 +106,7 @@ bool ledger::needs_eras(instant now) {
 void ledger::repeat_writes(instant now) {
   if (to_repeat_.empty()) return;
   ++written_.repeats;
+  repeat_touches_ = touches_;
   for (std::vector<object_delta>& parts : std::exchange(to_repeat_, {})) take_over(std::move(parts), now);
   if (recorder_)
     recorder_->copied();  // a running checkpoint would remove the old era without saving the new one
@@ -103,6 +131,8 @@ void ledger::note_write(const object_key& key, dot batch) {
   const object_table::entry* const entry = recorder_ && !mingled_ ? objects_.find(key) : nullptr;
   if (entry != nullptr && entry->own_since != 0 && written_.objects[key].batches.empty())
     recorder_->note_own_since(key, entry->own_since);
+  if (offline_since_ != 0 && !knows_all_eras_)
+    recorder_->note_offline(batch.by, {offline_since_, batch.counter});
   written_.add(key, batch);
 }
 

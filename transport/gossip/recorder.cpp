@@ -42,7 +42,8 @@ enum class record_kind : char {
   more_head = '9',
   own_origins = 'a',
   own_since = 'b',
-  refused = 'c'
+  refused = 'c',
+  offline = 'd'
 };
 
 // These records belong to the object whose number is first in their key.
@@ -190,6 +191,9 @@ recorder::content recorder::load() {
           found.refused[{replica_id{number}, number_in(key, 1)}] = decoded<std::vector<object_key>>(*value);
           refused_.insert(replica_id{number});
           break;
+        case record_kind::offline:
+          found.offline[{number}] = offline_[{number}] = decoded<offline_writes::process>(*value);
+          break;
         default:  // of a later version, which may be back soon
           break;
       }
@@ -216,6 +220,8 @@ recorder::content recorder::load() {
     std::ranges::move(more, std::back_inserter(parts));
     std::ranges::stable_sort(parts, {}, &saved_part::place);
   }
+  for (const auto& [name, body] : found.batches)
+    offline_bytes_ += offline_.contains(name.by) ? body.size() : 0;
   if (!useless.erased.empty()) write(std::move(useless));
   return found;
 }
@@ -236,6 +242,7 @@ std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp
     changes.records.push_back(
         {key(record_kind::batch, first.by.value, sequence++), wire::encode(logged_batch{body, last})});
     batch_bytes_ += changes.records.back().value.size();
+    if (offline_.contains(first.by)) offline_bytes_ += body.size();
   }
   unconfirmed_.emplace_back(first, write(std::move(changes)));
   return writes_;
@@ -258,6 +265,36 @@ void recorder::note_own_since(const object_key& key, std::uint64_t time) {
 void recorder::forget_own_since() {
   if (std::exchange(has_own_since_, false))
     noted_.erased.push_back({key(record_kind::own_since), key(record_kind::refused)});
+}
+
+void recorder::note_offline(replica_id origin, offline_writes::process since) {
+  if (offline_.try_emplace(origin, since).second)
+    noted_.records.push_back({key(record_kind::offline, origin.value), wire::encode(since)});
+}
+
+void recorder::forget_offline() {
+  if (offline_.empty()) return;
+  offline_bytes_ = 0;
+  storage_write changes;
+  for (const auto& [origin, each] : std::exchange(offline_, {}))
+    changes.erased.push_back(only(key(record_kind::offline, origin.value)));
+  write(std::move(changes));
+}
+
+// Of the processes whose batches a checkpoint replaces, only the latest one is needed, to report a loss.
+void recorder::prune_offline(const std::vector<saved_version>& replaced, storage_write& changes) {
+  offline_bytes_ = 0;
+  std::uint64_t latest = 0;
+  for (const saved_version& each : replaced) {
+    const auto found = offline_.find(each.origin);
+    if (found != offline_.end() && found->second.first <= each.sequence)
+      latest = std::max(latest, found->second.started);
+  }
+  std::erase_if(offline_, [&](const auto& each) {
+    if (each.second.started >= latest) return false;
+    changes.erased.push_back(only(key(record_kind::offline, each.first.value)));
+    return true;
+  });
 }
 
 void recorder::save(const saved_contacts& all) {
@@ -373,7 +410,7 @@ void recorder::write_parts(const locker& lock) {
   if (!changes.records.empty() || !changes.erased.empty()) run.last_write = write(std::move(changes));
 }
 
-void recorder::finish(timestamp last) {
+void recorder::finish(timestamp last, bool expects_peers) {
   assert(run_ && run_->left.empty() && "batches are erased only when all their objects are saved");
   checkpoint run = std::move(*run_);
   run_.reset();
@@ -403,7 +440,10 @@ void recorder::finish(timestamp last) {
       objects_.accepted() > last || !unlisted.empty())
     changes.records.push_back(
         {key(record_kind::more_head), wire::encode(std::pair(objects_.accepted(), unlisted))});
+  const bool keeps_offline = expects_peers && offline_bytes_ <= limits_.log_bytes / 2;
+  if (!keeps_offline) prune_offline(run.vector, changes);
   for (const saved_version& each : run.vector) {
+    if (keeps_offline && offline_.contains(each.origin)) continue;
     if (refused_.contains(each.origin)) {
       changes.erased.push_back({key(record_kind::refused, each.origin.value),
                                 key(record_kind::refused, each.origin.value, each.sequence + 1)});

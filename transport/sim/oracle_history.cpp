@@ -88,6 +88,12 @@ bool history::accept_tidying(const any_state& state, std::uint64_t era, std::uin
   return true;
 }
 
+void history::carry_tidying(std::uint64_t from, std::uint64_t to, const std::vector<replica_id>& authors) {
+  if (!tidied_.contains(from)) return;
+  for (const replica_id each : authors)
+    add({.era = to, .delta = tidied_.at(from)->written_by(each), .carried = true}, {});
+}
+
 std::size_t history::carry(std::size_t index, std::uint64_t era, const std::vector<replica_id>& authors) {
   past_update copy = updates[index];
   copy.era = era;

@@ -24,6 +24,7 @@ struct past_update {
   replica_id writer{};
   instant at{0};
   std::size_t changes = 0;
+  std::uint64_t started = 0;  // when its process began, by the wall clock of its node
   std::uint64_t era = 0;
   state_ptr delta;
   timestamp newest{};
@@ -53,6 +54,9 @@ class history {
   /// Adds a copy of an update to a later era, and returns the index of the copy. With `authors`, the copy
   /// has only their events.
   std::size_t carry(std::size_t index, std::uint64_t era, const std::vector<replica_id>& authors = {});
+
+  /// Adds the tidying of the events of these authors to a later era, like a carried update.
+  void carry_tidying(std::uint64_t from, std::uint64_t to, const std::vector<replica_id>& authors);
 
   /// Accepts what a state has beyond all updates, if that changes nothing for a reader of their join: removed
   /// sums, for example. Every later update is checked against it. Entries may have ended up to `ended`.

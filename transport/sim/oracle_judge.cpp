@@ -66,6 +66,8 @@ void judge::started(std::size_t i, bool with_data) {
   ++it.process;
   it.objects.resize(histories_.size());
   it.trains = 0;
+  it.started = all_[i].self().time().wall();
+  for (std::size_t o = 0; o < histories_.size(); ++o) it.objects[o].earlier = histories_[o].updates.size();
   follow(i);
   mark_early();
 }
@@ -149,9 +151,30 @@ void judge::follow_clock(std::size_t i) {
   mark_early();
 }
 
+// The writes of earlier processes can outlive an erasure, too; see `offline_writes`. They are writes of this
+// process from then on.
+void judge::follow_offline(std::size_t i, std::size_t o, bool erased_here) {
+  opened& it = nodes_[i].objects[o];
+  history& past = histories_[o];
+  const std::uint64_t before = std::exchange(it.era, all_[i].objects().era(past.object.name));
+  if (it.era == before || erased_here) return;
+  const auto& written = all_[i].written().objects;
+  const auto found = written.lower_bound({past.object.name});
+  if (found == written.end() || found->first.name != past.object.name || !found->second.imported) return;
+  for (std::size_t index = 0, count = past.updates.size(); index < count; ++index) {
+    const past_update& each = past.updates[index];
+    if (each.node != i || each.era < before || each.era >= it.era ||
+        (index < it.earlier && each.started <= gossip::era_start(it.era)))
+      continue;
+    past.carry(index, it.era);
+    past.updates.back().started = nodes_[i].started;
+  }
+}
+
 // An erasure begins a new view. Own updates outlive it if the process has opened the object later.
 void judge::follow_era(std::size_t i, std::size_t o, bool erased_here) {
   opened& it = nodes_[i].objects[o];
+  follow_offline(i, o, erased_here);
   if (!it.object) return;
   history& past = histories_[o];
   const std::uint64_t era = all_[i].objects().era(past.object.name);
@@ -165,6 +188,7 @@ void judge::follow_era(std::size_t i, std::size_t o, bool erased_here) {
       if (!past.updates[each].erased)
         carried.insert(past.carry(each, era, it.object->object()->authors().used()));
     }
+    past.carry_tidying(it.shown->era(), era, it.object->object()->authors().used());
   }
   const bool promised = !erased_here && plan_.options.log_bytes >= ample_log &&
                         all_[i].sealed() <= most_restored && all_[i].self().id() == it.opened_by;
@@ -273,6 +297,7 @@ void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice dra
                                         .writer = all_[i].self().id(),
                                         .at = all_.now(),
                                         .changes = changes,
+                                        .started = nodes_[i].started,
                                         .era = it.shown->era(),
                                         .delta = std::move(delta)},
                                        draw.asked_until() ? std::optional(draw.until()) : std::nullopt);

@@ -84,6 +84,8 @@ class judge {
     std::optional<view> shown;
     std::uint64_t opened_at = 0;  // by the node's wall clock
     replica_id opened_by{};
+    std::uint64_t era = 0;    // also while the object is not open
+    std::size_t earlier = 0;  // the number of updates before this process
     update_set own;      // updates of this process in the current era
     update_set unsaved;  // updates that the node has, but may not have passed to its disk yet
     stamps live,
@@ -94,6 +96,7 @@ class judge {
     bool running = false;
     std::deque<opened> objects;
     std::uint64_t process = 0;  // counts the starts
+    std::uint64_t started = 0;  // by its wall clock
     std::int64_t lead = 0;      // of the wall clock that the node follows, in milliseconds
     instant disturbed{0};       // when an object was last busy, the clock last jumped, or a sleep ends
     std::uint64_t trains = 0;   // that the process has made
@@ -112,6 +115,7 @@ class judge {
   void follow_events(std::size_t i);
   void follow_clock(std::size_t i);
   void follow_era(std::size_t i, std::size_t o, bool erased_here = false);
+  void follow_offline(std::size_t i, std::size_t o, bool erased_here);
   void follow_disk(std::size_t i);
   void mark_early();
   void mark_forfeited();

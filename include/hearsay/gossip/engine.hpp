@@ -277,6 +277,8 @@ class engine {
   const object_table& objects() const { return ledger_.objects(); }
   /// The log of recent batches.
   const batch_log& log() const { return ledger_.log(); }
+  /// The objects that the program has written to.
+  const own_writes& written() const { return ledger_.written(); }
   /// The peers that this node knows.
   const peer_table& peers() const { return peers_; }
   /// Statistics since the construction.
@@ -310,6 +312,7 @@ class engine {
   void join(instant now);
   void expire(instant now);
   void report_storage();
+  bool expects_peers() const;
   void check_identity(instant now);
   void check_clock(instant now);
   void report_clock_leads(instant now);

@@ -296,7 +296,7 @@ TEST_CASE("a node remembers after a restart which origins it has folded") {
     before.fold({}, 0s);
     before.fold({}, 0s);
     REQUIRE(before.versions().entries().empty());
-    before.checkpoint(0s);
+    before.checkpoint(false, 0s);
   }
   gossip::ledger after(options, replica(replica_id{2}), forgotten, stats, events);
   after.load(0s);

@@ -62,7 +62,7 @@ class ledger {
   /// Publishes the batches of this node that the storage has confirmed.
   void publish(instant now);
   /// Continues a checkpoint, or begins one that is due; see `recorder`. Must not be called during a transfer.
-  void checkpoint(instant now);
+  void checkpoint(bool expects_peers, instant now);
 
   /// The replica of this node. Its id is the origin of the node's batches. Any thread may call this.
   replica& self() const { return *self_.load(); }
@@ -132,8 +132,10 @@ class ledger {
   /// What the program has written.
   const own_writes& written() const { return written_; }
   /// True if writes may have to outlive an erasure without the log, which a restart or later writes empty.
-  /// Their objects still contain nothing else, so the node has to learn their eras before it merges a batch.
+  /// The node then has to learn their eras before it merges a batch.
   bool needs_eras(instant now);
+  /// Notes that a peer has told the eras of all writes so far. `of_all` is true if it has told all eras.
+  void eras_known(bool of_all);
   /// @}
 
   /// @name Batches of other nodes
@@ -314,6 +316,10 @@ class ledger {
   void repeat_writes(instant now);
   void note_write(const object_key& key, dot batch);
   void mingle();
+  void repeat(const object_key& key, std::vector<bytes> deltas);
+  bool repeat_offline(const object_key& key, std::uint64_t era);
+  offline_writes read_offline(recorder::content& found) const;
+  void restore_offline(offline_writes saved, instant now);
   void restore_gap(const object_key& key, const causal_context& lacks, instant now);
   /// Calls `take(parts, first batch)` for the delta of an object in each of these batches and trains, as far
   /// as the log has them whole, and at most `most` times. Returns the batches for which it has returned true.
@@ -345,6 +351,10 @@ class ledger {
   own_writes written_;
   // Writes that outlive an erasure, until `repeat_writes`. An open object keeps its parts itself.
   std::vector<std::vector<object_delta>> to_repeat_;
+  offline_writes offline_;
+  std::uint64_t repeat_touches_ = 0;  // `touches` when writes last had to be sent again
+  bool knows_all_eras_ = false;
+  std::uint64_t offline_since_ = 0;  // the start of this process, or 0 if it leaves no `offline_writes`
   bool mingled_ = false;          // this process has got data from a peer
   instant flush_at_ = instant::max();
   instant next_flush_ = instant::min();  // the earliest time for it

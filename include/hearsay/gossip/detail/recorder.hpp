@@ -16,6 +16,7 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/gossip/detail/contacts.hpp>
 #include <hearsay/gossip/detail/object_table.hpp>
+#include <hearsay/gossip/detail/offline_writes.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -87,6 +88,7 @@ class recorder {
     std::vector<replica_id> own_origins;             ///< see `own_writes::origins`
     std::map<object_key, std::uint64_t> own_since;   ///< see `object_table::entry`
     std::map<dot, std::vector<object_key>> refused;  ///< see `note_refused`
+    std::map<replica_id, offline_writes::process> offline;                  ///< see `note_offline`
     std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
     std::map<object_key, std::vector<ended_note>> ended;  ///< entries that the parts of these objects lack
     std::map<object_key, bytes> ages;                     ///< of their tombstones; see `sweeper::saved`
@@ -125,7 +127,12 @@ class recorder {
   void note_own_since(const object_key& key, std::uint64_t time);
   /// Removes these times, because the objects are about to get writes of other nodes.
   void forget_own_since();
+  /// This origin writes without knowing the eras; see `offline_writes`. Only its first call counts.
+  void note_offline(replica_id origin, offline_writes::process since);
   /// @}
+
+  /// Removes all records of `note_offline`.
+  void forget_offline();
 
   /// Replaces the contacts of this node.
   void save(const saved_contacts& all);
@@ -152,8 +159,8 @@ class recorder {
   /// Writes the next parts, unless the storage is still busy with the last ones. Returns true when only
   /// `finish` is left to do.
   bool proceed(const locker& lock);
-  /// Ends a checkpoint.
-  void finish(timestamp last);
+  /// Ends a checkpoint. A node that `expects_peers` keeps its `offline_writes`, up to half of `log_bytes`.
+  void finish(timestamp last, bool expects_peers);
 
   /// Notes that the disk lacks the batches of `origin` after the first `before`, until the next checkpoint
   /// ends. The objects contain them.
@@ -195,6 +202,7 @@ class recorder {
   std::size_t write_start(const object_table::entry& entry, object::content* state, storage_write& changes);
   std::size_t write_part(std::uint64_t at, bytes body, dot batch, storage_write& changes);
   void write_parts(const locker& lock);
+  void prune_offline(const std::vector<saved_version>& replaced, storage_write& changes);
   std::uint64_t write(storage_write changes);
 
   const options& limits_;
@@ -216,6 +224,8 @@ class recorder {
   storage_write noted_;           // for the next write
   std::set<replica_id> refused_;  // the origins that have records of `note_refused`
   bool has_own_since_ = false;
+  std::map<replica_id, offline_writes::process> offline_;  // the records of `note_offline`
+  std::size_t offline_bytes_ = 0;                          // in the batches of these origins
 };
 
 }  // namespace hearsay::gossip
