@@ -250,6 +250,18 @@ TEST_CASE("a node reports offline writes that were too many to outlive an erasur
         1);
 }
 
+TEST_CASE("stop waits for a distant seed, although the updates are on a disk") {
+  members all(2);
+  all.set({.latency_min = 150ms, .latency_max = 150ms});
+  all.restart(1, all.options);
+  all.write(1, set, 1);
+  REQUIRE(all.sync(1, 1));
+  if (GENERATE(false, true)) all.restart_with_data(1, all.options);
+  all[1].stop(std::nullopt, all.now());
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return all[1].stopped(); }));
+  CHECK(all.read(0, set) == token_set{1});
+}
+
 TEST_CASE("a write from the future waits across a restart, and delays no confirmation") {
   members all(2, {.log_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20),
                   .checkpoint_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20)});

@@ -188,8 +188,10 @@ void delivery::proceed_stop(instant now) {
   if (!holding.empty() || (all_hold && !heirs.empty())) confirmed_ = std::max(confirmed_, my.own->writes);
   const bool at_stake = !marked || confirmed_ < my.own->writes;
   if (!stop_has_timeout_) {
-    const bool safe = marked && (shared_.options.storage || with_.holders.shown() >= my.own->writes);
-    my.patience = at_stake && (!safe || heard) ? stop_patience : stop_courtesy;
+    const bool safe =
+        marked && ((shared_.options.storage && is_saved(*my.own)) || with_.holders.shown() >= my.own->writes);
+    // A distant seed needs several round trips for its hello.
+    my.patience = at_stake && (!safe || heard || with_.seeds.may_answer()) ? stop_patience : stop_courtesy;
     if (!at_stake) my.limit = std::min(my.limit, now + stop_patience);
   }
   const bool tried = marked && left(now) && leave_->own && leave_->own->writes == my.own->writes &&

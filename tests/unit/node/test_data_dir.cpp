@@ -113,7 +113,6 @@ TEST_CASE("a node that stops offers its last updates to others, although they go
   hearsay::node other(quick_options());
   auto there = other.open<g_counter>("n");
   auto options = with_data(here, {other.endpoint()});
-  options.stop_timeout = deadline;  // a busy disk takes longer than the default
   for (std::uint64_t i = 1; i <= 5; ++i) {
     hearsay::node node(options);
     REQUIRE(node.wait_for(deadline, [&] { return node.stats().peers == 1; }));
