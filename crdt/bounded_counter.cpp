@@ -30,31 +30,36 @@ struct bounded_counter::balance {
   detail::wide_sum left() const noexcept { return gained > spent ? gained - spent : detail::wide_sum{}; }
 };
 
+// Rights belong to the id, but an import can bring back its sums from before an erasure, which would hide
+// newer ones. So a replica with another author raises only sums that name this author, and passes the rights
+// through it.
 bounded_counter bounded_counter::increment(replica& by, detail::amount amount) {
   const auto more = amount.value;
   bounded_counter delta;
   if (more == 0) return delta;
   if (sums_.up.total() + more > detail::max_sum) throw std::overflow_error(overflow_message);
-  delta.sums_.up.append(by.id(), sums_.up.add(by.id(), more));
+  delta.sums_.up.append(by.author(), sums_.up.add(by.author(), more));
+  if (const route to_id{by.author(), by.id()}; to_id.from != to_id.to)
+    delta.transfers_.append(to_id, transfers_.add(to_id, more));
   return report(*this, std::move(delta));
 }
 
 bounded_counter bounded_counter::decrement(replica& by, detail::amount amount) {
   const auto less = amount.value;
   if (less == 0) return {};
-  auto delta = required_increments(by.id(), less);
-  delta.sums_.down.append(by.id(), checked_add(sums_.down[by.id()], less));
-  sums_.down.add(by.id(), less);
+  auto delta = spend(by, less);
+  delta.sums_.down.append(by.author(), checked_add(sums_.down[by.author()], less));
+  join(delta, nullptr);
   return report(*this, std::move(delta));
 }
 
 bounded_counter bounded_counter::transfer(replica& by, replica_id to, detail::amount amount) {
   const auto moved = amount.value;
-  if (moved == 0 || to == by.id()) return {};
-  auto delta = required_increments(by.id(), moved);
-  const route key{by.id(), to};
-  delta.transfers_.append(key, checked_add(transfers_[key], moved));
-  transfers_.add(key, moved);
+  if (moved == 0 || to == by.id() || to == by.author()) return {};
+  auto delta = spend(by, moved);
+  const route key{by.author(), to};
+  delta.transfers_.add(key, checked_add(transfers_[key], moved));
+  join(delta, nullptr);
   return report(*this, std::move(delta));
 }
 
@@ -135,8 +140,15 @@ detail::wide_sum bounded_counter::total() const noexcept {
   return balance{sums_.up.total(), sums_.down.total()}.left();
 }
 
-bounded_counter bounded_counter::required_increments(replica_id by, std::uint64_t amount) const {
-  auto before = balance_of(by);
+bounded_counter bounded_counter::spend(const replica& by, std::uint64_t amount) const {
+  bounded_counter delta = required_increments(by, amount);
+  if (const route to_author{by.id(), by.author()}; to_author.from != to_author.to)
+    delta.transfers_.append(to_author, checked_add(transfers_[to_author], amount));
+  return delta;
+}
+
+bounded_counter bounded_counter::required_increments(const replica& by, std::uint64_t amount) const {
+  auto before = balance_of(by.id());
   const auto left = before.left();
   if (left < amount) {
     throw std::domain_error(
@@ -145,8 +157,8 @@ bounded_counter bounded_counter::required_increments(replica_id by, std::uint64_
   }
   before.spent += amount;
   bounded_counter out;
-  if (before.spent <= sums_.up[by]) {
-    out.sums_.up.append(by, sums_.up[by]);
+  if (before.spent <= sums_.up[by.author()]) {
+    out.sums_.up.append(by.author(), sums_.up[by.author()]);
   } else {
     out.sums_.up = sums_.up;
   }

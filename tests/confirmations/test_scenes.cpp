@@ -315,6 +315,34 @@ TEST_CASE("an update of an erased object and a bounded counter has new dots, and
   CHECK(stock->read([](const auto& left) { return left.value(); }) == 0);
 }
 
+TEST_CASE("an import adds the sums of a bounded counter to those from after its erasure") {
+  members all(1);
+  const auto stock = all[0].open<hearsay::bounded_counter>("stock", all.now());
+  const hearsay::replica_id self = all[0].self().id(), other{7};
+  const auto trade = [&](int scale) {
+    all[0].update(
+        stock,
+        [&](auto& left, auto& me) {
+          left.increment(me, 7 * scale);
+          left.decrement(me, scale);
+          left.transfer(me, other, 2 * scale);
+        },
+        all.now());
+    all.run_for(1s);
+  };
+  trade(10);
+  const auto backup = all.disk_of(0).records();
+  all[0].erase("stock", all.now());
+  trade(1);
+  tokens::import(all[0], backup, all.now());
+  stock->read([&](const auto& left) {
+    CHECK(left.value() == 66);
+    CHECK(left.rights(self) == 44);
+    CHECK(left.rights(other) == 22);
+    CHECK(left.holders() == std::set{self, other});
+  });
+}
+
 TEST_CASE("an inquiry about more objects than fit into a frame finds the erased one") {
   gossip::options options{.flush_bytes = 500, .chunk_bytes = 500};
   options.wire.frame_bytes = 2'000;

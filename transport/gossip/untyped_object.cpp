@@ -124,7 +124,7 @@ bool untyped_object::retire(replica_id writer, replica_id heir) {
   if (const any_value::traits facts = state_.type(); !facts.sums && !facts.rights) return false;
   order([this, writer, heir] {
     gather();
-    replica last(writer);
+    replica itself(writer), last(itself, authors_.use(writer));
     if (heir != replica_id{})
       update_itself([&](any_value& delta) { state_.transfer_all(last, heir, delta); });
     listeners_.complete();

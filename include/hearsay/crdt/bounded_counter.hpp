@@ -157,7 +157,9 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   detail::wide_sum total() const noexcept;
   // The increments that a delta has to include if the replica spends `amount` of its rights. Throws
   // std::domain_error if it has fewer.
-  bounded_counter required_increments(replica_id by, std::uint64_t amount) const;
+  bounded_counter required_increments(const replica& by, std::uint64_t amount) const;
+  // The part of a delta that gives the author of `by` the rights to this amount.
+  bounded_counter spend(const replica& by, std::uint64_t amount) const;
   void join(const bounded_counter& other, bounded_counter* changes);
 
   detail::two_way_sums sums_;

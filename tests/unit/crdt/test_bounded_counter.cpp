@@ -365,3 +365,11 @@ TEST_CASE("a bounded_counter that is not canonical is refused") {
 }
 
 }  // namespace bounded_counter_test
+
+TEST_CASE("bounded_counter: a delta of another author has only the increments that it needs") {
+  hearsay::replica other, node, renamed(node, hearsay::replica_id{7});
+  hearsay::bounded_counter stock;
+  stock.increment(other, 1000);
+  stock.increment(renamed, 5);
+  CHECK(stock.decrement(renamed, 2).value() == 3);
+}
