@@ -244,9 +244,9 @@ void add_commands(CLI::App& app, arguments& given) {
   add_command(app, given, "import", operation::take_import, "Merge the objects of such a file")
       .add_option_function<std::string>("FILE", set_file)
       ->required();
-  add_command(app, given, "drop", operation::drop, "Erase all objects of a name on every node")
-      .add_option("NAME", wanted.name)
-      ->required();
+  auto& drop = add_command(app, given, "drop", operation::drop, "Erase all objects of a name on every node");
+  drop.add_option("NAME", wanted.name)->required();
+  add_wait(drop, wanted);
 }
 
 int run_agent(arguments& given) {

@@ -129,7 +129,10 @@ TEST_CASE("an agent with a folder for its data survives SIGKILL, and exports") {
   CHECK((*one)({"export", home.path("file")}).code == 1);
   CHECK((*one)({"import", home.file("empty", "")}).code == 1);
   CHECK((*one)({"import", home.path("missing")}).code == 1);
-  CHECK((*one)({"drop", "visits"}).code == 0);
+  CHECK((*one)({"drop", "visits", "--wait", "majority"}).code == 0);
+  one->process().send_signal(SIGKILL);
+  one->process().wait();
+  one.emplace(home.path("a"), options);
   CHECK((*one)({"get", "visits"}).code == 1);
   CHECK((*one)({"import", home.path("file")}).code == 0);
   CHECK((*one)({"get", "visits"}).text == "6\n");
