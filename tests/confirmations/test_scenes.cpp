@@ -262,6 +262,15 @@ TEST_CASE("stop waits for a distant seed, although the updates are on a disk") {
   CHECK(all.read(0, set) == token_set{1});
 }
 
+TEST_CASE("the only member that has started again can export") {
+  members all(3);
+  all.crash(1), all.crash(2);
+  all.restart_with_data(0, all.options);
+  gossip::export_wait wait = all[0].prepare_export(all.now());
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return wait.ready(all.now()); }));
+  CHECK(wait.flaw().empty());
+}
+
 TEST_CASE("a write from the future waits across a restart, and delays no confirmation") {
   members all(2, {.log_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20),
                   .checkpoint_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20)});

@@ -95,6 +95,8 @@ const peer* seed_list::other_at(const std::string& endpoint) const {
                                                                                 : shared_.peers.at(endpoint);
 }
 
+bool seed_list::empty() const { return seeds_.empty() || (!greeted_ && !unanswered()); }
+
 bool seed_list::unanswered() const {
   const auto unresolved = [](const auto& each) { return !each.second.failure.empty(); };
   const auto other = [this](const auto& each) { return other_at(each.first) != nullptr; };

@@ -176,7 +176,8 @@ class engine {
   bool waiting() const { return delivery_.active(); }
   /// Begins to wait until a copy of `options::storage`, which must be set, is a complete export.
   export_wait prepare_export(instant now) const {
-    return {ledger_, [this] { return !knows_members(); }, now};
+    // The members that a restarted node remembers may all be gone.
+    return {ledger_, [this] { return !caught_up() && (seeds_.greeted() || seeds_.may_answer()); }, now};
   }
 
   /// Adds a seed.

@@ -39,8 +39,10 @@ class seed_list {
 
   /// See `engine::resolving_seeds`.
   void set_resolving(bool resolving) { resolving_ = resolving; }
-  /// True if the program has named no seed.
-  bool empty() const { return seeds_.empty(); }
+  /// True if the program has named no seed, or only this node itself.
+  bool empty() const;
+  /// True once any peer has said hello.
+  bool greeted() const { return greeted_; }
   /// True if a seed stands for another node, and no node has ever said hello.
   bool unanswered() const;
   /// True if a seed that has not answered is likely to: within a second, or if `patient`, at all.
