@@ -101,6 +101,14 @@ void invariants::check_holds(std::size_t i, const gossip::object_delta& delta, d
       if (there != nullptr && there->state) state = there->state->blank();
     }
     if (!state) return;
+  } else if (std::ranges::count(waiting, dot(), &gossip::set_aside_delta::batch) != 0) {
+    // A part of a peer's copy waits for its time.
+    const gossip::object::turn own = here->state->try_turn();
+    if (!own) return;
+    state = state->blank();
+    for (cursor at; !at.end;) state->private_turn()->merge({own->part(at, gossip::object::all_at_once)}, 0);
+  }
+  if (state != here->state) {
     for (const auto& each : waiting) {
       for (const bytes& part : each.parts.encoded)
         state->private_turn()->merge({state->decode(part, wire::limits::none())}, 0);
