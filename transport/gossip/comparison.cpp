@@ -21,7 +21,7 @@ constexpr duration offer_pause = std::chrono::milliseconds(500);  // between two
 constexpr duration repair_min = std::chrono::milliseconds(100);   // between two repairs
 constexpr duration repair_max = std::chrono::minutes(1);
 constexpr duration listing_pause = std::chrono::minutes(10);  // see `next_listing_`
-constexpr duration hold_time = std::chrono::seconds(10);  // see `hold_back`
+constexpr duration hold_time = std::chrono::seconds(10);      // see `hold_back`
 constexpr duration least_hold = std::chrono::seconds(1);
 constexpr duration old_audit_pause = std::chrono::minutes(1);
 // After this time an object loses its `gap::doubt`, since the entries may be nowhere. Audits go on.

@@ -74,8 +74,8 @@ class history {
   const subject& object;
   std::vector<past_update> updates;
   std::set<std::uint64_t> eras;  // that erasures have begun
-  bool excused = false;  // an event has announced that nodes may show half an update
-  timestamp expired{};   // some node may have removed the tombstones before this time
+  bool excused = false;          // an event has announced that nodes may show half an update
+  timestamp expired{};           // some node may have removed the tombstones before this time
 
  private:
   state_ptr all_updates(std::uint64_t era) const;

@@ -62,10 +62,12 @@ void judge::started(std::size_t i, bool with_data) {
     it.beaten.assign(histories_.size(), {});
     it.latest_wall = 0;
   }
+  it.users.insert(i);
   it.running = true;
   ++it.process;
   it.objects.resize(histories_.size());
   it.trains = 0;
+  it.has_compared = false;
   it.started = all_[i].self().time().wall();
   for (std::size_t o = 0; o < histories_.size(); ++o) it.objects[o].earlier = histories_[o].updates.size();
   follow(i);
@@ -163,8 +165,8 @@ void judge::follow_offline(std::size_t i, std::size_t o, bool erased_here) {
   if (found == written.end() || found->first.name != past.object.name || !found->second.imported) return;
   for (std::size_t index = 0, count = past.updates.size(); index < count; ++index) {
     const past_update& each = past.updates[index];
-    if (each.node != i || each.era < before || each.era >= it.era ||
-        (index < it.earlier && each.started <= gossip::era_start(it.era)))
+    if ((index < it.earlier ? !nodes_[i].users.contains(each.node) : each.node != i) || each.era < before ||
+        each.era >= it.era || (index < it.earlier && each.started <= gossip::era_start(it.era)))
       continue;
     past.carry(index, it.era);
     past.updates.back().started = nodes_[i].started;
@@ -202,8 +204,10 @@ void judge::follow_era(std::size_t i, std::size_t o, bool erased_here) {
 // a comparison or a repair brings only with some later checkpoint.
 void judge::follow_disk(std::size_t i) {
   node& it = nodes_[i];
+  it.has_compared |= all_[i].transferring();  // its chunks may come in fragments
   if (!plan_.disks || all_[i].pending()) return;
-  const bool copied = all_[i].stats().frames_in[static_cast<std::size_t>(gossip::kind::chunk)] != 0 ||
+  const bool copied = it.has_compared ||
+                      all_[i].stats().frames_in[static_cast<std::size_t>(gossip::kind::chunk)] != 0 ||
                       all_[i].stats().dropped != 0;
   for (std::size_t o = 0; o < histories_.size(); ++o) {
     for (const std::size_t each : std::exchange(it.objects[o].unsaved, {})) {
@@ -279,14 +283,15 @@ void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice dra
   history& past = histories_[o];
   const auto look = [&](const reading& next) {
     check(i, o, next);
-    // New updates can use the dots of carried updates that the state lacks by now. After the check, such
-    // an update is only owed if its entries have ended anyway.
+    // A carried update that the state lacks by now has not outlived the erasure.
     for (std::size_t index = 0; index < past.updates.size(); ++index) {
       past_update& own = past.updates[index];
       if (!own.carried || own.erased || own.era != it.shown->era()) continue;
       // An earlier process may have made it under the same id.
       if (own.writer == all_[i].self().id() || it.own.contains(index))
-        own.erased = joined(next.state, past.delta_of({}, own.era))->copy()->absorb(*own.delta) != nullptr;
+        own.erased =
+            joined(next.state, past.delta_of({.ended = latest_wall_}, own.era))->copy()->absorb(*own.delta) !=
+            nullptr;
     }
   };
   const auto made = [&](state_ptr delta) {

@@ -31,6 +31,7 @@ class judge {
   using stamps = std::set<std::pair<std::uint64_t, stamp>>;
   /// What the oracle knows about the disk of a node.
   struct disk_notes {
+    std::set<std::size_t> users;                             // the nodes that have run on it
     std::vector<std::map<std::size_t, saved_update>> saved;  // for each object
     std::vector<stamps> beaten;     // for each object: entries that the node has seen erased or overwritten
     std::uint64_t latest_wall = 0;  // the latest time that the node has believed since its data began
@@ -86,14 +87,15 @@ class judge {
     replica_id opened_by{};
     std::uint64_t era = 0;    // also while the object is not open
     std::size_t earlier = 0;  // the number of updates before this process
-    update_set own;      // updates of this process in the current era
-    update_set unsaved;  // updates that the node has, but may not have passed to its disk yet
+    update_set own;           // updates of this process in the current era
+    update_set unsaved;       // updates that the node has, but may not have passed to its disk yet
     stamps live,
         beaten;  // entries in the last state, and those that have left a state of this process or disk
     std::optional<instant> overdue;  // since when this state has had an entry whose deadline has passed
   };
   struct node : disk_notes {
     bool running = false;
+    bool has_compared = false;
     std::deque<opened> objects;
     std::uint64_t process = 0;  // counts the starts
     std::uint64_t started = 0;  // by its wall clock

@@ -172,9 +172,9 @@ class comparison {
   copies copies_;
   compaction compaction_{shared_};
   std::map<replica_id, offer> merges_;  // requests of peers; at most one for each peer
-  std::set<replica_id> turns_;  // peers that wait for a turn; at most one entry for each peer
-  std::uint32_t number_ = 0;    // of the last question
-  std::size_t incomplete_ = 0;  // number of incomplete objects at the last tick
+  std::set<replica_id> turns_;          // peers that wait for a turn; at most one entry for each peer
+  std::uint32_t number_ = 0;            // of the last question
+  std::size_t incomplete_ = 0;          // number of incomplete objects at the last tick
   duration repair_pause_{0};
   instant repair_at_{0};
   instant next_listing_{0};     // when a node with too many objects looks whether the others are gone
