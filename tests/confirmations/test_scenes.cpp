@@ -125,6 +125,21 @@ TEST_CASE("a store compacts an object through one writer after the other") {
   CHECK(all.read(0, map) == all_tokens);
 }
 
+TEST_CASE("the snapshot of an unopened map brings back no entry whose tombstone has expired") {
+  members all(2, {.log_bytes = 0, .checkpoint_bytes = 0});
+  all.write(1, map, 1);
+  REQUIRE(all.sync(1, 2));
+  all.crash(1);
+  all[0].update(
+      all[0].open<tokens::map>("map", all.now()), [](auto& left, auto& me) { left.erase(me, 1); }, all.now());
+  all.run_for(9h);
+  all.churn(0, 10);  // a checkpoint saves the map without the tombstone
+  for (const std::size_t i : {0U, 1U}) all.restart_with_data(i, all.options);
+  all.write(1, map, 2);
+  REQUIRE(all.sync(1, 2));
+  CHECK(all.read(0, map) == token_set{2});
+}
+
 TEST_CASE("a store at its limit keeps what it has confirmed, and restarts give it no more room") {
   members all(2, {.set_aside_bytes = 30'000});
   all.write(1, map, 1);

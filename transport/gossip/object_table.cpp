@@ -505,11 +505,13 @@ bool object_table::keep_snapshot(map::iterator to, delta_parts parts, const snap
   if (snapshot.memory() > freed && set_aside_bytes_ - freed + snapshot.memory() > unopened_limit())
     return false;
   std::vector<set_aside_delta> before = take_waiting(to);
-  // First, because a receipt that stays may cover entries of a delta that goes.
-  set_aside(to, std::move(snapshot), {}, now);
-  for (set_aside_delta& each : before) {
-    if (!from.contains(each)) set_aside(to, std::move(each), {}, now);
-  }
+  // In the place of the first delta that goes. A later receipt may cover the entries of that delta. An
+  // earlier one may be all that is left of an erase which the peer has missed.
+  const auto goes = [&](const set_aside_delta& each) { return from.contains(each); };
+  const auto place = std::ranges::find_if(before, goes) - before.begin();
+  std::erase_if(before, goes);
+  before.insert(before.begin() + place, std::move(snapshot));
+  for (set_aside_delta& each : before) set_aside(to, std::move(each), {}, now);
   to->second.compacted = 0;
   for (const set_aside_delta& each : to->second.waiting.all()) {
     if (!each.is_named_in(versions_)) to->second.compacted += each.memory();  // the peer will get the others
