@@ -450,6 +450,14 @@ std::string judge::disagreement(std::size_t o) const {
 std::string judge::lacking(std::size_t o) {
   const history& past = histories_[o];
   const std::uint64_t era = nodes_[0].objects[o].shown->era();
+  // Audits leave out empty objects. So a node can miss the erasure of a folded origin until somebody writes.
+  const auto other_era = [&](const node& each) { return each.objects[o].shown->era() != era; };
+  const auto empty = [&](const node& each) {
+    return each.objects[o].shown->state()->equals(*past.object.bottom);
+  };
+  if (plan_.options.members && plan_.absences && std::ranges::any_of(nodes_, other_era) &&
+      std::ranges::all_of(nodes_, empty))
+    return {};
   const leeway last{.ended = common_end(),
                     .forfeited = latest_wall_,
                     .early_after = true_wall() + milliseconds_in(plan_.options.max_clock_lead)};
