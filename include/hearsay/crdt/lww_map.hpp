@@ -22,6 +22,7 @@
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
+#include <hearsay/crdt/detail/erase_matching.hpp>
 #include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
 #include <hearsay/crdt/detail/print.hpp>
@@ -131,6 +132,19 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
   /// Erases a key by writing a tombstone, even if the key has no value here, because an older put may still
   /// arrive. Returns the delta. O(1). Throws std::overflow_error if no later timestamp exists.
   lww_map erase(replica& by, const K& key) { return write(by, key, std::nullopt); }
+
+  /// Erases the keys for which `matches(key, value)` or `matches(entry)` is true. Returns the delta. O(n)
+  /// plus the calls of `erase`. `matches` must not change the map. If it throws, nothing has changed.
+  template <class Matches>
+  lww_map erase_if(replica& by, Matches&& matches) {
+    return detail::erase_matching<K>(*this, matches, [&](const K& key) { return erase(by, key); });
+  }
+
+  /// Erases all keys that have a value here. Unlike `erase`, it does not beat an older put to another key
+  /// that is still on its way. Returns the delta. O(n).
+  lww_map clear(replica& by) {
+    return erase_if(by, [](const K&, const V&) { return true; });
+  }
 
   /// The value under a key, or null. Valid until the map changes. O(1).
   const V* get(const K& key) const& HEARSAY_LIFETIME_BOUND { return value_of(entries_.find(key)); }

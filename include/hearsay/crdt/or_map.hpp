@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
+#include <hearsay/crdt/detail/erase_matching.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/detail/stores/dot_map.hpp>
 #include <hearsay/crdt/optional_copy.hpp>
@@ -191,6 +192,13 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
     or_map delta;
     this->store_.erase(key, delta.context_, delta.store_);
     return report(*this, std::move(delta));
+  }
+
+  /// Erases the keys for which `matches(key, value)` or `matches(entry)` is true. Returns the delta. O(n)
+  /// plus the calls of `erase`. `matches` must not change the map. If it throws, nothing has changed.
+  template <class Matches>
+  or_map erase_if(replica& by, Matches&& matches) {
+    return detail::erase_matching<K>(*this, matches, [&](const K& key) { return erase(by, key); });
   }
 
   /// Erases all keys. Returns the delta, which is bottom if there are none. O(n) plus the number of dots.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <hearsay/crdt/causal.hpp>
+#include <hearsay/crdt/detail/erase_matching.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/detail/stores/dot_map.hpp>
 #include <hearsay/crdt/replica.hpp>
@@ -104,6 +105,13 @@ class or_set : public causal<or_set<T>, or_set_contents<T>> {
     or_set delta;
     this->store_.erase(element, delta.context_, delta.store_);
     return report(*this, std::move(delta));
+  }
+
+  /// Removes the elements for which `matches(element)` is true. Returns the delta. O(n) plus the calls of
+  /// `remove`. `matches` must not change the set. If it throws, nothing has changed.
+  template <class Matches>
+  or_set erase_if(replica& by, Matches&& matches) {
+    return detail::erase_matching<T>(*this, matches, [&](const T& element) { return remove(by, element); });
   }
 
   /// Removes all elements. Returns the delta, which is bottom if there are none. O(n). Strong exception

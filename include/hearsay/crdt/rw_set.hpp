@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
+#include <hearsay/crdt/detail/erase_matching.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/detail/stores/dot_map.hpp>
 #include <hearsay/crdt/replica.hpp>
@@ -103,6 +104,13 @@ class rw_set : public causal<rw_set<T>, rw_set_contents<T>> {
   /// exhausted_error if the replica has no counter left. Strong exception guarantee.
   rw_set remove(replica& by, const T& element) {
     return this->contains(element) ? write(by, element, false) : rw_set();
+  }
+
+  /// Removes the elements for which `matches(element)` is true. Returns the delta. O(n) plus the calls of
+  /// `remove`. `matches` must not change the set. If it throws, nothing has changed.
+  template <class Matches>
+  rw_set erase_if(replica& by, Matches&& matches) {
+    return detail::erase_matching<T>(*this, matches, [&](const T& element) { return remove(by, element); });
   }
 
  private:

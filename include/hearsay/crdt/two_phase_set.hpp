@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include <hearsay/crdt/detail/erase_matching.hpp>
 #include <hearsay/crdt/detail/growing_set.hpp>
 #include <hearsay/crdt/total_order.hpp>
 #include <hearsay/crdt/type_name.hpp>
@@ -39,6 +40,13 @@ class two_phase_set : public detail::growing_set<two_phase_set<T>, T> {
   two_phase_set remove(replica&, const T& element) {
     return this->contains(element) ? this->write(element, true) : two_phase_set();
   }
+  /// Removes the elements for which `matches(element)` is true. Returns the delta. O(n) plus the calls of
+  /// `remove`. `matches` must not change the set. If it throws, nothing has changed.
+  template <class Matches>
+  two_phase_set erase_if(replica& by, Matches&& matches) {
+    return detail::erase_matching<T>(*this, matches, [&](const T& element) { return remove(by, element); });
+  }
+
   /// Whether the element was removed. It can then never be added again. O(1).
   bool was_removed(const T& element) const { return this->knows(element) && !this->contains(element); }
 
