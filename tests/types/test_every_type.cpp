@@ -99,8 +99,18 @@ TEMPLATE_LIST_TEST_CASE("every type: the laws hold in random histories", "[laws]
   laws::sections(found);
 }
 
+TEMPLATE_LIST_TEST_CASE("every type: the laws hold in large histories and long runs", "[laws]", listed) {
+  static_assert(laws::has_plain<typename TestType::type>);
+  laws::checker<typename TestType::type> checker;
+  checker.search(testing::scaled(laws::large_world()));
+  checker.search(testing::scaled(laws::skewed_world()));
+  INFO(checker.result());
+  CHECK(checker.result().holds());
+}
+
 TEMPLATE_LIST_TEST_CASE("every type: the laws hold in all small histories", "[laws][long]", listed) {
   auto world = laws::small_world();
+  world.budget = UINT64_MAX;
   using T = typename TestType::type;
   // These offer so many mutations that the last step would take minutes.
   if (std::same_as<T, record<every_type::growing_note>> || std::same_as<T, document> ||

@@ -25,8 +25,25 @@ namespace hearsay::laws {
 /// std::optional.
 template <class T>
 struct alphabet {
-  static_assert(sizeof(T) == 0, "specialize hearsay::laws::alphabet for this type: static T draw(source&)");
+  /// Only an alphabet that is not specialized has this.
+  using missing = void;
+  /// Does not compile.
+  static T draw(source&) {
+    static_assert(sizeof(T) == 0, "specialize hearsay::laws::alphabet for this type: static T draw(source&)");
+  }
 };
+
+/// Whether `source::item<T>()` compiles.
+template <class T>
+inline constexpr bool has_alphabet = !requires {
+  typename alphabet<T>::missing;
+};
+/// @cond
+template <class First, class Second>
+inline constexpr bool has_alphabet<std::pair<First, Second>> = has_alphabet<First>&& has_alphabet<Second>;
+template <class T>
+inline constexpr bool has_alphabet<std::optional<T>> = has_alphabet<T>;
+/// @endcond
 
 /// Alphabet of integers and bool.
 template <std::integral T>

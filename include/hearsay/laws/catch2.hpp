@@ -16,11 +16,11 @@ namespace hearsay::laws {
 
 /// Adds a section for each law to the running test case.
 inline void sections(const report& found) {
-  INFO(found.type << ": " << found.cases << " histories"
-                  << (found.exhausted ? ", including all of a small world" : ""));
+  INFO(found.type << ": " << found.coverage());
   for (const auto& v : found.laws) {
     DYNAMIC_SECTION(v.law << (v.not_checked.empty() ? "" : " (not checked: " + v.not_checked + ")")) {
       INFO(v.statement);
+      if (&v == &found.laws.front() && !found.warning().empty()) WARN(found.warning());
       if (v.broken) FAIL(found.explain(v));
       SUCCEED();
     }

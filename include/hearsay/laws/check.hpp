@@ -19,6 +19,7 @@
 #include <hearsay/laws/options.hpp>
 #include <hearsay/laws/print.hpp>
 #include <hearsay/laws/report.hpp>
+#include <hearsay/laws/run.hpp>
 #include <hearsay/laws/shrink.hpp>
 #include <hearsay/laws/source.hpp>
 
@@ -44,10 +45,18 @@ class checker {
   /// std::invalid_argument if `settings.replay` is not a valid replay line.
   void search(const options& settings) {
     if (!settings.replay.empty()) return replay(settings.replay);
+    if (settings.runs) return make_runs(settings);
     auto c = settings.exhaustive ? source::replay({}) : source::random(settings.seed);
-    const auto before = report_.cases;
+    const auto before = report_.cases, spent = checks_;
+    options within = settings;
     while (report_.cases - before < settings.cases && any_open()) {
-      one_history(settings, c);
+      if (checks_ - spent >= settings.budget) {
+        report_.cut = true;
+        return;
+      }
+      // More histories find more than all operands of the first ones.
+      if (checks_ - spent > settings.budget / 2) within.operands = 1;
+      one_history(within, c);
       if (!settings.exhaustive || c.next()) continue;
       report_.exhausted = true;
       return;
@@ -58,15 +67,20 @@ class checker {
   /// exhaustive search skips redundant histories.
   void one_history(const options& settings, source& c) {
     c.rewind(0);
-    const auto happened = attempt([&] { past_.run(settings, c); });
+    ++checks_;
+    wide_ids_ = settings.wide_ids && !settings.exhaustive && report_.cases % 2 == 0;
+    const auto happened = attempt([&] { past_.run(settings, c, wide_ids_); });
     if (past_.redundant()) return;
     ++report_.cases;
+    report_.longest = std::max(report_.longest, past_.steps());
+    report_.mutations += past_.operations().size();
+    for (const auto& each : past_.operations()) report_.changes += each.before == each.after ? 0 : 1;
     if (happened) {
       if (open(total)) report_.laws[total].broken = explain(settings, total, {c.made(), c.marks()});
       return;
     }
     const auto end = c.made().size();
-    for (std::size_t i = total + 1; i < laws_.size(); ++i) {
+    for (std::size_t i = total + 1; i < run_law_; ++i) {
       if (!open(i)) continue;
       c.rewind(end);
       c.cut();
@@ -77,6 +91,30 @@ class checker {
 
  private:
   static constexpr std::size_t total = 0;  // index of the law `total`, which fails if a step throws
+
+  static constexpr std::string_view wide_suffix = "/wide";  // of the law in a replay line
+
+  // This law needs no history, and is in the report only after a search for it.
+  void add_run_law() {
+    if (laws_.size() != run_law_) return;
+    const auto& added = laws_.emplace_back(
+        law<T>{"long_run", "after thousands of mutations, replicas are equal, and equal to a plain container",
+               checks::long_run<T>});
+    report_.laws.push_back({.law = std::string(added.name), .statement = std::string(added.statement)});
+  }
+
+  void make_runs(const options& settings) {
+    add_run_law();
+    wide_ids_ = false;
+    auto c = source::random(settings.seed);
+    for (auto left = std::min(settings.cases, settings.budget); left > 0 && open(run_law_); --left) {
+      ++report_.runs;
+      c.rewind(0);
+      if (judge(run_law_, past_, c))
+        report_.laws[run_law_].broken = explain(settings, run_law_, {c.made(), c.marks()});
+    }
+    report_.cut |= settings.budget < settings.cases;
+  }
 
   bool open(std::size_t i) const { return report_.laws[i].not_checked.empty() && !report_.laws[i].broken; }
   bool any_open() const {
@@ -99,7 +137,8 @@ class checker {
     }
   }
 
-  std::optional<failure> judge(std::size_t i, const history<T>& past, source& c) const {
+  std::optional<failure> judge(std::size_t i, const history<T>& past, source& c) {
+    ++checks_;
     trial<T> t(past, c);
     auto thrown = attempt([&] { laws_[i].check(t); });
     return thrown ? std::move(thrown) : t.result();
@@ -107,7 +146,7 @@ class checker {
 
   /// Whether law `i` fails on the current history. An exhaustive search tries all choices of operands, up to
   /// a limit.
-  bool broken(const options& settings, std::size_t i, source& c, std::size_t end) const {
+  bool broken(const options& settings, std::size_t i, source& c, std::size_t end) {
     if (judge(i, past_, c)) return true;
     if (!settings.exhaustive) return false;
     for (std::uint64_t n = 1; n < settings.operands; ++n) {
@@ -127,14 +166,15 @@ class checker {
 
   /// Replays a recorded history, with limits wide enough for every recorded choice.
   std::optional<failure> rerun(std::size_t i, source& c) {
+    if (i == run_law_) return judge(i, again_, c);
     static const options wide{.replicas = 64, .steps = most_operations, .elements = 1'000'000};
-    auto thrown = attempt([&] { again_.run(wide, c); });
+    auto thrown = attempt([&] { again_.run(wide, c, wide_ids_); });
     if (thrown) return i == total ? std::move(thrown) : std::nullopt;
     return judge(i, again_, c);
   }
 
   counterexample explain(const options& settings, std::size_t i, record found) {
-    const auto cases = report_.cases;
+    const auto cases = i == run_law_ ? report_.runs : report_.cases;
     const auto steps = std::max<std::size_t>(found.marks.size(), 1) - 1;
     source c;
     shrinker smaller(std::move(found), settings.shrink_tries,
@@ -157,11 +197,12 @@ class checker {
     const auto failed = rerun(i, c);
     while (!numbers.empty() && numbers.back() == 0) numbers.pop_back();
     if (numbers.empty()) numbers.push_back(0);
-    counterexample result{.law = std::string(laws_[i].name),
-                          .equation = std::string(laws_[i].statement),
-                          .history = again_.descriptions(),
-                          .replay = fmt::format("{}:{}", laws_[i].name, to_string(numbers)),
-                          .repeatable = failed.has_value()};
+    counterexample result{
+        .law = std::string(laws_[i].name),
+        .equation = std::string(laws_[i].statement),
+        .history = i == run_law_ ? std::vector<std::string>() : again_.descriptions(),
+        .replay = fmt::format("{}{}:{}", laws_[i].name, wide_ids_ ? wide_suffix : "", to_string(numbers)),
+        .repeatable = failed.has_value()};
     if (failed) {
       result.equation = failed->equation;
       result.where = failed->where;
@@ -175,7 +216,10 @@ class checker {
   void replay(std::string line) {
     std::erase_if(line, [](unsigned char c) { return std::isspace(c) != 0; });
     const auto colon = line.find(':');
-    const auto name = line.substr(0, colon);
+    auto name = line.substr(0, colon);
+    wide_ids_ = name.ends_with(wide_suffix);
+    if (wide_ids_) name.resize(name.size() - wide_suffix.size());
+    if (name == "long_run") add_run_law();
     const auto numbers = parse_choices(colon == line.npos ? "" : line.substr(colon + 1));
     const auto picked = std::ranges::find(laws_, name, &law<T>::name);
     if (picked == laws_.end()) {
@@ -194,7 +238,10 @@ class checker {
   }
 
   std::vector<law<T>> laws_;
+  std::size_t run_law_ = laws_.size();
   report report_;
+  std::uint64_t checks_ = 0;  // see `options::budget`
+  bool wide_ids_ = false;     // in the current history
   history<T> past_, again_;
 };
 
@@ -207,15 +254,15 @@ report check(const options& settings) {
   return c.result();
 }
 
-/// Searches all histories of a small world, then random histories of a larger one (see `small_world` and
-/// `random_world`). HEARSAY_CHECK_LAWS calls this function. A replay line in the environment replaces both
-/// searches.
+/// Searches `small_world`, `random_world`, `large_world` and `skewed_world`. HEARSAY_CHECK_LAWS calls this
+/// function. A replay line in the environment replaces all searches.
 template <mutable_type T>
 report check() {
   const auto random = random_world();
+  if (!random.replay.empty()) return check<T>(random);
   checker<T> c;
-  if (random.replay.empty()) c.search(small_world());
-  c.search(random);
+  for (const options& world : {small_world(), random, large_world(random), skewed_world(random)})
+    c.search(world);
   return c.result();
 }
 

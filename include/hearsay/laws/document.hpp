@@ -13,6 +13,7 @@
 
 #include <hearsay/document.hpp>
 #include <hearsay/laws/mutate.hpp>
+#include <hearsay/laws/plain.hpp>
 
 namespace hearsay::laws {
 
@@ -113,5 +114,57 @@ struct mutate<document> {
   }
 };
 
+/// A document with a list, a text, a counter and a map. `mutate` tries other shapes.
+template <std::same_as<document> T>
+struct plain<T> {
+  using json = nlohmann::json;
+  struct type {
+    json root = json::object();
+    bool operator==(const type&) const = default;
+    fmt::appender print(fmt::appender out) const { return fmt::format_to(out, "{}", root.dump()); }
+  };
+  enum kind : std::size_t { insert, move, erase, patch, splice, increment, set, set_default, erase_key };
+
+  static T apply(T& x, type& all, replica& me, source& c) {
+    const std::size_t what = detail::pick<12, 4, 2, 1, 2, 1, 2, 1, 1>(c);
+    const int number = c.item<int>();
+    const std::string key = what <= patch                   ? "list"
+                            : what == splice                ? "text"
+                            : what == increment             ? "sum"
+                            : what == erase_key && c.flip() ? c.one_of(std::array{"list", "text", "sum"})
+                                                            : c.item<std::string>() + "/";
+    const json_path path = json_path() / key;
+    constexpr std::array names{"insert",    "move", "erase",       "patch", "splice",
+                               "increment", "set",  "set_default", "erase"};
+    detail::note_call(c, names.at(what), key, number);
+    if (what == erase_key) return all.root.erase(key), x.erase(me, path);
+    json& at = all.root[key];
+    if (what == set || (what == set_default && at.is_null())) at = {{"n", number}};
+    if (what == set) return x.set(me, path, at);
+    if (what == set_default) return x.set_default(me, path, {{"n", number}});
+    if (what == increment)
+      return at = (at.is_null() ? 0 : at.get<std::int64_t>()) + number, x.increment(me, path, number);
+    if (what == splice && at.is_null()) return at = "", x.set(me, path, as_text());
+    if (what == splice) {
+      auto& characters = at.get_ref<std::string&>();
+      const std::size_t position = c.below(characters.size() + 1),
+                        count = position < characters.size() && c.flip() ? 1 : 0;
+      characters.replace(position, count, std::to_string(number));
+      return x.splice(me, path, position, count, std::to_string(number));
+    }
+    if (at.empty()) return x.set(me, path, at = json::array({number}));
+    const std::size_t from = c.below(at.size() + (what == insert ? 1 : 0)),
+                      to = what == insert ? from : c.below(at.size());
+    c.note("at {} and {}", from, to);
+    const json element = what == insert ? json(number) : at[from];
+    if (what != insert) at.erase(from);
+    if (what == erase) return x.erase(me, path / from);
+    at.insert(at.begin() + static_cast<std::ptrdiff_t>(to), element);
+    if (what == patch)
+      return x.patch(me, {{{"op", "move"}, {"from", (path / from).str()}, {"path", (path / to).str()}}});
+    return what == insert ? x.insert(me, path / to, element) : x.move(me, path / from, to);
+  }
+  static type value(const document_contents& x) { return {x.get()}; }
+};
 /// @endcond
 }  // namespace hearsay::laws

@@ -18,6 +18,16 @@
 
 namespace hearsay::laws {
 
+namespace detail {
+
+/// Ascending ids for up to 64 replicas. Their lower halves descend, and all but the first have the highest
+/// bit.
+constexpr replica_id wide_id(std::size_t replica) {
+  return {0x7f4a'7c15'9e37'79b9 + replica * std::uint64_t{0x0123'4566'ffff'0001}};
+}
+
+}  // namespace detail
+
 /// One mutation in a history.
 template <class T>
 struct operation {
@@ -46,14 +56,16 @@ class history {
   history& operator=(const history&) = delete;
 
   /// Builds a new history from the choices of `c`. Exceptions of the type under test pass through.
-  void run(const options& settings, source& c) {
+  void run(const options& settings, source& c, bool wide_ids = false) {
     clear();
+    wide_ids_ = wide_ids;
+    full_length_ = settings.full_length;
     c.elements(settings.elements);
     source_ = &c;
     exhaustive_ = settings.exhaustive;
     const auto replicas = 2 + c.below(std::max<std::size_t>(settings.replicas, 2) - 1);
     for (std::size_t i = 0; i < replicas; ++i) {
-      nodes_.push_back({replica(id(i), clock([this, i] { return tick(i); }))});
+      nodes_.push_back({replica(writer(i), clock([this, i] { return tick(i); }))});
     }
     const auto most = std::min(settings.steps, most_operations);
     while (step(c, steps_ < most)) {
@@ -65,6 +77,10 @@ class history {
   std::size_t replicas() const { return nodes_.size(); }
   /// The id of a replica. Larger indices have larger ids.
   static replica_id id(std::size_t replica) { return {replica + 1}; }
+  /// The id of a replica in this history, which is `id` unless the history has wide ids.
+  replica_id writer(std::size_t replica) const { return wide_ids_ ? detail::wide_id(replica) : id(replica); }
+  /// See `options::wide_ids`.
+  bool wide_ids() const { return wide_ids_; }
   /// The final state of a replica.
   const T& state(std::size_t replica) const { return nodes_[replica].state; }
   /// The operations whose effects have reached the replica.
@@ -121,7 +137,6 @@ class history {
   };
 
   enum kind : std::size_t { stop, write, send_delta, send_state, send_old_state };
-  static constexpr std::array<std::uint64_t, 5> weights{1, 7, 4, 3, 1};
 
   void clear() {
     nodes_.clear();
@@ -137,6 +152,7 @@ class history {
   bool step(source& c, bool room) {
     c.mark();
     const std::size_t last = sendable_.empty() ? write : exhaustive_ ? send_state : send_old_state;
+    const std::array<std::uint64_t, 5> weights{full_length_ ? 0U : 1U, 7, 4, 3, 1};
     const auto what = c.weighted(std::span(weights).first(room ? last + 1 : 1));
     if (what == stop) return false;
     ++steps_;
@@ -255,7 +271,7 @@ class history {
   std::string clock_notes_;
   std::size_t steps_ = 0;
   footprint last_;
-  bool exhaustive_ = false, redundant_ = false;
+  bool exhaustive_ = false, redundant_ = false, wide_ids_ = false, full_length_ = false;
 };
 
 }  // namespace hearsay::laws

@@ -49,7 +49,7 @@ void reports(trial<T>& t) {
   source again;
   again.elements(t.choose.elements());
   again.restart(numbers);
-  replica writer(t.past.id(m->replica), clock([m] { return m->wall; }));
+  replica writer(t.past.writer(m->replica), clock([m] { return m->wall; }));
   if (check("x ⊔ what m reports = m(x): end each mutator with hearsay::report", m->before,
             [&](T& x) { mutate<T>::apply(x, writer, again); })) {
     check("x ⊔ what x.merge(δ(x)) reports = x ⊔ δ(x): end merge with hearsay::report_merge", m->before,
@@ -110,9 +110,9 @@ void unique_dots(trial<T>& t) {
       return;
     }
     fresh.for_each_interval([&](replica_id by, interval) {
-      if (by == t.past.id(made.replica)) return;
+      if (by == t.past.writer(made.replica)) return;
       t.fail("a new dot has the id of its writer", fmt::format("step {} issues {}", made.step, fresh),
-             fmt::format("the writer is {}", t.past.id(made.replica)));
+             fmt::format("the writer is {}", t.past.writer(made.replica)));
     });
     issued.merge(fresh);
     if constexpr (absorbing<T>) {
@@ -129,6 +129,7 @@ void unique_dots(trial<T>& t) {
 /// The value of each replica is the one that the model expects for the operations that the replica has seen.
 template <modelled T>
 void value_model(trial<T>& t) {
+  if (t.past.wide_ids()) return;  // a model knows the replicas by `history::id`
   using op = typename model<T>::op;
   std::vector<issued<op>> all;
   all.reserve(t.past.operations().size());

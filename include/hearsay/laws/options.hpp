@@ -27,6 +27,13 @@ struct options {
   std::uint64_t operands = 1000;
   std::size_t shrink_tries = 5000;  ///< most runs to shrink one failing history
   std::string replay = {};          ///< a replay line such as "law:3.0.1": checks one law on one history
+  /// The search ends after about this many checks of a law. Building a history counts as one. After half of
+  /// them, an exhaustive search tries only two choices of operands.
+  std::uint64_t budget = UINT64_MAX;
+  bool full_length = false;  ///< random histories have all `steps`
+  bool wide_ids =
+      false;  ///< in every second random history, the ids of the replicas have 64 bits, as those of nodes do
+  bool runs = false;  ///< make `cases` runs for the law `long_run` in place of histories; see run.hpp
 };
 
 namespace detail {
@@ -49,7 +56,7 @@ inline bool nightly() { return number_from_environment("HEARSAY_NIGHTLY", 0) != 
 
 /// An exhaustive search of all histories with two replicas, three steps and one element: about a hundred.
 /// With HEARSAY_NIGHTLY=1 it has three replicas and five steps: about ten thousand histories, or millions for
-/// large products.
+/// large products. It is cut after 200,000 checks, or a billion.
 inline options small_world() {
   const bool deep = detail::nightly();
   return {.cases = 100'000'000,
@@ -57,7 +64,8 @@ inline options small_world() {
           .steps = deep ? 5u : 3u,
           .elements = 1,
           .exhaustive = true,
-          .operands = deep ? 10u : 1000u};
+          .operands = deep ? 10u : 1000u,
+          .budget = deep ? 1'000'000'000u : 200'000u};
 }
 
 /// A random search. The environment variables HEARSAY_LAWS_CASES, HEARSAY_LAWS_SEED and HEARSAY_LAWS_REPLAY
@@ -74,6 +82,23 @@ inline options random_world() {
   result.seed = detail::number_from_environment("HEARSAY_LAWS_SEED", result.seed);
   if (const char* const replay = std::getenv("HEARSAY_LAWS_REPLAY")) result.replay = replay;
   return result;
+}
+
+/// A tenth as many random histories as `random`, with 40 steps, 30 elements and wide ids.
+inline options large_world(options random = random_world()) {
+  random.cases = random.cases / 10 + 1;
+  random.steps = 40;
+  random.elements = 30;
+  random.full_length = random.wide_ids = true;
+  return random;
+}
+
+/// A twentieth as many runs as `random` has histories. They repeat a few mutations up to 3000 times.
+inline options skewed_world(options random = random_world()) {
+  random.cases = random.cases / 20 + 1;
+  random.shrink_tries = 500;
+  random.runs = true;
+  return random;
 }
 
 }  // namespace hearsay::laws

@@ -41,10 +41,12 @@ struct counterexample {
       fmt::format_to(std::back_inserter(out), "{}{:>2}. {}\n", i == 0 ? "  " : "         ", i + 1,
                      history[i]);
     }
-    if (history.empty()) out += "  (no steps)\n";
+    if (history.empty()) out += law == "long_run" ? "  (a run)\n" : "  (no steps)\n";
     for (const auto& line : where) fmt::format_to(std::back_inserter(out), "where    {}\n", line);
     fmt::format_to(std::back_inserter(out), "left     {}\nright    {}\n", left, right);
-    if (repeatable) {
+    if (repeatable && law == "long_run") {
+      fmt::format_to(std::back_inserter(out), "found    in run {}, shrunk in {} tries\n", cases, tries);
+    } else if (repeatable) {
       fmt::format_to(std::back_inserter(out), "found    in case {}, shrunk from {} step{} in {} tr{}\n",
                      cases, steps_found, steps_found == 1 ? "" : "s", tries, tries == 1 ? "y" : "ies");
     } else {
@@ -72,6 +74,26 @@ struct report {
   std::uint64_t cases = 0;    ///< number of histories tried
   bool exhausted = false;     ///< true if an exhaustive search has tried all histories
   std::vector<verdict> laws;  ///< one verdict for each law
+  bool cut = false;           ///< true if a search has used up its `options::budget`
+  std::size_t longest = 0;    ///< most steps in a history
+  std::uint64_t mutations = 0;  ///< in all histories
+  std::uint64_t changes = 0;    ///< those of them that have changed the state
+  std::uint64_t runs = 0;       ///< for the law `long_run`
+
+  /// What the searches have covered, in one line.
+  std::string coverage() const {
+    return fmt::format("{} histories{}, with up to {} steps; {} of {} mutations changed the state{}{}", cases,
+                       exhausted ? ", including all of a small world" : "", longest, changes, mutations,
+                       runs != 0 ? fmt::format("; {} runs", runs) : "",
+                       cut ? "; a search was cut at its budget" : "");
+  }
+  /// Why the result says little. Usually empty.
+  std::string warning() const {
+    return cases > 1 && changes == 0
+               ? "no mutation has changed the state, so the laws say nothing. Check that mutate::apply takes "
+                 "the state by reference, and that == compares all members"
+               : "";
+  }
 
   /// True if no law is broken.
   bool holds() const {
@@ -89,7 +111,9 @@ struct report {
 
   /// The law with the shortest counterexample, or null if no law is broken.
   const verdict* shortest() const {
-    const auto steps = [](const verdict& v) { return v.broken ? v.broken->steps() : SIZE_MAX; };
+    const auto steps = [](const verdict& v) {
+      return !v.broken ? SIZE_MAX : v.law == "long_run" ? SIZE_MAX - 1 : v.broken->steps();
+    };
     const auto found = std::ranges::min_element(laws, {}, steps);
     return found != laws.end() && found->broken ? &*found : nullptr;
   }
@@ -98,14 +122,15 @@ struct report {
   /// usually breaks several laws.
   std::string explain(const verdict& v) const {
     if (&v == shortest()) return v.broken->text();
+    if (v.law == "long_run") return fmt::format("BROKEN: HEARSAY_LAWS_REPLAY='{}'", v.broken->replay);
     return fmt::format("BROKEN after {} steps: HEARSAY_LAWS_REPLAY='{}'", v.broken->steps(),
                        v.broken->replay);
   }
 
   /// A line for each law, then the shortest counterexample.
   std::string text() const {
-    std::string out =
-        fmt::format("{}: {} histories{}\n", type, cases, exhausted ? ", including all of a small world" : "");
+    std::string out = fmt::format("{}: {}\n", type, coverage());
+    if (!warning().empty()) out += "warning: " + warning() + "\n";
     for (const auto& v : laws) {
       const auto what = &v == shortest()        ? "BROKEN"
                         : v.broken              ? explain(v)

@@ -103,6 +103,9 @@ class shrinker {
       if (best_.numbers[i] == 0 || lower(0)) continue;
       while (i < best_.numbers.size() && best_.numbers[i] > 1 && lower(best_.numbers[i] / 2)) {
       }
+      for (auto less = i < best_.numbers.size() ? best_.numbers[i] / 4 : 0; less > 1; less /= 2) {
+        if (i < best_.numbers.size() && best_.numbers[i] > less) lower(best_.numbers[i] - less);
+      }
       while (i < best_.numbers.size() && best_.numbers[i] > 0 && lower(best_.numbers[i] - 1)) {
       }
     }

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -44,6 +45,17 @@ inline choices parse_choices(std::string_view text) {
 
 template <class T>
 struct alphabet;
+
+/// Makes a random source repeat itself, so that a run makes nearly the same mutation again and again.
+struct skew {
+  /// What a repeated choice among many, such as a position, returns.
+  enum spot : std::uint8_t { same_fraction, middle, first, last };
+
+  std::uint64_t seed = 0;           ///< of the repeated choices
+  std::uint64_t varying = 0;        ///< bit i: choice i is new each time
+  bool same_items = false;          ///< the choices of `source::item` are repeated, too
+  spot among_many = same_fraction;  ///< for bounds above 16
+};
 
 /// Draws bounded numbers and records them.
 ///
@@ -104,7 +116,7 @@ class source {
     for (const auto weight : weights) total += weight;
     if (total == 0)
       throw std::invalid_argument("hearsay::laws::source::weighted: all weights are 0; one must be larger");
-    auto ticket = draw(total);
+    auto ticket = draw(total, false);
     std::size_t index = 0;
     while (ticket >= weights[index]) ticket -= weights[index++];
     return static_cast<std::size_t>(record(index, weights.size()));
@@ -114,7 +126,10 @@ class source {
   /// one.
   template <class T>
   T item() {
-    return alphabet<T>::draw(*this);
+    const bool outer = std::exchange(in_item_, true);
+    T drawn = alphabet<T>::draw(*this);
+    in_item_ = outer;
+    return drawn;
   }
 
   /// Draws an element of `range`, as in `one_of(std::array{1, 2, 3})` or
@@ -181,6 +196,12 @@ class source {
   /// Selects what follows the end of the script: random numbers or zeros.
   void random_tail(bool on) { tail_ = on ? tail::random : tail::zeros; }
 
+  /// True for the first 200 calls. A long run leaves out its slow mutations after that.
+  bool afford() { return ++afforded_ <= 200; }
+
+  /// Skews the random choices from now on.
+  void skewed(const skew& by) { skew_ = by; }
+
   /// Starts a run with another script. Reuses the memory of the source.
   void restart(std::span<const std::uint64_t> script) {
     script_.assign(script.begin(), script.end());
@@ -199,10 +220,16 @@ class source {
     return value;
   }
 
-  std::uint64_t draw(std::uint64_t bound) {
+  std::uint64_t draw(std::uint64_t bound, bool may_be_position = true) {
     if (bound == 1 || tail_ == tail::zeros) return 0;
     if (tail_ == tail::random) {
-      const auto number = splitmix();
+      const bool repeats =
+          skew_ && (skew_->varying >> made_.size() % 64 & 1) == 0 && (!in_item_ || skew_->same_items);
+      if (repeats && may_be_position && bound > 16 && skew_->among_many != skew::same_fraction)
+        return skew_->among_many == skew::middle ? bound / 2
+               : skew_->among_many == skew::last ? bound - 1
+                                                 : 0;
+      const auto number = splitmix(repeats ? (skew_->seed << 8 | made_.size())* golden : seed_ += golden);
       return bound <= 0xffff'ffff ? ((number >> 32) * bound) >> 32 : number % bound;
     }
     std::uint64_t number = 0;
@@ -214,8 +241,8 @@ class source {
   }
 
   // Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, OOPSLA 2014.
-  std::uint64_t splitmix() {
-    auto z = seed_ += 0x9e37'79b9'7f4a'7c15;
+  static constexpr std::uint64_t golden = 0x9e37'79b9'7f4a'7c15;
+  static std::uint64_t splitmix(std::uint64_t z) {
     z = (z ^ (z >> 30)) * 0xbf58'476d'1ce4'e5b9;
     z = (z ^ (z >> 27)) * 0x94d0'49bb'1331'11eb;
     return z ^ (z >> 31);
@@ -224,9 +251,10 @@ class source {
   choices made_, bounds_, script_;
   std::vector<std::size_t> marks_;
   std::span<const std::byte> data_;
-  std::uint64_t seed_ = 0, elements_ = 3;
+  std::uint64_t seed_ = 0, elements_ = 3, afforded_ = 0;
   tail tail_ = tail::zeros;
-  bool verbose_ = false;
+  std::optional<skew> skew_;
+  bool verbose_ = false, in_item_ = false;
   std::string notes_;
 };
 
