@@ -27,6 +27,7 @@
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/function_ref.hpp>
 #include <hearsay/crdt/detail/key_collector.hpp>
+#include <hearsay/crdt/detail/nested_change.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
@@ -80,12 +81,26 @@ class causal : public detail::assignable<Self>, public Contents {
   /// A default-constructed state is bottom.
   causal() = default;
   [[gnu::noinline]] causal(const causal&) = default;
-  causal(causal&&) noexcept = default;
+  causal(causal&& other) noexcept
+      : detail::assignable<Self>(std::move(other)),
+        Contents(std::move(other)),
+        context_(std::move(other.context_)) {
+    if (lacks_context() && detail::nested_change::refuses_move(other.self())) [[unlikely]]
+      other.store_ = std::move(store_);
+  }
   causal& operator=(const causal& other) {
+    detail::nested_change::require_none(self());
     if (this != &other) *this = causal(other);
     return *this;
   }
-  causal& operator=(causal&&) noexcept = default;
+  causal& operator=(causal&& other) noexcept {
+    if (detail::nested_change::refuses_move(self()) || detail::nested_change::refuses_move(other.self()))
+      return *this;
+    detail::assignable<Self>::operator=(std::move(other));
+    Contents::operator=(std::move(other));
+    context_ = std::move(other.context_);
+    return *this;
+  }
 
   /// The dots of all events that this state has seen, alive or dead.
   const causal_context& context() const noexcept { return context_; }
@@ -131,8 +146,13 @@ class causal : public detail::assignable<Self>, public Contents {
   /// Merges `other` into this state. Takes time proportional to the size of `other`, not of this state.
   /// Throws collision_error if a dot names different items in the two states. If it throws, a part of `other`
   /// may have been merged. The state is then still valid.
+  ///
+  /// A nested value takes only what concerns it: the items of `other`, and the removals of its own items. It
+  /// throws std::invalid_argument if such an item has the dot of another value, and changes nothing if it
+  /// throws that or collision_error.
   void merge(const Self& other) {
-    detail::journal::require_mergeable(self(), other);
+    if (is_nested()) return void(absorb(other));
+    require_mergeable(other);
     join(other, nullptr);
     report_merge(self(), other);
   }
@@ -140,7 +160,8 @@ class causal : public detail::assignable<Self>, public Contents {
   /// Merges `delta` and returns the part of it that changed this state: new events, and removals of items
   /// that were alive here.
   Self absorb(const Self& delta) {
-    detail::journal::require_mergeable(self(), delta);
+    require_mergeable(delta);
+    if (is_nested()) return absorb_nested(delta);
     causal_context changes;
     join(delta, &changes);
     report_merge(self(), delta);
@@ -231,11 +252,9 @@ class causal : public detail::assignable<Self>, public Contents {
   }
   /// See hearsay::take_removals.
   Self take_removals() {
+    require_context();
     causal_context alive;
-    for_each_leaf([&](replica_id by, interval run, const auto&) {
-      alive.insert(by, run);
-      return true;
-    });
+    add_alive(context_, alive);
     Self removals;
     removals.context_ = context_.minus(alive);
     context_ = std::move(alive);
@@ -293,6 +312,8 @@ class causal : public detail::assignable<Self>, public Contents {
   /// See hearsay::forget_writers for when this is safe. O(r log n).
   template <class Gone>
   void forget_writers(const Gone& gone) {
+    require_context();
+    if (is_nested()) detail::nested_change::refuse();  // the context is that of the container
     causal_context kept;
     context_.for_each_interval([&](replica_id by, interval seen) {
       if (!gone(by) || any_alive(by)) kept.insert(by, seen);
@@ -307,6 +328,7 @@ class causal : public detail::assignable<Self>, public Contents {
   }
   /// The same, as a node does it.
   Self collect([[maybe_unused]] detail::collection& how) {
+    require_context();
     Self delta;
     if constexpr (detail::collecting<store>) store_.collect(delta.context_, how);
     report_merge(self(), delta);
@@ -317,6 +339,7 @@ class causal : public detail::assignable<Self>, public Contents {
   deadline next_deadline() const requires detail::ending<store> { return store_.next_deadline(); }
   /// See hearsay::expire.
   Self expire(std::uint64_t now) requires detail::ending<store> {
+    require_context();
     Self delta;
     store_.expire(now, delta.context_);
     report_merge(self(), delta);
@@ -343,6 +366,7 @@ class causal : public detail::assignable<Self>, public Contents {
   /// that of live dots, possibly 0.
   template <class Archive>
   void save(Archive& archive) const {
+    require_context();
     save_slice(archive, context_);
   }
 
@@ -397,6 +421,12 @@ class causal : public detail::assignable<Self>, public Contents {
     return out;
   }
 
+  /// The first line of each mutator of a container. Throws std::logic_error while one of its values is being
+  /// changed.
+  void require_context() const {
+    if (lacks_context()) detail::nested_change::refuse();
+  }
+
   causal_context context_;
 
  private:
@@ -404,6 +434,36 @@ class causal : public detail::assignable<Self>, public Contents {
   static_assert(detail::dot_store<store>);
 
   const Self& self() const noexcept { return static_cast<const Self&>(*this); }
+
+  // True while a value has the context, and for a copy from that time.
+  bool lacks_context() const noexcept { return context_.empty() && !store_.empty(); }
+  bool is_nested() const noexcept { return detail::nested_change::lender_of(context_) != nullptr; }
+
+  void require_mergeable(const Self& other) const {
+    require_context();
+    other.require_context();
+    detail::journal::require_mergeable(self(), other);
+  }
+
+  [[gnu::noinline]] void add_alive(const causal_context& among, causal_context& to) const {
+    for_each_leaf(among, [&](replica_id by, interval run, const auto&) { return to.insert(by, run), true; });
+  }
+
+  // A dot that is alive in neither state may belong to another value, here or on another replica. So it is
+  // left out.
+  [[gnu::noinline]] Self absorb_nested(const Self& other) {
+    causal_context mine, dots, changes;
+    add_alive(other.context_, mine);
+    other.add_alive(other.context_, dots);
+    detail::nested_change::lender_of(context_)->require_unused(dots.minus(mine));
+    dots.merge(mine);
+    const Self relevant = other.restrict(dots);
+    if (!mine.empty()) restrict(mine).join(relevant, nullptr);  // finds a collision before anything changes
+    join(relevant, &changes);
+    Self news = relevant.restrict(changes);
+    report_merge(self(), news);
+    return news;
+  }
 
   // Encodes what `restrict(dots)` would return, for dots that this state has seen.
   template <class Archive>
@@ -637,6 +697,8 @@ namespace detail {
 /// Gives types that are composed of causal types access to their contexts and stores.
 struct causal_access {
   static auto& context(auto& x) noexcept { return x.context_; }
+  /// Lets a bare context be the container of `change`.
+  static causal_context& context(causal_context& x) noexcept { return x; }
   static auto& store(auto& x) noexcept { return x.store_; }
   static auto restrict(const auto& x, const causal_context& dots) { return x.restrict(dots); }
   /// Merges without a report.
@@ -645,22 +707,30 @@ struct causal_access {
     x.save_slice(archive, dots);
   }
 
-  /// Calls `f(inner)` while a causal type has the context of the one that contains it. Sets `delta` to what
+  static void require_context(const auto& x) { x.require_context(); }
+
+  /// Calls `f(inner)` while a causal type has the context of its container. Sets `delta` to what
   /// has changed, and returns the exception that ended `f`. `most` are the limits of `inner`.
-  template <class T, class F>
-  static std::exception_ptr change(T& inner, causal_context& outer, T& delta, F& f,
-                                   const component_limits& most) {
+  template <class T, class Container, class F>
+  static std::exception_ptr change(T& inner, Container& outer, T& delta, F& f, const component_limits& most) {
     detail::require_change<T, F>();
-    struct loan {
-      causal_context& from;
-      causal_context& to;
-      loan(causal_context& a, causal_context& b) noexcept : from(a), to(b) { to = std::move(from); }
-      ~loan() { from = std::move(to); }
-    } const lent(outer, context(inner));
+    nested_change loan(outer, context(outer), context(inner), add_alive<Container>);
     std::optional<T> changes;
-    auto failure = journal_of<T>(inner, changes, false, most).run(f);
+    auto failure = journal_of<T>(inner, changes, false, most, nullptr, &context(inner)).run(f);
     if (changes) delta = std::move(*changes);
-    return failure;
+    if constexpr (!reports_changes<T>) {  // `f` may have returned the value itself
+      causal_context own;
+      inner.add_alive(context(delta), own);
+      delta = delta.restrict(context(delta).minus(loan.alive(context(delta).minus(own))));
+    }
+    return loan.result(std::move(failure));
+  }
+
+ private:
+  template <class T>
+  static void add_alive([[maybe_unused]] const void* x, [[maybe_unused]] const causal_context& among,
+                        [[maybe_unused]] causal_context& to) {
+    if constexpr (!std::same_as<T, causal_context>) static_cast<const T*>(x)->add_alive(among, to);
   }
 };
 

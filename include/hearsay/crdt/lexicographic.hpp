@@ -77,6 +77,24 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// The pair is a chain if its second component is one.
   static constexpr bool is_chain = hearsay::is_chain<B>;
 
+  /// A default-constructed pair is bottom.
+  lexicographic() = default;
+  lexicographic(const lexicographic&) = default;
+  lexicographic(lexicographic&&) = default;
+  lexicographic& operator=(const lexicographic& other) {
+    detail::nested_change::require_none(*this);
+    return *this = lexicographic(other);
+  }
+  lexicographic& operator=(lexicographic&& other) noexcept(
+      std::is_nothrow_move_assignable_v<A>&& std::is_nothrow_move_assignable_v<B>) {
+    if (detail::nested_change::refuses_move(*this) || detail::nested_change::refuses_move(other))
+      return *this;
+    detail::assignable<lexicographic>::operator=(std::move(other));
+    first_ = std::move(other.first_);
+    second_ = std::move(other.second_);
+    return *this;
+  }
+
   /// The first component.
   const A& first() const noexcept HEARSAY_LIFETIME_BOUND { return first_; }
   /// The second component.
@@ -87,7 +105,8 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// What it has changed before an exception stays.
   template <class Change>
   lexicographic advance(Change&& change) {
-    return detail::change_field(first_, change, detail::journal::limits_of(this).within(1, 0),
+    detail::nested_change::require_none(*this);
+    return detail::change_field(*this, first_, change, detail::journal::limits_of(this).within(1, 0),
                                 [&, fresh = B{}](A news) mutable {
                                   lexicographic delta;
                                   delta.first_ = std::move(news);
@@ -101,7 +120,8 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// component.
   template <class Change>
   lexicographic update(Change&& change) {
-    return detail::change_field(second_, change, second_limits(detail::journal::limits_of(this)),
+    detail::nested_change::require_none(*this);
+    return detail::change_field(*this, second_, change, second_limits(detail::journal::limits_of(this)),
                                 [&, present = first_](B news) mutable {
                                   lexicographic delta;
                                   delta.second_ = std::move(news);
@@ -136,6 +156,7 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// Merges `other` into this pair. Costs a merge and a comparison of the first components, and a merge or a
   /// copy of the second one.
   void merge(const lexicographic& other) {
+    detail::nested_change::require_none(*this);
     detail::journal::require_mergeable(*this, other);
     if (first_ == other.first_) {
       second_.merge(other.second_);
@@ -148,6 +169,7 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   /// Merges `delta` and returns the part of it that changed this pair. This is bottom if the first component
   /// of `delta` is smaller, and all of `delta` if it is larger.
   lexicographic absorb(const lexicographic& delta) {
+    detail::nested_change::require_none(*this);
     detail::journal::require_mergeable(*this, delta);
     lexicographic changes;
     if (first_ == delta.first_) {

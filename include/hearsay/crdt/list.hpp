@@ -333,6 +333,7 @@ class list : public causal<list<T>, list_contents<T>> {
 
   /// Erases all elements. O(n log n).
   list clear(replica&) {
+    this->require_context();
     list delta;
     this->store_.clear(delta.context_, delta.store_);  // also the remains of records that were erased
     return report(*this, std::move(delta));
@@ -371,7 +372,8 @@ class list : public causal<list<T>, list_contents<T>> {
   }
 
  private:
-  static void require(bool exists, std::size_t position) {
+  void require(bool exists, std::size_t position) const {
+    this->require_context();
     if (!exists) throw std::out_of_range(fmt::format("list: no element at position {}", position));
   }
 
@@ -391,7 +393,7 @@ class list : public causal<list<T>, list_contents<T>> {
     list delta;
     std::exception_ptr failure;
     this->store_.edit(id, delta.context_, delta.store_, [&](element& at, element& news) {
-      failure = detail::causal_access::change(at.second, this->context_, news.second, f, most);
+      failure = detail::causal_access::change(at.second, *this, news.second, f, most);
       delta.context_ = std::move(detail::causal_access::context(news.second));
       if (delta.context_.empty()) return;
       at.write(this->context_, by.author(), at.joined(), delta.context_, news);

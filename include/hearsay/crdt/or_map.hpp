@@ -127,18 +127,18 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// Changes the value under a key. `f(value)` calls mutators of `V`, and returns nothing. If the key is new,
   /// the value is empty. Returns the delta of the map. O(1) plus the cost of the mutators.
   ///
-  /// `f` must not use the map. Exceptions of `f` are passed on, and what it has changed before stays.
-  /// Mutators of hearsay change nothing if they throw. (`f` may also return the delta of the value. It has to
-  /// if `V` is a type of your own that does not report its changes; see hearsay::report.)
-  /// A record with `required` members that is not in the map is created as by `put`.
-  /// The value is built in its final place, in the map and in the delta, which halves the time.
+  /// `f` can read the map, but its mutators throw std::logic_error meanwhile. Exceptions of `f` are passed
+  /// on, and what it has changed before stays. Mutators of hearsay change nothing if they throw. (`f` may
+  /// also return the delta of the value. It has to if `V` is a type of your own that does not report its
+  /// changes; see hearsay::report.) A record with `required` members that is not in the map is created as by
+  /// `put`. The value is built in its final place, in the map and in the delta, which halves the time.
   template <class F>
   or_map update([[maybe_unused]] replica& by, K key, F&& f) {
     if constexpr (detail::has_required<V>) {  // a new record must not inherit the remains of an erased one
       if (!this->contains(key)) return put(by, std::move(key), f);
     }
     return edit(std::move(key), [&](V& value, V& news, const auto& most) {
-      return detail::causal_access::change(value, this->context_, news, f, most);
+      return detail::causal_access::change(value, *this, news, f, most);
     });
   }
 
@@ -157,7 +157,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
       }
       std::exception_ptr failure;
       try {
-        failure = detail::causal_access::change(value, this->context_, news, f, most);
+        failure = detail::causal_access::change(value, *this, news, f, most);
       } catch (...) {
         value = std::move(old);
         throw;
@@ -182,13 +182,17 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   V copy(const K& key) const {
     const V* value = this->store_.get(key);
     V out = value == nullptr ? V() : *value;
-    context_of(out) = this->context_;
+    // A value that has lent the context on is half changed, so its copy gets none.
+    const bool lends =
+        value != nullptr && &detail::nested_change::follow(value->context()) != &value->context();
+    if (!lends) context_of(out) = detail::nested_change::follow(this->context_);
     return out;
   }
 
   /// Erases a key. Returns the delta, which is bottom if the key is not in the map. O(m) for a value with m
   /// dots. Strong exception guarantee.
   or_map erase(replica&, const K& key) {
+    this->require_context();
     or_map delta;
     this->store_.erase(key, delta.context_, delta.store_);
     return report(*this, std::move(delta));
@@ -204,6 +208,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// Erases all keys. Returns the delta, which is bottom if there are none. O(n) plus the number of dots.
   /// Strong exception guarantee.
   or_map clear(replica&) {
+    this->require_context();
     or_map delta;
     this->store_.clear(delta.context_, delta.store_);
     return report(*this, std::move(delta));
@@ -214,6 +219,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   // value and returns the exception that ended it.
   template <class Change>
   or_map edit(K key, const Change& change) {
+    this->require_context();
     const auto mine = detail::journal::limits_of(this);
     const auto most = mine.within(1, mine.check(3, key));
     or_map delta;

@@ -76,6 +76,19 @@ class product : public detail::assignable<product<Fields>> {
 
   /// A default-constructed product is bottom.
   product() = default;
+  product(const product&) = default;
+  product(product&&) = default;
+  product& operator=(const product& other) {
+    detail::nested_change::require_none(*this);
+    return *this = product(other);
+  }
+  product& operator=(product&& other) noexcept(std::is_nothrow_move_assignable_v<Fields>) {
+    if (detail::nested_change::refuses_move(*this) || detail::nested_change::refuses_move(other))
+      return *this;
+    detail::assignable<product>::operator=(std::move(other));
+    fields_ = std::move(other.fields_);
+    return *this;
+  }
   /// A product with these fields.
   explicit product(Fields all) : fields_(std::move(all)) {}
 
@@ -148,7 +161,7 @@ class product : public detail::assignable<product<Fields>> {
   template <std::size_t I, class Change>
   product update(Change&& change) {
     [[maybe_unused]] const auto tied = detail::begin_change<I, Fields>(detail::field<I>(fields_), *this);
-    return detail::change_field(detail::field<I>(fields_), change,
+    return detail::change_field(*this, detail::field<I>(fields_), change,
                                 field_limits(detail::journal::limits_of(this)), [&](field_type<I> news) {
                                   product delta;
                                   detail::field<I>(delta.fields_) = std::move(news);
@@ -197,6 +210,7 @@ class product : public detail::assignable<product<Fields>> {
   /// Merges each field of `other` into the same field here. If one of them throws, the fields before it have
   /// been merged.
   void merge(const product& other) {
+    detail::nested_change::require_no_loan(*this);
     detail::journal::require_mergeable(*this, other);
     fields::for_each([&]<std::size_t I>(index<I>) { detail::field<I>(fields_).merge(other.get<I>()); });
     report_merge(*this, other);
@@ -204,6 +218,7 @@ class product : public detail::assignable<product<Fields>> {
 
   /// Merges `delta` and returns the part of it that changed this product, field by field.
   product absorb(const product& delta) {
+    detail::nested_change::require_no_loan(*this);
     detail::journal::require_mergeable(*this, delta);
     product changes;
     fields::for_each([&]<std::size_t I>(index<I>) {

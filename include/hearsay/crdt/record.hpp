@@ -25,11 +25,11 @@ namespace detail {
 /// result of `begin(field)` exists meanwhile.
 template <std::size_t I, class T, class Change>
 void edit_field(T& all, Change& change, T& delta, const auto& begin) {
+  causal_access::require_context(all);
   const auto failure = causal_access::store(all).template edit<I>([&](auto& field) {
     [[maybe_unused]] const auto scope = begin(field);
     return causal_access::store(delta).template edit<I>([&](auto& news) {
-      auto ended = causal_access::change(field, causal_access::context(all), news, change,
-                                         journal::limits_of(&all).within(1, 0));
+      auto ended = causal_access::change(field, all, news, change, journal::limits_of(&all).within(1, 0));
       causal_access::context(delta) = std::move(causal_access::context(news));
       return ended;
     });

@@ -214,7 +214,9 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   using reports_changes = tree;
 
   /// The id that the next item of this replica gets, unless the replica makes another change first.
-  dot next_id(const replica& by) const { return {by.author(), this->context_.next(by.author())}; }
+  dot next_id(const replica& by) const {
+    return {by.author(), detail::nested_change::follow(this->context_).next(by.author())};
+  }
 
   /// Inserts an item before the child at `position`, or after the last one, and changes it by `f`; see
   /// `update`. If `f` throws, or leaves a record without its `required` members, the item is not inserted.
@@ -276,6 +278,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   /// If another replica takes one of them out meanwhile, it stays without the content that this replica has
   /// seen. A record with `required` members does not stay. O(n), plus O(log n) for each destroyed item.
   tree empty_trash(replica& by) {
+    this->require_context();
     std::vector<dot> gone;
     const auto add = [&](dot item, std::size_t) { gone.push_back(item); };
     this->walk(tree_trash, add);
@@ -294,6 +297,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
 
  private:
   void require_room(dot item, dot parent) const {
+    this->require_context();
     if (parent != tree_root && parent != tree_trash) this->require(parent);
     std::size_t levels = 1;
     for (auto slot = this->find(parent); slot != detail::no_slot; slot = this->find(parent)) {
@@ -351,11 +355,12 @@ class tree : public causal<tree<T>, tree_contents<T>> {
 
   template <class F>
   tree edit(dot item, F& f) {
+    this->require_context();
     const auto most = detail::journal::limits_of(this).within(2, sizeof(dot));
     tree delta;
     std::exception_ptr failure;
     this->store_.edit(item, delta.context_, delta.store_, [&](cell& at, cell& news) {
-      failure = detail::causal_access::change(at.second, this->context_, news.second, f, most);
+      failure = detail::causal_access::change(at.second, *this, news.second, f, most);
       delta.context_ = std::move(detail::causal_access::context(news.second));
     });
     detail::report_in_place(*this, delta);

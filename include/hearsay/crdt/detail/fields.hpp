@@ -36,10 +36,14 @@ namespace hearsay::detail {
 /// Calls `change(field)`, which calls mutators of a component, and returns the join of their deltas. Calls
 /// `then(delta)` also if `change` throws, with what has changed before. `most` are the limits of the field.
 template <crdt T, class Change, class Then>
-auto change_field(T& field, Change& change, const component_limits& most, Then&& then) {
+auto change_field(const auto& container, T& field, Change& change, const component_limits& most,
+                  Then&& then) {
   require_change<T, Change>();
   std::optional<T> delta;
-  const auto failure = journal_of<T>(field, delta, true, most).run(change);
+  const auto failure = [&] {
+    nested_change running(container);
+    return running.result(journal_of<T>(field, delta, true, most).run(change));
+  }();
   auto whole = then(delta ? std::move(*delta) : T{});
   if (failure) std::rethrow_exception(failure);
   return whole;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include <hearsay/crdt/concepts.hpp>
+#include <hearsay/crdt/detail/nested_change.hpp>
 #include <hearsay/crdt/detail/process.hpp>
 #include <hearsay/crdt/detail/sendable.hpp>
 #include <hearsay/crdt/errors.hpp>
@@ -199,16 +200,24 @@ class journal_of final : journal {
   static constexpr bool comparable =
       !std::same_as<decltype(fingerprint_of(std::declval<T&>())), no_fingerprint>;
   static constexpr bool of_program = !reports_changes<T> || !comparable;  // not a type of hearsay
+  static constexpr bool has_context = requires(const T& x) {
+    { x.context() } -> std::same_as<const causal_context&>;
+  };
 
  public:
   /// Joins all changes into `changes`. `whole` is true if the state can be sent as a whole, which the value
   /// of a map cannot. `most` are the limits of the state.
   ///
   /// With `noted`, the mutators of a causal type leave only the dots of their deltas there; see
-  /// `slice`.
+  /// `slice`. `borrowed` is the context of a nested value; see `nested_change`.
   journal_of(T& state, std::optional<T>& changes, bool whole, const component_limits& most,
-             causal_context* noted = nullptr)
-      : journal(state, most), state_(state), changes_(changes), noted_(noted), whole_(whole) {
+             causal_context* noted = nullptr, causal_context* borrowed = nullptr)
+      : journal(state, most),
+        state_(state),
+        changes_(changes),
+        noted_(noted),
+        borrowed_(borrowed),
+        whole_(whole) {
     if (whole) mark_.emplace(fingerprint_of(state));
 #ifndef NDEBUG  // nothing else may depend on it, because a program can mix code with and without it
     if constexpr (of_program) {
@@ -245,11 +254,23 @@ class journal_of final : journal {
           "hearsay: the function that was passed to `update` has changed a copy of the state. Take the state "
           "by reference, as in [](auto& set, auto& me)");
     }
+    if constexpr (reports_changes<T> && has_context) {
+      if (borrowed_ != nullptr) {
+        // The result may be the value itself, or a copy. The mutators have reported their part of it.
+        if (!empty && !(told_ && is_reported(delta))) state_.merge(delta);
+        return;
+      }
+    }
     if (!empty) add(&delta, true);
     told_ = true;
   }
 
  private:
+  // Whether this is one of the deltas that the mutators have returned. It saves a merge.
+  bool is_reported(const T& delta) const {
+    return !copied_ && changes_ && changes_->context().covers(delta.context());
+  }
+
   void add(const void* change, bool merged) override {
     if (before_) return;  // `settle` compares
     const T& delta = *static_cast<const T*>(change);
@@ -271,7 +292,7 @@ class journal_of final : journal {
   }
 
   [[gnu::cold]] void keep() override {
-    if (before_) return;
+    if (before_ || nested_change::refuses_move(state_)) return;
     const pause quietly(*this);
     before_.emplace(state_);
   }
@@ -307,12 +328,19 @@ class journal_of final : journal {
   // The state was assigned. Only the comparison with the old one shows what has changed.
   [[gnu::cold, gnu::noinline]] std::exception_ptr compare() {
     // The state itself takes the difference, so that a `key_collector` sees it.
-    const T assigned = std::exchange(state_, *before_);
+    T assigned = std::exchange(state_, *before_);
     std::optional<T> delta;
     try {
       delta.emplace(absorb(state_, assigned));
     } catch (const collision_error&) {
       delta.reset();
+    } catch (const std::logic_error&) {
+      state_ = std::move(*before_);
+      return std::current_exception();
+    }
+    if constexpr (has_context) {
+      // Only the items of a nested value have to be equal. Its context also follows the other values.
+      if (borrowed_ != nullptr && delta) const_cast<causal_context&>(assigned.context()) = *borrowed_;
     }
     if (!delta || !(assigned == state_)) {
       state_ = std::move(*before_);
@@ -335,6 +363,7 @@ class journal_of final : journal {
   T& state_;
   std::optional<T>& changes_;
   causal_context* noted_;
+  causal_context* borrowed_;
   bool whole_;
   bool told_ = false;    // there was a report, or a returned delta
   bool missed_ = false;  // a change is not in `changes_`

@@ -14,6 +14,7 @@ class journal;
 class key_collector;
 class listing_scope;
 class marked_edit;
+class nested_change;
 class write_observer;
 
 /// What all modules of a program know about one thread.
@@ -24,6 +25,7 @@ struct thread_state {
   std::size_t locks_held = 0;  ///< see `lock_count`
   write_observer* top_observer = nullptr;
   const marked_edit* innermost_edit = nullptr;
+  nested_change* innermost_change = nullptr;
 };
 
 /// What all modules of a program share.
