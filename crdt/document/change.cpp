@@ -95,7 +95,7 @@ void document_change::fill(const target& to, const nlohmann::json& value) {
   if (kind == json_kind::list) {
     std::string place;
     for (const auto& each : value) {
-      place = place_between(place.empty() ? neighbour{} : neighbour{place, 1}, {}, next_dot());
+      place = place_after(place, next_dot());
       add_element(to, place, each);
     }
   } else if (kind == json_kind::text) {
@@ -112,14 +112,37 @@ void document_change::fill(const target& to, const nlohmann::json& value) {
   }
 }
 
-std::string document_change::place_before(slot_number list, std::size_t position) const {
-  constexpr std::uint64_t few = 64;  // dots of a typical element
-  const auto beside = [&](std::size_t at) {
-    if (at >= state_[list].elements) return neighbour{};
-    const slot_number x = state_.element(list, at);
-    return neighbour_of(state_.place(x), state_[x].step().id(), next_dot(), few);
+// May shift other elements than `moving`.
+std::string document_change::place_before(slot_number list, std::size_t position, slot_number moving) {
+  const auto at = [&](std::size_t i) {
+    const slot_number x = state_.element(list, i);
+    neighbour found{state_.place(x), state_[x].step().id(), state_[x].step().id()};
+    state_[x].items.for_each([&, last = state_.last_move(x)](dot which, const json_item& each) {
+      if (&each == last) found.placed = which;
+    });
+    return found;
   };
-  return place_between(position == 0 ? neighbour{} : beside(position - 1), beside(position), next_dot());
+  const auto element_of = [&](const path_store::leaf& leaf) {
+    const auto& node = state_[leaf.at];
+    return node.is_element && node.parent == list ? node.step().id() : dot();
+  };
+  const auto recent = [&](dot inserted) { return is_recent(state_, inserted, element_of); };
+  placement found = find_place({state_[list].elements, at, recent}, position, next_dot());
+  for (const shift& each : found.shifts) {
+    // A shift does not count as a move, so a concurrent move wins against it.
+    if (const slot_number x = state_.element(list, each.position); x != moving) write_place(x, 0, each.place);
+  }
+  return std::move(found.place);
+}
+
+// The birth stays as it is, so an erase of the element wins against this.
+void document_change::write_place(slot_number element, std::uint64_t more_moves, const std::string& place) {
+  state_[element].items.for_each([&](dot which, const json_item& each) {
+    if (each.what() == json_item::move) seen_.insert(which);
+  });
+  const json_item* const last = state_.last_move(element);
+  const json_item moved(json_item::move, (last != nullptr ? last->number() : 0) + more_moves, place);
+  add(reach(element), &moved);
 }
 
 void document_change::set(const route& path, const nlohmann::json& value) {
@@ -143,7 +166,7 @@ void document_change::set(const route& path, const nlohmann::json& value) {
     if (path.tokens[i].is_id()) path.refuse(state_, reached);
     if (appends && i > reached.steps && i + 1 == path.tokens.size() && !is_default_) {
       mark(at, json_kind::list);
-      return add_element(at, place_between({}, {}, next_dot()), value);
+      return add_element(at, place_after({}, next_dot()), value);
     }
     if (state_.kind_of(at.old) == json_kind::absent) mark(at, json_kind::map);
     at = child(at, {false, view_of(path.tokens[i].text)});
@@ -170,7 +193,8 @@ void document_change::insert(const route& path, const nlohmann::json& value) {
                                : last.is_id() ? state_.position(path.require(state_))
                                               : last.index().value_or(size + 1);
   if (position > size) path.refuse(state_, {list, path.tokens.size() - 1});
-  add_element(reach(list), place_before(list, position), value);
+  const std::string place = place_before(list, position, no_slot);
+  add_element(reach(list), place, value);
 }
 
 void document_change::erase(const route& path) {
@@ -198,15 +222,7 @@ void document_change::move(const route& element, std::size_t to) {
                                         element.quoted(), to, state_[list].elements));
   }
   const std::size_t from = state_.position(x);
-  if (from == to) return;
-  // The birth stays as it is, so an erase of the element wins against this.
-  state_[x].items.for_each([&](dot which, const json_item& each) {
-    if (each.what() == json_item::move) seen_.insert(which);
-  });
-  const json_item* const last = state_.last_move(x);
-  const json_item moved(json_item::move, last != nullptr ? last->number() + 1 : 1,
-                        place_before(list, from < to ? to + 1 : to));
-  add(reach(x), &moved);
+  if (from != to) write_place(x, 1, place_before(list, from < to ? to + 1 : to, x));
 }
 
 void document_change::increment(const route& path, std::int64_t amount) {

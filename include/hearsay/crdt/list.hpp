@@ -81,7 +81,11 @@ class list_element : public dot_values<list_item<T>> {
  public:
   using item = list_item<T>;
 
-  const std::string* place() const noexcept { return &latest(*this, &item::moves)->place; }
+  const dot_values<item>& writes() const noexcept { return *this; }
+  dot_values<item>& writes() noexcept { return *this; }
+  const std::string* place() const noexcept {
+    return only_shifts(writes()) ? nullptr : &latest(*this, &item::moves)->place;
+  }
   const T& shown() const noexcept { return latest(*this, &item::edits)->value; }
   /// The place and the value as one write.
   item joined() const {
@@ -97,19 +101,17 @@ class list_element<T> : public dot_pair<dot_values<list_item<nothing>>, T> {
  public:
   using item = list_item<nothing>;
 
+  const dot_values<item>& writes() const noexcept { return this->first; }
+  dot_values<item>& writes() noexcept { return this->first; }
   const std::string* place() const noexcept {
     if constexpr (has_required<T>) {
       if (!causal_access::store(this->second).complete()) return nullptr;
     }
     const auto* const placed = latest(this->first, &item::moves);
-    return placed == nullptr ? nullptr : &placed->place;
+    return placed == nullptr || only_shifts(writes()) ? nullptr : &placed->place;
   }
   const typename T::contents& shown() const noexcept { return this->second; }
   item joined() const { return *latest(this->first, &item::moves); }
-
-  void write(causal_context& context, replica_id by, item placed, causal_context& seen, list_element& delta) {
-    this->first.write(context, by, std::move(placed), seen, delta.first);
-  }
 };
 
 }  // namespace detail
@@ -226,7 +228,8 @@ class list_contents {
 /// Each element has a place, which is a fraction between 0 and 1 (Logoot, by Weiss, Urso and Molli, 2009). So
 /// erased elements leave nothing. Elements that two people insert concurrently at one position hardly ever
 /// interleave, since each run begins at a random place. Places get longer where many elements are inserted
-/// between the same two. For characters, use `text`.
+/// between the same two. After some thousands of them, one insertion gives them shorter places; see
+/// docs/internals/places.md. For characters, use `text`.
 ///
 /// The elements are values or causal types, such as `text` or an or_map. A value must be a register_value
 /// (total_order.hpp), be serializable with cereal, and move without throwing. Mutators return the delta and
@@ -307,11 +310,9 @@ class list : public causal<list<T>, list_contents<T>> {
     require(from < this->size(), from);
     require(to < this->size(), to);
     if (from == to) return {};
-    const auto& at = this->store_[this->store_.order().at(from)];
-    auto moved = at.cell.joined();
-    moved.place = place(from < to ? to + 1 : to, {by.author(), this->context_.next(by.author())});
-    ++moved.moves;
-    return write(by, at.key, std::move(moved));
+    auto moved = this->store_[this->store_.order().at(from)].cell.joined();
+    moved.moves += detail::move_rank(moved.place);
+    return put(by, this->id(from), from < to ? to + 1 : to, std::move(moved));
   }
 
   /// Erases `count` elements from a position on. Throws std::out_of_range if there are fewer. O(log n) for
@@ -377,14 +378,56 @@ class list : public causal<list<T>, list_contents<T>> {
     if (!exists) throw std::out_of_range(fmt::format("list: no element at position {}", position));
   }
 
-  // A place for an element that comes before the one at `position`.
-  std::string place(std::size_t position, dot fresh) const {
-    const auto neighbour = [&](std::size_t at) {
-      const auto& entry = this->store_[this->store_.order().at(at)];
-      return detail::neighbour_of(*entry.cell.place(), entry.key, fresh, 4);
+  // Writes an element with a place before the one at `position`.
+  list put(replica& by, dot id, std::size_t position, item what) {
+    const auto at = [&](std::size_t i) {
+      const auto& entry = this->store_[this->store_.order().at(i)];
+      const std::string* const place = entry.cell.place();
+      detail::neighbour found{*place, entry.key, entry.key};
+      entry.cell.writes().for_each([&](dot event, const item& each) {
+        if (&each.place == place && each.moves != 0) found.placed = event;
+      });
+      return found;
     };
-    return detail::place_between(position == 0 ? detail::neighbour{} : neighbour(position - 1),
-                                 position == this->size() ? detail::neighbour{} : neighbour(position), fresh);
+    const auto is_recent = [&](dot inserted) {
+      return detail::is_recent(this->store_, inserted, [](const auto& leaf) { return leaf.at->key; });
+    };
+    detail::placement found = detail::find_place({this->size(), at, is_recent}, position,
+                                                 {by.author(), this->context_.next(by.author())});
+    what.place = std::move(found.place);
+    if (found.shifts.empty()) return write(by, id, std::move(what));
+    detail::journal::require_sendable<nested ? 4 : 3>(this, what);
+    list delta = shift(by, found.shifts);
+    detail::causal_access::join(delta, write(by, id, std::move(what)));
+    return delta;
+  }
+
+  [[gnu::cold]] list shift(replica& by, const std::vector<detail::shift>& all) {
+    std::vector<dot> ids;
+    for (const detail::shift& each : all) ids.push_back(this->id(each.position));
+    list delta;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      list one;
+      this->store_.edit(ids[i], one.context_, one.store_, [&](element& at, element& news) {
+        item made = at.joined();
+        made.place = all[i].place;
+        ++made.moves;
+        detail::write_shift(at.writes(), this->context_, by.author(), std::move(made), one.context_,
+                            news.writes());
+      });
+      detail::report_in_place(*this, one);
+      detail::causal_access::join(delta, one);
+    }
+    return delta;
+  }
+
+  // Removes the shifts of elements that another replica has erased. Versions before 0.4 take them for
+  // elements.
+  void remove_strays(list& delta) {
+    for (const detail::slot_number slot : this->store_.order().strays()) {
+      const dot id = this->store_[slot].key;
+      if (this->context_.contains(id)) this->store_.erase(id, delta.context_, delta.store_);
+    }
   }
 
   template <class F>
@@ -396,8 +439,9 @@ class list : public causal<list<T>, list_contents<T>> {
       failure = detail::causal_access::change(at.second, *this, news.second, f, most);
       delta.context_ = std::move(detail::causal_access::context(news.second));
       if (delta.context_.empty()) return;
-      at.write(this->context_, by.author(), at.joined(), delta.context_, news);
+      at.writes().write(this->context_, by.author(), at.joined(), delta.context_, news.writes());
     });
+    if (!delta.is_bottom()) remove_strays(delta);
     if (!failure) return report(*this, std::move(delta));
     report(*this, std::move(delta));
     std::rethrow_exception(failure);
@@ -406,14 +450,15 @@ class list : public causal<list<T>, list_contents<T>> {
   list insert_item(replica& by, std::size_t position, decltype(item::value) value) {
     require(position <= this->size(), position);
     const dot fresh{by.author(), this->context_.next(by.author())};
-    return write(by, fresh, {place(position, fresh), 0, std::move(value), 0});
+    return put(by, fresh, position, {{}, 0, std::move(value), 0});
   }
   list write(replica& by, dot id, item what) {
     detail::journal::require_sendable<nested ? 4 : 3>(this, what);
     list delta;
     this->store_.edit(id, delta.context_, delta.store_, [&](element& at, element& news) {
-      at.write(this->context_, by.author(), std::move(what), delta.context_, news);
+      at.writes().write(this->context_, by.author(), std::move(what), delta.context_, news.writes());
     });
+    remove_strays(delta);
     return report(*this, std::move(delta));
   }
 };

@@ -41,6 +41,7 @@ struct tree_cell : dot_pair<dot_values<tree_edge>, T> {
   /// The latest edge, with its dot. Null if there is none, or if a record lacks its required members.
   std::pair<dot, const tree_edge*> edge() const noexcept {
     std::pair<dot, const tree_edge*> latest{};
+    if (only_shifts(this->first)) return latest;
     if constexpr (has_required<T>) {
       if (!causal_access::store(this->second).complete()) return latest;
     }
@@ -224,8 +225,9 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   tree insert(replica& by, dot parent, std::size_t position, F&& f) {
     const dot id = next_id(by);
     require_room(id, parent);
-    tree delta =
-        write(by, id, {.parent = parent, .place = place(parent, position, id), .written = by.time().now()});
+    const auto [first, all] = this->order().children(parent);
+    if (position > all) detail::refuse_child_position(position, all);
+    tree delta = put(by, id, first, all, position, {.parent = parent, .written = by.time().now()});
     try {
       detail::causal_access::join(delta, edit(id, f));
       if (this->find(id) == detail::no_slot) std::rethrow_exception(detail::incomplete_record());
@@ -262,11 +264,13 @@ class tree : public causal<tree<T>, tree_contents<T>> {
 
     // The edge replaces the others whatever its stamp is, so it need not follow a wrong clock.
     const detail::tree_edge& old = *this->store_[slot].cell.edge().second;
-    const timestamp floor = by.time().is_future(old.written) ? timestamp() : old.written;
-    detail::tree_edge moved{parent, place(first, all, backwards ? to + 1 : to, next_id(by)), former,
-                            std::string(this->order().place(slot, old)), by.time().now(floor)};
+    const timestamp floor = by.time().is_future(old.written)
+                                ? timestamp()
+                                : timestamp{old.written.value + detail::move_rank(old.place) - 1};
+    detail::tree_edge moved{
+        parent, {}, former, std::string(this->order().place(slot, old)), by.time().now(floor)};
     tree pinned = pin(by);
-    tree delta = write(by, item, std::move(moved));
+    tree delta = put(by, item, first, all, backwards ? to + 1 : to, std::move(moved));
     if (!pinned.is_bottom()) detail::causal_access::join(delta, pinned);
     return delta;
   }
@@ -287,7 +291,9 @@ class tree : public causal<tree<T>, tree_contents<T>> {
       if (above.counter == 0 || this->context_.contains(above)) add(item, 0), this->walk(item, add);
     }
     this->store_.slots().for_each([&](const auto& each) {  // what others have written to destroyed items
-      if (each.cell.first.empty() && this->context_.contains(each.key)) add(each.key, 0);
+      if ((each.cell.first.empty() || detail::only_shifts(each.cell.first)) &&
+          this->context_.contains(each.key))
+        add(each.key, 0);
     });
     if (gone.empty()) return {};
     tree delta = pin(by);
@@ -307,22 +313,44 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     }
   }
 
-  // A place before the child at `position`.
-  std::string place(dot parent, std::size_t position, dot fresh) const {
-    const auto [first, all] = this->order().children(parent);
-    if (position > all) detail::refuse_child_position(position, all);
-    return place(first, all, position, fresh);
-  }
-  std::string place(std::size_t first, std::size_t all, std::size_t position, dot fresh) const {
-    constexpr std::uint64_t few = 64;  // dots of a typical item
-    const auto beside = [&](std::size_t at) {
-      if (at >= all) return detail::neighbour{};
-      const detail::slot_number slot = this->order().at(first + at);
-      const auto [which, edge] = this->store_[slot].cell.edge();
-      return detail::neighbour_of(this->order().place(slot, *edge), which, fresh, few);
+  // Writes an edge with a place before the child at `position`. The `all` children begin at the rank `first`.
+  tree put(replica& by, dot item, std::size_t first, std::size_t all, std::size_t position,
+           detail::tree_edge edge) {
+    const auto at = [&](std::size_t i) {
+      const detail::slot_number slot = this->order().at(first + i);
+      const auto [which, latest] = this->store_[slot].cell.edge();
+      return detail::neighbour{this->order().place(slot, *latest), which, which};
     };
-    return detail::place_between(position == 0 ? detail::neighbour{} : beside(position - 1), beside(position),
-                                 fresh);
+    // Items below a sibling are its content.
+    const auto sibling_of = [&](const auto& leaf) {
+      return this->order().parent(leaf.slot) == edge.parent ? this->order().edge(leaf.slot) : dot();
+    };
+    const auto is_recent = [&](dot placed) { return detail::is_recent(this->store_, placed, sibling_of); };
+    detail::placement found = detail::find_place({all, at, is_recent}, position, next_id(by));
+    edge.place = std::move(found.place);
+    if (found.shifts.empty()) return write(by, item, std::move(edge));
+    tree delta = shift(by, edge.parent, found.shifts);
+    detail::causal_access::join(delta, write(by, item, std::move(edge)));
+    return delta;
+  }
+
+  // The stamp of a shift is just after that of the edge, so it undoes no move that is still on its way.
+  [[gnu::cold]] tree shift(replica& by, dot parent, const std::vector<detail::shift>& all) {
+    std::vector<dot> items;
+    for (const detail::shift& each : all) items.push_back(this->child(parent, each.position));
+    tree delta = pin(by);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      tree one;
+      this->store_.edit(items[i], one.context_, one.store_, [&](cell& at, cell& news) {
+        detail::tree_edge made = *at.edge().second;
+        made.place = all[i].place;
+        ++made.written.value;
+        detail::write_shift(at.first, this->context_, by.author(), std::move(made), one.context_, news.first);
+      });
+      detail::report_in_place(*this, one);
+      detail::causal_access::join(delta, one);
+    }
+    return delta;
   }
 
   // Writes the edges of the items that have yielded as they show. Otherwise such an item would jump when

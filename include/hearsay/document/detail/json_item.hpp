@@ -16,7 +16,7 @@
 #include <vector>
 
 #include <hearsay/crdt/clock.hpp>
-#include <hearsay/crdt/detail/stores/list_order.hpp>
+#include <hearsay/crdt/detail/places.hpp>
 #include <hearsay/crdt/errors.hpp>
 
 namespace hearsay::detail {

@@ -15,8 +15,8 @@
 #include <hearsay/crdt/detail/boxed.hpp>
 #include <hearsay/crdt/detail/function_ref.hpp>
 #include <hearsay/crdt/detail/order_tree.hpp>
+#include <hearsay/crdt/detail/places.hpp>
 #include <hearsay/crdt/detail/slot_table.hpp>
-#include <hearsay/crdt/detail/stores/list_order.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 
