@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
+#include <cassert>
 #include <cstdint>
 #include <limits>
+#include <new>
 #include <optional>
 #include <stdexcept>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,16 @@ std::int64_t checked(dot_sums::total value) {
   return static_cast<std::int64_t>(value);
 }
 
+dot_sums::total net_of(const tally& each) {
+  return static_cast<dot_sums::total>(each.up - each.erased_up) -
+         static_cast<dot_sums::total>(each.down - each.erased_down);
+}
+
+// `odd` sees to it that no rise looks like a lost dot.
+std::uint64_t dot_number_of(const tally& each) {
+  return 1 - odd * (each.up + 3 * each.down + 5 * each.erased_up + 7 * each.erased_down);
+}
+
 bool raise(std::uint64_t& mine, std::uint64_t theirs) noexcept {
   return std::exchange(mine, std::max(mine, theirs)) < theirs;
 }
@@ -35,26 +46,104 @@ bool tally::join(const tally& other) noexcept {
   return changed;
 }
 
-void dot_sums::count(causal_context& context, replica& by, std::uint64_t amount, bool down, deadline until,
-                     causal_context& seen, dot_sums& delta) {
+void tally_totals::add(const tally& each) noexcept {
+  value += net_of(each);
+  dots += dot_number_of(each);
+  ++sums;
+  live += each.erased() ? 0 : 1;
+}
+
+void tally_totals::remove(const tally& each) noexcept {
+  value -= net_of(each);
+  dots -= dot_number_of(each);
+  --sums;
+  live -= each.erased() ? 0 : 1;
+}
+
+void dot_sums::make_index() noexcept {
+  constexpr std::size_t few_sums = 8;
+  if (size() <= few_sums) return;
+  try {
+    tally_index made;
+    for_each([&](dot, const tally& each) { made.all.add(each), made.by_deadline[each.until].add(each); });
+    extra()->make() = std::move(made);
+  } catch (const std::bad_alloc&) {  // the next sum tries again
+  }
+}
+
+dot_sums::leaf dot_sums::insert(dot fresh, const tally& sums) {
+  const tally* const added = dot_values::insert(fresh, sums);
+  if (totals_index() == nullptr) return make_index(), added;
+  try {
+    (*extra())->by_deadline[sums.until].add(sums);
+    (*extra())->all.add(sums);
+  } catch (const std::bad_alloc&) {
+    extra()->reset();
+  }
+  return added;
+}
+
+void dot_sums::erase(replica_id by, interval run, leaf) noexcept {
+  if (const tally* const gone = totals_index() != nullptr ? find({by, run.lo}) : nullptr) {
+    auto& [all, by_deadline] = **extra();
+    const auto group = by_deadline.find(gone->until);
+    all.remove(*gone);
+    group->second.remove(*gone);
+    if (group->second.sums == 0) by_deadline.erase(group);
+  }
+  dot_values::erase(by, run, nullptr);
+}
+
+void dot_sums::replace(tally& mine, const tally& next) noexcept {
+  assert(mine.until == next.until && "a sum keeps its deadline");
+  if (totals_index() != nullptr) {
+    auto& [all, by_deadline] = **extra();
+    for (tally_totals* const each : {&all, &by_deadline.find(mine.until)->second})
+      each->remove(mine), each->add(next);
+  }
+  mine = next;
+}
+
+void dot_sums::expire(std::uint64_t now, causal_context& removed) {
+  if (!next_deadline().passed(now)) return;
+  if (extra() != nullptr) extra()->reset();
+  dot_values::expire(now, removed);
+  make_index();
+}
+
+std::size_t dot_sums::heap() const noexcept {
+  constexpr std::size_t group_bytes = sizeof(tally_totals) + 6 * sizeof(void*);
+  const tally_index* const known = totals_index();
+  return dot_values::heap() +
+         (known != nullptr ? sizeof *known + known->by_deadline.size() * group_bytes : 0);
+}
+
+std::pair<dot, tally> dot_sums::counted(const causal_context& context, replica& by, std::uint64_t amount,
+                                        bool down, deadline until) const {
   const std::uint64_t now = by.time().wall();
   total all = down ? -static_cast<total>(amount) : static_cast<total>(amount);
-  dot at;
-  tally sums;
   std::optional<deadline> running;  // the last deadline of the sums that neither were erased nor have ended
-  for_each([&](dot which, const tally& each) {
-    if (each.until.passed(now)) return;
-    all += static_cast<total>(each.up - each.erased_up) - static_cast<total>(each.down - each.erased_down);
+  const auto look_at = [&](deadline end, total value, bool live) {
+    if (end.passed(now)) return;
+    all += value;
     // A deadline that is later than the one asked for may come from a wrong clock. A key without a deadline
     // keeps none.
-    if (!each.erased() && (each.until <= until || each.until == deadline()))
-      running = std::max(running.value_or(each.until), each.until);
-    if (which.by == by.author() && each.age == 0) std::tie(at, sums) = std::pair(which, each);
-  });
+    if (live && (end <= until || end == deadline())) running = std::max(running.value_or(end), end);
+  };
+  if (const tally_index* const known = totals_index()) {
+    for (const auto& [end, group] : known->by_deadline) look_at(end, group.value, group.live != 0);
+  } else {
+    for_each([&](dot, const tally& each) { look_at(each.until, net_of(each), !each.erased()); });
+  }
   checked(all);
   until = running.value_or(until);
-  const bool fresh = at.counter == 0 || (sums.erased() && sums.until != until);
-  if (fresh) {
+  dot at;
+  tally sums;
+  for_each(by.author(), {1, UINT64_MAX}, [&](interval run, leaf each) {
+    if (!each->until.passed(now) && each->age == 0) at = {by.author(), run.lo}, sums = *each;
+    return true;
+  });
+  if (at.counter == 0 || (sums.erased() && sums.until != until)) {
     at = {by.author(), context.next(by.author())};
     sums = {.until = until};
   }
@@ -62,13 +151,15 @@ void dot_sums::count(causal_context& context, replica& by, std::uint64_t amount,
   if (sum > std::numeric_limits<std::uint64_t>::max() - amount)
     throw std::overflow_error("hearsay: a replica cannot count more than 2^64 - 1 under one key");
   sum += amount;
+  return {at, sums};
+}
 
+void dot_sums::count(causal_context& context, replica& by, std::uint64_t amount, bool down, deadline until,
+                     causal_context& seen, dot_sums& delta) {
+  const auto [at, sums] = counted(context, by, amount, down, until);
   seen.insert(at);
   delta.insert(at, sums);
-  if (!fresh) {
-    *find(at) = sums;
-    return;
-  }
+  if (tally* const mine = find(at)) return replace(*mine, sums);
   insert(at, sums);
   try {
     context.insert(at);
@@ -88,30 +179,30 @@ void dot_sums::cancel(causal_context& seen, dot_sums& delta) {
     seen.insert(which);
     delta.insert(which, each);
   });
-  for (const dot which : all) find(which)->join(*delta.find(which));
+  for (const dot which : all)
+    weaken(which.by, {which.counter, which.counter}, nullptr, delta.find(which), nullptr);
 }
 
 dot_sums::total dot_sums::sum() const noexcept {
+  if (const tally_index* const known = totals_index()) return known->all.value;
   total all = 0;
-  for_each([&](dot, const tally& each) {
-    all += static_cast<total>(each.up - each.erased_up) - static_cast<total>(each.down - each.erased_down);
-  });
+  for_each([&](dot, const tally& each) { all += net_of(each); });
   return all;
 }
 
 std::int64_t dot_sums::value() const { return checked(sum()); }
 
 bool dot_sums::live() const noexcept {
-  bool found = false;
-  for_each([&](dot, const tally& each) { found = found || !each.erased(); });
-  return found;
+  if (const tally_index* const known = totals_index()) return known->all.live != 0;
+  bool any = false;
+  for_each([&](dot, const tally& each) { any = any || !each.erased(); });
+  return any;
 }
 
 std::uint64_t dot_sums::dots() const noexcept {
-  std::uint64_t all = size();  // `odd` sees to it that no rise looks like a lost dot
-  for_each([&](dot, const tally& each) {
-    all -= odd * (each.up + 3 * each.down + 5 * each.erased_up + 7 * each.erased_down);
-  });
+  if (const tally_index* const known = totals_index()) return known->all.dots;
+  std::uint64_t all = 0;
+  for_each([&](dot, const tally& each) { all += dot_number_of(each); });
   return all;
 }
 
@@ -127,7 +218,14 @@ hearsay::summary dot_sums::summary(replica_id by, interval within, const summary
 void dot_sums::weaken(replica_id by, interval run, leaf, leaf theirs, causal_context* changes) {
   tally& mine = *find({by, run.lo});
   if (mine.until != theirs->until) throw_collision({by, run.lo});
-  if (mine.join(*theirs) && changes != nullptr) changes->insert(by, run);
+  if (totals_index() == nullptr) {
+    if (!mine.join(*theirs)) return;
+  } else {
+    tally next = mine;
+    if (!next.join(*theirs)) return;
+    replace(mine, next);
+  }
+  if (changes != nullptr) changes->insert(by, run);
 }
 
 void dot_sums::collect(causal_context& removed, collection& how) {

@@ -56,10 +56,13 @@ void document_change::keep(slot_number container) {
   if (!state_.is_marked(container, kind)) mark(reach(container), kind);
 }
 
-void document_change::count(const target& to, dot_sums sums, std::int64_t amount) {
+void document_change::count(const target& to, const dot_sums& sums, std::int64_t amount) {
   const auto bits = static_cast<std::uint64_t>(amount);
+  const auto [at, next] = sums.counted(used_, by_, amount < 0 ? 0 - bits : bits, amount < 0, {});
+  used_.insert(at);
+  seen_.insert(at);
   dot_sums news;
-  sums.count(used_, by_, amount < 0 ? 0 - bits : bits, amount < 0, {}, seen_, news);
+  news.insert(at, next);
   delta_.put(to.at, news);
 }
 
@@ -108,7 +111,7 @@ void document_change::fill(const target& to, const nlohmann::json& value) {
     causal_context ignored;
     if (to.old != no_slot && state_[to.old].more) sums = state_[to.old].more->sums;
     sums.cancel(ignored, erased);
-    count(to, std::move(sums), amount_in(value));
+    count(to, sums, amount_in(value));
   }
 }
 
@@ -228,7 +231,8 @@ void document_change::move(const route& element, std::size_t to) {
 void document_change::increment(const route& path, std::int64_t amount) {
   if (path.follow(state_).steps != path.tokens.size()) return set(path, as_counter(amount));
   const slot_number x = path.require(state_, json_kind::counter);
-  if (amount != 0) count(reach(x), state_[x].more ? state_[x].more->sums : dot_sums(), amount);
+  const dot_sums none;
+  if (amount != 0) count(reach(x), state_[x].more ? state_[x].more->sums : none, amount);
 }
 
 }  // namespace hearsay::detail

@@ -46,7 +46,7 @@ class document_change {
   void mark(const target& to, json_kind kind);
   void fill(const target& to, const nlohmann::json& value);
   void add_element(const target& list, const std::string& place, const nlohmann::json& value);
-  void count(const target& to, dot_sums sums, std::int64_t amount);
+  void count(const target& to, const dot_sums& sums, std::int64_t amount);
   std::string place_before(slot_number list, std::size_t position, slot_number moving);
   void write_place(slot_number element, std::uint64_t more_moves, const std::string& place);
 

@@ -44,19 +44,19 @@ class counter_map_contents : public sorted_keys<counter_map_contents<K>, K> {
   using iterator = const_iterator;
 
   /// The value under a key, or nothing if the key is not in the map. Throws std::overflow_error if concurrent
-  /// changes took it out of the range of std::int64_t. O(w).
+  /// changes took it out of the range of std::int64_t. O(1).
   std::optional<std::int64_t> get(const K& key) const { return value_of(store_.get(key)); }
   /// The same for text, without making a std::string.
   template <detail::text_for<K> Text>
   std::optional<std::int64_t> get(const Text& key) const {
     return value_of(store_.get(std::string_view(key)));
   }
-  /// The value under a key, which is 0 if the key is not in the map. O(w).
+  /// The value under a key, which is 0 if the key is not in the map. O(1).
   template <class Any = K>
   std::int64_t value(const Any& key) const {
     return get(key).value_or(0);
   }
-  /// Whether the key is in the map. A counter that is back at 0 still is. O(w).
+  /// Whether the key is in the map. A counter that is back at 0 still is. O(1).
   template <class Any = K>
   bool contains(const Any& key) const {
     if constexpr (detail::text_for<Any, K>) {
@@ -66,10 +66,10 @@ class counter_map_contents : public sorted_keys<counter_map_contents<K>, K> {
       return store_.get(wanted) != nullptr;
     }
   }
-  /// The number of keys. O(n).
+  /// The number of keys. O(1).
   std::size_t size() const noexcept { return store_.shown(); }
-  /// Whether there are no keys. O(1), or O(n) if all were erased.
-  bool empty() const noexcept { return begin() == end(); }
+  /// Whether there are no keys. O(1).
+  bool empty() const noexcept { return size() == 0; }
 
   /// An iterator to the first entry.
   const_iterator begin() const { return store_.begin(); }
@@ -127,7 +127,8 @@ class counter_map : public causal<counter_map<K>, counter_map_contents<K>> {
 
   /// Adds `amount`, a value of any integer type. Returns the delta, which is bottom if `amount` is 0. Throws
   /// std::invalid_argument if `amount` is negative, and std::overflow_error if the value would leave the
-  /// range of std::int64_t. O(w). Strong exception guarantee. `until` counts if the key is not in the map.
+  /// range of std::int64_t. O(log w). Strong exception guarantee. `until` counts if the key is not in the
+  /// map.
   counter_map increment(replica& by, K key, detail::amount amount = 1, deadline until = {}) {
     return count(by, std::move(key), amount.value, false, until);
   }

@@ -21,7 +21,7 @@ namespace hearsay {
 class or_counter_contents {
  public:
   /// The value. Throws std::overflow_error if concurrent changes took it out of the range of std::int64_t.
-  /// O(n) for n replicas.
+  /// O(1).
   std::int64_t value() const { return store_.value(); }
 
   /// Prints the value.
@@ -51,8 +51,8 @@ class or_counter : public causal<or_counter, or_counter_contents> {
 
   /// Adds `amount`, a value of any integer type. Returns the delta, which is bottom if `amount` is 0. Throws
   /// std::invalid_argument if `amount` is negative, and std::overflow_error if the value would leave the
-  /// range of std::int64_t. O(n) for n replicas. Strong exception guarantee. `until` is the deadline of the
-  /// counter if nobody has counted yet.
+  /// range of std::int64_t. O(log n) for n replicas. Strong exception guarantee. `until` is the deadline of
+  /// the counter if nobody has counted yet.
   or_counter increment(replica& by, detail::amount amount = 1, deadline until = {}) {
     return count(by, amount.value, false, until);
   }

@@ -243,3 +243,34 @@ TEST_CASE("the first increment under a key decides when it ends") {
 }
 
 }  // namespace counter_map_test
+
+TEST_CASE("counter_map: the totals of a key with many writers follow their sums") {
+  using counters = hearsay::counter_map<std::string>;
+  std::mt19937_64 random(1);
+  std::vector<hearsay::replica> writers(30);
+  std::vector<counters> own(writers.size());  // each has one writer, and so keeps no totals
+  counters all;
+  const std::uint64_t later = writers[0].time().wall() + 86'400'000;
+  for (int step = 0; step < 1500; ++step) {
+    const auto i = static_cast<std::size_t>(random() % writers.size());
+    const std::uint64_t what = random() % 100, end = later + random() % 3;
+    const auto until = hearsay::deadline::from_milliseconds(end);
+    if (what < 50) all.merge(own[i].increment(writers[i], "k", what, until));
+    if (what >= 50 && what < 80) own[i].merge(all.decrement(writers[i], "k", 3, until));
+    if (what >= 80 && what < 90) all.merge(own[i].erase(writers[i], "k"));
+    const counters delta = what == 99   ? all.expire(end)
+                           : what == 98 ? all.clear(writers[i])
+                           : what > 90  ? all.collect()
+                                        : counters();
+    std::int64_t sum = 0;
+    std::size_t keys = 0;
+    hearsay::deadline first;
+    for (std::size_t each = 0; each < own.size(); ++each) {
+      own[each].merge(delta.written_by(writers[each].id()));
+      sum += own[each].value("k"), keys |= own[each].size(),
+          first = std::min(first, own[each].next_deadline());
+    }
+    if (step % 100 == 0) all = hearsay::wire::decode<counters>(hearsay::wire::encode(all));
+    REQUIRE(std::tuple(all.value("k"), all.size(), all.next_deadline()) == std::tuple(sum, keys, first));
+  }
+}

@@ -5,6 +5,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <utility>
 
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/causal_context.hpp>
@@ -51,6 +53,22 @@ struct tally {
   }
 };
 
+/// What some tallies add up to.
+struct tally_totals {
+  int128 value = 0;        ///< without what was erased
+  std::uint64_t dots = 0;  ///< see `dot_store`
+  std::size_t sums = 0, live = 0;
+
+  void add(const tally& each) noexcept;
+  void remove(const tally& each) noexcept;
+};
+
+/// Spares a counter with many writers the walk over its sums.
+struct tally_index {
+  tally_totals all;
+  std::map<deadline, tally_totals> by_deadline;
+};
+
 /// The store of a counter: a sum for each replica, under the dot of its first increment. An erase leaves the
 /// sums and notes how much of them it has seen. So an increment that it has not seen survives, although it
 /// has changed the same sum. (An erase that removed the dot would lose it, and a sum that moved to a new dot
@@ -59,7 +77,7 @@ struct tally {
 /// A sum that is erased as a whole is a tombstone. Whoever removes it also removes what its replica has
 /// counted meanwhile. So `collect` waits until that replica is finished, or else for some time, in which the
 /// replica begins another sum.
-class dot_sums : public dot_values<tally> {
+class dot_sums : public dot_values<tally, boxed<tally_index>> {
  public:
   using total = int128;
 
@@ -68,21 +86,27 @@ class dot_sums : public dot_values<tally> {
   /// Throws std::overflow_error if a sum or the value would become too large. Strong exception guarantee.
   void count(causal_context& context, replica& by, std::uint64_t amount, bool down, deadline until,
              causal_context& seen, dot_sums& delta);
+  /// What `count` would write, and under which dot.
+  std::pair<dot, tally> counted(const causal_context& context, replica& by, std::uint64_t amount, bool down,
+                                deadline until) const;
   /// The common case of `count`: the replica continues a sum, and all numbers are far from their limits.
   /// Otherwise returns false and does nothing. `seen` and `delta` must be empty.
   bool count_on(replica& by, std::uint64_t amount, bool down, causal_context& seen, dot_sums& delta) {
+    constexpr std::int64_t far = std::int64_t{1} << 61;
     dot at;
-    total all = amount;
-    for_each([&](dot which, const tally& each) {
-      all += total{each.up} + each.down;
-      if (which.by == by.author()) at = which;
+    for_each(by.author(), {1, UINT64_MAX}, [&](interval run, leaf) {
+      return at = {by.author(), run.lo}, true;
     });
-    if (at.counter == 0 || (all >> 63) != 0) return false;
+    if (at.counter == 0) return false;
     tally& mine = *find(at);
+    if (((mine.up | mine.down | amount) >> 61) != 0 || (size() > 1 && (sum() < -far || far < sum())))
+      return false;
     if (mine.erased() || (mine.until != deadline() && mine.until.passed(by.time().wall()))) return false;
-    (down ? mine.down : mine.up) += amount;
+    tally next = mine;
+    (down ? next.down : next.up) += amount;
+    size() > 1 ? replace(mine, next) : void(mine = next);
     seen.insert(at);
-    delta.insert(at, mine);
+    delta.dot_values::insert(at, next);
     return true;
   }
   /// Erases everything that is here, and keeps the sums. Strong exception guarantee.
@@ -97,11 +121,35 @@ class dot_sums : public dot_values<tally> {
   /// @name See `dot_store`
   /// @{
   std::uint64_t dots() const noexcept;
+  std::size_t heap() const noexcept;
+  leaf insert(dot fresh, const tally& sums);
+  leaf insert(replica_id by, interval run, leaf from) { return insert({by, run.lo}, *from); }
+  void erase(replica_id by, interval run, leaf) noexcept;
+  template <class Archive>
+  std::uint64_t load_leaf(Archive& in, loaded&, replica_id by, interval run) {
+    tally read;
+    in(read);
+    insert({by, run.lo}, read);
+    return run.lo;
+  }
+  deadline next_deadline() const noexcept {
+    return totals_index() != nullptr ? totals_index()->by_deadline.begin()->first
+                                     : dot_values::next_deadline();
+  }
+  void expire(std::uint64_t now, causal_context& removed);
   hearsay::summary summary(replica_id by, interval within, const summary_key& key) const;
   void weaken(replica_id by, interval run, leaf, leaf theirs, causal_context* changes);
   static constexpr bool has_sums = true;
   void collect(causal_context& removed, collection& how);
   /// @}
+
+ private:
+  // Null while there are few sums, and after memory has run out.
+  const tally_index* totals_index() const noexcept {
+    return extra() != nullptr && *extra() ? &**extra() : nullptr;
+  }
+  void make_index() noexcept;
+  void replace(tally& mine, const tally& next) noexcept;
 };
 
 }  // namespace hearsay::detail

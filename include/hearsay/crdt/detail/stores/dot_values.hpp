@@ -33,7 +33,8 @@ namespace detail {
 
 /// The store of a register or a flag: the few values that were written concurrently, in dot order. It is also
 /// what a set keeps for each element. A single value is stored in place.
-template <class Payload = nothing>
+/// A derived class can keep an `Extra` for as long as there are several values.
+template <class Payload = nothing, class Extra = nothing>
 class dot_values {
   static_assert(std::is_nothrow_move_constructible_v<Payload> && std::is_nothrow_move_assignable_v<Payload>,
                 "values must move without throwing: make their move operations noexcept");
@@ -202,6 +203,8 @@ class dot_values {
   }
 
  protected:
+  Extra* extra() noexcept { return many_ ? &many_->extra : nullptr; }
+  const Extra* extra() const noexcept { return many_ ? &many_->extra : nullptr; }
   Payload* find(dot which) noexcept {
     if (!many_) return one_.which == which ? &one_.payload : nullptr;
     const auto found = many_->find(which);
@@ -210,7 +213,9 @@ class dot_values {
 
  private:
   // With a sorted array, overwriting a key that many replicas have written takes quadratic time.
-  using values = std::map<dot, Payload>;
+  struct values : std::map<dot, Payload> {
+    [[no_unique_address]] Extra extra{};
+  };
   struct value {
     dot which;
     [[no_unique_address]] Payload payload;
