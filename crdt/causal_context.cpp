@@ -18,11 +18,15 @@ std::uint64_t causal_context::dots() const {
 
 void causal_context::merge_many(const causal_context& other) {
   if (this == &other) return;
-  if (other.replicas() > 1) {  // one by one, each new replica would cost O(n)
+  const auto is_new = [this](const run& each) { return !known(find(each.by), each.by); };
+  if (std::ranges::count_if(other.first(), is_new) > 1) {  // one by one, each new replica would cost O(n)
     entries all;
     all.reserve(replicas() + other.replicas());
     std::ranges::set_union(first(), other.first(), std::back_inserter(all), {}, &run::by, &run::by);
-    if (all.size() != replicas()) make_body().first = std::move(all);
+    make_body();
+    for (const run& each : other.first())
+      body_->dots += is_new(each) ? each.counters.hi - each.counters.lo + 1 : 0;
+    body_->first = std::move(all);
   }
   other.for_each_interval([this](replica_id by, interval counters) { insert(by, counters); });
 }
@@ -90,9 +94,11 @@ void causal_context::add_anywhere(std::size_t at, replica_id by, std::uint64_t l
   if (known(at, by)) {
     auto& own = first()[at].counters;
     if (lo - 1 <= own.hi && own.lo - 1 <= hi) {  // they overlap or are neighbours
+      const std::uint64_t before = own.hi - own.lo;
       if (lo < own.lo) own.lo = lo;
       if (own.hi < hi) own.hi = hi;
       if (body_) own.hi = coalesce(by, own.hi, body_->rest.upper_bound({by, own.lo}));
+      if (body_) body_->dots += own.hi - own.lo - before;
       if (body_ && intervals() == 1) {
         single_ = first()[at];
         body_.reset();
@@ -101,7 +107,7 @@ void causal_context::add_anywhere(std::size_t at, replica_id by, std::uint64_t l
     }
   }
   const bool is_new = !known(at, by);
-  auto& [all, rest] = make_body();
+  auto& [all, rest, dots] = make_body();
   const auto here = all.begin() + static_cast<std::ptrdiff_t>(at);
   if (is_new) {
     all.emplace(here, by, lo, hi);
@@ -112,9 +118,11 @@ void causal_context::add_anywhere(std::size_t at, replica_id by, std::uint64_t l
     const auto above = rest.upper_bound({by, lo});
     auto below = above == rest.begin() ? rest.end() : std::prev(above);
     if (below == rest.end() || below->first.by != by || below->second < lo - 1)
-      below = rest.emplace_hint(above, dot{by, lo}, hi);
-    below->second = coalesce(by, std::max(below->second, hi), above);
+      below = rest.emplace_hint(above, dot{by, lo}, lo - 1);
+    lo = below->second + 1;
+    hi = below->second = coalesce(by, std::max(below->second, hi), above);
   }
+  dots += hi - lo + 1;
 }
 
 causal_context::body& causal_context::make_body() {
@@ -122,6 +130,7 @@ causal_context::body& causal_context::make_body() {
     const bool some = !empty();
     body_.make();
     if (some) body_->first.push_back(single_);
+    body_->dots = some ? single_.counters.hi - single_.counters.lo + 1 : 0;
   }
   return *body_;
 }
@@ -129,6 +138,7 @@ causal_context::body& causal_context::make_body() {
 std::uint64_t causal_context::coalesce(replica_id by, std::uint64_t hi, later_intervals::iterator at) {
   while (at != body_->rest.end() && at->first.by == by && at->first.counter - 1 <= hi) {
     hi = std::max(hi, at->second);
+    body_->dots -= at->second - at->first.counter + 1;
     at = body_->rest.erase(at);
   }
   return hi;

@@ -128,7 +128,9 @@ class causal : public detail::assignable<Self>, public Contents {
 
   /// Changes whenever the state changes; see hearsay::fingerprint_of. Every change either adds dots to the
   /// context or only removes live ones.
-  std::pair<std::uint64_t, std::uint64_t> fingerprint() const { return {context_.dots(), store_.dots()}; }
+  std::pair<std::uint64_t, std::uint64_t> fingerprint() const {
+    return {context_.fingerprint(), store_.dots()};
+  }
 
   /// Whether both states have seen the same events and hold the same items. O(n).
   friend bool operator==(const causal& a, const causal& b) {

@@ -72,6 +72,10 @@ class causal_context {
 
   /// The number of dots, or 2^64 - 1 if there are more. O(n).
   std::uint64_t dots() const;
+  /// The number of dots modulo 2^64. O(1).
+  std::uint64_t fingerprint() const noexcept {
+    return body_ ? body_->dots : empty() ? 0 : single_.counters.hi - single_.counters.lo + 1;
+  }
 
   /// Whether the dot is in this context. O(log n).
   bool contains(dot which) const {
@@ -228,6 +232,7 @@ class causal_context {
 
     entries first;         // the first interval of each replica, by ascending id
     later_intervals rest;  // all other intervals, from the first dot to the last counter
+    std::uint64_t dots = 0;  // see `fingerprint`
   };
 
   // Loads one number by itself. Compilers like to load two neighbours at once. If these have just been
@@ -299,7 +304,9 @@ class causal_context {
     if (known(at, by) && (!body_ || body_->rest.empty())) {
       auto& own = first()[at].counters;
       if (own.lo <= lo && lo - 1 <= own.hi) {
-        if (own.hi < hi) own.hi = hi;
+        if (hi <= own.hi) return;
+        if (body_) body_->dots += hi - own.hi;
+        own.hi = hi;
         return;
       }
     }

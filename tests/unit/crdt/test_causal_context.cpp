@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
+#include <random>
 #include <set>
 #include <stdexcept>
 
@@ -261,3 +262,16 @@ TEST_CASE("a context with a wrong size is refused without a large allocation") {
 }
 
 }  // namespace causal_context_test
+
+TEST_CASE("causal_context: the fingerprint is the number of dots") {
+  std::mt19937_64 random(1);
+  for (std::uint64_t round = 0; round < 100; ++round) {
+    hearsay::causal_context all, some;
+    for (int step = 0; step < 40; ++step) {
+      const std::uint64_t first = 1 + random() % 30;
+      (random() % 2 == 0 ? all : some).insert({random() % (1 + round % 6)}, {first, first + random() % 8});
+      if (random() % 8 == 0) all.merge(std::exchange(some, {}));
+      REQUIRE(all.fingerprint() == all.dots());
+    }
+  }
+}

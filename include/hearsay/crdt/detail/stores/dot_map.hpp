@@ -64,8 +64,11 @@ class dot_map {
   using store = std::remove_cvref_t<decltype(store_of(std::declval<Cell&>()))>;
 
   static constexpr bool hides = lasting<store> || requiring<store>;
-  static constexpr bool counts_hidden = nested && hides;
 
+  struct hiding {
+    bool hidden = false;  // iterators leave it out
+    bool erased = false;  // it has no content
+  };
   struct entry {
     explicit entry(Key&& k) : key(std::move(k)) {}
 
@@ -93,7 +96,7 @@ class dot_map {
 
     Key key;
     Cell cell{};
-    [[no_unique_address]] std::conditional_t<counts_hidden, bool, std::false_type> hidden{};  // in `hidden_`
+    [[no_unique_address]] std::conditional_t<hides, hiding, std::false_type> counted{};  // in `hidden_`
   };
 
  public:
@@ -204,9 +207,9 @@ class dot_map {
     if (slot == no_slot) return;
     if constexpr (lasting<store>) {
       if (!entries_[slot].has_content()) return;
-      causal_context others = std::exchange(seen, {});
-      edit(key, seen, delta, [&](Cell& cell, Cell& news) { store_of(cell).cancel(seen, store_of(news)); });
-      if (!others.empty()) seen.merge(others);
+      causal_context own;
+      edit(key, own, delta, [&](Cell& cell, Cell& news) { store_of(cell).cancel(own, store_of(news)); });
+      seen.empty() ? void(seen = std::move(own)) : seen.merge(own);
       return;
     }
     touch(slot);
@@ -228,10 +231,9 @@ class dot_map {
       *this = {};
     }
   }
-  /// The number of keys that iterators visit. O(1), or O(n) for counters.
+  /// The number of keys that iterators visit. O(1).
   std::size_t shown() const noexcept {
-    if constexpr (counts_hidden) return size() - hidden_.value;
-    if constexpr (lasting<store>) return static_cast<std::size_t>(std::distance(begin(), end()));
+    if constexpr (hides) return size() - hidden_.hidden;
     return size();
   }
 
@@ -288,11 +290,7 @@ class dot_map {
     return detail::same(a.at->key, b.at->key) && store::same(a.inner, b.inner);
   }
 
-  bool live() const noexcept requires lasting<store> {
-    auto slot = entries_.next(0);
-    while (slot != no_slot && !entries_[slot].has_content()) slot = entries_.next(slot + 1);
-    return slot != no_slot;
-  }
+  bool live() const noexcept requires lasting<store> { return hidden_.erased != size(); }
   void cancel(causal_context& seen, dot_map& delta) requires lasting<store> { clear(seen, delta); }
 
   deadline next_deadline() const noexcept requires ending<store> { return deadlines_.next().first; }
@@ -346,7 +344,7 @@ class dot_map {
     const std::uint64_t before = cell.dots();
     cell.weaken(by, run, mine.inner, theirs.inner, changes);
     if (cell.dots() != before) ++weakened_;
-    count(mine.slot, counts_hidden && !entries_[mine.slot].live());
+    count(mine.slot);
   }
 
   static constexpr bool has_sums = contains_sums<store>;
@@ -487,20 +485,24 @@ class dot_map {
       entries_.for_each([&](const entry& each) { collector->touch(each.key, each.live()); });
   }
   void changed(slot_number slot) noexcept {
-    count(slot, counts_hidden && !entries_[slot].live());
+    count(slot);
     order_.changed(slot, entries_);
     if constexpr (ending<store>) deadlines_.set(slot, store_of(entries_[slot].cell).next_deadline());
   }
 
-  void count([[maybe_unused]] slot_number slot, [[maybe_unused]] bool hidden) noexcept {
-    if constexpr (counts_hidden) {
-      hidden_.value += std::size_t{hidden} - std::size_t{std::exchange(entries_[slot].hidden, hidden)};
+  void count([[maybe_unused]] slot_number slot, [[maybe_unused]] bool goes = false) noexcept {
+    if constexpr (hides) {
+      entry& at = entries_[slot];
+      const bool hidden = !goes && !at.live();
+      const hiding before = std::exchange(at.counted, {hidden, hidden && !at.has_content()});
+      hidden_.hidden += slot_number{hidden} - slot_number{before.hidden};
+      hidden_.erased += slot_number{at.counted.erased} - slot_number{before.erased};
     }
   }
 
   // Removes an entry whose dots are not in the index.
   void drop(slot_number slot) noexcept {
-    count(slot, false);
+    count(slot, true);
     order_.gone(slot, entries_);
     if constexpr (ending<store>) deadlines_.set(slot, {});
     entries_.erase(slot);
@@ -561,13 +563,16 @@ class dot_map {
   struct counter {              // which is 0 after a move, as the size is
     counter() = default;
     counter(const counter&) = default;
-    counter(counter&& other) noexcept : value(std::exchange(other.value, 0)) {}
+    counter(counter&& other) noexcept
+        : hidden(std::exchange(other.hidden, 0)), erased(std::exchange(other.erased, 0)) {}
     counter& operator=(const counter&) = default;
-    counter& operator=(counter&& other) noexcept { return value = std::exchange(other.value, 0), *this; }
+    counter& operator=(counter&& other) noexcept {
+      return hidden = std::exchange(other.hidden, 0), erased = std::exchange(other.erased, 0), *this;
+    }
     ~counter() = default;
-    std::size_t value = 0;
+    slot_number hidden = 0, erased = 0;
   };
-  [[no_unique_address]] std::conditional_t<counts_hidden, counter, std::tuple<>> hidden_;  // entries
+  [[no_unique_address]] std::conditional_t<hides, counter, std::tuple<>> hidden_;  // entries
   [[no_unique_address]] Order order_;
   [[no_unique_address]] std::conditional_t<ending<store>, deadlines, nothing> deadlines_;
 };
