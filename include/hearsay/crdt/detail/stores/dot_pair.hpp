@@ -33,7 +33,10 @@ class dot_pair {
   First first;
   T second;
 
-  bool live() const noexcept { return true; }
+  bool live() const noexcept {
+    if constexpr (lasting<inner>) return !first.empty() || content().live();
+    return true;
+  }
 
   /// @name See `dot_store`
   /// @{
