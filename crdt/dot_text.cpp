@@ -63,7 +63,7 @@ void dot_text::add(std::span<const text_run> runs, std::string_view text) {
 }
 
 void dot_text::replace(causal_context& context, replica_id by, std::size_t position, std::size_t count,
-                       std::string_view text, causal_context& seen, dot_text& delta) {
+                       std::string_view text, causal_context& seen, dot_text& delta, bool standalone) {
   const auto size = count_characters(text);
   if (!size) throw std::invalid_argument("text: the string is not valid UTF-8");
   auto& all = tree();
@@ -87,7 +87,7 @@ void dot_text::replace(causal_context& context, replica_id by, std::size_t posit
     delta.add({writer, run.lo}, run.hi - run.lo + 1, {}, all[all.find({writer, run.lo})].link(run.lo));
   }
   if (!text.empty()) {
-    const text_run typed{{by, context.next(by)}, *size, true, all.place(position, count)};
+    const text_run typed{{by, context.next(by)}, *size, true, all.place(position, count, standalone)};
     insert(context, {&typed, 1}, text, seen, delta);
   }
   for (const auto& [writer, run] : erased) all.bury(writer, run);

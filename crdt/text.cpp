@@ -60,7 +60,9 @@ text text::replace(replica& by, std::size_t position, std::size_t count, std::st
         fmt::format("text: {} characters from position {} on end after {}", count, position, size()));
   if (count == 0) detail::marked_edit::before_insert(*this, position);
   text delta;
-  store_.replace(context_, by.author(), position, count, string, delta.context_, delta.store_);
+  // Only a text within an update can know its marks.
+  store_.replace(context_, by.author(), position, count, string, delta.context_, delta.store_,
+                 !detail::journal::running());
   detail::journal::limits_of(this).count(string.size());
   return report(*this, std::move(delta));
 }

@@ -80,7 +80,7 @@ slot_number text_tree::find(dot which) const {
   return has(x) ? x : no_slot;
 }
 
-text_link text_tree::place(std::size_t position, std::size_t replaced) const {
+text_link text_tree::place(std::size_t position, std::size_t replaced, bool standalone) const {
   slot_number before = 0;
   std::uint64_t counter = 0;
   if (position != 0) {
@@ -96,6 +96,7 @@ text_link text_tree::place(std::size_t position, std::size_t replaced) const {
     if (piece.children[1] == no_slot) return {left, true};
     // The first young tombstone below the character on the left. Marks may begin or end there.
     auto next = order_.next(before);
+    if (standalone && !collected_ && pieces_[next].age <= 1) return {pieces_[next].first, false};
     if (pieces_[next].age != 0) {
       const auto last = last_below(before);
       while (next != last && !pieces_[next].is_text() && pieces_[next].age != 0) next = order_.next(next);
@@ -360,6 +361,7 @@ void text_tree::collect(causal_context& removed, collection& how) {
     }
     return;
   }
+  collected_ = true;
   const auto can_go = [&](slot_number x) {
     const auto& piece = pieces_[x];
     return piece.age == calls_to_stay && piece.children[0] == no_slot && piece.children[1] == no_slot;

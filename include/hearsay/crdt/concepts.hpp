@@ -272,7 +272,8 @@ void forget_tombstones(T& x, timestamp before) {
 /// at the sixth call, unless something depends on it. Other types stay as they are.
 ///
 /// A replica that was away for longer loses no text. But what was written there beside a removed tombstone is
-/// then at the end of the text.
+/// then at the end of the text. The same can happen to what is typed into a decoded `text` before its first
+/// `collect`, unless the text is a part of another type or of a node.
 template <crdt T>
 T collect(T& x) {
   if constexpr (requires {

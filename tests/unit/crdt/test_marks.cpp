@@ -244,3 +244,16 @@ TEMPLATE_TEST_CASE("new text gets the same marks beside old tombstones as beside
 }
 
 }  // namespace marks_test
+
+TEST_CASE("marks: a link does not grow at its beginning after its text was saved and loaded") {
+  hearsay::replica me;
+  hearsay::text body;
+  hearsay::marks all;
+  body.insert(me, 0, "See the old manual.");
+  all.add(me, body, {.position = 8, .count = 10, .name = "link"});
+  body.erase(me, 8, 4);
+  body = hearsay::wire::decode<hearsay::text>(hearsay::wire::encode(body));
+  body.insert(me, 8, "index of the ");
+  const auto link = all.spans(body).at(0);
+  CHECK(body.substr(link.position, link.count) == "manual");
+}

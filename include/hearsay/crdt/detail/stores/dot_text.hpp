@@ -66,9 +66,10 @@ class dot_text {
   }
 
   /// Turns `count` characters into tombstones, and inserts others with the next dots of `by`. `seen` and
-  /// `delta` are the context and the store of the delta. Strong exception guarantee.
+  /// `delta` are the context and the store of the delta. Strong exception guarantee. For `standalone`, see
+  /// `text_tree::place`.
   void replace(causal_context& context, replica_id by, std::size_t position, std::size_t count,
-               std::string_view text, causal_context& seen, dot_text& delta);
+               std::string_view text, causal_context& seen, dot_text& delta, bool standalone = false);
 
   /// Inserts characters again directly before their tombstones, whose dots begin with `erased`. Strong
   /// exception guarantee. O(log n) plus the length of the text.

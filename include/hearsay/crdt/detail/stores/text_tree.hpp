@@ -146,7 +146,9 @@ class text_tree {
 
   /// The place for text that replaces `replaced` characters from a position on. It is never beside an old
   /// tombstone, because another replica may have removed that one. O(log n), and O(n) beside tombstones.
-  text_link place(std::size_t position, std::size_t replaced = 0) const;
+  /// Decoded tombstones count as old, because other replicas may be removing them. A text that is
+  /// `standalone` assumes that only after its first `collect`.
+  text_link place(std::size_t position, std::size_t replaced = 0, bool standalone = false) const;
   /// The place directly before a character or tombstone. O(log n).
   text_link place_before(dot which) const;
   /// These dots, and those of all characters that were restored in their place (see dot_text::restore).
@@ -202,6 +204,7 @@ class text_tree {
   order_tree<weightless> orphans_;
   std::uint64_t dots_ = 0;
   slot_number recent_ = 0;  // the last piece that grew
+  bool collected_ = false;  // whether `collect` has made tombstones older
   bool cyclic_ = false;     // whether there can be an orphan whose parent is there
   bool detached_ = false;   // whether there are new orphans since that was looked at
   text_record* record_ = nullptr;
