@@ -5,6 +5,7 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 1)
 
 # The law checker itself. tests/types checks the laws of every type.
 hearsay_add_unit_test(laws hearsay::laws BY_SOURCE)
+target_link_libraries(laws PRIVATE hearsay::document)
 
 if(with_longest)
   file(GLOB compositions CONFIGURE_DEPENDS compositions/*.cpp)
