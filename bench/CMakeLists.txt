@@ -13,6 +13,12 @@ add_executable(bench_text text.cpp)
 hearsay_program(bench_text)
 target_link_libraries(bench_text PRIVATE hearsay::crdt)
 
+if(TARGET hearsay_document)
+  add_executable(bench_growth growth/main.cpp growth/values.cpp growth/collections.cpp growth/sequences.cpp)
+  hearsay_program(bench_growth)
+  target_link_libraries(bench_growth PRIVATE hearsay::document)
+endif()
+
 add_executable(bench_laws laws.cpp)
 hearsay_program(bench_laws)
 target_link_libraries(bench_laws PRIVATE hearsay::laws benchmark::benchmark)
