@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <set>
 #include <stdexcept>
 #include <tuple>
@@ -68,10 +69,17 @@ std::uint64_t bounded_counter::rights(replica_id of) const noexcept {
 }
 
 std::set<replica_id> bounded_counter::holders() const {
+  std::map<replica_id, balance> balances;
+  for (const auto& each : sums_.up) balances[each.key].gained += each.number;
+  for (const auto& each : sums_.down) balances[each.key].spent += each.number;
+  for (const auto& each : transfers_) {
+    balances[each.key.to].gained += each.number;
+    balances[each.key.from].spent += each.number;
+  }
   std::set<replica_id> all;
-  for (const auto& each : sums_.up) all.insert(each.key);
-  for (const auto& each : transfers_) all.insert(each.key.to);
-  std::erase_if(all, [this](replica_id who) { return rights(who) == 0; });
+  for (const auto& [who, each] : balances) {
+    if (each.gained > each.spent) all.insert(all.end(), who);
+  }
   return all;
 }
 

@@ -71,7 +71,7 @@ void print_row(const std::string& name, complexity stated, const times& found) {
                      by_more_writers > 4 * std::pow(10, stated.in_writers);
   ++rows;
   marked += steep ? 1 : 0;
-  fmt::print("{:<56}{:<12}{:>11.0f}{:>8.1f}{:>8.1f}{}\n", name, stated.text, fmt::join(found, ""),
+  fmt::print("{:<56}{:<12}{:>12.0f}{:>8.1f}{:>8.1f}{}\n", name, stated.text, fmt::join(found, ""),
              by_elements, by_more_writers, steep ? "  STEEP" : "");
   std::fflush(stdout);
 }
@@ -82,7 +82,7 @@ int main(int count, char** words) {
   using namespace growth;
   arguments = {words + 1, words + count};
   fmt::print("{:<56}{:<12}", "nanoseconds, by elements/writers", "stated");
-  for (const auto [elements, writers] : sizes) fmt::print("{:>11}", fmt::format("{}/{}", elements, writers));
+  for (const auto [elements, writers] : sizes) fmt::print("{:>12}", fmt::format("{}/{}", elements, writers));
   fmt::print("{:>8}{:>8}\n", "10 n", "10 w");
   for (const auto group :
        {counters, registers, sets_and_maps, compositions, sequences, documents, many_restarts})

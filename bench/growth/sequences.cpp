@@ -74,8 +74,9 @@ void sequences() {
                  [&](auto& x, replica& me, std::size_t i) {
                    return x.add(me, body, {i / 20, 1, "bold"});
                  })
-      .change("remove", linear,
-              [&](auto& x, replica& me, std::size_t i) { return x.remove(me, body, i / 20, 1, "bold"); })
+      .change(
+          "remove", linear,
+          [&](auto& x, replica& me, std::size_t i) { return x.remove(me, body, i / 20, 1, "bold"); }, 20)
       .read("spans", n_log_n, [&](const auto& x, std::size_t) { return x.spans(body); });
 }
 

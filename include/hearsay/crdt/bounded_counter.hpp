@@ -80,7 +80,7 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   /// The amount that a replica may still subtract, at most 2^64 - 1. For a remote replica, this reflects only
   /// what has been merged here. O(t + log n).
   std::uint64_t rights(replica_id of) const noexcept;
-  /// The replicas that have rights, including those of processes that have ended. O((n + t)(t + log n)).
+  /// The replicas that have rights, including those of processes that have ended. O((n + t) log(n + t)).
   std::set<replica_id> holders() const;
 
   /// The sum of all increments minus the sum of all decrements; never negative. Throws std::overflow_error if

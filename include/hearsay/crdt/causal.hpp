@@ -337,7 +337,7 @@ class causal : public detail::assignable<Self>, public Contents {
     return delta;
   }
 
-  /// See hearsay::next_deadline. O(1), or O(n) for a few concurrent values.
+  /// See hearsay::next_deadline. O(1).
   deadline next_deadline() const requires detail::ending<store> { return store_.next_deadline(); }
   /// See hearsay::expire.
   Self expire(std::uint64_t now) requires detail::ending<store> {

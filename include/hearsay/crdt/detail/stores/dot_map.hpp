@@ -207,8 +207,17 @@ class dot_map {
     if (slot == no_slot) return;
     if constexpr (lasting<store>) {
       if (!entries_[slot].has_content()) return;
+      const Key own_key = key;  // `key` may be that of the entry, which can go
       causal_context own;
-      edit(key, own, delta, [&](Cell& cell, Cell& news) { store_of(cell).cancel(own, store_of(news)); });
+      edit(own_key, own, delta, [&](Cell& cell, Cell& news) { store_of(cell).cancel(own, store_of(news)); });
+      // Unlike other deltas, this one can have many keys.
+      if (const slot_number news = delta.find(own_key); news != no_slot) {
+        delta.keep_index([&](index& dots) {
+          store_of(delta.entries_[news].cell).for_each_dot([&](replica_id by, interval run) {
+            dots.insert(by, run, news);
+          });
+        });
+      }
       seen.empty() ? void(seen = std::move(own)) : seen.merge(own);
       return;
     }

@@ -132,10 +132,6 @@ class dot_sums : public dot_values<tally, boxed<tally_index>> {
     insert({by, run.lo}, read);
     return run.lo;
   }
-  deadline next_deadline() const noexcept {
-    return totals_index() != nullptr ? totals_index()->by_deadline.begin()->first
-                                     : dot_values::next_deadline();
-  }
   void expire(std::uint64_t now, causal_context& removed);
   hearsay::summary summary(replica_id by, interval within, const summary_key& key) const;
   void weaken(replica_id by, interval run, leaf, leaf theirs, causal_context* changes);

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <type_traits>
 #include <utility>
@@ -135,7 +136,7 @@ class dot_values {
       if (one_.which == which) one_ = {};
       return;
     }
-    many_->erase(which);
+    if (const auto gone = many_->extract(which)) forget_end(gone.mapped());
     if (many_->size() > 1) return;
     one_ = {many_->begin()->first, std::move(many_->begin()->second)};
     many_.reset();
@@ -170,9 +171,7 @@ class dot_values {
   }
 
   deadline next_deadline() const noexcept requires ends {
-    deadline first;
-    for_each([&](dot, const Payload& payload) { first = std::min(first, payload.until); });
-    return first;
+    return many_ ? many_->first_end : empty() ? deadline() : one_.payload.until;
   }
   static deadline until(leaf at) requires ends { return at->until; }
   void expire(std::uint64_t now, causal_context& removed) requires ends {
@@ -180,8 +179,10 @@ class dot_values {
     for_each([&](dot which, const Payload& payload) {
       if (payload.until.passed(now)) over.push_back(which);
     });
+    for (const dot which : over) removed.insert(which);
+    // The latest first, so that the first deadline changes only once.
+    std::ranges::sort(over, std::greater(), [this](dot which) { return find(which)->until; });
     for (const dot which : over) {
-      removed.insert(which);
       erase(which.by, {which.counter, which.counter}, nullptr);
     }
   }
@@ -189,17 +190,18 @@ class dot_values {
 
   /// Adds a value whose dot is new. Strong exception guarantee.
   leaf insert(dot fresh, Payload payload) {
-    if (many_) return &many_->emplace(fresh, std::move(payload)).first->second;
+    if (many_) return note_end(many_->emplace(fresh, std::move(payload)).first->second);
     if (one_.which.counter == 0) {
       one_ = {fresh, std::move(payload)};
       return &one_.payload;
     }
     boxed<values> grown;
     const auto added = grown.make().emplace(fresh, std::move(payload)).first;
-    grown->emplace(one_.which, std::move(one_.payload));
+    const auto earlier = grown->emplace(one_.which, std::move(one_.payload)).first;
     one_.which = {};
     many_ = std::move(grown);
-    return &added->second;
+    note_end(earlier->second);
+    return note_end(added->second);
   }
 
  protected:
@@ -212,9 +214,23 @@ class dot_values {
   }
 
  private:
+  leaf note_end(const Payload& added) noexcept {
+    if constexpr (ends) many_->first_end = std::min(many_->first_end, added.until);
+    return &added;
+  }
+  void forget_end([[maybe_unused]] const Payload& gone) noexcept {
+    if constexpr (ends) {
+      if (gone.until != many_->first_end) return;
+      many_->first_end = {};
+      for (auto each = many_->rbegin(); each != many_->rend() && many_->first_end != gone.until; ++each)
+        note_end(each->second);
+    }
+  }
+
   // With a sorted array, overwriting a key that many replicas have written takes quadratic time.
   struct values : std::map<dot, Payload> {
     [[no_unique_address]] Extra extra{};
+    [[no_unique_address]] std::conditional_t<ends, deadline, std::false_type> first_end{};
   };
   struct value {
     dot which;
