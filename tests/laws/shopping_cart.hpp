@@ -11,6 +11,7 @@
 #include <map>
 #include <ostream>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <hearsay/crdt/replica.hpp>
@@ -19,6 +20,8 @@ namespace my {
 
 /// Counts for each article and replica how many that replica has put in.
 struct shopping_cart {
+  static constexpr std::string_view crdt_name = "shopping_cart";  // by which nodes recognize the type
+
   std::map<std::pair<std::string, hearsay::replica_id>, std::uint64_t> counts;
 
   shopping_cart put(hearsay::replica& me, const std::string& article, std::uint64_t count) {
@@ -28,6 +31,15 @@ struct shopping_cart {
 
   void merge(const shopping_cart& other) {
     for (const auto& [key, count] : other.counts) counts[key] = std::max(counts[key], count);
+  }
+
+  // Merges, and returns what was new. Without it, a node finds that out by copying the whole cart.
+  shopping_cart absorb(const shopping_cart& delta) {
+    shopping_cart news;
+    for (const auto& [key, count] : delta.counts) {
+      if (count > counts[key]) news.counts[key] = counts[key] = count;
+    }
+    return news;
   }
 
   std::map<std::string, std::uint64_t> totals() const {

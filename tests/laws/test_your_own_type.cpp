@@ -31,6 +31,23 @@ struct hearsay::laws::mutate<my::shopping_cart> {
 };
 // ]
 
+// [plain
+template <>
+struct hearsay::laws::plain<my::shopping_cart> {
+  using type = std::map<std::string, std::uint64_t>;
+
+  // Makes the same change to both.
+  static my::shopping_cart apply(my::shopping_cart& cart, type& totals, replica& me, source& c) {
+    const auto article = c.item<std::string>();
+    c.note("put({}, 1)", article);
+    ++totals[article];
+    return cart.put(me, article, 1);
+  }
+
+  static type value(const my::shopping_cart& cart) { return cart.totals(); }
+};
+// ]
+
 // [model
 template <>
 struct hearsay::laws::model<my::shopping_cart> {
@@ -117,7 +134,7 @@ TEST_CASE("docs/guide/testing-types.md quotes code that compiles and the report 
       ++compared;
     }
   }
-  CHECK(compared == 4);
+  CHECK(compared == 5);
   const auto found = hearsay::laws::check<wrong_cart>(hearsay::laws::small_world());  // as in the macro
   REQUIRE(found["idempotent"].broken);
   CAPTURE(found["idempotent"].broken->text());

@@ -86,7 +86,7 @@ inline options random_world() {
 
 /// A tenth as many random histories as `random`, with 40 steps, 30 elements and wide ids.
 inline options large_world(options random = random_world()) {
-  random.cases = random.cases / 10 + 1;
+  random.cases = (random.cases + 9) / 10;
   random.steps = 40;
   random.elements = 30;
   random.full_length = random.wide_ids = true;
@@ -95,7 +95,7 @@ inline options large_world(options random = random_world()) {
 
 /// A twentieth as many runs as `random` has histories. They repeat a few mutations up to 3000 times.
 inline options skewed_world(options random = random_world()) {
-  random.cases = random.cases / 20 + 1;
+  random.cases = (random.cases + 19) / 20;
   random.shrink_tries = 500;
   random.runs = true;
   return random;
