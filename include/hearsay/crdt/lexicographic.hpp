@@ -107,10 +107,12 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
   lexicographic advance(Change&& change) {
     detail::nested_change::require_none(*this);
     return detail::change_field(*this, first_, change, detail::journal::limits_of(this).within(1, 0),
-                                [&, fresh = B{}](A news) mutable {
+                                [&, fresh = B{}, before = first_](A news) mutable {
                                   lexicographic delta;
+                                  if (first_ == before)
+                                    return delta;  // `change` may have returned the state all the same
                                   delta.first_ = std::move(news);
-                                  if (!hearsay::is_bottom(delta.first_)) second_ = std::move(fresh);
+                                  second_ = std::move(fresh);
                                   return report(*this, std::move(delta));
                                 });
   }
