@@ -99,7 +99,7 @@ void causal_context::add_anywhere(std::size_t at, replica_id by, std::uint64_t l
       if (own.hi < hi) own.hi = hi;
       if (body_) own.hi = coalesce(by, own.hi, body_->rest.upper_bound({by, own.lo}));
       if (body_) body_->dots += own.hi - own.lo - before;
-      if (body_ && intervals() == 1) {
+      if (body_ && intervals() == 1 && !body_->copied) {
         single_ = first()[at];
         body_.reset();
       }
@@ -107,7 +107,7 @@ void causal_context::add_anywhere(std::size_t at, replica_id by, std::uint64_t l
     }
   }
   const bool is_new = !known(at, by);
-  auto& [all, rest, dots] = make_body();
+  auto& [all, rest, dots, copied] = make_body();
   const auto here = all.begin() + static_cast<std::ptrdiff_t>(at);
   if (is_new) {
     all.emplace(here, by, lo, hi);

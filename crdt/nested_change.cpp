@@ -30,14 +30,38 @@ causal_context nested_change::alive(const causal_context& among) const {
   return found;
 }
 
-void nested_change::require_unused(const causal_context& dots) const {
-  const auto used = alive(dots).next_interval({});
-  if (!used) return;
-  throw std::invalid_argument(fmt::format(
-      "hearsay: cannot merge this state into a nested value, because its dot {} belongs to another key or "
-      "field. Nothing was changed. Merge only a copy of the same value, and before its writer changes other "
-      "values. To copy content, add it with the mutators of the value",
-      dot{used->by, used->counters.lo}));
+causal_context nested_change::dots_to_merge(const void* value, const causal_context& seen,
+                                            const causal_context& theirs, const causal_context& mine) const {
+  const auto require = [](bool holds, const char* otherwise) {
+    if (!holds)
+      throw std::invalid_argument(fmt::format(
+          "hearsay: cannot merge this state into a nested value, and nothing was changed: {}", otherwise));
+  };
+  const value_copy* const copy = seen.body_ ? seen.body_->copied.get() : nullptr;
+  require(copy == nullptr || !copy->find || copy->find(*this) == value,
+          "it is a copy of another key. To move content, add it with the mutators of the value");
+  // Any other dot that is alive in neither state may belong to another value, here or on another replica.
+  causal_context dots = copy != nullptr && copy->base ? seen.minus(*copy->base) : causal_context();
+  const causal_context absent = theirs.minus(mine);
+  require(!replaces || copy == nullptr || !copy->find || theirs.intersection(*to_).empty(),
+          "`put` has erased the content that it has copied. Use `update`");
+  require(alive(absent).empty() && absent.intersection(dots).intersection(*to_).empty(),
+          "one of its dots is that of another write, perhaps to another key or field. Merge only a copy of "
+          "the same value, and before its writer changes the container again");
+  dots = dots.minus(*to_);
+  dots.merge(theirs);
+  dots.merge(mine);
+  return dots;
+}
+
+void nested_change::note_copy(causal_context& of, decltype(value_copy::find) find) {
+  if (of.empty()) return;
+  of.make_body().copied.reset();  // or each base would keep the one before
+  of.body_->copied = std::make_shared<value_copy>(value_copy{of, std::move(find)});
+}
+
+void nested_change::forget_base(causal_context& of) {
+  of.body_->copied = std::make_shared<value_copy>(value_copy{std::nullopt, of.body_->copied->find});
 }
 
 }  // namespace hearsay::detail

@@ -80,7 +80,10 @@ class causal : public detail::assignable<Self>, public Contents {
 
   /// A default-constructed state is bottom.
   causal() = default;
-  [[gnu::noinline]] causal(const causal&) = default;
+  [[gnu::noinline]] causal(const causal& other)
+      : detail::assignable<Self>(other), Contents(other), context_(other.context_) {
+    if (other.is_nested()) detail::nested_change::note_copy(context_);
+  }
   causal(causal&& other) noexcept
       : detail::assignable<Self>(std::move(other)),
         Contents(std::move(other)),
@@ -154,7 +157,7 @@ class causal : public detail::assignable<Self>, public Contents {
   /// throws that or collision_error.
   void merge(const Self& other) {
     if (is_nested()) return void(absorb(other));
-    require_mergeable(other);
+    prepare_merge(other);
     join(other, nullptr);
     report_merge(self(), other);
   }
@@ -162,7 +165,7 @@ class causal : public detail::assignable<Self>, public Contents {
   /// Merges `delta` and returns the part of it that changed this state: new events, and removals of items
   /// that were alive here.
   Self absorb(const Self& delta) {
-    require_mergeable(delta);
+    prepare_merge(delta);
     if (is_nested()) return absorb_nested(delta);
     causal_context changes;
     join(delta, &changes);
@@ -441,25 +444,23 @@ class causal : public detail::assignable<Self>, public Contents {
   bool lacks_context() const noexcept { return context_.empty() && !store_.empty(); }
   bool is_nested() const noexcept { return detail::nested_change::lender_of(context_) != nullptr; }
 
-  void require_mergeable(const Self& other) const {
+  void prepare_merge(const Self& other) {
     require_context();
     other.require_context();
     detail::journal::require_mergeable(self(), other);
+    detail::nested_change::note_merge(context_);
   }
 
   [[gnu::noinline]] void add_alive(const causal_context& among, causal_context& to) const {
     for_each_leaf(among, [&](replica_id by, interval run, const auto&) { return to.insert(by, run), true; });
   }
 
-  // A dot that is alive in neither state may belong to another value, here or on another replica. So it is
-  // left out.
   [[gnu::noinline]] Self absorb_nested(const Self& other) {
-    causal_context mine, dots, changes;
+    causal_context mine, theirs, changes;
     add_alive(other.context_, mine);
-    other.add_alive(other.context_, dots);
-    detail::nested_change::lender_of(context_)->require_unused(dots.minus(mine));
-    dots.merge(mine);
-    const Self relevant = other.restrict(dots);
+    other.add_alive(other.context_, theirs);
+    const Self relevant = other.restrict(
+        detail::nested_change::lender_of(context_)->dots_to_merge(&self(), other.context_, theirs, mine));
     if (!mine.empty()) restrict(mine).join(relevant, nullptr);  // finds a collision before anything changes
     join(relevant, &changes);
     Self news = relevant.restrict(changes);
@@ -714,9 +715,11 @@ struct causal_access {
   /// Calls `f(inner)` while a causal type has the context of its container. Sets `delta` to what
   /// has changed, and returns the exception that ended `f`. `most` are the limits of `inner`.
   template <class T, class Container, class F>
-  static std::exception_ptr change(T& inner, Container& outer, T& delta, F& f, const component_limits& most) {
+  static std::exception_ptr change(T& inner, Container& outer, T& delta, F& f, const component_limits& most,
+                                   bool replaces = false) {
     detail::require_change<T, F>();
     nested_change loan(outer, context(outer), context(inner), add_alive<Container>);
+    loan.replaces = replaces;
     std::optional<T> changes;
     auto failure = journal_of<T>(inner, changes, false, most, nullptr, &context(inner)).run(f);
     if (changes) delta = std::move(*changes);

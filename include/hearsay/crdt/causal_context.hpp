@@ -11,6 +11,7 @@
 #include <iterator>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <stdexcept>
@@ -23,6 +24,11 @@
 #include <hearsay/crdt/errors.hpp>
 
 namespace hearsay {
+
+namespace detail {
+class nested_change;
+struct value_copy;
+}  // namespace detail
 
 /// The set of dots that a state has seen, alive or dead.
 ///
@@ -222,6 +228,8 @@ class causal_context {
   }
 
  private:
+  friend detail::nested_change;
+
   static constexpr std::size_t in_place = 2;
   using entries = boost::container::small_vector<run, in_place>;
   using later_intervals = std::map<dot, std::uint64_t>;
@@ -233,6 +241,7 @@ class causal_context {
     entries first;         // the first interval of each replica, by ascending id
     later_intervals rest;  // all other intervals, from the first dot to the last counter
     std::uint64_t dots = 0;  // see `fingerprint`
+    std::shared_ptr<const detail::value_copy> copied;  // here, so that it takes no room in each nested value
   };
 
   // Loads one number by itself. Compilers like to load two neighbours at once. If these have just been

@@ -157,7 +157,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
       }
       std::exception_ptr failure;
       try {
-        failure = detail::causal_access::change(value, *this, news, f, most);
+        failure = detail::causal_access::change(value, *this, news, f, most, true);
       } catch (...) {
         value = std::move(old);
         throw;
@@ -178,7 +178,8 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   }
 
   /// A copy of a value as a state of its own, which has seen all that the map has seen. Use it to compare a
-  /// value with an older copy, or to merge it into one, as text::apply does. O(m) for a value with m dots.
+  /// value with an older copy, or to merge it into one, as text::apply does. You can also edit it, and merge
+  /// it back in an `update` of the same key. O(m) for a value with m dots, plus the number of writers.
   V copy(const K& key) const {
     const V* value = this->store_.get(key);
     V out = value == nullptr ? V() : *value;
@@ -186,6 +187,12 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
     const bool lends =
         value != nullptr && &detail::nested_change::follow(value->context()) != &value->context();
     if (!lends) context_of(out) = detail::nested_change::follow(this->context_);
+    detail::nested_change::note_copy(
+        context_of(out), [key](const detail::nested_change& running) -> const void* {
+          const auto* const map = running.container<or_map>();
+          const detail::slot_number slot = map != nullptr ? map->store_.find(key) : detail::no_slot;
+          return slot != detail::no_slot ? &map->store_[slot].cell : nullptr;
+        });
     return out;
   }
 

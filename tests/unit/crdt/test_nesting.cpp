@@ -51,6 +51,7 @@ TEST_CASE_METHOD(shop, "nesting: an edited copy goes back into its key, and touc
   if (way == 2) update("1", [&](cart& one) { one = draft; });
   if (way == 3) update("1", [&](cart&) { return draft; });
   CHECK(shown("1") + shown("2") == "{milk}{jam, tea}");
+  CHECK(all.context().intervals() == 2);  // the overwritten milk leaves no gap
 }
 
 TEST_CASE_METHOD(shop, "nesting: the copy of a replica that is ahead erases nothing that is on its way") {
@@ -65,6 +66,7 @@ TEST_CASE_METHOD(shop, "nesting: a state with the dot of another item is refused
   cart draft = all.copy("1");
   draft.remove(me, "tea"), draft.add(me, "milk");
   add(GENERATE("1", "2"), "jam");  // with the same dot
+  if (GENERATE(false, true)) add("1", "jam"), add("2", "jam");  // which is dead then
   const carts before = all;
   CHECK_THROWS(update("1", [&](cart& one) { one.merge(draft); }));
   CHECK_THROWS_AS(update("1", [&](cart& one) { one = draft; }), std::logic_error);
@@ -98,6 +100,16 @@ TEST_CASE_METHOD(shop,
     CHECK(all.copy("1").size() == i + 2);
     CHECK(shown("2") == "{tea}");
   }
+}
+
+TEST_CASE_METHOD(shop,
+                 "nesting: a merge throws if it would lose the content of a copy, or that of the value") {
+  const cart draft = all.copy("1");
+  CHECK_THROWS_WITH(all.put(me, "1", [&](cart& one) { one.merge(draft); }), Catch::Contains("Use `update`"));
+  CHECK_THROWS_AS(update("1", [&](cart& one) { one.merge(all.copy("absent")); }), std::invalid_argument);
+  CHECK(shown("1") == "{tea}");
+  peer.merge(all.erase(me, "1"));
+  CHECK_THROWS_AS(update("renamed", [&](cart& one) { one.merge(draft); }), std::invalid_argument);
 }
 
 TEST_CASE(

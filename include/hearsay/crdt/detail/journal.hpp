@@ -249,17 +249,17 @@ class journal_of final : journal {
   /// Takes the delta that the function returned.
   void take(const T& delta) {
     const bool empty = is_bottom(delta);
-    if (copied_ && !told_ && !before_ && !empty && fingerprint_of(state_) == *mark_) {
-      throw std::logic_error(
-          "hearsay: the function that was passed to `update` has changed a copy of the state. Take the state "
-          "by reference, as in [](auto& set, auto& me)");
-    }
     if constexpr (reports_changes<T> && has_context) {
       if (borrowed_ != nullptr) {
         // The result may be the value itself, or a copy. The mutators have reported their part of it.
         if (!empty && !(told_ && is_reported(delta))) state_.merge(delta);
         return;
       }
+    }
+    if (copied_ && !told_ && !before_ && !empty && fingerprint_of(state_) == *mark_) {
+      throw std::logic_error(
+          "hearsay: the function that was passed to `update` has changed a copy of the state. Take the state "
+          "by reference, as in [](auto& set, auto& me)");
     }
     if (!empty) add(&delta, true);
     told_ = true;
@@ -347,7 +347,7 @@ class journal_of final : journal {
       return std::make_exception_ptr(std::logic_error(
           "hearsay: an update has assigned a state that lacks earlier changes, which would come back from "
           "other nodes. The assignment was undone. Use the functions of the type instead, such as `clear` or "
-          "`erase`"));
+          "`erase`, or `merge` for an edited copy"));
     }
     try {
       limits_.check_state(*delta);

@@ -2,6 +2,9 @@
 #pragma once
 
 #include <exception>
+#include <functional>
+#include <memory>
+#include <optional>
 #include <typeinfo>
 #include <utility>
 
@@ -9,6 +12,15 @@
 #include <hearsay/crdt/detail/process.hpp>
 
 namespace hearsay::detail {
+
+/// What the copy of a nested value remembers, for its way back into the container. It is no part of the
+/// state.
+struct value_copy {
+  /// The context at that time, unless the copy has merged something. All further dots belong to this value.
+  std::optional<causal_context> base;
+  /// Returns the value that was copied, in the container of a change. Empty if that is unknown.
+  std::function<const void*(const nested_change&)> find{};
+};
 
 /// Exists while a function of the program changes a value or a field of a *container*. The container is half
 /// changed then, so it refuses other changes. The nested changes of a thread form a stack.
@@ -33,12 +45,15 @@ class nested_change {
         from_(&from),
         to_(&to),
         find_(find) {
+    if (from.body_) copied_ = from.body_->copied;
     to = std::move(from);
   }
   nested_change(const nested_change&) = delete;
   nested_change& operator=(const nested_change&) = delete;
   ~nested_change() {
     if (from_ != nullptr) *from_ = std::move(*to_);
+    if (from_ != nullptr && from_->body_)
+      from_->body_->copied = std::move(copied_);  // the value may have been assigned
     top() = outer_;
   }
 
@@ -79,8 +94,25 @@ class nested_change {
   static const causal_context& follow(const causal_context& own) noexcept;
   /// The dots of `among` that are alive in the container, or in one around it.
   causal_context alive(const causal_context& among) const;
-  /// Throws std::invalid_argument if there are any.
-  void require_unused(const causal_context& dots) const;
+  /// The dots that the `value` takes from another state with the context `seen`. Of that, `theirs` are alive
+  /// there, and `mine` in the value. Throws std::invalid_argument if that state is none of this value, so
+  /// that the merge would lose items.
+  causal_context dots_to_merge(const void* value, const causal_context& seen, const causal_context& theirs,
+                               const causal_context& mine) const;
+
+  /// The container, if it has this type.
+  template <class T>
+  const T* container() const noexcept {
+    return *type_ == typeid(mark<T>) ? static_cast<const T*>(container_) : nullptr;
+  }
+  /// Notes that this is the context of a `value_copy`.
+  static void note_copy(causal_context& of, decltype(value_copy::find) find = {});
+  /// Call this before a state merges another one.
+  static void note_merge(causal_context& of) {
+    if (of.body_ && of.body_->copied && of.body_->copied->base) forget_base(of);
+  }
+
+  bool replaces = false;  ///< the container has erased the old value
 
  private:
   template <class T>
@@ -96,12 +128,14 @@ class nested_change {
     return each;
   }
   static std::exception_ptr error();
+  static void forget_base(causal_context& of);
 
   const void* container_;
   const std::type_info* type_;
   nested_change* outer_;
   causal_context *from_ = nullptr, *to_ = nullptr;
   dot_finder find_ = nullptr;
+  std::shared_ptr<const value_copy> copied_;  // of the container
   bool refused_ = false;
 };
 

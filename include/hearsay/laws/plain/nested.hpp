@@ -27,9 +27,10 @@ auto change_nested(plain_type<V>& model, replica& me, source& c, std::function<v
       merged_delta,
       absorbed_copy,
       assigned_copy,
+      returned_copy,
       meddling
     };
-    auto how = reports_changes<V> ? pick<6, 2, 1, 1, 1, 1, 1, 1>(c) : with_delta;
+    auto how = reports_changes<V> ? pick<7, 2, 1, 1, 1, 1, 1, 1, 1>(c) : with_delta;
     // Copies take time in proportion to the value, and exceptions are slow, too.
     if (how > with_delta && !c.afford()) how = silently;
     if (how == meddling && meddle) {
@@ -48,11 +49,17 @@ auto change_nested(plain_type<V>& model, replica& me, source& c, std::function<v
       V delta = plain<V>::apply(value, model, me, c);
       return how == with_delta ? delta : how == with_value ? value : V();
     }
-    c.note("{} a copy after ", how == assigned_copy  ? "assigns"
-                               : how == merged_delta ? "merges the delta of"
-                                                     : "merges");
+    bool lends = false;  // only then does the container merge what a function returns
+    if constexpr (hearsay::detail::causal_type<V>)
+      lends = hearsay::detail::nested_change::lender_of(value.context()) != nullptr;
+    if (how == returned_copy && !lends) how = merged_copy;
+    c.note("{} a copy after ", how == returned_copy   ? "returns"
+                               : how == assigned_copy ? "assigns"
+                               : how == merged_delta  ? "merges the delta of"
+                                                      : "merges");
     V copy = value;
     const V delta = plain<V>::apply(copy, model, me, c);
+    if (how == returned_copy) return copy;
     if (how == assigned_copy) {
       value = copy;
     } else if (how == absorbed_copy) {
