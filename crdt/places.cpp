@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
+#include <bit>
 #include <cassert>
 #include <limits>
 
@@ -116,9 +117,11 @@ struct crowd {
 // A wider crowd frees more digits. It ends before the elements that earlier calls have packed, so these are
 // rarely shifted again.
 crowd crowd_around(const siblings& all, std::size_t position) {
-  std::size_t digits = most_digits / 4 * 3;
+  std::size_t digits = most_digits / 8 * 7;
   crowd found = crowd{position, position}.widened(all, digits, all.count);
-  for (const std::size_t most = 5 * found.size(); --digits >= crowded_digits;) {
+  // Usually a fixed number, so that two writers choose the same crowd.
+  const std::size_t least = found.size() < 4096 ? most_digits / 2 : crowded_digits;
+  for (const std::size_t most = 6 * found.size(); --digits >= least;) {
     const crowd wider = found.widened(all, digits, most);
     if (wider.size() > most) break;
     found = wider;
@@ -126,10 +129,23 @@ crowd crowd_around(const siblings& all, std::size_t position) {
   return found;
 }
 
+// Like a floating-point number for the distance of a place from `pivot`: how many bits both share, and then
+// the next bits. It rises towards the pivot from either side, and is below 2^61. Writers that shift the same
+// crowd at once get the same numbers, whatever each of them has inserted or erased.
+std::uint64_t closeness(std::string_view place, std::string_view pivot) {
+  constexpr int fraction_bits = 47;
+  std::size_t i = 0;
+  while (i < most_digits && digit(place, i) == digit(pivot, i)) ++i;
+  if (i == most_digits) return std::uint64_t{64 * most_digits} << fraction_bits;
+  const auto shared = static_cast<unsigned>(std::countl_zero(digit(place, i) ^ digit(pivot, i)));
+  const std::uint64_t rest = digit(place, i) << shared | digit(place, i + 1) >> 1 >> (63 - shared);
+  return std::uint64_t{64 * i + shared} << fraction_bits |
+         (place < pivot ? rest : ~rest) >> (64 - fraction_bits);
+}
+
 // Packs each half of the crowd against its outer neighbour. So what other replicas insert at the same
 // position meanwhile stays between the halves.
 placement make_room(const siblings& all, std::size_t position, dot fresh) {
-  constexpr std::uint64_t spacing = std::uint64_t{1} << 28;  // a list has fewer than 2^32 elements
   const auto [first, end] = crowd_around(all, position);
   std::string low(first == 0 ? "" : all.at(first - 1).place), high(end == all.count ? "" : all.at(end).place);
   const std::size_t size = std::max({low.size(), high.size(), digit_bytes});
@@ -141,10 +157,14 @@ placement make_room(const siblings& all, std::size_t position, dot fresh) {
   assert(low <= high && length(low) + 2 <= most_digits);
   const auto with = [](std::string place, std::uint64_t last) { return append(place, last), place; };
   placement made{with(low, highest / 4 + random_number(fresh) / 2)};
-  for (std::size_t i = first; i < position; ++i)
-    made.shifts.push_back({i, with(low, (i - first + 1) * spacing)});
-  for (std::size_t i = end; i-- > position;)
-    made.shifts.push_back({i, with(high, highest - (end - i) * spacing)});
+  const std::string_view pivot = all.at(std::min(position, all.count - 1)).place;
+  std::uint64_t last = 0;
+  const auto next = [&](std::size_t i) {
+    return last = std::max(last + 1, closeness(all.at(i).place, pivot));
+  };
+  for (std::size_t i = first; i < position; ++i) made.shifts.push_back({i, with(low, next(i))});
+  last = 0;
+  for (std::size_t i = end; i-- > position;) made.shifts.push_back({i, with(high, highest - next(i))});
   return made;
 }
 

@@ -329,6 +329,7 @@ class list : public causal<list<T>, list_contents<T>> {
       });
     }
     for (const dot id : gone) this->store_.erase(id, delta.context_, delta.store_);
+    remove_strays(delta);
     return report(*this, std::move(delta));
   }
 

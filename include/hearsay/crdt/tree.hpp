@@ -227,7 +227,8 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     require_room(id, parent);
     const auto [first, all] = this->order().children(parent);
     if (position > all) detail::refuse_child_position(position, all);
-    tree delta = put(by, id, first, all, position, {.parent = parent, .written = by.time().now()});
+    auto [place, shifts] = find_place(by, parent, first, all, position);
+    tree delta = write(by, id, {.parent = parent, .place = std::move(place), .written = by.time().now()});
     try {
       detail::causal_access::join(delta, edit(id, f));
       if (this->find(id) == detail::no_slot) std::rethrow_exception(detail::incomplete_record());
@@ -235,6 +236,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
       destroy({id});
       throw;
     }
+    if (!shifts.empty()) shift(by, shifts, delta);  // only now, since an exception leaves the caller no delta
     return delta;
   }
   /// The same after the last child.
@@ -267,10 +269,12 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     const timestamp floor = by.time().is_future(old.written)
                                 ? timestamp()
                                 : timestamp{old.written.value + detail::move_rank(old.place) - 1};
-    detail::tree_edge moved{
-        parent, {}, former, std::string(this->order().place(slot, old)), by.time().now(floor)};
+    auto [place, shifts] = find_place(by, parent, first, all, backwards ? to + 1 : to);
+    detail::tree_edge moved{parent, std::move(place), former, std::string(this->order().place(slot, old)),
+                            by.time().now(floor)};
     tree pinned = pin(by);
-    tree delta = put(by, item, first, all, backwards ? to + 1 : to, std::move(moved));
+    if (!shifts.empty()) shift(by, shifts, pinned);
+    tree delta = write(by, item, std::move(moved));
     if (!pinned.is_bottom()) detail::causal_access::join(delta, pinned);
     return delta;
   }
@@ -313,9 +317,12 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     }
   }
 
-  // Writes an edge with a place before the child at `position`. The `all` children begin at the rank `first`.
-  tree put(replica& by, dot item, std::size_t first, std::size_t all, std::size_t position,
-           detail::tree_edge edge) {
+  using new_places = std::vector<std::pair<dot, std::string>>;
+
+  // A place before the child at `position`, and the shifts that it needs. The `all` children begin at the
+  // rank `first`.
+  std::pair<std::string, new_places> find_place(const replica& by, dot parent, std::size_t first,
+                                                std::size_t all, std::size_t position) const {
     const auto at = [&](std::size_t i) {
       const detail::slot_number slot = this->order().at(first + i);
       const auto [which, latest] = this->store_[slot].cell.edge();
@@ -323,34 +330,30 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     };
     // Items below a sibling are its content.
     const auto sibling_of = [&](const auto& leaf) {
-      return this->order().parent(leaf.slot) == edge.parent ? this->order().edge(leaf.slot) : dot();
+      return this->order().parent(leaf.slot) == parent ? this->order().edge(leaf.slot) : dot();
     };
     const auto is_recent = [&](dot placed) { return detail::is_recent(this->store_, placed, sibling_of); };
     detail::placement found = detail::find_place({all, at, is_recent}, position, next_id(by));
-    edge.place = std::move(found.place);
-    if (found.shifts.empty()) return write(by, item, std::move(edge));
-    tree delta = shift(by, edge.parent, found.shifts);
-    detail::causal_access::join(delta, write(by, item, std::move(edge)));
-    return delta;
+    new_places shifts;
+    for (detail::shift& each : found.shifts)
+      shifts.emplace_back(this->child(parent, each.position), std::move(each.place));
+    return {std::move(found.place), std::move(shifts)};
   }
 
   // The stamp of a shift is just after that of the edge, so it undoes no move that is still on its way.
-  [[gnu::cold]] tree shift(replica& by, dot parent, const std::vector<detail::shift>& all) {
-    std::vector<dot> items;
-    for (const detail::shift& each : all) items.push_back(this->child(parent, each.position));
-    tree delta = pin(by);
-    for (std::size_t i = 0; i < all.size(); ++i) {
+  [[gnu::cold]] void shift(replica& by, const new_places& all, tree& delta) {
+    detail::causal_access::join(delta, pin(by));
+    for (const auto& each : all) {
       tree one;
-      this->store_.edit(items[i], one.context_, one.store_, [&](cell& at, cell& news) {
+      this->store_.edit(each.first, one.context_, one.store_, [&](cell& at, cell& news) {
         detail::tree_edge made = *at.edge().second;
-        made.place = all[i].place;
+        made.place = each.second;
         ++made.written.value;
         detail::write_shift(at.first, this->context_, by.author(), std::move(made), one.context_, news.first);
       });
       detail::report_in_place(*this, one);
       detail::causal_access::join(delta, one);
     }
-    return delta;
   }
 
   // Writes the edges of the items that have yielded as they show. Otherwise such an item would jump when

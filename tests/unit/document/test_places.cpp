@@ -83,6 +83,7 @@ TEMPLATE_TEST_CASE("making room keeps the order, and undoes no concurrent erase 
     bob.erase(middle + 1);
     if constexpr (sequence<TestType>::is_tree) bob.state.empty_trash(bob.me);
     bob.erase(middle + 5);
+    for (std::size_t i = 0; i < 20; ++i) bob.erase(middle + 100);
     if (id == 9) {
       for (std::size_t i = 0; i < 200; ++i) bob.insert(middle + i / 2, "bob");  // he has to make room, too
     }
