@@ -37,9 +37,9 @@ TEMPLATE_TEST_CASE("nested types equal plain containers", "[laws]", (or_map<int,
     choices.verbose(true);
     laws::trial<TestType> run(none, choices);
     laws::checks::long_run(run);
-    if (const auto failed = run.result())
-      FAIL(fmt::format("seed {}: {}\n{}\n{}\n{}", seed, failed->equation, fmt::join(failed->where, "\n"),
-                       failed->left, failed->right));
+    const laws::failure failed = run.result().value_or(laws::failure());
+    INFO(fmt::format("seed {}\n{}\n{}\n{}", seed, fmt::join(failed.where, "\n"), failed.left, failed.right));
+    REQUIRE(failed.equation == std::string());
   }
 }
 

@@ -72,6 +72,7 @@ class checker {
     const auto happened = attempt([&] { past_.run(settings, c, wide_ids_); });
     if (past_.redundant()) return;
     ++report_.cases;
+    report_.widest = std::max(report_.widest, past_.replicas());
     report_.longest = std::max(report_.longest, past_.steps());
     report_.mutations += past_.operations().size();
     for (const auto& each : past_.operations()) report_.changes += each.before == each.after ? 0 : 1;

@@ -63,7 +63,7 @@ class history {
     c.elements(settings.elements);
     source_ = &c;
     exhaustive_ = settings.exhaustive;
-    const auto replicas = 2 + c.below(std::max<std::size_t>(settings.replicas, 2) - 1);
+    const auto replicas = 2 + c.below(std::max<std::size_t>(settings.replicas, 2) - 1 + (wide_ids ? 3 : 0));
     for (std::size_t i = 0; i < replicas; ++i) {
       nodes_.push_back({replica(writer(i), clock([this, i] { return tick(i); }))});
     }

@@ -31,8 +31,9 @@ struct options {
   /// them, an exhaustive search tries only two choices of operands.
   std::uint64_t budget = UINT64_MAX;
   bool full_length = false;  ///< random histories have all `steps`
-  bool wide_ids =
-      false;  ///< in every second random history, the ids of the replicas have 64 bits, as those of nodes do
+  /// Every second random history has up to three more replicas, and their ids have 64 bits, as those of nodes
+  /// do.
+  bool wide_ids = false;
   bool runs = false;  ///< make `cases` runs for the law `long_run` in place of histories; see run.hpp
 };
 

@@ -75,6 +75,7 @@ struct report {
   bool exhausted = false;     ///< true if an exhaustive search has tried all histories
   std::vector<verdict> laws;  ///< one verdict for each law
   bool cut = false;           ///< true if a search has used up its `options::budget`
+  std::size_t widest = 0;     ///< most replicas in a history
   std::size_t longest = 0;    ///< most steps in a history
   std::uint64_t mutations = 0;  ///< in all histories
   std::uint64_t changes = 0;    ///< those of them that have changed the state
@@ -82,10 +83,10 @@ struct report {
 
   /// What the searches have covered, in one line.
   std::string coverage() const {
-    return fmt::format("{} histories{}, with up to {} steps; {} of {} mutations changed the state{}{}", cases,
-                       exhausted ? ", including all of a small world" : "", longest, changes, mutations,
-                       runs != 0 ? fmt::format("; {} runs", runs) : "",
-                       cut ? "; a search was cut at its budget" : "");
+    return fmt::format(
+        "{} histories{}, with up to {} replicas and {} steps; {} of {} mutations changed the state{}{}",
+        cases, exhausted ? ", including all of a small world" : "", widest, longest, changes, mutations,
+        runs != 0 ? fmt::format("; {} runs", runs) : "", cut ? "; a search was cut at its budget" : "");
   }
   /// Why the result says little. Usually empty.
   std::string warning() const {
