@@ -23,7 +23,7 @@ hearsay::laws::report check_scaled() {
   hearsay::laws::checker<T> checker;
   if (random.replay.empty()) checker.search(scaled(hearsay::laws::small_world()));
   checker.search(random);
-  if (!random.replay.empty()) return checker.result();
+  if (!random.replay.empty() || !checker.result().holds()) return checker.result();
   checker.search(hearsay::laws::large_world(random));
   checker.search(hearsay::laws::skewed_world(random));
   return checker.result();

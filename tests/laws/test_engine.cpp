@@ -20,11 +20,12 @@
 
 #include "tests/catch.hpp"
 #include "tests/laws/toy_set.hpp"
+#include "tests/scaled_laws.hpp"
 
 namespace laws = hearsay::laws;
 using toy::mistake;
 
-HEARSAY_CHECK_LAWS(toy::set<>);
+CHECK_SCALED_LAWS(toy::set<>);
 
 namespace {
 

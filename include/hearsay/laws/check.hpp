@@ -262,8 +262,11 @@ report check() {
   const auto random = random_world();
   if (!random.replay.empty()) return check<T>(random);
   checker<T> c;
-  for (const options& world : {small_world(), random, large_world(random), skewed_world(random)})
-    c.search(world);
+  c.search(small_world());
+  c.search(random);
+  // Their counterexamples take longer to shrink, and to read.
+  if (c.result().holds()) c.search(large_world(random));
+  if (c.result().holds()) c.search(skewed_world(random));
   return c.result();
 }
 
