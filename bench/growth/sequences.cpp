@@ -8,7 +8,7 @@ namespace growth {
 using namespace hearsay;
 
 void sequences() {
-  subject<list<std::size_t>>(
+  study<list<std::size_t>>(
       "list", "insert", log_n,
       [](auto& x, replica& me, std::size_t i) { return x.insert(me, i % (x.size() + 1), i); })
       .change("push_back", log_n, [](auto& x, replica& me, std::size_t i) { return x.push_back(me, i); })
@@ -19,19 +19,18 @@ void sequences() {
       .read("[], id, position", log_n,
             [](const auto& x, std::size_t i) { return std::pair(x[i], x.position(x.id(i))); })
       .container();
-  subject<list<std::size_t>>(
-      "list, always the middle", "insert", log_n,
-      [](auto& x, replica& me, std::size_t i) { return x.insert(me, x.size() / 2, i); });
-  subject<list<text>>("list of texts", "push_back", log_n, [](auto& x, replica& me, std::size_t) {
+  study<list<std::size_t>>("list, always the middle", "insert", log_n,
+                           [](auto& x, replica& me, std::size_t i) { return x.insert(me, x.size() / 2, i); });
+  study<list<text>>("list of texts", "push_back", log_n, [](auto& x, replica& me, std::size_t) {
     return x.push_back(me, [&](auto& line) { line.insert(me, 0, "x"); });
   }).change("update", log_n, [](auto& x, replica& me, std::size_t i) {
     return x.update(me, i, [&](auto& line) { line.insert(me, 0, "x"); });
   });
-  subject<tree<ew_flag>>("tree", "insert", log_n,
-                         [](auto& x, replica& me, std::size_t i) {
-                           return x.insert(me, tree_root, i % (x.count() + 1),
-                                           [&](auto& flag) { flag.enable(me); });
-                         })
+  study<tree<ew_flag>>("tree", "insert", log_n,
+                       [](auto& x, replica& me, std::size_t i) {
+                         return x.insert(me, tree_root, i % (x.count() + 1),
+                                         [&](auto& flag) { flag.enable(me); });
+                       })
       .change("update", log_n,
               [](auto& x, replica& me, std::size_t i) {
                 return x.update(me, x.child(tree_root, i % x.count()), [&](auto& flag) { flag.enable(me); });
@@ -51,29 +50,28 @@ void sequences() {
             [](const auto& x, std::size_t i) { return x.contains(x.child(tree_root, i % x.count())); })
       .read("children, orphans", linear,
             [](const auto& x, std::size_t) { return std::pair(x.children(), x.orphans()); });
-  subject<text>("text", "insert", log_n,
-                [](auto& x, replica& me, std::size_t i) { return x.insert(me, i % (x.size() + 1), "x"); })
+  study<text>("text", "insert", log_n,
+              [](auto& x, replica& me, std::size_t i) { return x.insert(me, i % (x.size() + 1), "x"); })
       .change("replace", log_n, [](auto& x, replica& me, std::size_t i) { return x.replace(me, i, 1, "y"); })
-      .change("erase", log_n,
-              [](auto& x, replica& me, std::size_t i) { return x.erase(me, i % x.size(), 1); })
+      .change("erase", log_n, [](auto& x, replica& me, std::size_t i) { return x.erase(me, i / 2, 1); })
       .read("substr, convert", log_n,
             [](const auto& x, std::size_t i) {
               return std::pair(x.substr(i, 5), x.convert(i, text_unit::characters, text_unit::utf8));
             })
       .read("anchor, position", log_n, [](const auto& x, std::size_t i) { return x.position(x.anchor(i)); })
       .container();
-  subject<text>("text, always the end", "insert", log_n, [](auto& x, replica& me, std::size_t) {
+  study<text>("text, always the end", "insert", log_n, [](auto& x, replica& me, std::size_t) {
     return x.insert(me, x.size(), "x");
   }).change("undo, redo", log_n, [](text& x, replica& me, std::size_t i) {
     text_history steps;
-    return steps.erase(x, me, i % x.size(), 1), steps.undo(x, me), steps.redo(x, me);
+    return steps.erase(x, me, i / 2, 1), steps.undo(x, me), steps.redo(x, me);
   });
   replica author;
   const text body = text().insert(author, 0, std::string(sizes.back().elements, 'x'));
-  subject<marks>("marks", "add", linear,
-                 [&](auto& x, replica& me, std::size_t i) {
-                   return x.add(me, body, {i / 20, 1, "bold"});
-                 })
+  study<marks>("marks", "add", linear,
+               [&](auto& x, replica& me, std::size_t i) {
+                 return x.add(me, body, {i / 20, 1, "bold"});
+               })
       .change(
           "remove", linear,
           [&](auto& x, replica& me, std::size_t i) { return x.remove(me, body, i / 20, 1, "bold"); }, 20)
@@ -81,7 +79,7 @@ void sequences() {
 }
 
 void documents() {
-  subject<document>(
+  study<document>(
       "document, keys", "set", constant,
       [](auto& x, replica& me, std::size_t i) { return x.set(me, json_path() / std::to_string(i), i); })
       .change("set_default", constant,
@@ -103,8 +101,8 @@ void documents() {
             })
       .read("keys", n_log_n, [](const auto& x, std::size_t) { return x.keys(); })
       .read("whole_patch", n_log_n, [](const auto& x, std::size_t) { return x.whole_patch(); });
-  subject<document>("document, a list", "set of -", log_n,
-                    [](auto& x, replica& me, std::size_t i) { return x.set(me, "/l/-", i); })
+  study<document>("document, a list", "set of -", log_n,
+                  [](auto& x, replica& me, std::size_t i) { return x.set(me, "/l/-", i); })
       .change("insert", log_n,
               [](auto& x, replica& me, std::size_t i) {
                 return x.insert(me, json_path("/l") / (i % x.size("/l")), i);
@@ -120,10 +118,10 @@ void documents() {
       .read("get, size, stable", log_n, [](const auto& x, std::size_t i) {
         return x.get(x.stable(json_path("/l") / (i % x.size("/l"))));
       });
-  subject<document>("document, a text", "splice", log_n, [](auto& x, replica& me, std::size_t i) {
+  study<document>("document, a text", "splice", log_n, [](auto& x, replica& me, std::size_t i) {
     return x.is_bottom() ? x.set(me, "/t", as_text()) : x.splice(me, "/t", i % (x.size("/t") + 1), 0, "x");
   });
-  subject<document>("document, a counter", "increment", log_w, [](auto& x, replica& me, std::size_t) {
+  study<document>("document, a counter", "increment", log_w, [](auto& x, replica& me, std::size_t) {
     return x.increment(me, "/n");
   }).read("get", constant, [](const auto& x, std::size_t) { return x.get("/n"); });
 }

@@ -192,6 +192,13 @@ class subject {
   std::vector<sample> samples_;
 };
 
+/// Measures a type; see the constructor of `subject`.
+template <class T>
+subject<T> study(std::string type, const std::string& name, complexity stated,
+                 const typename subject<T>::mutator& add, bool concurrent = false) {
+  return {std::move(type), name, stated, add, concurrent};
+}
+
 /// @name The types
 /// @{
 void counters();
