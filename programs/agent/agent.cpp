@@ -37,7 +37,7 @@ namespace program {
 namespace {
 
 constexpr std::chrono::milliseconds forever{-1};
-constexpr std::chrono::seconds seed_timeout{10};  // until an agent without a peer is ready
+constexpr std::chrono::seconds seed_timeout{10};     // until an agent without a peer is ready
 constexpr std::chrono::seconds majority_timeout{8};  // for clients before version 0.4
 
 class agent {

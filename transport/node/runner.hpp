@@ -115,7 +115,7 @@ class runner {
   std::shared_ptr<file_service> files_;
   std::optional<admission> admission_;  // exists with `node_options::cluster_key`
 
-  instant next_refusal_{0};             // earliest next report of a peer that refuses this node's key
+  instant next_refusal_{0};  // earliest next report of a peer that refuses this node's key
   std::vector<zmq_pollitem_t> items_;
   pacer pacer_;
 

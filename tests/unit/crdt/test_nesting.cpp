@@ -65,7 +65,7 @@ TEST_CASE_METHOD(shop, "nesting: the copy of a replica that is ahead erases noth
 TEST_CASE_METHOD(shop, "nesting: a state with the dot of another item is refused as a whole") {
   cart draft = all.copy("1");
   draft.remove(me, "tea"), draft.add(me, "milk");
-  add(GENERATE("1", "2"), "jam");  // with the same dot
+  add(GENERATE("1", "2"), "jam");                               // with the same dot
   if (GENERATE(false, true)) add("1", "jam"), add("2", "jam");  // which is dead then
   const carts before = all;
   CHECK_THROWS(update("1", [&](cart& one) { one.merge(draft); }));

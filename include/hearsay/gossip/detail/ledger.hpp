@@ -335,7 +335,7 @@ class ledger {
 
   std::vector<std::unique_ptr<replica>> replicas_;  // updates may still use the earlier ones
   std::atomic<replica*> self_, writer_;
-  replica_id continued_{};  // the id of an earlier process that this one has begun with
+  replica_id continued_{};           // the id of an earlier process that this one has begun with
   std::uint64_t loaded_deltas_ = 0;  // the last `set_aside_delta::number` from the storage
   version_vector versions_;
   recent_changes recent_;
@@ -346,7 +346,7 @@ class ledger {
   std::map<std::shared_ptr<object>, std::uint64_t> touched_;  // with the number of the call of `touched`
   std::uint64_t touches_ = 0;
   instant blocked_since_ = instant::max();  // since then, each flush has met a running update
-  std::set<object_key> erased_;  // since the last flush
+  std::set<object_key> erased_;             // since the last flush
   std::map<object_key, std::string> unsent_;
   own_writes written_;
   // Writes that outlive an erasure, until `repeat_writes`. An open object keeps its parts itself.
@@ -355,7 +355,7 @@ class ledger {
   std::uint64_t repeat_touches_ = 0;  // `touches` when writes last had to be sent again
   bool knows_all_eras_ = false;
   std::uint64_t offline_since_ = 0;  // the start of this process, or 0 if it leaves no `offline_writes`
-  bool mingled_ = false;          // this process has got data from a peer
+  bool mingled_ = false;             // this process has got data from a peer
   instant flush_at_ = instant::max();
   instant next_flush_ = instant::min();  // the earliest time for it
 

@@ -34,10 +34,10 @@ class object_table {
   /// An object and what is known about it.
   struct entry {
     std::shared_ptr<object>
-        state{};  ///< the object, null until the program or `options::make_object` opens it
-    set_aside_deltas waiting{};       ///< the deltas that are set aside
-    instant since{0};                 ///< when the name was erased
-    bool used = false;                ///< true if the program has opened the object
+        state{};                 ///< the object, null until the program or `options::make_object` opens it
+    set_aside_deltas waiting{};  ///< the deltas that are set aside
+    instant since{0};            ///< when the name was erased
+    bool used = false;           ///< true if the program has opened the object
     /// If the object contains only writes of this node: a time before all of them, in milliseconds. Else 0.
     std::uint64_t own_since = 0;
     std::size_t compacted = 0;  ///< what the last snapshot has left of `waiting`, without later batches
@@ -48,7 +48,7 @@ class object_table {
     bytes ages{};                     ///< likewise; see `sweeper::saved`
     std::size_t wasted = 0;           ///< see `object::tidied`
     std::uint64_t generation = 0;     ///< of an erased name: see `authors::unused`
-    bool merging = false;  ///< true while the object has parts that it has not merged yet
+    bool merging = false;             ///< true while the object has parts that it has not merged yet
   };
   /// The objects in order.
   using map = std::map<object_key, entry>;
@@ -298,7 +298,7 @@ class object_table {
   bool news_ = false;                            // set when an object has changed, or a delta was set aside
   std::uint64_t last_set_aside_ = 0;
   bool opens_known_ = false;  // see `open_known_types`
-  bool continued_ = false;  // see `continue_writer`
+  bool continued_ = false;    // see `continue_writer`
 
   bool forgot_erased_ = false;  // reported already
 };

@@ -81,14 +81,14 @@ class recorder {
   };
   /// What a storage contains.
   struct content {
-    std::vector<saved_version> vector;                                      ///< of the last checkpoint
-    timestamp last;                                                         ///< no later stamp was in use
-    timestamp accepted;                                                     ///< see `object_table::accept`
-    causal_context unlisted;                         ///< see `gaps::unlisted` and `gaps::encode`
-    std::vector<replica_id> own_origins;             ///< see `own_writes::origins`
-    std::map<object_key, std::uint64_t> own_since;   ///< see `object_table::entry`
-    std::map<dot, std::vector<object_key>> refused;  ///< see `note_refused`
-    std::map<replica_id, offline_writes::process> offline;                  ///< see `note_offline`
+    std::vector<saved_version> vector;                      ///< of the last checkpoint
+    timestamp last;                                         ///< no later stamp was in use
+    timestamp accepted;                                     ///< see `object_table::accept`
+    causal_context unlisted;                                ///< see `gaps::unlisted` and `gaps::encode`
+    std::vector<replica_id> own_origins;                    ///< see `own_writes::origins`
+    std::map<object_key, std::uint64_t> own_since;          ///< see `object_table::entry`
+    std::map<dot, std::vector<object_key>> refused;         ///< see `note_refused`
+    std::map<replica_id, offline_writes::process> offline;  ///< see `note_offline`
     std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
     std::map<object_key, std::vector<ended_note>> ended;  ///< entries that the parts of these objects lack
     std::map<object_key, bytes> ages;                     ///< of their tombstones; see `sweeper::saved`
