@@ -250,6 +250,16 @@ TEST_CASE("offline writes survive a crash at any moment after the node has learn
   CHECK(all.read(0, set) == token_set{1, 2});
 }
 
+TEST_CASE("the batches of many peers do not push the spared ones out of the log") {
+  gossip::batch_log log(1'000);
+  log.spare({1});
+  for (std::uint64_t origin = 1; origin < 50; ++origin) log.append({origin}, 1, hearsay::bytes(100));
+  CHECK(log.floor({1}) == 0);
+  for (std::uint64_t sequence = 2; sequence < 50; ++sequence) log.append({1}, sequence, hearsay::bytes(100));
+  CHECK(log.size_bytes() <= 1'000);
+  CHECK(log.floor({49}) == 0);
+}
+
 TEST_CASE("a node reports offline writes that were too many to outlive an erasure") {
   members all(2, {.log_bytes = 20'000, .checkpoint_bytes = 1'000});
   all.miss_erasure(1, map);

@@ -17,6 +17,10 @@ void batch_log::append(replica_id origin, std::uint64_t sequence, bytes body) {
   while (bytes_ > budget_) {
     const auto busy = lanes_.find(busy_);
     const bool too_busy = busy != lanes_.end() && busy->second.bytes > budget_ / 2;
+    if (!too_busy && order_.front().origin == spared_ && lanes_[spared_].bytes <= budget_ / 2) {
+      order_.splice(order_.end(), order_, order_.begin());
+      continue;
+    }
     drop_oldest(too_busy ? busy->second : lanes_[order_.front().origin]);
   }
 }

@@ -91,6 +91,7 @@ bool ledger::repeat_offline(const object_key& key, std::uint64_t era) {
 
 void ledger::eras_known(bool of_all) {
   knows_all_eras_ |= of_all;
+  if (of_all) log_.spare({});
   if (recorder_ && has_flushed(repeat_touches_)) recorder_->forget_offline();
 }
 
@@ -133,6 +134,7 @@ void ledger::note_write(const object_key& key, dot batch) {
     recorder_->note_own_since(key, entry->own_since);
   if (offline_since_ != 0 && !knows_all_eras_)
     recorder_->note_offline(batch.by, {offline_since_, batch.counter});
+  if (!knows_all_eras_) log_.spare(batch.by);  // this write may have to outlive an erasure
   written_.add(key, batch);
 }
 

@@ -40,6 +40,8 @@ class batch_log {
 
   /// Forgets `origin` and its floor.
   void drop(replica_id origin);
+  /// Keeps the batches of this one origin for as long as they fill at most half of the log.
+  void spare(replica_id origin) { spared_ = origin; }
 
   /// The size of all batches, with `overhead` for each.
   std::size_t size_bytes() const { return bytes_; }
@@ -63,6 +65,7 @@ class batch_log {
   std::size_t bytes_ = 0;
   std::list<stored> order_;  // oldest first
   std::map<replica_id, lane> lanes_;
+  replica_id spared_;
   replica_id busy_;  // the only origin that can fill more than half
 };
 
