@@ -24,7 +24,8 @@ struct past_update {
   replica_id writer{};
   instant at{0};
   std::size_t changes = 0;
-  std::uint64_t started = 0;  // when its process began, by the wall clock of its node
+  std::uint64_t started = 0;    // when its process began, by the wall clock of its node
+  std::uint64_t own_since = 0;  // of its object then; see `object_table::entry`
   std::uint64_t era = 0;
   state_ptr delta;
   timestamp newest{};

@@ -298,17 +298,18 @@ void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice dra
     if (within) within();
     if (stay) it.busy.mark();
     if (!delta) return;
+    const std::uint64_t since = all_[i].objects().find(it.object->object()->key())->own_since;
     const std::size_t index = past.add({.node = i,
                                         .writer = all_[i].self().id(),
                                         .at = all_.now(),
                                         .changes = changes,
                                         .started = nodes_[i].started,
+                                        .own_since = since,
                                         .era = it.shown->era(),
                                         .delta = std::move(delta)},
                                        draw.asked_until() ? std::optional(draw.until()) : std::nullopt);
     // An object with only the writes of this node outlives earlier erasures, even in a later process.
     for (const std::uint64_t era : past.eras) {
-      const std::uint64_t since = all_[i].objects().find(it.object->object()->key())->own_since;
       if (era > it.shown->era() && since > gossip::era_start(era)) past.carry(index, era);
     }
     it.shown->owe(index);
@@ -335,7 +336,14 @@ void judge::update_both(std::size_t i, std::size_t o, std::size_t twin, std::siz
 void judge::erase(std::size_t i, std::size_t o) {
   follow(i);
   all_[i].erase(histories_[o].object.name, all_.now());
-  histories_[o].eras.insert(all_[i].objects().era(histories_[o].object.name));
+  history& past = histories_[o];
+  const std::uint64_t era = *past.eras.insert(all_[i].objects().era(past.object.name)).first;
+  // By a wrong clock, an earlier update can count as a later one; see `update`.
+  for (std::size_t index = 0, count = past.updates.size(); index < count; ++index) {
+    const past_update& each = past.updates[index];
+    if (!each.carried && each.node != i && each.era < era && each.own_since > gossip::era_start(era))
+      past.carry(index, era);
+  }
   follow_era(i, o, true);
 }
 
