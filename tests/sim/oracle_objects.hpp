@@ -64,9 +64,13 @@ inline void add_maps(sim::oracle& oracle) {
     const number key = draw.key();
     if (draw.one_in(10)) return map.erase(me, key / 4);
     return map.update(me, key / 4, [&](fields& inner) {
-      if (draw.one_in(4)) return void(inner.erase(me, key));
-      inner.update(me, key,
-                   [&](auto& one) { one.set(me, draw.text(), key % 2 ? draw.until() : deadline()); });
+      if (draw.one_in(4))
+        return void(inner.erase_if(me, [&](number each, const auto&) { return each == key; }));
+      fields draft = map.copy(key / 4);
+      fields& edited = key % 3 == 0 ? inner : draft;
+      edited.update(me, key,
+                    [&](auto& one) { one.set(me, draw.text(), key % 2 ? draw.until() : deadline()); });
+      key % 3 == 1 ? void(inner = draft) : inner.merge(draft);
     });
   });
 
