@@ -16,6 +16,7 @@ target_link_libraries(bench_text PRIVATE hearsay::crdt)
 if(TARGET hearsay_document)
   add_executable(bench_growth growth/main.cpp growth/values.cpp growth/collections.cpp growth/sequences.cpp)
   hearsay_program(bench_growth)
+  set_target_properties(bench_growth PROPERTIES UNITY_BUILD ON) # so clang-tidy takes it for one program
   target_link_libraries(bench_growth PRIVATE hearsay::document)
 endif()
 

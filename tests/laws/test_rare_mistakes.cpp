@@ -63,19 +63,18 @@ struct level {
 };
 using wrapping = level<1, 1000>;
 
-template <class T>
-concept changes_itself = requires {
-  &T::change;
+struct by_change {
+  static auto apply(auto& x, hearsay::replica& me, laws::source& c) { return x.change(me, c); }
 };
 
 }  // namespace rare_test
 
-namespace hearsay::laws {
-template <rare_test::changes_itself T>
-struct mutate<T> {
-  static T apply(T& x, replica& me, source& c) { return x.change(me, c); }
-};
-}  // namespace hearsay::laws
+template <>
+struct hearsay::laws::mutate<rare_test::short_id> : rare_test::by_change {};
+template <>
+struct hearsay::laws::mutate<rare_test::top_ten> : rare_test::by_change {};
+template <std::uint64_t Most, std::uint64_t End>
+struct hearsay::laws::mutate<rare_test::level<Most, End>> : rare_test::by_change {};
 
 namespace rare_test {
 
