@@ -4,3 +4,5 @@ hearsay_add_unit_test(unit_node hearsay::node BY_SOURCE)
 target_link_libraries(unit_node PRIVATE cppzmq SQLite::SQLite3 ${CMAKE_DL_LIBS})
 get_directory_property(tests TESTS)
 set_tests_properties(${tests} PROPERTIES COST 1) # tests that wait start first
+# A flush locks 200 tied objects, and ThreadSanitizer's search for deadlocks supports 64 locks in a thread.
+set_tests_properties(unit_node.confirmations PROPERTIES ENVIRONMENT_MODIFICATION "TSAN_OPTIONS=string_append::detect_deadlocks=0")
