@@ -40,7 +40,7 @@ class holders {
 
   explicit holders(const resources& shared) : shared_(shared) {}
 
-  /// What is known of a node, which may be nothing.
+  /// Returns what this node knows of another one, or an empty record.
   const holder& of(replica_id who) const;
   /// Whether a node holds a mark.
   bool holds(replica_id who, const mark& updates) const;

@@ -44,7 +44,7 @@ struct set_aside_delta {
 
   /// The memory that it takes, as far as that counts against `options::set_aside_bytes`. O(parts).
   std::size_t memory() const;
-  /// True if a version vector can show who has it: it has a batch, whose origin is not folded.
+  /// True if this delta came in a batch whose origin is still in the version vector.
   bool is_named_in(const version_vector& versions) const {
     return batch != dot() && versions.at(batch.by) != 0;
   }
