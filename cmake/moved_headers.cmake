@@ -4,18 +4,16 @@
 # header for each into the folder `forwarding_headers`, and installs it.
 set(forwarding_headers ${PROJECT_BINARY_DIR}/include)
 
+# hearsay_forward(<module> <name>...): hearsay/<module>/<name>.hpp includes all that is public in the module.
 function(hearsay_forward module)
   foreach(name IN LISTS ARGN)
     file(CONFIGURE OUTPUT ${forwarding_headers}/hearsay/${module}/${name}.hpp @ONLY CONTENT
-         "// SPDX-License-Identifier: BSL-1.0\n#pragma once\n\n#include <hearsay/@module@/detail/@name@.hpp>\n")
+         "// SPDX-License-Identifier: BSL-1.0\n#pragma once\n\n#include <hearsay/@module@.hpp>\n")
   endforeach()
 endfunction()
 
 hearsay_forward(gossip
-  answers auditor batch_log comparison copies delta_parts ended_entries endings group keyed ledger listeners
+  answers auditor batch_log comparison copies delta_parts departed ended_entries endings group keyed ledger listeners
   object_interface object_state object_table outbox peers pending_updates presence_table recorder resources rounds
   set_aside state_hash trains version_vector)
 hearsay_forward(membership detector disputes handover)
-# What is left of this one is in object_key.hpp.
-file(CONFIGURE OUTPUT ${forwarding_headers}/hearsay/gossip/departed.hpp CONTENT
-     "// SPDX-License-Identifier: BSL-1.0\n#pragma once\n\n#include <hearsay/gossip/object_key.hpp>\n")
