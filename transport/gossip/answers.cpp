@@ -155,10 +155,10 @@ class answers::finding {
     return true;
   }
 
-  bool add_unequal(const object& type, object::content& state, const expiry& expired) {
+  bool add_unequal(const object& type, object_state& state, const expiry& expired) {
     // A state whose tombstones have all expired has the hash of an empty one, but the asker may need them.
     if (state.empty()) return true;
-    if (asked_.sum != object::no_content) {  // else it is a new node, for which no hash is needed
+    if (asked_.sum != state_hash::no_content) {  // else it is a new node, for which no hash is needed
       state.add_hash(hash_, expired);
       if (!hash_.value()) return false;
       if (hash_.value() == asked_.sum) return true;
@@ -170,7 +170,7 @@ class answers::finding {
     return true;
   }
 
-  bool add_unseen(const object& type, const object::content& state) {
+  bool add_unseen(const object& type, const object_state& state) {
     const bool first = made_.next.end;
     if (first && state.empty()) return true;
     if (first) made_.next = asked_.open ? asked_.at : cursor();
@@ -182,14 +182,14 @@ class answers::finding {
     return made_.next.end || room_ == 0;
   }
 
-  bool subtract_sums(const object::content& state, const expiry& expired) {
+  bool subtract_sums(const object_state& state, const expiry& expired) {
     state.add_sums(summed_, asked_.pieces, tallies_, expired);
     if (!summed_.end) return false;
     for (std::size_t i = 0; i < tallies_.size(); ++i) tallies_[i].sum -= asked_.sums[i];
     return std::ranges::all_of(tallies_, [](const strips::tally& each) { return each.sum == 0; });
   }
 
-  bool add_difference(const object& type, const object::content& state, const expiry& expired) {
+  bool add_difference(const object& type, const object_state& state, const expiry& expired) {
     if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, wall_))
       std::ranges::move(type.encode(*found, difference_bytes), std::back_inserter(made_.parts));
     if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less

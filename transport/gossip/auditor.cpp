@@ -24,11 +24,11 @@ void auditor::tick(instant now) {
   }
   const bool own = shared_.options.audit_interval > duration{0} && next_ <= now && !ready_;
   if (!own && !asked_) return;
-  const object::progress made = shared_.ledger.prepare_hash();
-  working_ = made == object::progress::more;
+  const object_state::progress made = shared_.ledger.prepare_hash();
+  working_ = made == object_state::progress::more;
   if (working_) return;
   const auto asked = std::exchange(asked_, std::nullopt);
-  if (made == object::progress::changed) {
+  if (made == object_state::progress::changed) {
     if (own) next_ = now + shared_.options.audit_interval;
     return;
   }
@@ -47,7 +47,7 @@ std::optional<std::uint64_t> auditor::take(instant now) {
   if (!std::exchange(ready_, false)) return std::nullopt;
   next_ = now + shared_.options.audit_interval;
   const bool current =
-      shared_.ledger.prepare_hash() == object::progress::done;  // else an object has changed since
+      shared_.ledger.prepare_hash() == object_state::progress::done;  // else an object has changed since
   const auto hash = current ? shared_.ledger.hash() : std::nullopt;
   if (hash) postpone_check(now);
   return hash;

@@ -126,7 +126,7 @@ comparison::ready comparison::prepare(survey& of, const expiry& expired) {
   if (asked.receipts && asked.receipts->from.counter != 0) return ready::yes;  // only a further page
   if (!mine || !mine->state) return asked.tells == about::events ? ready::yes : ready::never;
   if (asked.tells == about::events && (asked.at != cursor() || asked.open)) return ready::yes;
-  std::span<const std::shared_ptr<object::decoded>> unseen;
+  std::span<const std::shared_ptr<any_value>> unseen;
   if (asked.tells == about::pieces) {
     const auto decoded = copies_.unseen(asked.object);
     if (!decoded) return ready::not_yet;

@@ -100,11 +100,11 @@ bool copies::decode_next(const object_key& key) {
   }
 }
 
-std::optional<std::span<const std::shared_ptr<object::decoded>>> copies::unseen(const object_key& key) {
+std::optional<std::span<const std::shared_ptr<any_value>>> copies::unseen(const object_key& key) {
   if (decode_next(key)) return std::nullopt;
   const auto held = copies_.find(key);
-  if (held == copies_.end()) return std::span<const std::shared_ptr<object::decoded>>();
-  const object::decoded_parts& all = held->second.parts.decoded;
+  if (held == copies_.end()) return std::span<const std::shared_ptr<any_value>>();
+  const decoded_parts& all = held->second.parts.decoded;
   return std::span(all).first(std::min(all.size(), held->second.unseen));
 }
 

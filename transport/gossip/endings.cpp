@@ -26,7 +26,7 @@ void endings::set(const object_key& key, deadline first, const std::shared_ptr<o
   in_order_.emplace(first, key);
 }
 
-void endings::note(const std::shared_ptr<object>& state, const object::content& locked) {
+void endings::note(const std::shared_ptr<object>& state, const object_state& locked) {
   if (!state->ends()) return;
   ended_until_ = std::max(ended_until_, locked.ended_until());
   const deadline first = locked.next_deadline();
@@ -52,7 +52,7 @@ void endings::expire(std::uint64_t wall, instant now) {
     if (!state || state->key() != key) {  // it was erased
       set(key, deadline(), nullptr);
     } else if (const object::turn locked = state->try_turn()) {
-      const object::merged result = locked->expire(wall);
+      const object_state::merged result = locked->expire(wall);
       stats_.changes += result.changed ? 1 : 0;
       if (!result.failure.empty()) events_.add(event_kind::listener_failed, {}, key.name, result.failure);
       note(state, *locked);

@@ -322,7 +322,7 @@ void ledger::expire(std::uint64_t agreed, instant now) {
   }
 }
 
-void ledger::tidy(const std::shared_ptr<object>& state, object::content& locked, instant now) {
+void ledger::tidy(const std::shared_ptr<object>& state, object_state& locked, instant now) {
   if (objects_.tidy(state, locked, expired(), now) && recorder_) recorder_->copied();
 }
 

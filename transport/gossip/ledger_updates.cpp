@@ -210,32 +210,32 @@ std::optional<std::vector<std::vector<object_delta>>> ledger::take_updates(
   struct member {
     std::shared_ptr<object> state;
     object::flush_turn locked{};
-    std::unique_ptr<object::taken_updates> taken{};
+    pending_updates taken{};
   };
   std::map<object_key, member> group;
   for (std::vector<std::shared_ptr<object>> left{first}; !left.empty();) {
     const std::shared_ptr<object> next = std::move(left.back());
     left.pop_back();
     if (!next || group.contains(next->key())) continue;
-    object::flush_turn locked = blocked.contains(next->key()) ? nullptr : next->try_flush();
+    object::flush_turn locked = blocked.contains(next->key()) ? object::flush_turn() : next->try_flush();
     const member& added = group.emplace(next->key(), member{next, std::move(locked)}).first->second;
     if (!added.locked) {
       for (const auto& each : group) blocked.insert(each.first);
       return std::nullopt;
     }
-    for (const std::weak_ptr<object>& each : added.locked->ties()) left.push_back(each.lock());
+    for (const std::weak_ptr<object>& each : added.locked.ties()) left.push_back(each.lock());
   }
-  for (auto& [key, each] : group) each.taken = each.locked->take();
-  for (auto& [key, each] : group) each.locked.reset();  // the program can go on while the updates are encoded
+  for (auto& [key, each] : group) each.taken = each.locked.take();
+  for (auto& [key, each] : group) each.locked = {};  // the program can go on while the updates are encoded
   std::vector<std::vector<object_delta>> updates;
   for (auto& [key, each] : group) {
     objects_.ending().note(each.state);
-    each.taken->encode(options_.flush_bytes, options_.update_bytes, options_.wire);
-    if (std::string& failure = each.taken->failure; !failure.empty()) {
+    each.taken.encode(options_.flush_bytes, options_.update_bytes, options_.wire);
+    if (std::string& failure = each.taken.failure; !failure.empty()) {
       events_.add(event_kind::too_large, {}, key.name, "an update stays on this node: " + failure);
       unsent_.insert_or_assign(key, std::move(failure));
     }
-    for (auto& [parts, receipt] : each.taken->deltas) {
+    for (auto& [parts, receipt] : each.taken.deltas) {
       if (updates.empty() || group.size() == 1) updates.emplace_back();
       for (bytes& part : parts) updates.back().push_back({key, objects_.announce(key), std::move(part)});
       if (!receipt.empty()) updates.back().back().receipt = std::move(receipt);

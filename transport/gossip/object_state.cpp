@@ -68,8 +68,8 @@ bool object_state::update_itself(hearsay::detail::function_ref<void(any_value&)>
   return true;
 }
 
-object::merged object_state::merge(object::decoded_parts parts, std::uint64_t wall, std::size_t budget,
-                                   const causal_context& receipt) {
+object_state::merged object_state::merge(decoded_parts parts, std::uint64_t wall, std::size_t budget,
+                                         const causal_context& receipt) {
   copy_noted();  // now, because a reader may merge the parts, at the same time as a flush
   if (parts.empty() && !receipt.empty()) parts.emplace_back();
   for (auto& each : parts) arriving_.push_back({std::move(each), !receipt.empty()});
@@ -114,7 +114,7 @@ void object_state::merge_arriving(std::size_t budget) {
     try {
       if (next.part) {
         spent_ += next.part->size;
-        merge_part(any_value::of(*next.part), next.with_receipt);
+        merge_part(*next.part, next.with_receipt);
       }
       if (!next.receipt.empty() || arriving_.empty()) receipts_.add(next.receipt);
     } catch (const collision_error& error) {
@@ -141,16 +141,16 @@ void object_state::change(hearsay::detail::function_ref<void(any_value&)> make) 
   outcome_.changed |= version_ != before;
 }
 
-object::merged object_state::take_outcome() {
+object_state::merged object_state::take_outcome() {
   merged result = std::exchange(outcome_, {});
   result.unfinished = !arriving_.empty();
   result.changed |= result.unfinished;
   return result;
 }
 
-bool object_state::knows(const object::decoded& delta) const {
+bool object_state::knows(const any_value& delta) const {
   const value_ptr changes = state_.blank();
-  state_.copy()->absorb(any_value::of(delta), *changes);
+  state_.copy()->absorb(delta, *changes);
   return changes->is_bottom();
 }
 
@@ -182,8 +182,8 @@ void object_state::add_all_to_pending() {
   pending_.whole_state = true;
 }
 
-std::unique_ptr<object::decoded> object_state::part(cursor& at, std::size_t max_bytes,
-                                                    const causal_context& seen, std::uint64_t wall) const {
+value_ptr object_state::part(cursor& at, std::size_t max_bytes, const causal_context& seen,
+                             std::uint64_t wall) const {
   assert(arriving_.empty() && "nobody may see half a delta");
   value_ptr found = state_.blank();
   state_.part(at, max_bytes, seen, *found);
@@ -192,20 +192,20 @@ std::unique_ptr<object::decoded> object_state::part(cursor& at, std::size_t max_
   return found;
 }
 
-object::progress object_state::prepare_hash(const expiry& expired) {
+object_state::progress object_state::prepare_hash(const expiry& expired) {
   if (hash_.version().value_or(version_) != version_ && !std::exchange(hash_, {}).value())
-    return object::progress::changed;
+    return progress::changed;
   try {
     add_hash(hash_, expired);
   } catch (const std::exception&) {
     hash_ = {};
-    return object::progress::done;
+    return progress::done;
   }
-  return hash_.value() ? object::progress::done : object::progress::more;
+  return hash_.value() ? progress::done : progress::more;
 }
 
 std::optional<std::uint64_t> object_state::hash(const expiry& expired) {
-  while (prepare_hash(expired) != object::progress::done) {
+  while (prepare_hash(expired) != progress::done) {
   }
   return !has_pending() && hash_.version() == version_ ? hash_.value() : std::nullopt;
 }
@@ -224,20 +224,19 @@ void object_state::add_sums(cursor& at, const strips& all, std::vector<strips::t
   add_sums_of(state_, at, all, to, expired);
 }
 
-void object_state::add_sums(const object::decoded& part, const strips& all, std::vector<strips::tally>& to,
+void object_state::add_sums(const any_value& part, const strips& all, std::vector<strips::tally>& to,
                             const expiry& expired) const {
   const value_ptr entries = state_.blank();
-  state_.overlap(any_value::of(part), *entries);
+  state_.overlap(part, *entries);
   std::vector<strips::tally> before(to.size());
   for (cursor at; !at.end;) add_sums_of(*entries, at, all, before, expired);
-  entries->merge(any_value::of(part));
+  entries->merge(part);
   for (cursor at; !at.end;) add_sums_of(*entries, at, all, to, expired);
   for (std::size_t i = 0; i < to.size(); ++i) to[i].sum -= before[i].sum;
 }
 
-std::unique_ptr<object::decoded> object_state::difference(cursor& at, const strips& all,
-                                                          std::vector<strips::tally>& unequal,
-                                                          const expiry& expired, std::uint64_t wall) const {
+value_ptr object_state::difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
+                                   const expiry& expired, std::uint64_t wall) const {
   assert(arriving_.empty() && "nobody may see half a delta");
   value_ptr found = state_.blank();
   state_.difference(at, all, unequal, expired, *found);
@@ -248,7 +247,7 @@ std::unique_ptr<object::decoded> object_state::difference(cursor& at, const stri
 
 deadline object_state::next_deadline() const { return state_.next_deadline(); }
 
-object::merged object_state::expire(std::uint64_t wall) {
+object_state::merged object_state::expire(std::uint64_t wall) {
   end_entries(wall);
   return take_outcome();
 }
@@ -285,15 +284,15 @@ void object_state::restore(const ended_note& note) {
   ++version_;
 }
 
-void object_state::adopt(duration keep_removals) {
-  keep_removals_ = keep_removals;
-  receipts_.keeps_losers = keep_removals == duration{0};
+void object_state::keep_removals_for(duration time) {
+  keep_removals_ = time;
+  receipts_.keeps_losers = time == duration{0};
 }
 
-object::tidied object_state::tidy(const expiry& expired, instant now) {
+object_state::tidied object_state::tidy(const expiry& expired, instant now) {
   assert(arriving_.empty() && "nobody may see half a delta");
   state_.forget_tombstones(state_.expired_tombstones(expired));
-  object::tidied result;
+  tidied result;
   if (sweeper_.due(expired, now)) {
     expiry own = expired;
     own.writer = authors_.of(expired.writer);
@@ -301,7 +300,7 @@ object::tidied object_state::tidy(const expiry& expired, instant now) {
         [&](any_value& removed) { result.aged = sweeper_.sweep(state_, receipts_, own, now, removed); });
     listeners_.complete();
     const std::size_t kept = sweeper_.kept_bytes(), waste = kept + receipts_.scattered_bytes();
-    wasted_ = waste > object::much_waste && waste + kept > state_.memory() ? waste : 0;
+    wasted_ = waste > much_waste && waste + kept > state_.memory() ? waste : 0;
   }
   result.wasted = wasted_;
   return result;

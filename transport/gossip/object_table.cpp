@@ -378,11 +378,11 @@ std::optional<object_table::refusal> object_table::merge_or_refuse(map::iterator
     }
     std::optional<refusal> waits = check_stamps(*state, delta, time, now, how);
     // Behind an unfinished merge, a delta only pays for its own size.
-    const std::size_t budget = how.at_once          ? object::all_at_once
+    const std::size_t budget = how.at_once          ? object_state::all_at_once
                                : to->second.merging ? std::min(delta.size_bytes(), merge_budget())
                                                     : merge_budget();
     static const causal_context none;  // the receipt waits with the rest
-    object::merged result =
+    object_state::merged result =
         locked->merge(std::exchange(delta.decoded, {}), time.wall(), budget, waits ? none : delta.receipt);
     if (how.stray && result.changed) strayed(state->key());
     if (!result.error.empty()) waits = failed(result.error);
@@ -398,7 +398,7 @@ std::optional<object_table::refusal> object_table::merge_or_refuse(map::iterator
 std::optional<object_table::refusal> object_table::check_stamps(const object& type, delta_parts& delta,
                                                                 clock& time, instant now,
                                                                 const circumstances& how) {
-  const auto latest = [&](timestamp object::decoded::*which) {
+  const auto latest = [&](timestamp any_value::*which) {
     timestamp found;
     for (const auto& each : delta.decoded) found = std::max(found, *each.*which);
     return found;
@@ -407,10 +407,10 @@ std::optional<object_table::refusal> object_table::check_stamps(const object& ty
     return how.kept ? 0 : too_early(stamp, time, accepted_, limits_.max_clock_lead);
   };
   std::optional<refusal> waits;
-  if (const auto lead = lead_of(latest(&object::decoded::newest)); lead > 0) {
+  if (const auto lead = lead_of(latest(&any_value::newest)); lead > 0) {
     if (how.writer != replica_id{}) clock_leads_[how.writer] = static_cast<std::uint64_t>(lead);
     // Only stamps that decide have to wait. A causal type would lose the old value, and lack the new one.
-    const timestamp deciding = latest(&object::decoded::deciding);
+    const timestamp deciding = latest(&any_value::deciding);
     if (const auto early = lead_of(deciding); early > 0) {
       waits =
           refusal{obstacle::future,
@@ -423,7 +423,7 @@ std::optional<object_table::refusal> object_table::check_stamps(const object& ty
     }
   }
   // A stamp from the future does not take the clock there.
-  const timestamp newest = latest(&object::decoded::newest), deciding = latest(&object::decoded::deciding);
+  const timestamp newest = latest(&any_value::newest), deciding = latest(&any_value::deciding);
   if (!time.is_future(newest)) {
     time.witness(newest);
   } else {
@@ -439,8 +439,8 @@ bool object_table::resume(const object_key& key, std::size_t budget, clock& time
   return locked != nullptr;
 }
 
-void object_table::after_merge(const std::shared_ptr<object>& state, const object::content& locked,
-                               object::merged result, instant now) {
+void object_table::after_merge(const std::shared_ptr<object>& state, const object_state& locked,
+                               object_state::merged result, instant now) {
   const object_key key = state->key();
   const auto tell = [&](event_kind kind, std::string text) {
     if (!text.empty()) events_.add(kind, {}, key.name, std::move(text));
@@ -586,9 +586,9 @@ void object_table::retry_waiting(map::iterator of, clock& time, instant now) {
   }
 }
 
-bool object_table::tidy(const std::shared_ptr<object>& state, object::content& locked, const expiry& expired,
+bool object_table::tidy(const std::shared_ptr<object>& state, object_state& locked, const expiry& expired,
                         instant now) {
-  const object::tidied result = locked.tidy(expired, now);
+  const object_state::tidied result = locked.tidy(expired, now);
   if (result.updated) owner_.touched(state, now);
   const auto at = objects_.find(state->key());
   if (at == objects_.end()) return false;  // a listener has erased the object
@@ -666,18 +666,18 @@ bool object_table::can_hash() const {
   });
 }
 
-object::progress object_table::prepare_hash(const expiry& expired) const {
-  if (!can_hash()) return object::progress::changed;
+object_state::progress object_table::prepare_hash(const expiry& expired) const {
+  if (!can_hash()) return object_state::progress::changed;
   std::size_t steps = object::steps_at_once;
   for (const auto& [key, slot] : objects_) {
     if (!slot.state) continue;
     const object::turn locked = slot.state->try_turn();
-    if (!locked) return object::progress::changed;
+    if (!locked) return object_state::progress::changed;
     auto made = locked->prepare_hash(expired);
-    while (made == object::progress::more && --steps != 0) made = locked->prepare_hash(expired);
-    if (made != object::progress::done) return made;
+    while (made == object_state::progress::more && --steps != 0) made = locked->prepare_hash(expired);
+    if (made != object_state::progress::done) return made;
   }
-  return object::progress::done;
+  return object_state::progress::done;
 }
 
 std::optional<std::uint64_t> object_table::hash(const expiry& expired) const {
@@ -688,7 +688,7 @@ std::optional<std::uint64_t> object_table::hash(const expiry& expired) const {
     const object::turn locked = slot.state ? slot.state->try_turn() : nullptr;
     const auto state = locked ? locked->hash(expired) : std::nullopt;
     if (!state) return std::nullopt;
-    if (*state != object::no_content) states.emplace_back(key, *state);
+    if (*state != state_hash::no_content) states.emplace_back(key, *state);
   }
   return wire::hash(wire::encode(states));
 }

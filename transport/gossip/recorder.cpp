@@ -12,8 +12,7 @@ namespace {
 
 // Encodes the next part of an object. An element that cannot be encoded never reached a peer, and is left
 // out.
-std::optional<bytes> next_part(const object& type, const object::content& state, cursor& at,
-                               std::size_t size) {
+std::optional<bytes> next_part(const object& type, const object_state& state, cursor& at, std::size_t size) {
   for (;; size = 1) {
     cursor next = at;
     try {
@@ -338,7 +337,7 @@ std::size_t recorder::write_part(std::uint64_t at, bytes body, dot batch, storag
 // Adds to a write what has to be read before the first part of a state, and merged after the last one. The
 // object may merge a delta that is set aside between two parts, which would have half of it. Later receipts
 // would cover entries that an earlier part lacks. Returns the size.
-std::size_t recorder::write_start(const object_table::entry& entry, object::content* state,
+std::size_t recorder::write_start(const object_table::entry& entry, object_state* state,
                                   storage_write& changes) {
   std::size_t size = 0;
   std::uint64_t at = after_state;

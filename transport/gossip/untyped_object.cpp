@@ -6,18 +6,28 @@
 
 namespace hearsay::gossip {
 
-untyped_object::untyped_object(std::string name, const std::string& type, const any_value::traits& facts,
-                               const wire::limits& most, any_value* state)
-    : object({std::move(name), type_tag(type)}, type, facts.ends),
-      object_state(state, facts),
+object::object(std::string name, const std::string& type, const any_value::traits& facts,
+               const wire::limits& most, any_value* state)
+    : object_state(state, facts),
+      key_{std::move(name), type_tag(type)},
       most_(most),
-      limits_(hearsay::detail::size_limits::of(most)) {
+      limits_(hearsay::detail::size_limits::of(most)),
+      type_name_(type),
+      ends_(facts.ends) {
   limits_.written = &pending_.written;
 }
 
-untyped_object::~untyped_object() = default;
+object::~object() = default;
 
-object::turn untyped_object::try_turn(purpose wanted) {
+void object::adopt(const options& sizes) {
+  const turn mine = private_turn();
+  part_bytes_ = sizes.flush_bytes;
+  update_bytes_ = sizes.update_bytes;
+  wire_ = sizes.wire;
+  keep_removals_for(sizes.keep_removals);
+}
+
+object::turn object::try_turn(purpose wanted) {
   if (!try_lock_mutex(state_lock)) return nullptr;
   const bool used = holders_++ != 0;  // by this thread, further up the stack
   turn mine(this);
@@ -26,19 +36,20 @@ object::turn untyped_object::try_turn(purpose wanted) {
   return wanted == purpose::merge || arriving_.empty() ? std::move(mine) : nullptr;
 }
 
-object::turn untyped_object::private_turn() {
+object::turn object::private_turn() {
   lock_mutex(state_lock);
   ++holders_;
   return turn(this);
 }
 
-void untyped_object::release() noexcept {
-  assert(holders_ > 0);
-  --holders_;
-  unlock_mutex(state_lock);
+void object::unlock::operator()(object_state* locked) const noexcept {
+  auto& owner = static_cast<object&>(*locked);
+  assert(owner.holders_ > 0);
+  --owner.holders_;
+  owner.unlock_mutex(state_lock);
 }
 
-void untyped_object::begin_writer(replica& writer) {
+void object::begin_writer(replica& writer) {
   if (updating_ != 0) return;  // the delta of the outer update has to stay where it is
   gather();
   // Without a pending delta, the receipt waits for the next one.
@@ -46,7 +57,7 @@ void untyped_object::begin_writer(replica& writer) {
   receipts_.begin(writer);
 }
 
-void untyped_object::after_update(bool full, std::exception_ptr& failure) {
+void object::after_update(bool full, std::exception_ptr& failure) {
   constexpr std::size_t most_encoded = 8;  // deltas that wait for a flush
   if (updating_ != 0) return;              // the outer update is not whole yet
   // The writer encodes a large delta itself, while the entries are in the cache of its processor. The node's
@@ -62,32 +73,27 @@ void untyped_object::after_update(bool full, std::exception_ptr& failure) {
   if (const auto thrown = listeners_.take_failure(); !failure) failure = thrown;
 }
 
-object::flush_turn untyped_object::try_flush() {
-  if (ordered_ && !try_turn()) return nullptr;  // what is pending may belong to an earlier era
-  if (!try_lock_mutex(writing_lock)) return nullptr;
-  flush_turn mine(this);
-  return updating_ == 0 ? std::move(mine) : nullptr;
+object::flush_turn object::try_flush() {
+  if (ordered_ && !try_turn()) return {};  // what is pending may belong to an earlier era
+  if (!try_lock_mutex(writing_lock)) return {};
+  flush_turn mine;
+  mine.locked_.reset(this);
+  return updating_ == 0 ? std::move(mine) : flush_turn();
 }
 
-void untyped_object::tie(const std::shared_ptr<object>& other) {
+void object::tie(const std::shared_ptr<object>& other) {
   ties_.insert(other);
   tied_ = true;
 }
-const object::tied_objects& untyped_object::ties() const { return ties_; }
-
-std::unique_ptr<object::taken_updates> untyped_object::take() {
+pending_updates object::take_pending() {
   assert(updating_ == 0 && "a flush never takes half an update");
   close_delta(part_bytes_, wire_);
-  auto taken = std::make_unique<pending_updates>();
-  std::swap(*taken, pending_);
   ties_.clear();
   tied_ = flush_waits_ = false;
-  return taken;
+  return std::exchange(pending_, {});
 }
 
-void untyped_object::release_updates() noexcept { unlock_mutex(writing_lock); }
-
-void untyped_object::erase(std::uint64_t era, std::optional<own_updates> own) {
+void object::erase(std::uint64_t era, std::optional<own_updates> own) {
   key_.era = era;
   order([this, own = std::move(own)] {
     gather();
@@ -116,11 +122,11 @@ void untyped_object::erase(std::uint64_t era, std::optional<own_updates> own) {
   });
 }
 
-void untyped_object::resend() {
+void object::resend() {
   order([this] { add_all_to_pending(); });
 }
 
-bool untyped_object::retire(replica_id writer, replica_id heir) {
+bool object::retire(replica_id writer, replica_id heir) {
   if (const any_value::traits facts = state_.type(); !facts.sums && !facts.rights) return false;
   order([this, writer, heir] {
     gather();
@@ -136,7 +142,7 @@ bool untyped_object::retire(replica_id writer, replica_id heir) {
   return true;
 }
 
-void untyped_object::order(std::function<void()> work) {
+void object::order(std::function<void()> work) {
   with_orders([&] {
     orders_.push_back(std::move(work));
     ordered_ = true;
@@ -145,7 +151,7 @@ void untyped_object::order(std::function<void()> work) {
 }
 
 // Finishes the merge that is under way, and carries out the orders.
-void untyped_object::catch_up() {
+void object::catch_up() {
   merge_arriving(all_at_once);
   while (ordered_) {
     std::function<void()> next;
@@ -162,41 +168,39 @@ void untyped_object::catch_up() {
   }
 }
 
-void untyped_object::with_orders(hearsay::detail::function_ref<void()> use) {
-  const auto unlock_orders = [](untyped_object* self) { self->unlock_mutex(orders_lock); };
+void object::with_orders(hearsay::detail::function_ref<void()> use) {
+  const auto unlock_orders = [](object* self) { self->unlock_mutex(orders_lock); };
   lock_mutex(orders_lock);
-  const std::unique_ptr<untyped_object, decltype(unlock_orders)> held(this, unlock_orders);
+  const std::unique_ptr<object, decltype(unlock_orders)> held(this, unlock_orders);
   use();
 }
 
-std::unique_ptr<object::decoded> untyped_object::decode(std::span<const std::byte> delta,
-                                                        const wire::limits& limits) const {
+value_ptr object::decode(std::span<const std::byte> delta, const wire::limits& limits) const {
   value_ptr made = state_.parse(delta, limits);
   made->read_stamps();
   made->size = delta.size();
   return made;
 }
 
-std::vector<bytes> untyped_object::encode(const decoded& delta, std::size_t max_bytes) const {
-  if (max_bytes == all_at_once) return {any_value::of(delta).encode(wire::limits::none())};
+std::vector<bytes> object::encode(const any_value& delta, std::size_t max_bytes) const {
+  if (max_bytes == all_at_once) return {delta.encode(wire::limits::none())};
   std::vector<bytes> parts;
   const value_ptr next = state_.blank();
   for (cursor at; !at.end;) {
-    any_value::of(delta).part(at, max_bytes, {}, *next);
+    delta.part(at, max_bytes, {}, *next);
     parts.push_back(next->encode(wire::limits::none()));
   }
   return parts;
 }
 
-std::unique_ptr<object::decoded> untyped_object::take_removals(decoded& part) const {
+value_ptr object::take_removals(any_value& part) const {
   value_ptr removals = state_.blank();
-  any_value::of(part).take_removals(*removals);
+  part.take_removals(*removals);
   if (removals->is_bottom()) return nullptr;
   return removals;
 }
 
-bytes untyped_object::take_later(decoded& delta, std::uint64_t than) const {
-  any_value& all = any_value::of(delta);
+bytes object::take_later(any_value& all, std::uint64_t than) const {
   const value_ptr now = state_.blank(), later = state_.blank(), next = state_.blank();
   for (cursor at; !at.end;) {
     all.part(at, 1, {}, *next);

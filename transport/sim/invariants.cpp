@@ -106,7 +106,8 @@ void invariants::check_holds(std::size_t i, const gossip::object_delta& delta, d
     const gossip::object::turn own = here->state->try_turn();
     if (!own) return;
     state = state->blank();
-    for (cursor at; !at.end;) state->private_turn()->merge({own->part(at, gossip::object::all_at_once)}, 0);
+    for (cursor at; !at.end;)
+      state->private_turn()->merge({own->part(at, gossip::object_state::all_at_once)}, 0);
   }
   if (state != here->state) {
     for (const auto& each : waiting) {

@@ -333,10 +333,10 @@ struct question {
   object_key object;                  ///< the object
   about tells = about::events;        ///< which of the other fields are set
   std::uint64_t sum = 0;              ///< see `state_hash`
-  causal_context seen{};              ///< see `object::add_events`
+  causal_context seen{};              ///< see `object_state::add_events`
   cursor at{};                        ///< where the last answer ended, if it was too long for a frame
   bool open = false;                  ///< copied from that answer: `at` refers to a state
-  strips pieces{};                    ///< see `object::add_sums`
+  strips pieces{};                    ///< see `object_state::add_sums`
   std::vector<std::uint64_t> sums{};  ///< of the pieces
   /// In the first question about an object, and in those for further pages. Appended to the fetch.
   std::optional<receipts_request> receipts{};

@@ -34,7 +34,7 @@ struct no_mutex {
 /// A replicated object of type `T`. The functions for the program lock `Mutex`, which must be recursive. The
 /// engine only tries to lock it; see `object`.
 template <crdt T, class Mutex = no_mutex>
-class replicated final : public untyped_object {
+class replicated final : public object {
  public:
   /// A function that receives the new part of the state.
   using listener = std::function<void(const T& changes)>;
@@ -47,7 +47,7 @@ class replicated final : public untyped_object {
 
   /// Creates an object without content. `most` are the limits of the nodes that receive its updates.
   explicit replicated(std::string name, const wire::limits& most = wire::limits::none())
-      : untyped_object(std::move(name), hearsay::type_name<T>(), value_of<T>::facts, most, &typed_) {}
+      : object(std::move(name), hearsay::type_name<T>(), value_of<T>::facts, most, &typed_) {}
 
   /// Calls `change(state, me)`, which changes the state through its mutators, and joins all changes into the
   /// pending delta. `change` may return the delta, and has to if the mutators of `T` do not report their

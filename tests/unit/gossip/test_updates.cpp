@@ -20,9 +20,9 @@ namespace {
 
 /// Merges what is pending in one object into another one.
 void send(gossip::object& from, gossip::object& to) {
-  const auto taken = from.try_flush()->take();
-  taken->encode(1 << 16, 0, {});
-  for (const auto& delta : taken->deltas) {
+  auto taken = from.try_flush().take();
+  taken.encode(1 << 16, 0, {});
+  for (const auto& delta : taken.deltas) {
     for (const bytes& each : delta.parts) to.try_turn()->merge({to.decode(each, {})}, 0);
   }
 }
@@ -104,9 +104,9 @@ TEST_CASE("a writer learns of many additions or removals that wait for a flush, 
   };
   CHECK_FALSE(tells(counter, [](auto& all, auto& by, int) { all.increment(by); }));
   CHECK(tells(words, [](auto& all, auto& by, int i) { all.add(by, i), all.add(by, i + 1); }));
-  words.try_flush()->take();
+  words.try_flush().take();
   CHECK(tells(words, [](auto& all, auto& by, int i) { all.remove(by, i); }));
-  words.try_flush()->take();
+  words.try_flush().take();
   CHECK_FALSE(tells(words, [](auto& all, auto& by, int i) { all.add(by, 5000 + i % 20); }));
 }
 
@@ -146,10 +146,10 @@ TEST_CASE("the parts of a large delta have the new values before the removals of
   both.update(write);
   or_set<int> old_node = both.sent();
   both.update(write);
-  const auto taken = both.here.try_flush()->take();
-  REQUIRE(taken->deltas.size() == 1);
-  CHECK(taken->deltas[0].parts.size() > 2);
-  for (const bytes& each : taken->deltas[0].parts) {
+  auto taken = both.here.try_flush().take();
+  REQUIRE(taken.deltas.size() == 1);
+  CHECK(taken.deltas[0].parts.size() > 2);
+  for (const bytes& each : taken.deltas[0].parts) {
     CHECK(each.size() <= gossip::options().flush_bytes);
     old_node.merge(wire::decode<or_set<int>>(each));
     CHECK(old_node.size() == keys);
@@ -392,7 +392,7 @@ TEST_CASE("updates stay pending if a flush fails to join them") {
   both.here.resend();
   both.update([](fragile& x, replica& me) { return fragile{x.names.add(me, "pear")}; });
   fragile::failing = true;
-  CHECK_THROWS_AS(both.here.try_flush()->take(), std::bad_alloc);
+  CHECK_THROWS_AS(both.here.try_flush().take(), std::bad_alloc);
   fragile::failing = false;
   CHECK(both.sent().names.size() == 2);
 }

@@ -14,13 +14,16 @@
 #include <hearsay/crdt/detail/merge_and_tell.hpp>
 #include <hearsay/crdt/detail/restamping.hpp>
 #include <hearsay/crdt/detail/slice.hpp>
-#include <hearsay/gossip/detail/object_interface.hpp>
+#include <hearsay/crdt/strips.hpp>
+#include <hearsay/gossip/detail/state_hash.hpp>
 #include <hearsay/wire/codec.hpp>
 
 namespace hearsay::gossip {
 
 class any_value;
 using value_ptr = std::unique_ptr<any_value>;
+/// The parts of one delta.
+using decoded_parts = std::vector<std::shared_ptr<any_value>>;
 
 /// A state or a delta of any data type. The logic of an object is written against this interface, so the
 /// library contains it, and a program compiles only `value_of` for each of its types.
@@ -28,7 +31,7 @@ using value_ptr = std::unique_ptr<any_value>;
 /// Most functions are those of hearsay/crdt/concepts.hpp. All values in one call must have the same type. A
 /// function that produces a value assigns it to `result`, which the caller has allocated before. So no
 /// allocation can fail between a change of the state and the report of this change.
-class any_value : public object::decoded {
+class any_value {
  public:
   /// The facts about a type that the engine needs.
   struct traits {
@@ -39,9 +42,11 @@ class any_value : public object::decoded {
     bool rights;       ///< see `holds_rights`
   };
 
-  /// The value behind a handle of the engine.
-  static any_value& of(object::decoded& handle) { return static_cast<any_value&>(handle); }
-  static const any_value& of(const object::decoded& handle) { return static_cast<const any_value&>(handle); }
+  virtual ~any_value() = default;
+
+  timestamp newest;      ///< see `hearsay::newest`
+  timestamp deciding;    ///< see `hearsay::newest_deciding`
+  std::size_t size = 0;  ///< of the bytes from which it was decoded
 
   /// Returns bottom. Does not read this value, so it needs no lock.
   virtual value_ptr blank() const = 0;

@@ -54,7 +54,7 @@ class copies {
 
   /// The parts with unseen events of an object, all decoded. Decodes one part in each call, and returns
   /// nothing until it is done.
-  std::optional<std::span<const std::shared_ptr<object::decoded>>> unseen(const object_key& key);
+  std::optional<std::span<const std::shared_ptr<any_value>>> unseen(const object_key& key);
   /// Drops the parts of an object, and all further ones.
   void refuse(const object_key& key, gap_cause why);
   /// The complete objects that have not taken their parts yet.
@@ -74,7 +74,7 @@ class copies {
  private:
   struct copy {
     delta_parts parts{};               // the decoded ones are without their removals
-    object::decoded_parts removals{};  // of the decoded parts
+    decoded_parts removals{};          // of the decoded parts
     causal_context receipts{};         // count only with the last part
     bool snapshot = false;             // see `complete`
     causal_context missed{};           // batches whose deltas are among the parts; see `add_missed`

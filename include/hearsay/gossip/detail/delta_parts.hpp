@@ -6,7 +6,7 @@
 #include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
-#include <hearsay/gossip/detail/object_interface.hpp>
+#include <hearsay/gossip/detail/untyped_object.hpp>
 #include <hearsay/gossip/message.hpp>
 
 namespace hearsay::gossip {
@@ -22,7 +22,7 @@ inline std::size_t encoded_bytes(const causal_context& receipts) {
 /// merged. A node decodes them as they arrive, because decoding a large delta at once would take long.
 struct delta_parts {
   std::vector<bytes> encoded;       ///< all parts
-  object::decoded_parts decoded{};  ///< the first of them
+  decoded_parts decoded{};          ///< the first of them
   causal_context receipt{};         ///< counts after all parts; see `receipts`
 
   /// Decodes the next part. Returns false if all are decoded. Throws `decode_error`.

@@ -10,6 +10,18 @@
 
 namespace hearsay::gossip {
 
+/// Entries that a node has removed because their deadline had passed on its clock. See `ended_entries`.
+struct ended_note {
+  std::uint64_t until = 0;  ///< none of the deadlines is later, in milliseconds since the Unix epoch
+  bytes removals;           ///< the encoded result of `hearsay::expire`
+
+  /// For cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(until, removals);
+  }
+};
+
 /// Notes about the entries of one object that have ended by this node's clock.
 ///
 /// An entry that has ended looks like one that was erased, and a comparison would remove it on other nodes.

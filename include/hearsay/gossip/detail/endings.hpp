@@ -25,7 +25,7 @@ class endings {
 
   /// Notes the first deadline in an object. Call it when the object has changed. O(log n) for n objects with
   /// deadlines.
-  void note(const std::shared_ptr<object>& state, const object::content& locked);
+  void note(const std::shared_ptr<object>& state, const object_state& locked);
   /// The same for an object that the caller has not locked. If it is busy, `expire` looks at it.
   void note(const std::shared_ptr<object>& state);
   /// Removes what has ended at `wall`, in milliseconds since the Unix epoch.
@@ -46,7 +46,7 @@ class endings {
   std::map<object_key, std::pair<deadline, std::weak_ptr<object>>> objects_;
   std::set<std::pair<deadline, object_key>> in_order_;
   instant next_ = instant::max();
-  std::uint64_t ended_until_ = 0;  // see `object::content::ended_until`
+  std::uint64_t ended_until_ = 0;  // see `object_state::ended_until`
 };
 
 }  // namespace hearsay::gossip

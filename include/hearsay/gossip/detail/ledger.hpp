@@ -246,7 +246,7 @@ class ledger {
   /// The same for hashes that other nodes compare by their own clocks. These also leave out the entries that
   /// will end soon, since some clocks are ahead.
   expiry expired() const;
-  /// Removes it; see `object::content::tidy`. `agreed` is a time that most clocks have passed.
+  /// Removes it; see `object_state::tidy`. `agreed` is a time that most clocks have passed.
   void expire(std::uint64_t agreed, instant now);
   /// Removes the entries whose deadline has passed.
   void end(instant now) { objects_.ending().expire(self().time().wall(), now); }
@@ -280,7 +280,7 @@ class ledger {
   /// How long a change counts as recent.
   duration window() const;
   /// See `object_table::prepare_hash`.
-  object::progress prepare_hash() const { return objects_.prepare_hash(expired()); }
+  object_state::progress prepare_hash() const { return objects_.prepare_hash(expired()); }
   /// See `object_table::hash`.
   std::optional<std::uint64_t> hash() const { return objects_.hash(expired()); }
 
@@ -292,7 +292,7 @@ class ledger {
 
   /// True if the version vector has an entry of `origin`, or room for it.
   bool has_room(replica_id origin) const;
-  void tidy(const std::shared_ptr<object>& state, object::content& locked, instant now);
+  void tidy(const std::shared_ptr<object>& state, object_state& locked, instant now);
   void schedule_flush(instant now);
   /// Puts parts into a batch or a train, or into several if they exceed `update_bytes`.
   void seal(std::vector<object_delta> parts, instant now);

@@ -46,7 +46,7 @@ class object_table {
     bool announced = false;  ///< true if this node has sent the name of the type to its peers
     std::vector<ended_note> ended{};  ///< from the storage, until the program opens the object
     bytes ages{};                     ///< likewise; see `sweeper::saved`
-    std::size_t wasted = 0;           ///< see `object::tidied`
+    std::size_t wasted = 0;           ///< see `object_state::tidied`
     std::uint64_t generation = 0;     ///< of an erased name: see `authors::unused`
     bool merging = false;             ///< true while the object has parts that it has not merged yet
   };
@@ -149,8 +149,7 @@ class object_table {
 
   /// Removes the tombstones of an open object that are due. Returns true if a checkpoint has to save their
   /// ages.
-  bool tidy(const std::shared_ptr<object>& state, object::content& locked, const expiry& expired,
-            instant now);
+  bool tidy(const std::shared_ptr<object>& state, object_state& locked, const expiry& expired, instant now);
   /// The objects whose entries have deadlines.
   endings& ending() { return endings_; }
   /// The same, to read when something ends.
@@ -190,13 +189,13 @@ class object_table {
   /// it.
   void forget(replica_id origin, instant now);
 
-  /// A hash of all objects and their states. See `object::content::hash`. Returns nothing while an object is
+  /// A hash of all objects and their states. See `object_state::hash`. Returns nothing while an object is
   /// unopened, in use or waiting for a flush. A delta that waits for its time is left out. O(writers, and the
   /// states that changed since the last call).
   std::optional<std::uint64_t> hash(const expiry& expired) const;
 
   /// Does a part of the work for `hash`, which then takes a moment. Returns `changed` if an object is in use.
-  object::progress prepare_hash(const expiry& expired) const;
+  object_state::progress prepare_hash(const expiry& expired) const;
 
   /// Notes the name of the type with this tag.
   void name_type(std::uint32_t tag, std::string name) {
@@ -255,8 +254,8 @@ class object_table {
                                       const circumstances& how);
   /// Continues the merge of an object, and carries out its orders. False if the program uses the object.
   bool resume(const object_key& key, std::size_t budget, clock& time, instant now);
-  void after_merge(const std::shared_ptr<object>& state, const object::content& locked, object::merged result,
-                   instant now);
+  void after_merge(const std::shared_ptr<object>& state, const object_state& locked,
+                   object_state::merged result, instant now);
   std::size_t merge_budget() const;
   void retry_waiting(map::iterator of, clock& time, instant now);
   void retry_at(const object_key& key, instant when);

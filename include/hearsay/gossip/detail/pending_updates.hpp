@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include <hearsay/gossip/detail/any_value.hpp>
@@ -11,7 +12,15 @@ namespace hearsay::gossip {
 
 /// The updates of one object since the last flush. The latest ones are still in the `replicated`, until
 /// `object_state::gather` moves them here.
-struct pending_updates final : object::taken_updates {
+struct pending_updates {
+  /// An encoded delta.
+  struct encoded {
+    std::vector<bytes> parts;  ///< one or more; those with removals come last
+    causal_context receipt;    ///< see `gossip::receipts`
+  };
+  std::vector<encoded> deltas;  ///< the encoded deltas
+  /// Why an element could not be encoded. It is left out, and stays on this node.
+  std::string failure;
   value_ptr joined;           ///< the join of the deltas that are not encoded yet, or null
   causal_context receipt;     ///< for `joined`
   std::size_t written = 0;    ///< about how many bytes the mutators have written since the last `encode`
@@ -26,7 +35,8 @@ struct pending_updates final : object::taken_updates {
   /// Merges all updates into a state.
   void merge_into(any_value& state) const;
 
-  void encode(std::size_t max_bytes, std::size_t update_bytes, const wire::limits& limits) override;
+  /// Encodes the updates that are not in `deltas` yet.
+  void encode(std::size_t max_bytes, std::size_t update_bytes, const wire::limits& limits);
   /// Encodes a `slice` of the state, in parts of about `max_bytes`. Returns false, and changes
   /// nothing, if an element cannot be encoded or is very large.
   bool encode_slice(const any_value& state, const causal_context& dots, std::size_t max_bytes,

@@ -199,7 +199,7 @@ class recorder {
     std::uint64_t last_write = 0;
   };
 
-  std::size_t write_start(const object_table::entry& entry, object::content* state, storage_write& changes);
+  std::size_t write_start(const object_table::entry& entry, object_state* state, storage_write& changes);
   std::size_t write_part(std::uint64_t at, bytes body, dot batch, storage_write& changes);
   void write_parts(const locker& lock);
   void prune_offline(const std::vector<saved_version>& replaced, storage_write& changes);
