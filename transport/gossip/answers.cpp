@@ -77,15 +77,15 @@ class answers::finding {
     const object_table::entry* const mine = from.objects().find(key());
     if (!mine || key().type == 0) return true;
     if (!mine->state) {
-      for (const ended_note& each : mine->ended) note_ended(each.until);
+      for (const expiry_note& each : mine->ended) note_ended(each.until);
       return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
     }
     const std::shared_ptr<object> type = mine->state;
     const object::turn state = from.sealed_turn(type, now);
     if (!state) return interrupted();
     if (add_receipts(state->all_receipts())) return true;
-    note_ended(state->ended_until());
-    const expiry expired = from.expired(wall_);
+    note_ended(state->expired_until());
+    const cutoffs expired = from.expired(wall_);
     if (asked_.tells == question::about::sum) return add_unequal(*type, *state, expired);
     if (asked_.tells == question::about::events) return add_unseen(*type, *state);
     return summed_.end ? add_difference(*type, *state, expired) : subtract_sums(*state, expired);
@@ -155,7 +155,7 @@ class answers::finding {
     return true;
   }
 
-  bool add_unequal(const object& type, object_state& state, const expiry& expired) {
+  bool add_unequal(const object& type, object_state& state, const cutoffs& expired) {
     // A state whose tombstones have all expired has the hash of an empty one, but the asker may need them.
     if (state.empty()) return true;
     if (asked_.sum != state_hash::no_content) {  // else it is a new node, for which no hash is needed
@@ -182,14 +182,14 @@ class answers::finding {
     return made_.next.end || room_ == 0;
   }
 
-  bool subtract_sums(const object_state& state, const expiry& expired) {
+  bool subtract_sums(const object_state& state, const cutoffs& expired) {
     state.add_sums(summed_, asked_.pieces, tallies_, expired);
     if (!summed_.end) return false;
     for (std::size_t i = 0; i < tallies_.size(); ++i) tallies_[i].sum -= asked_.sums[i];
     return std::ranges::all_of(tallies_, [](const strips::tally& each) { return each.sum == 0; });
   }
 
-  bool add_difference(const object& type, const object_state& state, const expiry& expired) {
+  bool add_difference(const object& type, const object_state& state, const cutoffs& expired) {
     if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, wall_))
       std::ranges::move(type.encode(*found, difference_bytes), std::back_inserter(made_.parts));
     if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less

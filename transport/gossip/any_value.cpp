@@ -15,7 +15,7 @@ value_ptr any_value::parse(std::span<const std::byte> from, const wire::limits& 
   return made;
 }
 
-timestamp any_value::expired_tombstones(const expiry& expired) const {
+timestamp any_value::expired_tombstones(const cutoffs& expired) const {
   const traits facts = type();
   return facts.restampable || (facts.tombstones && expired.keep != duration{0}) ? expired.tombstones_before
                                                                                 : timestamp{};

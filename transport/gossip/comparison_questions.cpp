@@ -119,7 +119,7 @@ std::optional<question> comparison::next_question(draft& next) {
 }
 
 // Adds to a question a step of what this node has now.
-comparison::ready comparison::prepare(survey& of, const expiry& expired) {
+comparison::ready comparison::prepare(survey& of, const cutoffs& expired) {
   using about = question::about;
   question& asked = of.asked;
   const object_table::entry* const mine = shared_.ledger.objects().find(asked.object);

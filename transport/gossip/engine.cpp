@@ -125,7 +125,7 @@ void engine::introduce(instant now) {
 void engine::check_clock(instant now) {
   const replica_id before = self().id();
   if (ledger_.clock_is_ahead()) ledger_.correct_clock(new_id(), now);
-  ledger_.undo_endings(
+  ledger_.undo_expiries(
       [&] {
         if (self().id() == before) ledger_.rename(new_id(), now);
         comparison_.stop();  // its questions were about entries that the objects no longer have

@@ -13,7 +13,7 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr std::size_t most_recalled = 1024;    // batches that one call of `recall` decodes
-constexpr std::uint64_t ending_step = 16'000;  // ms; a hash in steps takes less
+constexpr std::uint64_t deadline_step = 16'000;  // ms; a hash in steps takes less
 
 }  // namespace
 
@@ -75,7 +75,7 @@ std::shared_ptr<object> ledger::open(const std::shared_ptr<object>& fresh, insta
   std::shared_ptr<object> state = objects_.open(fresh, self().time(), now);
   if (state == fresh) repair_from_log(state->key(), now);
   // A process that runs for seconds must remove tombstones, too.
-  if (const object::turn locked = state == fresh ? state->try_turn() : nullptr) tidy(state, *locked, now);
+  if (const object::turn locked = state == fresh ? state->try_turn() : nullptr) sweep(state, *locked, now);
   return state;
 }
 
@@ -264,20 +264,20 @@ bool ledger::foldable(replica_id origin) const {
   return origin != folded_origins && origin != self().id() && forgotten_(origin);
 }
 
-expiry ledger::expired(std::uint64_t wall) const {
+cutoffs ledger::expired(std::uint64_t wall) const {
   return {.tombstones_before = tombstones_before(wall, options_.keep_removals),
-          .endings_before = deadline::from_milliseconds(wall / ending_step * ending_step),
+          .deadlines_before = deadline::from_milliseconds(wall / deadline_step * deadline_step),
           .key = &key_,
           .keep = options_.keep_removals,
           .wall = wall,
           .writer = writer().id()};
 }
 
-expiry ledger::expired() const {
+cutoffs ledger::expired() const {
   const std::uint64_t wall = self().time().wall();
-  expiry result = expired(wall);
-  const std::uint64_t step = expiry_step(options_.keep_removals);
-  result.endings_before = deadline::from_milliseconds((wall / step + 2) * step);
+  cutoffs result = expired(wall);
+  const std::uint64_t step = cutoff_step(options_.keep_removals);
+  result.deadlines_before = deadline::from_milliseconds((wall / step + 2) * step);
   return result;
 }
 
@@ -317,31 +317,31 @@ void ledger::expire(std::uint64_t agreed, instant now) {
   for (const std::shared_ptr<object>& each : objects_.opened()) {
     const object::turn locked = each->try_turn();
     if (!locked) continue;  // nothing of this is urgent
-    if (!saving) locked->confirm_endings(agreed);
-    tidy(each, *locked, now);
+    if (!saving) locked->confirm_expiries(agreed);
+    sweep(each, *locked, now);
   }
 }
 
-void ledger::tidy(const std::shared_ptr<object>& state, object_state& locked, instant now) {
-  if (objects_.tidy(state, locked, expired(), now) && recorder_) recorder_->copied();
+void ledger::sweep(const std::shared_ptr<object>& state, object_state& locked, instant now) {
+  if (objects_.sweep(state, locked, expired(), now) && recorder_) recorder_->copied();
 }
 
-void ledger::undo_endings(const std::function<void()>& new_id, instant now) {
+void ledger::undo_expiries(const std::function<void()>& new_id, instant now) {
   const std::uint64_t wall = self().time().wall();
-  if (!objects_.ending().after(wall)) return;
+  if (!objects_.ttls().after(wall)) return;
   bool busy = false;
   for (const auto& [key, each] : objects_.all()) {
-    if (!each.state || !each.state->ends()) continue;
+    if (!each.state || !each.state->has_ttls()) continue;
     const object::turn locked = each.state->try_turn();
     busy |= !locked;
-    if (!locked || locked->ended_until() <= wall + wall_clock::tolerance) continue;
+    if (!locked || locked->expired_until() <= wall + wall_clock::tolerance) continue;
     new_id();
-    locked->undo_endings(wall);
+    locked->undo_expiries(wall);
     objects_.strayed(key);
     gaps().doubt(key, objects_.all_batches(), gap_cause::expired_early, now);
     if (recorder_) recorder_->copied();
   }
-  if (!busy) objects_.ending().none_after(wall);
+  if (!busy) objects_.ttls().none_after(wall);
 }
 
 void ledger::unfold(replica_id origin, instant now) {

@@ -229,7 +229,7 @@ std::optional<std::vector<std::vector<object_delta>>> ledger::take_updates(
   for (auto& [key, each] : group) each.locked = {};  // the program can go on while the updates are encoded
   std::vector<std::vector<object_delta>> updates;
   for (auto& [key, each] : group) {
-    objects_.ending().note(each.state);
+    objects_.ttls().note(each.state);
     each.taken.encode(options_.flush_bytes, options_.update_bytes, options_.wire);
     if (std::string& failure = each.taken.failure; !failure.empty()) {
       events_.add(event_kind::too_large, {}, key.name, "an update stays on this node: " + failure);

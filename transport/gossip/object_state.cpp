@@ -12,8 +12,8 @@ namespace hearsay::gossip {
 namespace {
 
 void add_sums_of(const any_value& state, cursor& at, strips all, std::vector<strips::tally>& to,
-                 const expiry& expired) {
-  all.endings_from = expired.endings_before;
+                 const cutoffs& expired) {
+  all.endings_from = expired.deadlines_before;
   state.add_sums(at, all, to, expired);
 }
 
@@ -95,7 +95,7 @@ void object_state::merge_part(any_value& part, bool with_receipt) {
     part.merge(*tombstones);
     erased_again_ ? erased_again_->merge(*tombstones) : void(erased_again_ = tombstones->copy());
   }
-  ended_.on_delta(part);
+  expired_.on_delta(part);
   if (!listeners_.empty()) return change([&](any_value& changes) { state_.absorb(part, changes); });
   assert(noted_.empty() && "a flush would send what this part changes");
   ++version_;  // in case of an exception
@@ -126,7 +126,7 @@ void object_state::merge_arriving(std::size_t budget) {
     }
   }
   spent_ = arriving_.empty() ? 0 : spent_ - budget;
-  if (arriving_.empty()) end_entries(wall_);
+  if (arriving_.empty()) expire_entries(wall_);
 }
 
 void object_state::change(hearsay::detail::function_ref<void(any_value&)> make) {
@@ -163,7 +163,7 @@ void object_state::restart(any_value& fresh) {
   before->move_from(state_);
   state_.move_from(fresh);
   ++version_;
-  ended_ = {};
+  expired_ = {};
   receipts_.clear();
   sweeper_ = {};
   erased_again_.reset();
@@ -174,7 +174,7 @@ void object_state::restart(any_value& fresh) {
 void object_state::add_all_to_pending() {
   assert(arriving_.empty() && "nobody may see half a delta");
   value_ptr all = state_.copy();
-  ended_.hide(*all, 0);
+  expired_.hide(*all, 0);
   if (all->is_bottom()) return;
   gather();
   for (const auto& each : std::exchange(pending_.deltas, {})) pending_.receipt.merge(each.receipt);
@@ -187,12 +187,12 @@ value_ptr object_state::part(cursor& at, std::size_t max_bytes, const causal_con
   assert(arriving_.empty() && "nobody may see half a delta");
   value_ptr found = state_.blank();
   state_.part(at, max_bytes, seen, *found);
-  ended_.hide(*found, wall);
+  expired_.hide(*found, wall);
   if (!seen.empty() && found->is_bottom()) return nullptr;
   return found;
 }
 
-object_state::progress object_state::prepare_hash(const expiry& expired) {
+object_state::progress object_state::prepare_hash(const cutoffs& expired) {
   if (hash_.version().value_or(version_) != version_ && !std::exchange(hash_, {}).value())
     return progress::changed;
   try {
@@ -204,13 +204,13 @@ object_state::progress object_state::prepare_hash(const expiry& expired) {
   return hash_.value() ? progress::done : progress::more;
 }
 
-std::optional<std::uint64_t> object_state::hash(const expiry& expired) {
+std::optional<std::uint64_t> object_state::hash(const cutoffs& expired) {
   while (prepare_hash(expired) != progress::done) {
   }
   return !has_pending() && hash_.version() == version_ ? hash_.value() : std::nullopt;
 }
 
-void object_state::add_hash(state_hash& to, const expiry& expired) {
+void object_state::add_hash(state_hash& to, const cutoffs& expired) {
   assert(arriving_.empty() && "nobody may see half a delta");
   if (!to.version() && hash_.version() == version_) to = hash_;
   to.step(state_, version_, expired);
@@ -220,12 +220,12 @@ void object_state::add_hash(state_hash& to, const expiry& expired) {
 void object_state::add_events(cursor& at, causal_context& to) const { state_.add_events(at, to); }
 
 void object_state::add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to,
-                            const expiry& expired) const {
+                            const cutoffs& expired) const {
   add_sums_of(state_, at, all, to, expired);
 }
 
 void object_state::add_sums(const any_value& part, const strips& all, std::vector<strips::tally>& to,
-                            const expiry& expired) const {
+                            const cutoffs& expired) const {
   const value_ptr entries = state_.blank();
   state_.overlap(part, *entries);
   std::vector<strips::tally> before(to.size());
@@ -236,11 +236,11 @@ void object_state::add_sums(const any_value& part, const strips& all, std::vecto
 }
 
 value_ptr object_state::difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
-                                   const expiry& expired, std::uint64_t wall) const {
+                                   const cutoffs& expired, std::uint64_t wall) const {
   assert(arriving_.empty() && "nobody may see half a delta");
   value_ptr found = state_.blank();
   state_.difference(at, all, unequal, expired, *found);
-  ended_.hide(*found, wall);
+  expired_.hide(*found, wall);
   if (found->is_bottom()) return nullptr;
   return found;
 }
@@ -248,38 +248,38 @@ value_ptr object_state::difference(cursor& at, const strips& all, std::vector<st
 deadline object_state::next_deadline() const { return state_.next_deadline(); }
 
 object_state::merged object_state::expire(std::uint64_t wall) {
-  end_entries(wall);
+  expire_entries(wall);
   return take_outcome();
 }
 
-void object_state::end_entries(std::uint64_t wall) {
+void object_state::expire_entries(std::uint64_t wall) {
   assert(arriving_.empty() && "nobody may see half a delta");
   if (state_.next_deadline().passed(wall))
-    change([&](any_value& ended) { ended_.expire(state_, wall, ended); });
+    change([&](any_value& ended) { expired_.expire(state_, wall, ended); });
   listeners_.complete();
   if (const auto failure = listeners_.take_failure()) outcome_.failure = describe(failure);
 }
 
-std::uint64_t object_state::ended_until() const { return ended_.until(); }
+std::uint64_t object_state::expired_until() const { return expired_.until(); }
 
-void object_state::confirm_endings(std::uint64_t wall) {
-  ended_.drop([wall](std::uint64_t until) { return until <= wall; });
+void object_state::confirm_expiries(std::uint64_t wall) {
+  expired_.drop([wall](std::uint64_t until) { return until <= wall; });
 }
 
-void object_state::undo_endings(std::uint64_t wall) {
+void object_state::undo_expiries(std::uint64_t wall) {
   assert(arriving_.empty() && "nobody may see half a delta");
   copy_noted();
-  ended_.hide(state_, wall);
-  ended_.drop([wall](std::uint64_t until) { return until > wall; });
+  expired_.hide(state_, wall);
+  expired_.drop([wall](std::uint64_t until) { return until > wall; });
   ++version_;
 }
 
-std::vector<ended_note> object_state::endings() const { return ended_.saved(); }
+std::vector<expiry_note> object_state::expiry_notes() const { return expired_.saved(); }
 
-void object_state::restore(const ended_note& note) {
+void object_state::restore(const expiry_note& note) {
   const value_ptr removals = state_.parse(note.removals, wire::limits::none());
   copy_noted();
-  ended_.add(note.until, *removals);
+  expired_.add(note.until, *removals);
   state_.merge(*removals);
   ++version_;
 }
@@ -289,12 +289,12 @@ void object_state::keep_removals_for(duration time) {
   receipts_.keeps_losers = time == duration{0};
 }
 
-object_state::tidied object_state::tidy(const expiry& expired, instant now) {
+object_state::swept object_state::sweep(const cutoffs& expired, instant now) {
   assert(arriving_.empty() && "nobody may see half a delta");
   state_.forget_tombstones(state_.expired_tombstones(expired));
-  tidied result;
+  swept result;
   if (sweeper_.due(expired, now)) {
-    expiry own = expired;
+    cutoffs own = expired;
     own.writer = authors_.of(expired.writer);
     result.updated = update_itself(
         [&](any_value& removed) { result.aged = sweeper_.sweep(state_, receipts_, own, now, removed); });

@@ -142,7 +142,7 @@ void object_table::attach(map::iterator at, std::shared_ptr<object> fresh, clock
   const std::uint64_t wall = time.wall();
   if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
   types_.try_emplace(key.type, slot.state->type_name());
-  for (const ended_note& each : std::exchange(slot.ended, {})) {
+  for (const expiry_note& each : std::exchange(slot.ended, {})) {
     try {
       // The saved parts lack these entries. If the clock has gone back, peers have to send them again.
       if (each.until > wall + wall_clock::tolerance)
@@ -161,7 +161,7 @@ void object_table::attach(map::iterator at, std::shared_ptr<object> fresh, clock
     all_merged &= !refused;
     if (refused && !each.parts.encoded.empty()) postpone(key, std::move(each), std::move(*refused), now);
   }
-  endings_.note(slot.state);
+  ttls_.note(slot.state);
 }
 
 std::string object_table::announce(const object_key& key) {
@@ -453,7 +453,7 @@ void object_table::after_merge(const std::shared_ptr<object>& state, const objec
   tell(event_kind::id_collision, std::move(result.collision));
   const bool resumed = std::exchange(objects_.at(key).merging, result.unfinished);
   if (result.unfinished) return retry_at(key, now + merge_pause);
-  endings_.note(state, locked);
+  ttls_.note(state, locked);
   if (!resumed || result.error.empty()) return;
   // Nobody has the bytes of the parts that the object has dropped.
   tell(event_kind::unreadable, "an update cannot be merged: " + result.error);
@@ -586,9 +586,9 @@ void object_table::retry_waiting(map::iterator of, clock& time, instant now) {
   }
 }
 
-bool object_table::tidy(const std::shared_ptr<object>& state, object_state& locked, const expiry& expired,
-                        instant now) {
-  const object_state::tidied result = locked.tidy(expired, now);
+bool object_table::sweep(const std::shared_ptr<object>& state, object_state& locked, const cutoffs& expired,
+                         instant now) {
+  const object_state::swept result = locked.sweep(expired, now);
   if (result.updated) owner_.touched(state, now);
   const auto at = objects_.find(state->key());
   if (at == objects_.end()) return false;  // a listener has erased the object
@@ -666,7 +666,7 @@ bool object_table::can_hash() const {
   });
 }
 
-object_state::progress object_table::prepare_hash(const expiry& expired) const {
+object_state::progress object_table::prepare_hash(const cutoffs& expired) const {
   if (!can_hash()) return object_state::progress::changed;
   std::size_t steps = object::steps_at_once;
   for (const auto& [key, slot] : objects_) {
@@ -680,7 +680,7 @@ object_state::progress object_table::prepare_hash(const expiry& expired) const {
   return object_state::progress::done;
 }
 
-std::optional<std::uint64_t> object_table::hash(const expiry& expired) const {
+std::optional<std::uint64_t> object_table::hash(const cutoffs& expired) const {
   if (!can_hash()) return std::nullopt;
   std::vector<std::pair<object_key, std::uint64_t>> states;
   for (const auto& [key, slot] : objects_) {

@@ -165,7 +165,7 @@ recorder::content recorder::load() {
           break;
         }
         case record_kind::ended:
-          found.ended[found.objects[of->second].first.key] = decoded<std::vector<ended_note>>(*value);
+          found.ended[found.objects[of->second].first.key] = decoded<std::vector<expiry_note>>(*value);
           break;
         case record_kind::receipts:
           receipts[of->second].push_back({{}, {}, decoded<causal_context>(*value), number_in(key, 1)});
@@ -392,7 +392,7 @@ void recorder::write_parts(const locker& lock) {
                                                        false,
                                                        {},
                                                        run.parts + run.waiting})});
-      if (const auto ended = state ? state->endings() : entry->ended; !ended.empty())
+      if (const auto ended = state ? state->expiry_notes() : entry->ended; !ended.empty())
         run.headers.push_back({key(record_kind::ended, run.current.number), wire::encode(ended)});
       if (const bytes& ages = state ? state->ages() : entry->ages; !ages.empty())
         run.headers.push_back({key(record_kind::ages, run.current.number), ages});

@@ -7,18 +7,18 @@
 
 namespace hearsay::gossip {
 
-std::uint64_t expiry_step(duration keep) {
+std::uint64_t cutoff_step(duration keep) {
   constexpr duration by_default = std::chrono::hours(6);
   const auto time = std::chrono::ceil<std::chrono::milliseconds>(keep == duration{0} ? by_default : keep);
   return static_cast<std::uint64_t>(time.count() / 4 + 1);
 }
 
 timestamp tombstones_before(std::uint64_t wall, duration keep) {
-  const std::uint64_t step = expiry_step(keep);
+  const std::uint64_t step = cutoff_step(keep);
   return timestamp::from_milliseconds((wall - std::min(wall, 4 * step)) / step * step);
 }
 
-void state_hash::step(const any_value& state, std::uint64_t version, const expiry& expired) {
+void state_hash::step(const any_value& state, std::uint64_t version, const cutoffs& expired) {
   if (const terms now = terms_of(state, expired); now != terms_) {
     *this = {};
     terms_ = now;
@@ -30,9 +30,9 @@ void state_hash::step(const any_value& state, std::uint64_t version, const expir
 }
 
 // A time that does not affect this state is 0, so that its hash stays valid.
-state_hash::terms state_hash::terms_of(const any_value& state, const expiry& expired) {
+state_hash::terms state_hash::terms_of(const any_value& state, const cutoffs& expired) {
   return {expired.key, state.expired_tombstones(expired),
-          state.next_deadline() == deadline() ? deadline::from_milliseconds(0) : expired.endings_before};
+          state.next_deadline() == deadline() ? deadline::from_milliseconds(0) : expired.deadlines_before};
 }
 
 }  // namespace hearsay::gossip

@@ -25,13 +25,13 @@ struct saved_ages {
 saved_ages decoded(const bytes& saved) { return wire::decode<saved_ages>(saved, wire::limits::none()); }
 
 // Nodes have different pauses, so that one of them removes the tombstones before the others try.
-duration own_pause(duration least, const expiry& expired) {
+duration own_pause(duration least, const cutoffs& expired) {
   return least / 1024 * static_cast<std::int64_t>(1024 + expired.writer.value % 256);
 }
 
 }  // namespace
 
-bool sweeper::ages_due(const expiry& expired) const {
+bool sweeper::ages_due(const cutoffs& expired) const {
   if (expired.keep == duration{0} || expired.keep == duration::max()) return false;
   const auto pause = std::chrono::ceil<std::chrono::milliseconds>(own_pause(expired.keep / 2, expired));
   // A clock that was wrong, in either direction, costs or gains a single step.
@@ -39,7 +39,7 @@ bool sweeper::ages_due(const expiry& expired) const {
   return since >= static_cast<std::uint64_t>(pause.count());
 }
 
-bool sweeper::sweep(any_value& state, const receipts& known, const expiry& expired, instant now,
+bool sweeper::sweep(any_value& state, const receipts& known, const cutoffs& expired, instant now,
                     any_value& removed) {
   next_sweep_ = now + own_pause(std::chrono::hours(1), expired);
   const auto walk = [&](collection how) {

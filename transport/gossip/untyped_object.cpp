@@ -13,7 +13,7 @@ object::object(std::string name, const std::string& type, const any_value::trait
       most_(most),
       limits_(hearsay::detail::size_limits::of(most)),
       type_name_(type),
-      ends_(facts.ends) {
+      has_ttls_(facts.has_ttls) {
   limits_.written = &pending_.written;
 }
 

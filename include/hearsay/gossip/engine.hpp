@@ -271,7 +271,7 @@ class engine {
   }
   /// Entries that end before this time are left out of the hash. It rises in steps. Hashes can be compared if
   /// the nodes left out the same.
-  deadline hash_from() const { return ledger_.expired().endings_before; }
+  deadline hash_from() const { return ledger_.expired().deadlines_before; }
   /// The version vector of this node.
   const version_vector& versions() const { return ledger_.versions(); }
   /// The objects on this node.

@@ -78,7 +78,7 @@ TEST_CASE("a node that copies from a fast one gets the entries from another node
 
 TEST_CASE("the notes about ended entries go when the peers have confirmed the time") {
   site net;
-  const auto noted = [&] { return net[0].open<sessions>("sessions")->try_turn()->ended_until() != 0; };
+  const auto noted = [&] { return net[0].open<sessions>("sessions")->try_turn()->expired_until() != 0; };
   net.cut({0});
   net.run_for(45min);
   CHECK(noted());

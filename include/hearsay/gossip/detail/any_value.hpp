@@ -35,7 +35,7 @@ class any_value {
  public:
   /// The facts about a type that the engine needs.
   struct traits {
-    bool ends;         ///< its entries can have deadlines
+    bool has_ttls;     ///< its entries can have deadlines
     bool tombstones;   ///< see `keeps_tombstones`
     bool restampable;  ///< see `detail::restampable`
     bool sums;         ///< see `detail::contains_sums`
@@ -56,7 +56,7 @@ class any_value {
   value_ptr parse(std::span<const std::byte> from, const wire::limits& limits) const;
   /// The time before which the tombstones of this type have expired. A node cannot recognize what the
   /// tombstones in a type of the program have erased, so these stay unless the program has promised a time.
-  timestamp expired_tombstones(const expiry& expired) const;
+  timestamp expired_tombstones(const cutoffs& expired) const;
 
   virtual traits type() const = 0;
   /// The address of the value with its real type.
@@ -87,9 +87,9 @@ class any_value {
   virtual summary summary_of(cursor& at, const range& within, const summary_key& key) const = 0;
   virtual void add_events(cursor& at, causal_context& to) const = 0;
   virtual void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to,
-                        const expiry& expired) const = 0;
+                        const cutoffs& expired) const = 0;
   virtual void difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
-                          const expiry& expired, any_value& result) const = 0;
+                          const cutoffs& expired, any_value& result) const = 0;
   virtual void overlap(const any_value& other, any_value& result) const = 0;
 
   virtual deadline next_deadline() const = 0;
@@ -111,9 +111,9 @@ class any_value {
 template <crdt T>
 class value_of final : public any_value {
  public:
-  static constexpr bool ends = requires(T & x) { x.expire(std::uint64_t{0}); };
+  static constexpr bool has_ttls = requires(T & x) { x.expire(std::uint64_t{0}); };
   static constexpr bool sliced = hearsay::detail::sliceable<T>;
-  static constexpr traits facts{ends, keeps_tombstones<T>, hearsay::detail::restampable<T>,
+  static constexpr traits facts{has_ttls, keeps_tombstones<T>, hearsay::detail::restampable<T>,
                                 hearsay::detail::contains_sums<T>, holds_rights<T>};
 
   /// Moves a `T` into a value of this type.
@@ -164,11 +164,11 @@ class value_of final : public any_value {
     if constexpr (comparable<T>) value.add_events(at, to);
   }
   void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to,
-                const expiry& expired) const override {
+                const cutoffs& expired) const override {
     at.end = !comparable<T>;
     if constexpr (comparable<T>) value.add_sums(at, all, to, expired_tombstones(expired), *expired.key);
   }
-  void difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal, const expiry& expired,
+  void difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal, const cutoffs& expired,
                   any_value& result) const override {
     at.end = !comparable<T>;
     if constexpr (comparable<T>)
@@ -180,7 +180,7 @@ class value_of final : public any_value {
 
   deadline next_deadline() const override { return hearsay::next_deadline(value); }
   void expire(std::uint64_t now, any_value& result) override {
-    if constexpr (ends) set(result, hearsay::expire(value, now));
+    if constexpr (has_ttls) set(result, hearsay::expire(value, now));
   }
   void forget_removals(const any_value& removals) override {
     hearsay::forget_removals(value, typed(removals));

@@ -149,7 +149,7 @@ class comparison {
   std::size_t shorten(question& asked);
   std::optional<question> next_question(draft& next);
   enum class ready : std::uint8_t { yes, not_yet, busy, never };
-  ready prepare(survey& of, const expiry& expired);
+  ready prepare(survey& of, const cutoffs& expired);
   void take(piece& found, const question* asked, replica_id from, instant now);
   bool take_receipts(const piece& found, const question& asked);
   void advance(const question& asked, const piece* found);

@@ -242,19 +242,19 @@ class ledger {
 
   /// What this node may remove from its objects, and leaves out of their hashes. `wall` is the time in
   /// milliseconds.
-  expiry expired(std::uint64_t wall) const;
+  cutoffs expired(std::uint64_t wall) const;
   /// The same for hashes that other nodes compare by their own clocks. These also leave out the entries that
   /// will end soon, since some clocks are ahead.
-  expiry expired() const;
-  /// Removes it; see `object_state::tidy`. `agreed` is a time that most clocks have passed.
+  cutoffs expired() const;
+  /// Removes it; see `object_state::sweep`. `agreed` is a time that most clocks have passed.
   void expire(std::uint64_t agreed, instant now);
   /// Removes the entries whose deadline has passed.
-  void end(instant now) { objects_.ending().expire(self().time().wall(), now); }
+  void end(instant now) { objects_.ttls().expire(self().time().wall(), now); }
   /// If the clock has gone back, lets peers send the entries again that have ended too early. Calls
   /// `new_id()` before, because the objects forget events, and this node would use their dots again.
-  void undo_endings(const std::function<void()>& new_id, instant now);
+  void undo_expiries(const std::function<void()>& new_id, instant now);
   /// When `end` must be called next.
-  instant next_end() const { return objects_.ending().next(); }
+  instant next_end() const { return objects_.ttls().next(); }
   /// @}
 
   /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
@@ -292,7 +292,7 @@ class ledger {
 
   /// True if the version vector has an entry of `origin`, or room for it.
   bool has_room(replica_id origin) const;
-  void tidy(const std::shared_ptr<object>& state, object_state& locked, instant now);
+  void sweep(const std::shared_ptr<object>& state, object_state& locked, instant now);
   void schedule_flush(instant now);
   /// Puts parts into a batch or a train, or into several if they exceed `update_bytes`.
   void seal(std::vector<object_delta> parts, instant now);

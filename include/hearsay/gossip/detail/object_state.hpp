@@ -12,7 +12,7 @@
 
 #include <hearsay/gossip/detail/any_value.hpp>
 #include <hearsay/gossip/detail/authors.hpp>
-#include <hearsay/gossip/detail/ended_entries.hpp>
+#include <hearsay/gossip/detail/expired_entries.hpp>
 #include <hearsay/gossip/detail/listeners.hpp>
 #include <hearsay/gossip/detail/pending_updates.hpp>
 #include <hearsay/gossip/detail/receipts.hpp>
@@ -35,8 +35,8 @@ class object_state {
     std::string collision;    ///< why a delta was not fully merged: two replicas use the same id
     std::string error;        ///< the message of an exception that ended a merge; its other parts are dropped
   };
-  /// The result of `tidy`.
-  struct tidied {
+  /// The result of `sweep`.
+  struct swept {
     bool updated = false;    ///< true if the object needs a flush
     bool aged = false;       ///< true if `ages` has changed
     std::size_t wasted = 0;  ///< the memory of its tombstones, if that exceeds `much_waste` and its live data
@@ -73,51 +73,51 @@ class object_state {
                  std::uint64_t wall = 0) const;
 
   /// Does a step of the work for `hash`.
-  progress prepare_hash(const expiry& expired);
+  progress prepare_hash(const cutoffs& expired);
   /// The `state_hash`. Nothing while updates wait for a flush, or if encoding the state throws. O(state)
   /// after a change.
-  std::optional<std::uint64_t> hash(const expiry& expired);
+  std::optional<std::uint64_t> hash(const cutoffs& expired);
 
   /// @name Steps of a comparison with the state of a peer; see `hearsay::comparable`
   /// Each takes less than a millisecond.
   /// @{
   /// Hashes the next entries. Throws what encoding them throws.
-  void add_hash(state_hash& to, const expiry& expired);
+  void add_hash(state_hash& to, const cutoffs& expired);
   /// Adds events that the state has seen.
   void add_events(cursor& at, causal_context& to) const;
   /// Adds live entries to the sums of their pieces.
-  void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, const expiry& expired) const;
+  void add_sums(cursor& at, const strips& all, std::vector<strips::tally>& to, const cutoffs& expired) const;
   /// Changes the sums as if the state had merged a part that it lacks.
   void add_sums(const any_value& part, const strips& all, std::vector<strips::tally>& to,
-                const expiry& expired) const;
+                const cutoffs& expired) const;
   /// Returns what the asker lacks in the pieces whose sums differ, or null. `wall` is as in `part`.
   value_ptr difference(cursor& at, const strips& all, std::vector<strips::tally>& unequal,
-                       const expiry& expired, std::uint64_t wall) const;
+                       const cutoffs& expired, std::uint64_t wall) const;
   /// @}
 
-  /// @name Entries with deadlines; see `ended_entries`. Times are milliseconds since the Unix epoch.
+  /// @name Entries with deadlines; see `expired_entries`. Times are milliseconds since the Unix epoch.
   /// @{
   /// The first deadline of an entry; see `hearsay::next_deadline`.
   deadline next_deadline() const;
   /// Removes the entries whose deadline has passed at `wall`, and calls the listeners.
   merged expire(std::uint64_t wall);
   /// The latest time of a note about ended entries, or 0 if there is no note.
-  std::uint64_t ended_until() const;
+  std::uint64_t expired_until() const;
   /// Drops the notes up to this time. Their entries then count as removed, on other nodes too.
-  void confirm_endings(std::uint64_t wall);
+  void confirm_expiries(std::uint64_t wall);
   /// Forgets the events in the notes after this time, so that a peer can send their entries again.
-  void undo_endings(std::uint64_t wall);
+  void undo_expiries(std::uint64_t wall);
   /// The notes, for the storage.
-  std::vector<ended_note> endings() const;
+  std::vector<expiry_note> expiry_notes() const;
   /// Takes over a note from the storage. Throws `decode_error`.
-  void restore(const ended_note& note);
+  void restore(const expiry_note& note);
   /// @}
 
   /// Removes the tombstones that are due; see `sweeper`. O(state) if there are tombstones.
-  tidied tidy(const expiry& expired, instant now);
+  swept sweep(const cutoffs& expired, instant now);
   /// The ages of the tombstones, for the storage.
   const bytes& ages() const { return sweeper_.saved(); }
-  /// Takes them over from the storage, before the first call of `tidy`.
+  /// Takes them over from the storage, before the first call of `sweep`.
   void restore_ages(bytes saved) { sweeper_.restore(std::move(saved)); }
 
  protected:
@@ -173,16 +173,16 @@ class object_state {
   // Calls `make(changes)`, which changes the state for another node or for a deadline.
   void change(hearsay::detail::function_ref<void(any_value&)> make);
   void merge_part(any_value& part, bool with_receipt);
-  void end_entries(std::uint64_t wall);
+  void expire_entries(std::uint64_t wall);
   merged take_outcome();
 
   std::uint64_t wall_ = 0;  // at the last call of `merge`
   std::size_t spent_ = 0;   // bytes that were merged beyond the last budget
   state_hash hash_;         // of the state, or of an earlier one
-  ended_entries ended_;
+  expired_entries expired_;
   sweeper sweeper_;
   duration keep_removals_{0};
-  std::size_t wasted_ = 0;  // see `tidied`
+  std::size_t wasted_ = 0;  // see `swept`
   value_ptr erased_again_;  // tombstones that are not pending yet, or null
 };
 

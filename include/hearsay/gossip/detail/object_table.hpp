@@ -13,9 +13,9 @@
 #include <vector>
 
 #include <hearsay/crdt/causal_context.hpp>
-#include <hearsay/gossip/detail/endings.hpp>
 #include <hearsay/gossip/detail/gaps.hpp>
 #include <hearsay/gossip/detail/set_aside.hpp>
+#include <hearsay/gossip/detail/ttl_timer.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/message.hpp>
@@ -44,9 +44,9 @@ class object_table {
     std::uint64_t opened =
         0;                   ///< when the program opened the object, by the wall clock in milliseconds; or 0
     bool announced = false;  ///< true if this node has sent the name of the type to its peers
-    std::vector<ended_note> ended{};  ///< from the storage, until the program opens the object
+    std::vector<expiry_note> ended{};  ///< from the storage, until the program opens the object
     bytes ages{};                     ///< likewise; see `sweeper::saved`
-    std::size_t wasted = 0;           ///< see `object_state::tidied`
+    std::size_t wasted = 0;           ///< see `object_state::swept`
     std::uint64_t generation = 0;     ///< of an erased name: see `authors::unused`
     bool merging = false;             ///< true while the object has parts that it has not merged yet
   };
@@ -149,11 +149,11 @@ class object_table {
 
   /// Removes the tombstones of an open object that are due. Returns true if a checkpoint has to save their
   /// ages.
-  bool tidy(const std::shared_ptr<object>& state, object_state& locked, const expiry& expired, instant now);
+  bool sweep(const std::shared_ptr<object>& state, object_state& locked, const cutoffs& expired, instant now);
   /// The objects whose entries have deadlines.
-  endings& ending() { return endings_; }
+  ttl_timer& ttls() { return ttls_; }
   /// The same, to read when something ends.
-  const endings& ending() const { return endings_; }
+  const ttl_timer& ttls() const { return ttls_; }
   /// Rises when an object has changed although the version vector has not: after a part of an object, or a
   /// delta that was set aside.
   std::uint64_t strays() const { return strays_; }
@@ -192,10 +192,10 @@ class object_table {
   /// A hash of all objects and their states. See `object_state::hash`. Returns nothing while an object is
   /// unopened, in use or waiting for a flush. A delta that waits for its time is left out. O(writers, and the
   /// states that changed since the last call).
-  std::optional<std::uint64_t> hash(const expiry& expired) const;
+  std::optional<std::uint64_t> hash(const cutoffs& expired) const;
 
   /// Does a part of the work for `hash`, which then takes a moment. Returns `changed` if an object is in use.
-  object_state::progress prepare_hash(const expiry& expired) const;
+  object_state::progress prepare_hash(const cutoffs& expired) const;
 
   /// Notes the name of the type with this tag.
   void name_type(std::uint32_t tag, std::string name) {
@@ -276,7 +276,7 @@ class object_table {
                        changed(key);
                        if (!closed.empty()) owner_.repaired(closed);
                      }};
-  endings endings_{stats_, events_};
+  ttl_timer ttls_{stats_, events_};
 
   map objects_;
   std::map<std::uint32_t, std::string> types_;

@@ -18,9 +18,9 @@ inline const summary_key& plain_key() {
 }
 
 /// What nodes remove from objects, each at its own time, so that hashes leave it out.
-struct expiry {
+struct cutoffs {
   timestamp tombstones_before{};                             ///< tombstones that were written earlier
-  deadline endings_before = deadline::from_milliseconds(0);  ///< entries with an earlier deadline
+  deadline deadlines_before = deadline::from_milliseconds(0);  ///< entries with an earlier deadline
   const summary_key* key = &plain_key();                     ///< the secret of the cluster, for hashes
   duration keep{0};                                          ///< see `options::keep_removals`
   std::uint64_t wall = 0;                                    ///< the time in milliseconds
@@ -31,7 +31,7 @@ struct expiry {
 /// hardly ever hash with different times. `keep` is `options::keep_removals`.
 timestamp tombstones_before(std::uint64_t wall, duration keep);
 /// The size of these steps, in milliseconds.
-std::uint64_t expiry_step(duration keep);
+std::uint64_t cutoff_step(duration keep);
 
 /// The hash of a state without what has expired, made in steps. Equal states have equal hashes.
 class state_hash {
@@ -41,7 +41,7 @@ class state_hash {
 
   /// Hashes the next entries. Begins anew if something else has expired since the last step. `version` must
   /// change whenever the state does.
-  void step(const any_value& state, std::uint64_t version, const expiry& expired);
+  void step(const any_value& state, std::uint64_t version, const cutoffs& expired);
 
   /// The version of the state at the first step.
   std::optional<std::uint64_t> version() const { return version_; }
@@ -60,7 +60,7 @@ class state_hash {
     bool operator==(const terms&) const = default;
   };
 
-  static terms terms_of(const any_value& state, const expiry& expired);
+  static terms terms_of(const any_value& state, const cutoffs& expired);
 
   summary total_ = 0;
   terms terms_;

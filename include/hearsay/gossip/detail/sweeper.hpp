@@ -20,10 +20,11 @@ namespace hearsay::gossip {
 class sweeper {
  public:
   /// True if `sweep` has something to do.
-  bool due(const expiry& expired, instant now) const { return now >= next_sweep_ || ages_due(expired); }
+  bool due(const cutoffs& expired, instant now) const { return now >= next_sweep_ || ages_due(expired); }
   /// Removes tombstones from a state, and merges the delta into `removed`. Returns true if `saved()` has
   /// changed. O(state).
-  bool sweep(any_value& state, const receipts& known, const expiry& expired, instant now, any_value& removed);
+  bool sweep(any_value& state, const receipts& known, const cutoffs& expired, instant now,
+             any_value& removed);
   /// About how much memory the tombstones took after the last sweep.
   std::size_t kept_bytes() const { return kept_bytes_; }
 
@@ -33,7 +34,7 @@ class sweeper {
   void restore(bytes saved);
 
  private:
-  bool ages_due(const expiry& expired) const;
+  bool ages_due(const cutoffs& expired) const;
 
   instant next_sweep_ = instant::min();
   std::uint64_t aged_at_ = 0;  // when the tombstones last grew older, in ms since 1970

@@ -91,7 +91,7 @@ class object : protected object_state {
   /// The stable name of the type.
   const std::string& type_name() const { return type_name_; }
   /// True if entries of this type can have deadlines.
-  bool ends() const { return ends_; }
+  bool has_ttls() const { return has_ttls_; }
   /// The ids under which this node writes to the object.
   gossip::authors& authors() { return authors_; }
   /// Takes over the options of a node, before the program gets the object.
@@ -196,7 +196,7 @@ class object : protected object_state {
   void with_orders(hearsay::detail::function_ref<void()> use);
 
   std::string type_name_;
-  bool ends_;
+  bool has_ttls_;
   wire::limits wire_ = wire::limits::none();  // see `options::wire`
   tied_objects ties_;
   std::atomic<bool> tied_ = false;  // `ties_` is not empty

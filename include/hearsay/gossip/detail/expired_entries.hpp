@@ -10,8 +10,8 @@
 
 namespace hearsay::gossip {
 
-/// Entries that a node has removed because their deadline had passed on its clock. See `ended_entries`.
-struct ended_note {
+/// Entries that a node has removed because their deadline had passed on its clock. See `expired_entries`.
+struct expiry_note {
   std::uint64_t until = 0;  ///< none of the deadlines is later, in milliseconds since the Unix epoch
   bytes removals;           ///< the encoded result of `hearsay::expire`
 
@@ -28,7 +28,7 @@ struct ended_note {
 /// So a wrong clock would end entries everywhere. The node therefore leaves the noted removals out of all
 /// that it sends or saves, until its peers have confirmed the time. Times are milliseconds since the Unix
 /// epoch.
-class ended_entries {
+class expired_entries {
  public:
   /// A note covers the deadlines of one minute.
   static constexpr std::uint64_t span = 60'000;
@@ -51,7 +51,7 @@ class ended_entries {
   /// Drops the notes for which `which(until)` is true.
   void drop(hearsay::detail::function_ref<bool(std::uint64_t)> which);
   /// All notes, encoded.
-  std::vector<ended_note> saved() const;
+  std::vector<expiry_note> saved() const;
 
  private:
   struct note {

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include <hearsay/gossip/detail/endings.hpp>
+#include <hearsay/gossip/detail/ttl_timer.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -15,7 +15,7 @@ constexpr std::chrono::milliseconds longest_pause{1'000};  // since the wall clo
 
 }  // namespace
 
-void endings::set(const object_key& key, deadline first, const std::shared_ptr<object>& state) {
+void ttl_timer::set(const object_key& key, deadline first, const std::shared_ptr<object>& state) {
   if (const auto known = objects_.find(key); known != objects_.end()) {
     if (known->second.first == first) return;
     in_order_.erase({known->second.first, key});
@@ -26,22 +26,22 @@ void endings::set(const object_key& key, deadline first, const std::shared_ptr<o
   in_order_.emplace(first, key);
 }
 
-void endings::note(const std::shared_ptr<object>& state, const object_state& locked) {
-  if (!state->ends()) return;
-  ended_until_ = std::max(ended_until_, locked.ended_until());
+void ttl_timer::note(const std::shared_ptr<object>& state, const object_state& locked) {
+  if (!state->has_ttls()) return;
+  expired_until_ = std::max(expired_until_, locked.expired_until());
   const deadline first = locked.next_deadline();
   if (first < (in_order_.empty() ? deadline() : in_order_.begin()->first)) next_ = instant{0};
   set(state->key(), first, state);
 }
 
-void endings::note(const std::shared_ptr<object>& state) {
-  if (!state->ends()) return;
+void ttl_timer::note(const std::shared_ptr<object>& state) {
+  if (!state->has_ttls()) return;
   if (const object::turn locked = state->try_turn()) return note(state, *locked);
   set(state->key(), deadline::from_milliseconds(0), state);
   next_ = instant{0};
 }
 
-void endings::expire(std::uint64_t wall, instant now) {
+void ttl_timer::expire(std::uint64_t wall, instant now) {
   if (next_ > now) return;
   std::vector<object_key> due;
   for (auto each = in_order_.begin(); each != in_order_.end() && each->first.passed(wall); ++each)

@@ -17,11 +17,11 @@
 namespace hearsay::gossip {
 
 /// Removes the entries of objects whose deadline has passed. Every node does this by its own clock, so it
-/// sends nothing. See `ended_entries` for wrong clocks.
-class endings {
+/// sends nothing. See `expired_entries` for wrong clocks.
+class ttl_timer {
  public:
   /// Counts changes, and reports exceptions of listeners, there.
-  endings(counters& stats, event_list& events) : stats_(stats), events_(events) {}
+  ttl_timer(counters& stats, event_list& events) : stats_(stats), events_(events) {}
 
   /// Notes the first deadline in an object. Call it when the object has changed. O(log n) for n objects with
   /// deadlines.
@@ -34,9 +34,9 @@ class endings {
   instant next() const { return next_; }
 
   /// True if entries may have ended at a later time than `wall`, so that the clock has gone back.
-  bool after(std::uint64_t wall) const { return ended_until_ > wall + wall_clock::tolerance; }
+  bool after(std::uint64_t wall) const { return expired_until_ > wall + wall_clock::tolerance; }
   /// Notes that no object has entries that have ended after `wall`.
-  void none_after(std::uint64_t wall) { ended_until_ = wall + wall_clock::tolerance; }
+  void none_after(std::uint64_t wall) { expired_until_ = wall + wall_clock::tolerance; }
 
  private:
   void set(const object_key& key, deadline first, const std::shared_ptr<object>& state);
@@ -46,7 +46,7 @@ class endings {
   std::map<object_key, std::pair<deadline, std::weak_ptr<object>>> objects_;
   std::set<std::pair<deadline, object_key>> in_order_;
   instant next_ = instant::max();
-  std::uint64_t ended_until_ = 0;  // see `object_state::ended_until`
+  std::uint64_t expired_until_ = 0;  // see `object_state::expired_until`
 };
 
 }  // namespace hearsay::gossip
