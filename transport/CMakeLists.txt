@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-file(GLOB sources CONFIGURE_DEPENDS gossip/*.cpp membership/*.cpp)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS gossip/*.cpp membership/*.cpp)
 hearsay_library(gossip ${sources})
 target_link_libraries(hearsay_gossip PUBLIC hearsay_crdt)
 target_include_directories(hearsay_gossip INTERFACE $<BUILD_INTERFACE:${forwarding_headers}>)

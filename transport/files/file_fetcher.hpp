@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include <hearsay/gossip/detail/download.hpp>
+#include <hearsay/gossip/detail/peers/download.hpp>
 #include <hearsay/node/files.hpp>
 
 #include "transport/files/file_folder.hpp"

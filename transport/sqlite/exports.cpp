@@ -10,8 +10,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include <hearsay/gossip/detail/exports.hpp>
-#include <hearsay/gossip/detail/recorder.hpp>
+#include <hearsay/gossip/detail/ledger/exports.hpp>
+#include <hearsay/gossip/detail/ledger/recorder.hpp>
 
 #include "transport/sqlite/record_file.hpp"
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include <hearsay/gossip/detail/outbox.hpp>
+#include <hearsay/gossip/detail/peers/outbox.hpp>
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/stats.hpp>
 

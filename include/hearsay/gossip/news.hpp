@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include <hearsay/gossip/detail/keyed.hpp>
+#include <hearsay/gossip/detail/object/keyed.hpp>
 
 namespace hearsay {
 

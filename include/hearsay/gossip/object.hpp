@@ -17,9 +17,9 @@
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/detail/journal.hpp>
 #include <hearsay/crdt/type_name.hpp>
-#include <hearsay/gossip/detail/listeners.hpp>
-#include <hearsay/gossip/detail/untyped_object.hpp>
-#include <hearsay/gossip/detail/watch_inbox.hpp>
+#include <hearsay/gossip/detail/object/listeners.hpp>
+#include <hearsay/gossip/detail/object/untyped_object.hpp>
+#include <hearsay/gossip/detail/object/watch_inbox.hpp>
 #include <hearsay/wire/frame.hpp>
 
 namespace hearsay::gossip {

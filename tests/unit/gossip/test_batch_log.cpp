@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <hearsay/gossip/detail/batch_log.hpp>
+#include <hearsay/gossip/detail/ledger/batch_log.hpp>
 
 #include "tests/catch.hpp"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <hearsay/gossip/detail/ledger.hpp>
-#include <hearsay/gossip/detail/outbox.hpp>
-#include <hearsay/gossip/detail/peers.hpp>
+#include <hearsay/gossip/detail/ledger/ledger.hpp>
+#include <hearsay/gossip/detail/peers/outbox.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
 

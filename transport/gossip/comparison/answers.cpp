@@ -1,0 +1,357 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <hearsay/gossip/detail/comparison/answers.hpp>
+#include <hearsay/gossip/detail/peers/fragments.hpp>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr std::size_t part_bytes = 8192;             // merging one takes less than a millisecond
+constexpr std::size_t small_object = 1024;           // is sent as a whole if it differs
+constexpr std::size_t difference_bytes = 32 * 1024;  // of a part
+constexpr std::uint64_t clock_tolerance = 60'000;    // ms by which an entry may end early for the asker
+constexpr std::size_t piece_overhead = 32;           // bytes of a piece without its parts
+
+std::size_t payload(const piece& made) {
+  std::size_t size = 0;
+  for (const bytes& part : made.parts) size += part.size();
+  return size;
+}
+
+// The next `most` intervals.
+receipts_page page_of(const causal_context& receipts, dot from, std::size_t most) {
+  receipts_page page;
+  for (auto next = receipts.next_interval(from); next; next = receipts.next_interval(from)) {
+    const auto [by, dots] = *next;
+    if (most-- == 0) {
+      page.next = {by, dots.lo};
+      break;
+    }
+    page.receipts.insert(by, dots);
+    if (dots.hi + 1 == 0 && by.value + 1 == 0) break;
+    from = dots.hi + 1 == 0 ? dot{{by.value + 1}, 0} : dot{by, dots.hi + 1};
+  }
+  return page;
+}
+
+void check(const fetch& body) {
+  const auto falls = [](const question& a, const question& b) { return a.object >= b.object; };
+  if (std::ranges::adjacent_find(body.questions, falls) != body.questions.end() ||
+      (body.others && !body.others->second.name.empty() && body.others->second < body.others->first))
+    throw decode_error("the objects of a fetch are not in order");
+  for (const question& each : body.questions) {
+    if (each.sums.size() != each.pieces.pieces())
+      throw decode_error("a question has too few sums, or too many");
+  }
+}
+
+}  // namespace
+
+/// Finds what the asker lacks of one object. Each function that returns a bool is a step, and returns true if
+/// it was the last one.
+class answers::finding {
+ public:
+  /// The parts get `room` bytes, or `most` if they cannot be divided among several answers.
+  /// `wall` is the asker's clock. It can receive no part that is larger than `largest`.
+  finding(question asked, std::uint64_t wall, std::size_t room, std::size_t most, std::size_t largest)
+      : asked_(std::move(asked)),
+        made_{.object = asked_.object},
+        wall_(wall),
+        room_(room),
+        most_(most),
+        largest_(largest),
+        tallies_(asked_.sums.size()) {}
+
+  const object_key& key() const { return asked_.object; }
+
+  /// Whether the program has interrupted the last step.
+  bool pauses() const { return pauses_ != 0; }
+
+  bool step(ledger& from, instant now) {
+    earlier_pauses_ = std::exchange(pauses_, 0);
+    const object_table::entry* const mine = from.objects().find(key());
+    if (!mine || key().type == 0) return true;
+    if (!mine->state) {
+      for (const expiry_note& each : mine->ended) note_ended(each.until);
+      return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
+    }
+    const std::shared_ptr<object> type = mine->state;
+    const object::turn state = from.sealed_turn(type, now);
+    if (!state) return interrupted();
+    if (add_receipts(state->all_receipts())) return true;
+    note_ended(state->expired_until());
+    const cutoffs expired = from.expired(wall_);
+    if (asked_.tells == question::about::sum) return add_unequal(*type, *state, expired);
+    if (asked_.tells == question::about::events) return add_unseen(*type, *state);
+    return summed_.end ? add_difference(*type, *state, expired) : subtract_sums(*state, expired);
+  }
+
+  /// The result of all steps. Nothing if there is nothing to say.
+  std::optional<piece> take(const object_table& objects) {
+    made_.lacks = gaps::encode(objects.missing(key()), ended_early_);
+    const object_table::entry* const mine = objects.find(key());
+    const bool erased = mine && key().type == 0;
+    if (!erased && made_.has == piece::extent::some && made_.next.end && made_.parts.empty() &&
+        made_.unequal.empty() && made_.lacks.empty() && !made_.receipts)
+      return std::nullopt;
+    made_.type_name = objects.type_name(key().type);
+    return std::move(made_);
+  }
+
+ private:
+  void add(bytes part) {
+    if (part.size() > largest_) {
+      throw std::length_error(
+          fmt::format("its {} bytes cannot be divided, and a peer can receive only {}. Give the type a "
+                      "member `part`, or raise the "
+                      "option update_bytes on all nodes. Nodes of version 0.2 need an upgrade",
+                      part.size(), largest_));
+    }
+    room_ -= std::min(room_, part.size());
+    made_.parts.push_back(std::move(part));
+  }
+  bool without_parts(piece::extent why) {
+    made_ = {.object = key(), .has = why, .receipts = std::move(made_.receipts)};
+    return true;
+  }
+
+  // Receipts come before the state, so that the state has all that they cover. Returns true if they take
+  // several pages. The asker then repeats its question after the last one.
+  bool add_receipts(const causal_context& all) {
+    const auto request = std::exchange(asked_.receipts, std::nullopt);
+    if (!request) return false;
+    const bool first = request->from.counter == 0;
+    if (first && (all.empty() || hash_of(all) == request->hash)) return false;
+    made_.receipts = page_of(all, request->from, std::min(room_, most_) / receipt_bytes + 1);
+    room_ -= std::min(room_ - 1, encoded_bytes(made_.receipts->receipts));
+    return (!first || made_.receipts->next.counter != 0) && without_parts(piece::extent::none);
+  }
+
+  // Entries that have ended here, but not for the asker, are in no part. It must get them from another node.
+  void note_ended(std::uint64_t until) { ended_early_ |= until > wall_ + clock_tolerance; }
+
+  bool interrupted() {
+    if (!made_.next.end) return true;  // the asker continues from there
+    const bool begun = hash_.version() || summed_ != cursor();
+    pauses_ = earlier_pauses_ + 1;
+    return (!begun || pauses_ > object::most_pauses) && without_parts(piece::extent::none);
+  }
+
+  // The deltas of an object that the program has not opened. The cursor has the next delta and its next part.
+  bool add_waiting(const std::vector<set_aside_delta>& waiting) {
+    made_.open = false;
+    cursor& at = made_.next = asked_.open ? cursor() : asked_.at;
+    while (at.first < waiting.size() && room_ != 0) {
+      const std::vector<bytes>& parts = waiting[static_cast<std::size_t>(at.first)].parts.encoded;
+      if (at.second < parts.size()) add(parts[static_cast<std::size_t>(at.second)]);
+      if (++at.second >= parts.size()) at = {at.first + 1, 0};
+    }
+    at.end = at.first >= waiting.size();
+    return true;
+  }
+
+  bool add_unequal(const object& type, object_state& state, const cutoffs& expired) {
+    // A state whose tombstones have all expired has the hash of an empty one, but the asker may need them.
+    if (state.empty()) return true;
+    if (asked_.sum != state_hash::no_content) {  // else it is a new node, for which no hash is needed
+      state.add_hash(hash_, expired);
+      if (!hash_.value()) return false;
+      if (hash_.value() == asked_.sum) return true;
+    }
+    const auto all = state.part(at_, small_object, {}, wall_);
+    if (!at_.end) return without_parts(piece::extent::more);
+    made_.has = piece::extent::whole;
+    add(std::move(type.encode(*all).front()));
+    return true;
+  }
+
+  bool add_unseen(const object& type, const object_state& state) {
+    const bool first = made_.next.end;
+    if (first && state.empty()) return true;
+    if (first) made_.next = asked_.open ? asked_.at : cursor();
+    const bool from_start = made_.next == cursor();
+    if (const auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen, wall_)) {
+      if (from_start && made_.next.end) made_.has = piece::extent::whole;
+      add(std::move(type.encode(*part).front()));
+    }
+    return made_.next.end || room_ == 0;
+  }
+
+  bool subtract_sums(const object_state& state, const cutoffs& expired) {
+    state.add_sums(summed_, asked_.pieces, tallies_, expired);
+    if (!summed_.end) return false;
+    for (std::size_t i = 0; i < tallies_.size(); ++i) tallies_[i].sum -= asked_.sums[i];
+    return std::ranges::all_of(tallies_, [](const strips::tally& each) { return each.sum == 0; });
+  }
+
+  bool add_difference(const object& type, const object_state& state, const cutoffs& expired) {
+    if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, wall_))
+      std::ranges::move(type.encode(*found, difference_bytes), std::back_inserter(made_.parts));
+    if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less
+    for (std::size_t i = 0; at_.end && i < tallies_.size(); ++i) {
+      if (tallies_[i].open) made_.unequal.push_back(static_cast<std::uint32_t>(i));
+    }
+    return at_.end;
+  }
+
+  state_hash hash_;
+  question asked_;
+  piece made_;
+  std::uint64_t wall_;
+  bool ended_early_ = false;
+  std::size_t room_, most_, largest_;
+  std::vector<strips::tally> tallies_;
+  cursor summed_;                             // how far `tallies_` are
+  cursor at_;                                 // how far the parts are
+  unsigned pauses_ = 0, earlier_pauses_ = 0;  // in a row, with and before the last step
+};
+
+/// An answer that is not complete yet.
+class answers::draft {
+ public:
+  draft(const resources& shared, replica_id asker, fetch asked)
+      : made{.number = asked.number, .answers = asked.demand.time},
+        shared_(shared),
+        asker_(asker),
+        asked_(std::move(asked)),
+        room_(std::min(shared.options.chunk_bytes, asked_.demand.bytes())) {
+    if (!asked_.claims) return;
+    made.claims = shared.ledger.claims();
+    made.unlisted = shared.ledger.objects().missing(gaps::unlisted());
+    if (made.claims->strays >= asked_.strays) made.calm = shared.ledger.objects().calm_since(asked_.strays);
+  }
+
+  /// Returns true if the answer is complete.
+  bool step(instant now) {
+    if (!current_) {
+      auto next = next_question();
+      if (next && room_ == 0) made.until = done_;
+      if (!next || room_ == 0) return true;
+      if (leaves_out(next->object)) {
+        done_ = next->object;
+        return false;
+      }
+      current_.emplace(std::move(*next), asked_.time, room_, shared_.options.wire.frame_bytes / 4,
+                       largest_part());
+    }
+    const object_table& objects = shared_.ledger.objects();
+    try {
+      if (!current_->step(shared_.ledger, now)) {
+        if (current_->pauses()) due = now + object::step_pause;
+        return false;
+      }
+      if (auto found = current_->take(objects)) add(std::move(*found));
+    } catch (const std::exception& error) {  // from the object's type; the peer continues with the next one
+      shared_.events.add(event_kind::too_large, asker_, current_->key().name,
+                         fmt::format("the object stays on this node: {}", error.what()));
+      add({.object = current_->key(), .lacks = objects.all_batches()});
+    }
+    done_ = current_->key();
+    current_.reset();
+    return false;
+  }
+
+  replica_id asker() const { return asker_; }
+  const gossip::demand& demand() const { return asked_.demand; }
+
+  chunk made;
+  instant due{0};  ///< when the next step is
+
+ private:
+  // The objects in the questions, and those of which the asker does not know, come in one order.
+  std::optional<question> next_question() {
+    const bool listed = answered_ < asked_.questions.size();
+    if (asked_.others) {
+      const auto& [after, last] = *asked_.others;
+      const auto& all = shared_.ledger.objects().all();
+      const auto other = all.upper_bound(std::max(after, done_));
+      if (other != all.end() && (last.name.empty() || other->first <= last) &&
+          (!listed || other->first < asked_.questions[answered_].object))
+        return question{.object = other->first,
+                        .receipts = asked_.receipts ? std::optional(receipts_request()) : std::nullopt};
+    }
+    return listed ? std::optional(std::move(asked_.questions[answered_++])) : std::nullopt;
+  }
+
+  // An answer that the asker cannot receive would keep all other objects from it, too.
+  std::size_t largest_part() const {
+    const peer* const to = shared_.peers.find(asker_);
+    if (to == nullptr || to->takes_fragments != false) return fragments::largest_part(shared_.options);
+    const wire::limits& most = shared_.options.wire;
+    const std::size_t others = std::min(most.frame_bytes / 2, shared_.options.chunk_bytes + 4096);
+    return std::min(most.frame_bytes - others, most.elements - std::min(most.elements / 2, others));
+  }
+  // See `fetch::checked`.
+  bool leaves_out(const object_key& key) const {
+    const object_table& objects = shared_.ledger.objects();
+    const object_table::entry* const mine = asked_.checked == 0 ? nullptr : objects.find(key);
+    return mine != nullptr && !mine->state &&
+           (objects.calm_since(asked_.checked) >> stray_group(key.name) & 1) != 0;
+  }
+
+  void add(piece found) {
+    const std::size_t names = found.object.name.size() + found.type_name.size();
+    const std::size_t receipts = found.receipts ? encoded_bytes(found.receipts->receipts) : 0;
+    room_ -= std::min(room_, piece_overhead + names + receipts + payload(found));
+    made.pieces.push_back(std::move(found));
+  }
+
+  const resources& shared_;
+  replica_id asker_;
+  fetch asked_;
+  std::size_t room_;          // bytes that the answer may still have
+  std::size_t answered_ = 0;  // questions
+  object_key done_;           // the last object that the answer covers
+  std::optional<finding> current_;
+};
+
+answers::answers(const resources& shared) : shared_(shared) {}
+answers::~answers() = default;
+
+void answers::on_fetch(peer& from, fetch body, instant now) {
+  check(body);
+  const auto begun = std::ranges::find(drafts_, from.id, &draft::asker);
+  if (begun != drafts_.end()) {
+    if (begun->made.number == body.number) return;
+    drafts_.erase(begun);
+  }
+  if (!shared_.peers.may_answer(from, now)) return;
+  shared_.ledger.flush(now);  // the claims have to name the batch of an erasure that the answer shows
+  work_on(drafts_.emplace(drafts_.end(), shared_, from.id, std::move(body)), now);
+}
+
+void answers::tick(instant now) {
+  const auto oldest = std::ranges::find_if(drafts_, [now](const draft& each) { return each.due <= now; });
+  if (oldest != drafts_.end()) work_on(oldest, now);
+}
+
+instant answers::next() const {
+  return drafts_.empty() ? instant::max() : std::ranges::min_element(drafts_, {}, &draft::due)->due;
+}
+
+void answers::work_on(std::list<draft>::iterator answer, instant now) {
+  for (std::size_t left = object::steps_at_once; !answer->step(now);) {
+    if (--left == 0 || answer->due > now) return;
+  }
+  chunk made = std::move(answer->made);
+  peer* const to = shared_.peers.find(answer->asker());
+  const demand wanted = answer->demand();
+  drafts_.erase(answer);
+  if (!to) return;
+  std::size_t size = 0;
+  for (const piece& each : made.pieces) size += payload(each);
+  shared_.stats.payload_out += size;
+  shared_.peers.count_sent(*to, size, now);
+  made.check = checksum(made);
+  bytes body = wire::encode(made);
+  const fragments::way way = shared_.large.way_to(*to, body.size(), wanted);
+  if (way == fragments::way::pulled) return shared_.large.announce(*to, std::move(body), now);
+  if (way != fragments::way::later) shared_.out.send(to->endpoint, chunk::id, body);
+}
+
+}  // namespace hearsay::gossip

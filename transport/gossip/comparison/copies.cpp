@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cassert>
+#include <iterator>
+#include <utility>
+
+#include <hearsay/gossip/detail/comparison/copies.hpp>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr std::size_t parts_at_once = 4;     // that are decoded before other frames are processed
+constexpr std::size_t objects_at_once = 32;  // that take their parts, likewise
+constexpr std::size_t most_undecoded = 64;   // parts; beyond that, no more are requested
+
+}  // namespace
+
+std::size_t copies::limit() const {
+  return std::max(shared_.options.set_aside_bytes, train_bytes(shared_.options));
+}
+
+bool copies::have_room() const { return arrived_.size() < most_undecoded && size_ <= limit(); }
+
+void copies::add(const object_key& key, std::vector<bytes> parts, bool unseen) {
+  if (parts.empty() || refused(key)) return;
+  complete_.erase(key);  // an object that was busy is asked about twice
+  due_.erase(key);
+  copy& held = copies_[key];
+  for (bytes& each : parts) {
+    held.size += each.size();
+    size_ += each.size();
+    held.parts.encoded.push_back(std::move(each));
+    arrived_.push_back(key);
+  }
+  if (unseen) held.unseen = held.parts.encoded.size();
+  const object_table::entry* const mine = shared_.ledger.objects().find(key);
+  // The parts of an unopened object will be set aside, so more than there is room for are of no use.
+  if ((!mine || !mine->state) && (held.size > shared_.options.set_aside_bytes || size_ > limit()))
+    refuse(key, gap_cause::no_room);
+}
+
+void copies::add(const object_key& key, const causal_context& receipts) {
+  if (receipts.empty() || refused(key)) return;
+  complete_.erase(key);
+  due_.erase(key);
+  causal_context& held = copies_[key].receipts;
+  if (encoded_bytes(held) <= limit()) held.merge(receipts);  // it is safe to leave some out
+}
+
+void copies::refuse(const object_key& key, gap_cause why) {
+  if (const auto held = copies_.extract(key)) size_ -= held.mapped().size;
+  complete_.erase(key);
+  due_.erase(key);
+  refused_.emplace(key, why);
+}
+
+std::vector<object_key> copies::waiting() const {
+  std::vector<object_key> keys;
+  for (const auto& each : due_) keys.push_back(each.first);
+  return keys;
+}
+
+void copies::complete(const object_key& key, bool snapshot) {
+  const auto held = copies_.find(key);
+  if (held == copies_.end()) return;
+  held->second.snapshot = snapshot;
+  complete_.insert(key);
+}
+
+void copies::on_claims(replica_id peer, const claims& before, const claims& after, std::uint64_t calm,
+                       instant now) {
+  const std::set<object_key> read = std::exchange(complete_, {});
+  if (read.empty()) return;
+  const auto waits_for = std::make_shared<const condition>(
+      condition{after, {peer, version_vector::batches(before.vector), after.since(before)}});
+  for (const object_key& key : read) {
+    // What the peer has copied itself meanwhile is in no batch that this node could wait for.
+    if (before.strays == after.strays || (calm >> stray_group(key.name) & 1) != 0)
+      due_.emplace(key, waits_for);
+  }
+  next_ = now;
+}
+
+// Returns false if there is nothing to decode.
+bool copies::decode_next(const object_key& key) {
+  const auto held = copies_.find(key);
+  const object_table::entry* const mine = shared_.ledger.objects().find(key);
+  if (held == copies_.end() || !mine || !mine->state) return false;
+  delta_parts& parts = held->second.parts;
+  try {
+    if (!parts.decode_next(*mine->state, shared_.options.wire)) return false;
+    if (auto removals = mine->state->take_removals(*parts.decoded.back()))
+      held->second.removals.push_back(std::move(removals));
+    return true;
+  } catch (const std::exception&) {
+    refuse(key, gap_cause::unreadable);
+    return false;
+  }
+}
+
+std::optional<std::span<const std::shared_ptr<any_value>>> copies::unseen(const object_key& key) {
+  if (decode_next(key)) return std::nullopt;
+  const auto held = copies_.find(key);
+  if (held == copies_.end()) return std::span<const std::shared_ptr<any_value>>();
+  const decoded_parts& all = held->second.parts.decoded;
+  return std::span(all).first(std::min(all.size(), held->second.unseen));
+}
+
+void copies::tick(instant now) {
+  for (std::size_t left = parts_at_once; left > 0 && !arrived_.empty(); arrived_.pop_front())
+    left -= decode_next(arrived_.front()) ? 1 : 0;
+  if (!arrived_.empty()) return;
+  if (size_ > limit())
+    hand_over_half("the copies of a peer's objects exceed the option set_aside_bytes", now);
+  const auto here = [&](const version_vector::entry& each) { return shared_.ledger.contains(each); };
+  std::shared_ptr<const condition> met, unmet;  // most objects have the same as the one before
+  std::size_t left = objects_at_once;
+  for (auto each = due_.begin(); each != due_.end() && left > 0;) {
+    const auto [key, waits_for] = *each++;
+    // An entry that was written again meanwhile has left a range that was still to be read for one that had
+    // been read. It is in one of the batches that the peer has had since, and so is the rest of half an
+    // update.
+    const claims& needed = waits_for->needed;
+    if (waits_for != met && waits_for != unmet)
+      (std::ranges::all_of(needed.vector, here) && std::ranges::all_of(needed.later, here) ? met : unmet) =
+          waits_for;
+    if (waits_for != met || shared_.ledger.objects().waits_for_program(key)) continue;
+    add_missed(key, waits_for->source.meanwhile);
+    if (!hand_over(key, &waits_for->source, now)) continue;
+    due_.erase(key);
+    --left;
+  }
+  next_ = left == 0 ? now : due_.empty() && size_ <= limit() ? instant::max() : now + object::step_pause;
+}
+
+// An object at its limit refuses the batches that make the parts whole. They join the parts, or it would
+// never get room again while its writers go on.
+void copies::add_missed(const object_key& key, const causal_context& meanwhile) {
+  if (!copies_.contains(key)) return;  // an object can be due twice
+  const bool listed = shared_.ledger.objects().find(key) != nullptr;
+  const gap& lacks = shared_.ledger.gaps().of(listed ? key : gaps::unlisted());
+  copy& held = copies_.at(key);
+  const causal_context missed = meanwhile.intersection(lacks.batches).minus(held.missed);
+  auto parts = shared_.ledger.logged_parts(key, missed);
+  if (!parts) return refuse(key, lacks.cause);
+  held.missed.merge(missed);
+  std::ranges::move(*parts, std::back_inserter(held.parts.encoded));
+}
+
+// Without `whole`, the removals stay here. Returns false while the program uses the object.
+bool copies::hand_over(const object_key& key, const snapshot_source* whole, instant now) {
+  while (decode_next(key)) {  // the program has opened the object after its parts arrived
+  }
+  const auto found = copies_.find(key);
+  if (found == copies_.end()) return true;
+  copy& held = found->second;
+  const std::size_t live = held.parts.decoded.size();
+  if (whole != nullptr) std::ranges::copy(held.removals, std::back_inserter(held.parts.decoded));
+  // An object that could not merge its first half is incomplete.
+  const bool all_parts =
+      whole != nullptr && (!held.halved || !shared_.ledger.objects().incomplete().contains(key));
+  held.parts.receipt = all_parts ? held.receipts : causal_context();
+  const object_table::taken result =
+      shared_.ledger.take_parts(key, held.parts, now, held.snapshot ? whole : nullptr);
+  if (result.busy) {
+    held.parts.decoded.resize(live);
+    return false;
+  }
+  if (!result.refused && whole != nullptr) shared_.ledger.gaps().close(key, held.missed);
+  assert(held.size <= size_);
+  size_ -= held.size;
+  held = {.removals = std::move(held.removals), .receipts = std::move(held.receipts), .halved = true};
+  if (result.refused) refuse(key, *result.refused);
+  if (whole != nullptr) copies_.erase(key);
+  assert((!copies_.empty() || size_ == 0) && "or `have_room` would stay false");
+  return true;
+}
+
+// Gives up whole updates for the sake of progress. Removals still wait, so that no value disappears before
+// the one that replaces it is here.
+void copies::hand_over_half(const char* why, instant now) {
+  std::vector<object_key> open;
+  for (const auto& [key, held] : copies_) {
+    const object_table::entry* const mine = shared_.ledger.objects().find(key);
+    if (mine && mine->state && held.size != 0) open.push_back(key);
+    if (key.era != shared_.ledger.objects().era(key.name)) open.push_back(key);  // this drops the parts
+  }
+  for (const object_key& key : open) {
+    if (!hand_over(key, nullptr, now) || key.era != shared_.ledger.objects().era(key.name)) continue;
+    shared_.events.add(event_kind::partial_copy, {}, key.name,
+                       fmt::format("a part of a peer's copy was merged without the rest, because {}", why));
+  }
+}
+
+void copies::drop(instant now) {
+  // The count stays up until a comparison reaches its end. None does while the peer writes more during a
+  // round trip than its log keeps, and the node should not fall further behind then.
+  if (size_ != 0) drops_ = std::min(drops_ + 1, most_drops);
+  if (size_ != 0 && drops_ == most_drops) hand_over_half("several comparisons in a row were cut off", now);
+  clear();
+}
+
+void copies::clear(bool finished) {
+  if (finished) drops_ = 0;
+  copies_.clear();
+  arrived_.clear();
+  complete_.clear();
+  due_.clear();
+  refused_.clear();
+  size_ = 0;
+  next_ = instant::max();
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include <hearsay/gossip/detail/delivery/delivery.hpp>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr duration delivery_pause = std::chrono::milliseconds(25);  // the longest between two looks at a wait
+
+}  // namespace
+
+delivery::wait delivery::begin(instant now) {
+  if (!closed_) {
+    shared_.ledger.flush(now);
+    shared_.ledger.publish(now);
+    next_ = now;
+  }
+  return {.begun = now, .touches = shared_.ledger.touches(), .repeats = shared_.ledger.written().repeats};
+}
+
+delivery::last_wait delivery::begin_last(duration patience, duration limit, instant now) {
+  last_wait made{begin(now), {}, now, patience, now + limit};
+  for (const auto& [origin, sequence] : shared_.ledger.versions().entries())
+    made.relayed.batches.push_back({origin, shared_.ledger.gaps().complete_up_to(origin, sequence)});
+  with_.holders.forget_plans();
+  return made;
+}
+
+// Returns false while the updates are in no batch yet.
+bool delivery::take_mark(wait& of) {
+  const ledger& mine = shared_.ledger;
+  // Peers drop the batches from before an erasure. The writes that outlive it are in later ones.
+  if (std::exchange(of.repeats, mine.written().repeats) != mine.written().repeats) {
+    of.own.reset();
+    of.touches = mine.touches();
+  }
+  if (!of.own && mine.has_flushed(of.touches)) of.own = {mine.own_batches(), mine.written().number};
+  return of.own.has_value();
+}
+
+bool delivery::is_saved(const mark& updates) const {
+  return std::ranges::all_of(
+      updates.batches, [&](const auto& each) { return shared_.ledger.stored(each.origin) >= each.sequence; });
+}
+
+bool delivery::all_kept(const mark& relayed, const std::vector<replica_id>& by) const {
+  return std::ranges::all_of(relayed.batches, [&](const version_vector::entry& each) {
+    return std::ranges::any_of(by, [&](replica_id who) { return with_.holders.keeps(who, each); });
+  });
+}
+
+std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, instant now) {
+  auto result = std::make_shared<copy_count>();
+  sync_wait made{begin(now), copies, result};
+  count_copies(made, *result, now);
+  wanted_.clear();  // `tick` asks, after the rounds have sent the batches
+  if (!result->enough && !closed_) syncs_.push_back(std::move(made));
+  return result;
+}
+
+bool delivery::knows_members() const {
+  return with_.progress.done() || (shared_.peers.known() == 0 && !with_.seeds.may_answer());
+}
+
+std::size_t delivery::majority() const {
+  std::size_t voters = with_.group->voters();
+  if (with_.progress.done()) return voters / 2 + 1;
+  // A new node knows only some members. One that knows none must not take itself for the cluster.
+  for (const replica_id who : with_.group->others())
+    voters = std::max<std::size_t>(voters, with_.holders.of(who).voters);
+  const bool unsure = !knows_members() || (with_.seeds.unanswered() && !with_.group->remembers_others());
+  return std::max<std::size_t>(voters / 2 + 1, unsure && !with_.group->detector().is_leaf() ? 2 : 1);
+}
+
+void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
+  const bool vote = of.copies == copy_count::majority;
+  result = {.wanted = vote ? majority() : of.copies};
+  if (has_late_updates() || !shared_.ledger.unsent().empty() || !take_mark(of)) return;
+  const group& members = *with_.group;
+  const bool saved = is_saved(*of.own);
+  const bool stays = !leave_ && (!stop_ || shared_.options.storage);
+  const std::size_t itself = stays && !(vote && members.detector().is_leaf()) ? 1 : 0;
+  result.own = saved ? itself : 0;
+  // A member that has restarted has two ids for a moment, but one disk.
+  std::set<std::string_view> names;
+  std::vector<replica_id> lacking;
+  for (const replica_id who : members.others()) {
+    const membership::member& each = *members.known().find(who);
+    if ((vote && each.is_leaf()) || with_.holders.of(who).leaving == true) continue;
+    if (!with_.holders.holds(who, *of.own)) {
+      lacking.push_back(who);
+    } else if (names.insert(each.profile.name).second) {
+      result.others.push_back(who);
+    }
+  }
+  if (!result.others.empty()) confirmed_ = std::max(confirmed_, of.own->writes);
+  const std::size_t found = itself + result.others.size();
+  result.enough = saved && found >= result.wanted;
+  if (saved && !result.enough) want(of, std::move(lacking), result.wanted - found, {&*of.own}, now);
+}
+
+void delivery::leave(instant now) {
+  if (leave_ || closed_) return;
+  with_.group->reconnect();  // members that are believed to be dead get a last chance
+  leave_ = begin_last(shared_.options.members->leave_timeout, shared_.options.members->leave_limit, now);
+  with_.group->leave();
+}
+
+// A member that is dead has not left, and neither has a seed that never answered. This node may be cut off.
+bool delivery::is_last_member() const {
+  const bool unheard = with_.seeds.unanswered() && !shared_.ledger.written().origins.empty();
+  return knows_members() && !unheard && !with_.group->misses_others();
+}
+
+void delivery::proceed_leave(instant now) {
+  last_wait& my = *leave_;
+  group& members = *with_.group;
+  const membership::options& limits = *shared_.options.members;
+  members.leave();  // this node may have taken a new id
+  // The list of members may come behind large objects.
+  if (!knows_members() && members.others().empty() && shared_.ledger.beyond_vector()) progressed(now);
+  my.over = my.deadline() <= now;
+  if (my.over || !take_mark(my)) return;
+  const std::vector<replica_id> all = members.others();
+  // Two members that leave together must not rely on each other, unless the whole cluster ends.
+  std::vector<replica_id> heirs = all;
+  if (!my.handed_over)
+    std::erase_if(heirs, [&](replica_id who) { return with_.holders.of(who).leaving == true; });
+  const bool last = heirs.empty() && (my.handed_over || is_last_member());
+  if (last) heirs = all;
+  std::vector<replica_id> holding;
+  std::size_t answering = 0;
+  for (const replica_id who : heirs) {
+    const bool holds = with_.holders.holds(who, *my.own);
+    if (holds) holding.push_back(who);
+    if (holds || (way_to(who) != nullptr && with_.holders.of(who).silent_since > now - limits.probe_timeout))
+      ++answering;
+  }
+  const std::size_t needed =
+      std::max<std::size_t>(std::min(limits.handover_members, answering), last || my.handed_over ? 0 : 1);
+  if (holding.size() < needed || (needed != 0 && !all_kept(my.relayed, holding))) {
+    // Members that have been dead for long will hardly return within the timeout.
+    my.over = all.empty() && knows_members() && !with_.seeds.may_answer(true) &&
+              !members.detector().recent_death(now) && now >= my.begun + 2 * limits.probe_timeout;
+    return want(my, std::move(heirs), needed, {&*my.own, &my.relayed}, now);
+  }
+  if (!holding.empty()) confirmed_ = std::max(confirmed_, my.own->writes);
+  if (std::exchange(my.handed_over, true)) {
+    // Members that leave at the same time may still need an answer.
+    my.over = asked_at_ + 4 * delivery_pause <= now || my.moved + 2 * limits.probe_timeout <= now;
+    return;
+  }
+  // The announcement comes last, because the other members drop this node as soon as they get it.
+  members.announce_leave(now);
+  static_cast<wait&>(my) = begin(now);
+  my.relayed = {};
+  my.moved = now;
+}
+
+void delivery::stop(std::optional<duration> timeout, instant now) {
+  if (stop_) return;
+  stop_has_timeout_ = timeout.has_value();
+  const duration limit = std::min(timeout.value_or(stop_limit), for_ever);
+  stop_ = begin_last(limit, limit, now);
+}
+
+void delivery::proceed_stop(instant now) {
+  last_wait& my = *stop_;
+  const bool marked = take_mark(my);
+  std::vector<replica_id> heirs, holding;
+  bool all_hold = marked, heard = false;
+  // A peer that refuses connections may be restarting. Only a timeout of the program waits for that.
+  const bool patient =
+      stop_has_timeout_ && std::max(confirmed_, with_.holders.shown()) < shared_.ledger.written().number;
+  for (const auto& [endpoint, each] : shared_.peers.all()) {
+    if (each.id == replica_id{} || (each.closed && !each.failure.empty() && !patient)) continue;
+    heirs.push_back(each.id);
+    heard |= each.answers_inquiries.has_value() && !each.closed && each.last_heard + stop_patience > my.begun;
+    const bool holds = marked && with_.holders.holds(each.id, *my.own);
+    all_hold &= holds && with_.holders.of(each.id).leaving == true;
+    if (holds && with_.holders.of(each.id).leaving == false) holding.push_back(each.id);
+  }
+  // If all peers end as well, nobody else can take the updates.
+  if (!holding.empty() || (all_hold && !heirs.empty())) confirmed_ = std::max(confirmed_, my.own->writes);
+  const bool at_stake = !marked || confirmed_ < my.own->writes;
+  if (!stop_has_timeout_) {
+    const bool safe =
+        marked && ((shared_.options.storage && is_saved(*my.own)) || with_.holders.shown() >= my.own->writes);
+    // A distant seed needs several round trips for its hello.
+    my.patience = at_stake && (!safe || heard || with_.seeds.may_answer()) ? stop_patience : stop_courtesy;
+    if (!at_stake) my.limit = std::min(my.limit, now + stop_patience);
+  }
+  const bool tried = marked && left(now) && leave_->own && leave_->own->writes == my.own->writes &&
+                     (!at_stake || !handed_over());
+  const bool nothing = marked && my.own->batches.empty() && my.relayed.batches.empty();
+  const bool delivered = !holding.empty() && all_kept(my.relayed, holding);
+  const bool ends = tried || nothing || delivered || (all_hold && !with_.seeds.may_answer(at_stake));
+  my.over = my.deadline() <= now || (ends && shared_.ledger.unconfirmed() == 0);
+  next_ = std::min(next_, my.deadline());
+  if (marked && !my.over) want(my, std::move(heirs), 1, {&*my.own, &my.relayed}, now);
+}
+
+std::string delivery::close(instant now) {
+  closed_ = shared_.ledger.sealed();
+  stop(duration{0}, now);
+  stop_->over = true;
+  shared_.ledger.publish(now);
+  const own_writes& written = shared_.ledger.written();
+  // A vector alone proves little. It counts if no peer was left to ask.
+  const std::uint64_t safe = std::max(confirmed_, answered_at_ >= stop_->begun ? 1 : with_.holders.shown());
+  const bool saved = shared_.options.storage && shared_.ledger.unconfirmed() == 0;
+  const bool single = !shared_.options.storage && with_.seeds.empty() && !with_.progress.done();
+  if (single || (!shared_.ledger.pending() && (saved || safe >= written.number))) return {};
+  constexpr std::size_t most_names = 3;
+  std::vector<std::string> names;
+  for (const auto& [key, each] : written.objects) {
+    if (each.last > safe && names.size() <= most_names)
+      names.push_back(names.size() < most_names ? "'" + key.name + "'" : "and others");
+  }
+  return fmt::format(
+      "the last updates{}{} are on no disk, and no peer has confirmed them. To keep such updates, set a "
+      "data_dir, or call sync first",
+      names.empty() ? "" : " of ", fmt::join(names, ", "));
+}
+
+bool delivery::has_late_updates() const {
+  return closed_ && (shared_.ledger.pending() || shared_.ledger.sealed() != *closed_);
+}
+
+void delivery::progressed(instant now) {
+  if (leave_ && !left(now)) leave_->moved = now;
+  if (stop_) stop_->moved = now;
+}
+
+// Asks few nodes at first, and those that were heard last: their connections are open.
+void delivery::want(const wait& of, std::vector<replica_id> from, std::size_t count,
+                    std::vector<const mark*> marks, instant now) {
+  std::erase_if(from, [&](replica_id who) {
+    return std::ranges::all_of(marks, [&](const mark* each) { return with_.holders.holds(who, *each); });
+  });
+  std::ranges::stable_sort(from, std::greater(), [&](replica_id who) {
+    const peer* const remote = shared_.peers.find(who);
+    return remote != nullptr && !remote->closed ? remote->last_heard : instant::min();
+  });
+  const auto more = static_cast<std::size_t>(1 + (now - of.begun) / delivery_pause);
+  from.resize(std::min(from.size(), std::min(count, from.size()) + more));
+  for (const replica_id who : from) std::ranges::copy(marks, std::back_inserter(wanted_[who]));
+}
+
+const peer* delivery::way_to(replica_id who) const {
+  const peer* const direct = shared_.peers.find(who);
+  if (direct != nullptr || !with_.group) return direct;
+  const std::vector<replica_id> hubs = with_.group->detector().hubs_of(who);
+  return shared_.peers.latest([&](const peer& each) {
+    return each.answers_inquiries != false && (hubs.empty() || std::ranges::count(hubs, each.id) != 0);
+  });
+}
+
+void delivery::ask(replica_id who, std::span<const mark* const> marks, instant now) {
+  const peer* const via = way_to(who);
+  if (via == nullptr) return;
+  if (with_.holders.of(who).next_question <= now) {
+    with_.holders.ask(who, *via, marks, now);
+    if (via->answers_inquiries == false) {
+      with_.rounds.offer_to(*via, now);
+      with_.rounds.ask_vector(*via, now);
+      if (with_.group) with_.group->probe(who, now);
+    }
+  }
+  next_ = std::min(next_, with_.holders.of(who).next_question);
+}
+
+void delivery::tick(instant now) {
+  if (next_ > now || closed_) return;
+  next_ = now + delivery_pause;
+  std::erase_if(syncs_, [](const sync_wait& each) {
+    const auto result = each.result.lock();
+    return !result || result->enough;
+  });
+  for (sync_wait& each : syncs_) {
+    if (const auto result = each.result.lock()) count_copies(each, *result, now);
+  }
+  if (leave_ && !leave_->over) proceed_leave(now);
+  if (stop_ && !stop_->over) proceed_stop(now);
+  for (const auto& [who, marks] : std::exchange(wanted_, {})) ask(who, marks, now);
+  if (syncs_.empty() && (!leave_ || leave_->over) && (!stop_ || stop_->over)) next_ = instant::max();
+}
+
+bool delivery::awaits_eras(const peer& from, instant now) {
+  const holders::holder& known = with_.holders.of(from.id);
+  if (knows_eras_ || from.answers_inquiries == false) return false;
+  knows_eras_ = known.checked != 0 || with_.progress.done();
+  if (knows_eras_ || !shared_.ledger.needs_eras(now)) return false;
+  if (known.next_question <= now) with_.holders.ask(from.id, from, {}, now);
+  return true;
+}
+
+void delivery::on_inquiry(replica_id sender, const inquiry& body, instant now) {
+  if (body.holder != shared_.ledger.self().id()) {
+    const peer* const holder = sender == body.asker ? shared_.peers.find(body.holder) : nullptr;
+    if (holder != nullptr) shared_.out.send(holder->endpoint, body);
+    return;
+  }
+  asked_at_ = now;
+  confirmation answer = with_.holders.answer(body);
+  answer.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
+  answer.leaving = leave_ || (stop_ && !shared_.options.storage);
+  if (const std::string* const to = endpoint_of(sender)) shared_.out.send(*to, answer);
+}
+
+// A member that has announced that it left is no peer any more, but waits for the confirmation of that.
+const std::string* delivery::endpoint_of(replica_id who) const {
+  if (const peer* const remote = shared_.peers.find(who)) return &remote->endpoint;
+  const membership::member* const member = with_.group ? with_.group->known().find(who) : nullptr;
+  return member != nullptr && !member->profile.endpoint.empty() ? &member->profile.endpoint : nullptr;
+}
+
+void delivery::on_confirmation(replica_id sender, const confirmation& body, instant now) {
+  if (body.asker != shared_.ledger.self().id()) {
+    const std::string* const to = sender == body.holder ? endpoint_of(body.asker) : nullptr;
+    if (to != nullptr) shared_.out.send(*to, body);
+    return;
+  }
+  answered_at_ = now;
+  if (with_.holders.on_confirmation(body, now)) progressed(now);
+  // It lacks something, and the rounds may not draw it for a while.
+  const peer* const holder =
+      with_.holders.of(body.holder).next_question > now ? shared_.peers.find(body.holder) : nullptr;
+  if (holder != nullptr) with_.rounds.offer_to(*holder, now);
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,323 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <stdexcept>
+
+#include <hearsay/gossip/detail/delivery/group.hpp>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr duration introduction = std::chrono::seconds(2);
+constexpr auto first_watch = static_cast<std::uint8_t>(kind::ping);
+static_assert(first_watch + membership::kinds == static_cast<std::size_t>(kind::fragment));
+
+event_kind event_of(membership::change what) {
+  switch (what) {
+    case membership::change::joined:
+      return event_kind::member_joined;
+    case membership::change::suspected:
+      return event_kind::member_suspected;
+    case membership::change::cleared:
+      return event_kind::member_cleared;
+    case membership::change::retagged:
+      return event_kind::member_changed;
+    case membership::change::died:
+      return event_kind::member_died;
+    case membership::change::left:
+      return event_kind::member_left;
+    case membership::change::refused:
+      break;
+  }
+  return event_kind::member_refused;
+}
+
+void check_names(const membership::tag_map& tags) {
+  const auto found = tags.lower_bound(std::string(reserved_names));
+  if (found != tags.end() && found->first.starts_with(reserved_names)) {
+    throw std::invalid_argument(
+        fmt::format("the tag '{}' is reserved for hearsay: choose a name that does not begin with '{}'",
+                    found->first, reserved_names));
+  }
+}
+
+membership::options& named(membership::options& own, const std::string& endpoint) {
+  if (own.name.empty()) own.name = endpoint;
+  const membership::profile about{own.name, endpoint, {}, own.tags};
+  if (const std::string fault = about.fault(); !fault.empty()) throw std::invalid_argument(fault);
+  check_names(own.tags);
+  return own;
+}
+
+}  // namespace
+
+group::group(const resources& shared, gossip::rounds& rounds, gossip::contacts& contacts,
+             gossip::holders& holders, membership::options& own, instant now)
+    : shared_(shared),
+      rounds_(rounds),
+      contacts_(contacts),
+      holders_(holders),
+      own_(named(own, shared.options.endpoint)),
+      members_(shared.ledger.open<membership::members, no_mutex>(object_name, now)),
+      detector_(own_, shared.ledger.self().id(), shared.options.endpoint, shared.random(), now),
+      listener_(members_->on_change(
+          [this](const membership::members& changes) {
+            for (const auto& [who, what] : changes.all()) changed_.push_back(who);
+          },
+          {.local = true})) {
+  detector_.lacks_batches = [this](replica_id who) {
+    return holders_.of(who).acked < shared_.ledger.sealed();
+  };
+  bury_predecessors(now);
+  for (const auto& [who, what] : known().all()) changed_.push_back(who);
+  const replica_id self = shared_.ledger.self().id();
+  const membership::member* const before = known().find(self);
+  since_ =
+      before && before->profile_time.value != 0 ? before->profile.since : shared_.ledger.self().time().now();
+  changed_.push_back(self);
+  rounds_.introduce_until(now + introduction);
+  update([&](auto& all, replica& me) { return all.announce(me, profile()); }, now);
+}
+
+// A member with this node's name or endpoint that is known before any peer has answered is an earlier process
+// or id of this node. If it runs on a copy of the disk instead, it refutes its death, and the dispute is
+// reported.
+void group::bury_predecessors(instant now) {
+  std::vector<replica_id> earlier;
+  for (const auto& [who, member] : known().all()) {
+    const bool same = member.profile.name == own_.name || member.profile.endpoint == shared_.options.endpoint;
+    if (same && member.here() && who != shared_.ledger.self().id()) earlier.push_back(who);
+  }
+  for (const replica_id who : earlier)
+    update([who](auto& all, replica& me) { return all.declare_dead(me, who); }, now);
+}
+
+membership::profile group::profile() const {
+  return {own_.name, shared_.options.endpoint, since_, with_hubs(own_.tags)};
+}
+
+// If the tags of the program leave no room, others take this node for an ordinary member.
+membership::tag_map group::with_hubs(membership::tag_map tags) const {
+  if (detector_.via().empty()) return tags;
+  membership::profile longer{own_.name, shared_.options.endpoint, since_, tags};
+  longer.tags[membership::hubs_tag] = detector_.via();
+  return longer.fault().empty() ? std::move(longer.tags) : std::move(tags);
+}
+
+const membership::members& group::known() const {
+  return members_->read([](const membership::members& all) -> const membership::members& { return all; });
+}
+
+std::vector<std::pair<replica_id, membership::member>> group::members() const {
+  std::vector<std::pair<replica_id, membership::member>> here;
+  for (const auto& [who, member] : known().all()) {
+    if (detector_.may_refute(who)) {
+      here.emplace_back(who, member).second.status = membership::status::suspect;
+    } else if (member.here() && !detector_.refused(known(), who)) {
+      here.emplace_back(who, member);
+      if (detector_.unwatched(who)) here.back().second.status = membership::status::suspect;
+    }
+  }
+  return here;
+}
+
+template <class Change>
+void group::update(Change change, instant now) {
+  members_->update(shared_.ledger.self(), change, [&] { shared_.ledger.touched(members_, now); });
+}
+
+void group::set_tags(membership::tag_map tags, instant now) {
+  check_names(tags);
+  update([&](auto& all, replica& me) { return all.retag(me, with_hubs(tags)); }, now);
+  own_.tags = std::move(tags);
+}
+
+void group::announce_leave(instant now) {
+  update([](auto& all, replica& me) { return all.leave(me); }, now);
+}
+
+std::map<replica_id, std::uint64_t> group::unacknowledged() const {
+  std::map<replica_id, std::uint64_t> found;
+  const std::uint64_t own = shared_.ledger.sealed();
+  for (const replica_id who : detector_.others()) {
+    const std::uint64_t known = holders_.of(who).acked;
+    found[who] = own - std::min(own, known);
+  }
+  return found;
+}
+
+std::vector<replica_id> group::others() const {
+  std::vector<replica_id> found;
+  for (const auto& [who, member] : known().all()) {
+    if ((member.here() || detector_.may_refute(who)) && member.profile.name != own_.name)
+      found.push_back(who);
+  }
+  return found;
+}
+
+// A member that was restarted has several ids. A live one stands for it, or else the latest.
+std::map<std::string_view, const membership::member*> group::by_name() const {
+  const auto rank = [](const membership::member& each) { return std::pair(each.here(), each.profile.since); };
+  std::map<std::string_view, const membership::member*> found;
+  for (const auto& [who, member] : known().all()) {
+    const membership::member*& latest = found[member.profile.name];
+    if (latest == nullptr || rank(*latest) < rank(member)) latest = &member;
+  }
+  return found;
+}
+
+std::size_t group::voters() const {
+  return static_cast<std::size_t>(std::ranges::count_if(by_name(), [](const auto& each) {
+    return each.second->status != membership::status::left && !each.second->is_leaf();
+  }));
+}
+
+bool group::remembers_others() const { return by_name().size() > 1; }
+
+bool group::misses_others() const {
+  const auto all = by_name();
+  const auto dead = [](const auto& each) { return each.second->status == membership::status::dead; };
+  // After a day without contact, the list of members has forgotten them.
+  const auto forgotten = [&](const saved_contacts::lost_peer& each) {
+    return !each.name.empty() && !all.contains(each.name);
+  };
+  return std::ranges::any_of(all, dead) || std::ranges::any_of(contacts_.all_lost(), forgotten);
+}
+
+void group::probe(replica_id who, instant now) {
+  const membership::member* const member = known().find(who);
+  if (member == nullptr || member->profile.endpoint.empty()) return;
+  detector_.ask(known(), who);
+  run_intents(now);
+}
+
+void group::receive(const wire::frame& frame, instant now) {
+  const auto which = static_cast<membership::kind>(frame.kind - first_watch);
+  const membership::known_batches batches{shared_.ledger.saved(frame.sender), rounds_.short_hash()};
+  detector_.receive(known(), which, frame.sender, frame.body, batches, shared_.options.wire, now);
+}
+
+void group::on_hello(replica_id peer, const std::string& endpoint, instant now) {
+  detector_.greeted(peer, endpoint, now);
+}
+
+void group::moved(instant now) {
+  rounds_.introduce_until(now + introduction);
+  detector_.moved(shared_.options.endpoint, now);
+}
+
+void group::lost(const std::string& endpoint, instant now) { detector_.lost(known(), endpoint, now); }
+
+void group::reconnect() { detector_.reconnect(known()); }
+
+peer* group::restore_peer(replica_id sender, instant now) {
+  const membership::member* const member = known().find(sender);
+  if (!member || member->profile_time.value == 0 || member->status == membership::status::left)
+    return nullptr;
+  bool fresh = false;
+  peer* const back = shared_.peers.on_hello(sender, member->profile.endpoint, now, fresh);
+  if (fresh) rounds_.wake(now);
+  return back;
+}
+
+void group::tick(instant now) {
+  detector_.tick(known(), now);
+  run_intents(now);
+}
+
+instant group::next() const {
+  const bool due = !changed_.empty() || detector_.has_intents() || known().horizon() != horizon_;
+  return due ? instant{0} : detector_.next();
+}
+
+void group::run_intents(instant now) {
+  for (;;) {
+    if (const timestamp horizon = known().horizon(); horizon != horizon_) {
+      horizon_ = horizon;
+      detector_.sweep(known(), now);
+    }
+    std::vector<replica_id> changed = std::exchange(changed_, {});
+    std::ranges::sort(changed);
+    changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
+    // Live members come first. A restarted process then explains the death of the one before it.
+    const auto is_here = [this](replica_id who) {
+      const membership::member* const member = known().find(who);
+      return member && member->here();
+    };
+    std::stable_partition(changed.begin(), changed.end(), is_here);
+    for (const replica_id who : changed) detector_.observe(known(), who, now);
+    const std::vector<membership::intent> wanted = detector_.take(now);
+    if (wanted.empty() && changed_.empty()) return;
+    for (const membership::intent& each : wanted) carry_out(each, now);
+  }
+}
+
+void group::carry_out(const membership::intent& wanted, instant now) {
+  using membership::action;
+  const replica_id who = wanted.who;
+  switch (wanted.action) {
+    case action::announce:
+      update([&](auto& all, replica& me) { return all.announce(me, profile()); }, now);
+      break;
+    case action::refute:
+      update([](auto& all, replica& me) { return all.refute(me); }, now);
+      break;
+    case action::accuse:
+      update([who](auto& all, replica& me) { return all.accuse(me, who); }, now);
+      break;
+    case action::declare_dead:
+      update([who](auto& all, replica& me) { return all.declare_dead(me, who); }, now);
+      break;
+    case action::forget: {
+      const auto age = static_cast<std::uint64_t>(
+          std::chrono::duration_cast<std::chrono::milliseconds>(own_.forget_after).count());
+      const std::uint64_t wall = shared_.ledger.self().time().wall();
+      if (wall <= age) break;
+      const auto before = timestamp::from_milliseconds(wall - age);
+      update([before](auto& all, replica& me) { return all.forget(me, before); }, now);
+      break;
+    }
+    case action::send:
+      shared_.out.send(wanted.text, static_cast<kind>(first_watch + static_cast<std::uint8_t>(wanted.kind)),
+                       wanted.body);
+      break;
+    case action::greet:
+      shared_.out.send(wanted.text, hello{shared_.options.endpoint, false});
+      break;
+    case action::link:
+      shared_.peers.link(who, wanted.text, own_.max_peers, now);
+      break;
+    case action::unlink: {
+      const peer* const remote = shared_.peers.find(who);
+      failure_ = remote != nullptr ? remote->failure : std::string();
+      shared_.peers.unlink(who, now);
+      break;
+    }
+    case action::compare:
+      holders_.on_ack(who, wanted.batches.of_asker);
+      rounds_.compare(who, wanted.batches.vector_hash, now);
+      break;
+    case action::report:
+      report(wanted);
+  }
+}
+
+void group::report(const membership::intent& wanted) {
+  using membership::change;
+  if (wanted.change == change::refused) {
+    const membership::member* const member = known().find(wanted.who);
+    return shared_.events.add(event_kind::member_refused, wanted.who,
+                              member ? member->profile.name : std::string(), wanted.text);
+  }
+  const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
+  const membership::member* const member = known().find(wanted.who);
+  // Hellos cannot reach a member that only dials out.
+  if (lost && (member == nullptr || !member->is_leaf())) contacts_.lost(wanted.text, wanted.endpoint);
+  if (wanted.change == change::joined) contacts_.found(wanted.text, wanted.endpoint);
+  std::string text = lost ? "it does not answer: it is believed to be dead" : "";
+  if (lost && !failure_.empty()) text += fmt::format(". Tried {}: {}", wanted.endpoint, failure_);
+  shared_.events.add(event_of(wanted.change), wanted.who, wanted.text, std::move(text));
+}
+
+}  // namespace hearsay::gossip

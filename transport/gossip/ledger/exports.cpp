@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include <hearsay/gossip/detail/ledger/exports.hpp>
+
+namespace hearsay::gossip {
+
+bool export_wait::ready(instant now) {
+  const recorder& records = *ledger_.records();
+  if (!copies_) {
+    const auto& all = ledger_.objects().incomplete();
+    const auto lacking = std::ranges::find_if(
+        all, [](const auto& each) { return !each.first.name.starts_with(reserved_names); });
+    const bool joining = lacking == all.end() && joining_();
+    const bool moves = std::exchange(vector_hash_, ledger_.versions().hash()) != ledger_.versions().hash() ||
+                       ledger_.beyond_vector();
+    if (joining && moves) repair_until_ = now + repair_time;
+    if ((joining || lacking != all.end()) && now < repair_until_) return false;
+    if (joining) flaw_ = "this node has not got all data of its peers yet. Try again when they answer";
+    if (lacking != all.end()) {
+      const std::string& name = lacking->first.name;
+      flaw_ = fmt::format("in {}, {}", name.empty() ? "some objects" : "'" + name + "'",
+                          to_string(lacking->second.cause));
+    }
+    copies_ = records.copies();
+  }
+  if (!write_ && records.has_written(*copies_)) write_ = records.writes();
+  return write_ && records.confirmed() >= *write_;
+}
+
+std::vector<object_delta> deltas_of(recorder::content found) {
+  std::vector<object_delta> all;
+  for (auto& [object, parts] : found.objects) {
+    all.push_back({object.key, object.type_name, {}});
+    for (auto& each : parts) all.push_back({object.key, object.type_name, std::move(each.body)});
+  }
+  for (auto& [name, body] : found.batches)
+    std::ranges::move(decode_batch(body, name, wire::limits::none()).deltas, std::back_inserter(all));
+  return all;
+}
+
+std::vector<object_delta> to_import(std::vector<object_delta> all) {
+  std::map<std::string, std::uint64_t> eras;  // earlier ones were erased
+  for (const auto& each : all) eras[each.object.name] = std::max(eras[each.object.name], each.object.era);
+  std::erase_if(all, [&](const object_delta& each) {
+    const auto& [name, type, era] = each.object;
+    return type == 0 || era != eras[name] || name.starts_with(reserved_names);
+  });
+  return all;
+}
+
+std::vector<std::vector<object_delta>> by_object(std::vector<object_delta> all, std::size_t most_bytes) {
+  std::map<object_key, std::vector<object_delta>> sorted;
+  for (object_delta& each : all) {
+    if (!each.delta.empty() || each.object.type == 0)  // 0: the name was erased
+      sorted[each.object].push_back(std::move(each));
+  }
+  std::vector<std::vector<object_delta>> groups;
+  for (auto& [key, parts] : sorted) {
+    std::size_t size = most_bytes;
+    for (object_delta& each : parts) {
+      if (size + each.delta.size() >= most_bytes) groups.emplace_back(), size = 0;
+      size += each.delta.size();
+      groups.back().push_back(std::move(each));
+    }
+  }
+  return groups;
+}
+
+}  // namespace hearsay::gossip

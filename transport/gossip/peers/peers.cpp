@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
+#include <bit>
+#include <functional>
+
+#include <hearsay/gossip/detail/peers/peers.hpp>
+
+#include "transport/membership/draw.hpp"
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr std::size_t most_neighbours = 24;  // less than the connections that a transport keeps open
+constexpr unsigned neighbour_decks = 8;      // for which a neighbour stays, on average
+constexpr duration max_delay = std::chrono::milliseconds(400);  // of other frames by data
+constexpr duration burst = std::chrono::milliseconds(50);  // how far a peer may be ahead of its answer rate
+
+// Times in demands. They are short, and only differences of less than two minutes matter.
+constexpr duration tick = std::chrono::microseconds(64);
+constexpr std::uint32_t tick_range = 1 << 21;
+constexpr std::uint32_t ticks(instant now) { return static_cast<std::uint32_t>(now / tick) % tick_range; }
+
+void set_room(peer& remote, int wanted) {
+  // On a short way, small answers lose no time, and other frames come in between: 32 KiB for each
+  // millisecond.
+  const auto way = static_cast<std::uint64_t>(remote.shortest_trip / std::chrono::milliseconds(1));
+  const int most = std::min(15 + static_cast<int>(std::bit_width(way)), 30);
+  remote.room = static_cast<std::uint8_t>(std::clamp(wanted, 13, most));
+}
+
+}  // namespace
+
+void peer_table::add_seed(const std::string& endpoint, instant now) {
+  peer& remote = by_endpoint_[endpoint];
+  if (remote.endpoint.empty())
+    remote = {.endpoint = endpoint, .id = {}, .next_hello = now, .hello_pause = options_.hello_min};
+  remote.seed = true;
+  hello_at_ = std::min(hello_at_, remote.next_hello);
+}
+
+void peer_table::remove_seed(const std::string& endpoint) {
+  peer* const remote = at(endpoint);
+  if (!remote) return;
+  remote->seed = false;
+  if (remote->id == replica_id{}) drop(endpoint);
+}
+
+void peer_table::forget(replica_id id) {
+  by_id_.erase(id);
+  one_way_.erase(id);
+}
+
+peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant now, bool& fresh) {
+  fresh = false;
+  auto at = by_endpoint_.find(endpoint);
+  if (at == by_endpoint_.end()) {
+    if (by_endpoint_.size() - members_ >= options_.max_peers) {
+      auto stalest = by_endpoint_.end();
+      for (auto each = by_endpoint_.begin(); each != by_endpoint_.end(); ++each) {
+        if (each->second.seed || each->second.member || each->second.last_heard + max_silence() > now)
+          continue;
+        if (stalest == by_endpoint_.end() || each->second.last_heard < stalest->second.last_heard)
+          stalest = each;
+      }
+      if (stalest == by_endpoint_.end()) return nullptr;
+      drop(stalest->first);
+    }
+    at = by_endpoint_.emplace(endpoint, peer{.endpoint = endpoint, .id = {}}).first;
+  }
+  peer& remote = at->second;
+  if (remote.id != id) {
+    fresh = true;
+    if (remote.id != replica_id{}) forget(remote.id);
+    // A process that has moved to another endpoint keeps only the new one.
+    if (peer* const before = find(id)) detach(*before, now);
+    remote.id = id;
+    if (std::exchange(remote.member, false)) --members_;
+    remote.rtt = {};
+    remote.shortest_trip = duration::max();
+    remote.sent = {};
+    remote.answers_inquiries.reset();
+    remote.agreed = remote.clock = remote.strays = 0;
+    remote.demoted_until = {};
+    by_id_[id] = &remote;
+    deck_.clear();
+  }
+  return on_frame(id, now);
+}
+
+peer* peer_table::on_frame(replica_id id, instant now) {
+  peer* const remote = find(id);
+  if (remote) on_reached(*remote, now);
+  return remote;
+}
+
+void peer_table::on_reached(peer& remote, instant now) {
+  remote.last_heard = now;
+  remote.hello_pause = options_.hello_min;
+  remote.unanswered = 0;
+  remote.closed = false;
+  remote.failure.clear();
+  remote.next_hello = remote.member ? instant::max() : now + max_silence();
+  hello_at_ = std::min(hello_at_, remote.next_hello);
+}
+
+void peer_table::set_one_way(const peer& remote, bool one_way) {
+  if (one_way) {
+    one_way_.insert(remote.id);
+  } else {
+    one_way_.erase(remote.id);
+  }
+}
+
+peer* peer_table::at(const std::string& endpoint) {
+  const auto found = by_endpoint_.find(endpoint);
+  return found == by_endpoint_.end() ? nullptr : &found->second;
+}
+
+peer* peer_table::find(replica_id id) {
+  const auto found = by_id_.find(id);
+  return found == by_id_.end() ? nullptr : found->second;
+}
+
+void peer_table::drop(const std::string& endpoint) {
+  const auto found = by_endpoint_.find(endpoint);
+  if (found == by_endpoint_.end()) return;
+  forget(found->second.id);
+  if (found->second.member) --members_;
+  by_endpoint_.erase(found);
+}
+
+void peer_table::link(replica_id id, const std::string& endpoint, std::size_t most, instant now) {
+  peer* remote = find(id);
+  if (!remote || remote->endpoint != endpoint) {
+    if (members_ >= most) return;
+    const peer unknown{.endpoint = endpoint, .id = {}, .hello_pause = options_.hello_min};
+    const peer& there = by_endpoint_.try_emplace(endpoint, unknown).first->second;
+    // A seed tells a new node of earlier processes at its own endpoint. They must not replace it.
+    if (there.id != replica_id{} && !there.member && there.last_heard == now) return;
+    bool fresh = false;
+    remote = on_hello(id, endpoint, now, fresh);
+  }
+  if (!std::exchange(remote->member, true)) ++members_;
+  remote->next_hello = instant::max();
+}
+
+void peer_table::unlink(replica_id id, instant now) {
+  peer* remote = find(id);
+  if (remote && remote->member) detach(*remote, now);
+}
+
+void peer_table::detach(peer& remote, instant now) {
+  forget(remote.id);
+  remote.id = {};
+  if (std::exchange(remote.member, false)) {
+    --members_;
+    remote.next_hello = now + remote.hello_pause;  // a member has none
+    hello_at_ = std::min(hello_at_, remote.next_hello);
+  }
+  if (!remote.seed) by_endpoint_.erase(std::string(remote.endpoint));
+}
+
+peer* peer_table::draw(generator& random, std::uint64_t hash, instant now) {
+  bool must_answer = true;
+  const auto fit = [&](const peer* remote) {
+    return remote && remote->demoted_until <= now && !(must_answer && remote->unanswered != 0);
+  };
+  must_answer = std::ranges::any_of(by_id_, [&](const auto& each) { return fit(each.second); });
+  const auto differs = [&](replica_id id) {
+    const peer* remote = find(id);
+    return fit(remote) && remote->agreed != hash;
+  };
+  for (int pass = 0; pass < 2; ++pass) {
+    if (const auto found = std::find_if(deck_.rbegin(), deck_.rend(), differs); found != deck_.rend())
+      std::iter_swap(found, deck_.rbegin());
+    while (!deck_.empty()) {
+      peer* remote = find(deck_.back());
+      deck_.pop_back();
+      if (fit(remote)) return remote;
+    }
+    shuffle(random, fit);
+  }
+  return nullptr;
+}
+
+void peer_table::shuffle(generator& random, const std::function<bool(const peer*)>& fit) {
+  // Among a thousand peers that only dial out, rounds would rarely draw the few that pass updates on.
+  const auto two_way = [&](const auto& each) { return fit(each.second) && !one_way_.contains(each.first); };
+  const bool all = one_way_.empty() || std::ranges::none_of(by_id_, two_way);
+  const auto wanted = [&](replica_id id, const peer* remote) {
+    return fit(remote) && (all || !one_way_.contains(id));
+  };
+  const auto leaves = [&](replica_id id) { return !wanted(id, find(id)) || random() % neighbour_decks == 0; };
+  std::vector<replica_id> others;
+  std::erase_if(neighbours_, leaves);
+  std::ranges::sort(neighbours_);
+  for (const auto& [id, remote] : by_id_) {
+    if (wanted(id, remote) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
+  }
+  while (neighbours_.size() < most_neighbours && !others.empty()) {
+    std::swap(others[draw::index(random, others.size())], others.back());
+    neighbours_.push_back(others.back());
+    others.pop_back();
+  }
+  deck_ = neighbours_;
+  draw::shuffle(random, deck_);
+}
+
+const peer* peer_table::random_peer(generator& random, instant now) const {
+  std::vector<const peer*> fit;
+  for (const auto& [id, remote] : by_id_) {
+    if (remote->unanswered == 0 && remote->demoted_until <= now) fit.push_back(remote);
+  }
+  return fit.empty() ? nullptr : fit[draw::index(random, fit.size())];
+}
+
+const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) const {
+  const peer* found = nullptr;
+  for (const auto& [id, remote] : by_id_) {
+    if (remote->unanswered != 0 || remote->closed || (fits && !fits(*remote))) continue;
+    if (!found || found->last_heard < remote->last_heard) found = remote;
+  }
+  return found;
+}
+
+std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
+  std::vector<std::uint64_t> clocks{own};
+  for (const auto& [endpoint, each] : all()) {
+    if (each.last_digest && now - *each.last_digest < std::chrono::minutes(10)) clocks.push_back(each.clock);
+  }
+  std::ranges::sort(clocks);
+  return clocks.size() == 1 ? 0 : clocks[(clocks.size() - 1) / 2];
+}
+
+demand peer_table::demand_for(const peer& remote, instant now) { return {remote.room, ticks(now)}; }
+
+void peer_table::on_answer(peer& remote, std::uint32_t time, std::size_t size, instant now) {
+  if (time == 0) return;  // a request for more, which answers no demand
+  const duration trip = tick * (1 + (ticks(now) - time) % tick_range);
+  const auto smooth = [trip](duration before) {
+    return before > duration{0} ? (7 * before + trip) / 8 : trip;
+  };
+  remote.shortest_trip = std::min(remote.shortest_trip, trip);
+  remote.rtt = smooth(remote.rtt);
+  usual_trip_ = smooth(usual_trip_);
+  if (size < demand{remote.room}.bytes() / 2) return;  // says little about the link
+  remote.rtt = std::max(remote.rtt, trip);             // the next answer will take as long
+  const duration delay = trip - remote.shortest_trip;
+  if (delay <= max_delay / 2) set_room(remote, remote.room + 1);
+  if (delay > max_delay) set_room(remote, remote.room - 1);
+}
+
+void peer_table::on_pulled(peer& remote, std::size_t window) {
+  set_room(remote, static_cast<int>(std::bit_width(window)) - 1);
+}
+
+duration peer_table::wait_for(const peer& remote) const {
+  const duration usual = usual_trip_ > duration{0} ? usual_trip_ : options_.first_rtt;
+  return std::min(options_.max_wait, 2 * (remote.rtt > duration{0} ? remote.rtt : usual));
+}
+
+bool peer_table::may_answer(const peer& remote, instant now) const {
+  return remote.busy_until <= now + burst;
+}
+
+void peer_table::count_sent(peer& remote, std::size_t size, instant now) const {
+  const auto takes = static_cast<std::int64_t>(std::uint64_t{size} * 1'000'000'000 / options_.answer_rate);
+  remote.busy_until = std::max(remote.busy_until, now) + duration(takes);
+}
+
+std::vector<peer*> peer_table::due_for_hello(generator& random, instant now) {
+  if (hello_at_ > now) return {};
+  std::erase_if(by_endpoint_, [&](const auto& each) {
+    const peer& remote = each.second;
+    const bool gone = !remote.seed && !remote.member && remote.last_heard + options_.forget_peer <= now;
+    if (gone) forget(remote.id);
+    return gone;
+  });
+  std::vector<peer*> due;
+  hello_at_ = instant::max();
+  for (auto& [endpoint, remote] : by_endpoint_) {
+    if (remote.next_hello > now) {
+      hello_at_ = std::min(hello_at_, remote.next_hello);
+      continue;
+    }
+    due.push_back(&remote);
+    hello_sent(remote, random, now);
+  }
+  return due;
+}
+
+void peer_table::hello_sent(peer& remote, generator& random, instant now) {
+  ++remote.unanswered;
+  // Up to a quarter of jitter, so that peers that lost each other at the same time do not all say hello at
+  // the same time.
+  const auto jitter = static_cast<std::int64_t>(random() % 1024);
+  remote.next_hello = now + remote.hello_pause + remote.hello_pause * jitter / 4096;
+  remote.hello_pause = std::min(remote.hello_pause * 2, options_.hello_max);
+  hello_at_ = std::min(hello_at_, remote.next_hello);
+}
+
+void peer_table::schedule_hello(peer& remote, instant now) {
+  remote.next_hello = std::min(remote.next_hello, now + options_.hello_min);
+  hello_at_ = std::min(hello_at_, remote.next_hello);
+}
+
+void peer_table::schedule_hellos(instant now) {
+  for (auto& [endpoint, remote] : by_endpoint_) {
+    if (remote.member) continue;
+    remote.next_hello = now;
+    remote.hello_pause = options_.hello_min;
+    hello_at_ = now;
+  }
+}
+
+duration peer_table::max_silence() const {
+  return std::max(options_.hello_after,
+                  3 * options_.round_max * static_cast<std::int64_t>(by_endpoint_.size()));
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include <hearsay/gossip/detail/peers/seed_list.hpp>
+
+#include "transport/membership/draw.hpp"
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr duration silence_report_pause = std::chrono::minutes(1);
+
+}  // namespace
+
+void seed_list::set(const std::string& seed, std::vector<std::string> endpoints, instant now) {
+  entry& known = seeds_[seed];
+  if (!endpoints.empty()) known.failure.clear();
+  choose(known, endpoints);
+  for (const std::string& each : endpoints) {
+    shared_.peers.add_seed(each, now);
+    if (!std::ranges::binary_search(known.endpoints, each)) seeds_at_.emplace(each, seed);
+  }
+  for (const std::string& each : known.endpoints) {
+    if (std::ranges::binary_search(endpoints, each)) continue;
+    const auto [first, last] = seeds_at_.equal_range(each);
+    seeds_at_.erase(std::find_if(first, last, [&](const auto& use) { return use.second == seed; }));
+    if (seeds_at_.contains(each)) continue;  // another seed stands for it, too
+    aliases_.erase(each);
+    shared_.peers.remove_seed(each);
+  }
+  known.endpoints = std::move(endpoints);
+}
+
+// Leaves the endpoints to contact, in ascending order. If each of a thousand nodes contacted all addresses
+// of their common name at once, each would open a thousand connections.
+void seed_list::choose(const entry& seed, std::vector<std::string>& endpoints) const {
+  std::erase(endpoints, shared_.options.endpoint);
+  std::ranges::sort(endpoints);
+  endpoints.erase(std::unique(endpoints.begin(), endpoints.end()), endpoints.end());
+  if (endpoints.size() <= most_tried) return;
+  draw::shuffle(shared_.random, endpoints);
+  std::vector<std::string> kept, tried, untried;
+  for (std::string& each : endpoints) {
+    const peer* const remote = shared_.peers.at(each);
+    if (remote == nullptr || remote->unanswered >= silent_after) {
+      untried.push_back(std::move(each));
+    } else if (remote->id != replica_id{} || aliases_.contains(each)) {
+      if (kept.size() < most_kept) kept.push_back(std::move(each));
+    } else if (std::ranges::binary_search(seed.endpoints, each)) {
+      tried.push_back(std::move(each));
+    }
+  }
+  tried.insert(tried.end(), untried.begin(), untried.end());
+  tried.resize(std::min(tried.size(), most_tried));
+  endpoints = std::move(kept);
+  endpoints.insert(endpoints.end(), tried.begin(), tried.end());
+  std::ranges::sort(endpoints);
+}
+
+void seed_list::reached(const std::string& endpoint, replica_id who, instant now) {
+  peer* const remote = shared_.peers.at(endpoint);
+  if (remote == nullptr || !seeds_at_.contains(endpoint)) return;
+  aliases_[endpoint] = who;
+  shared_.peers.on_reached(*remote, now);
+}
+
+void seed_list::on_hello(replica_id who, const std::string& announced, instant now) {
+  aliases_.erase(announced);
+  greeted_ = true;
+  for (const auto& [endpoint, there] : aliases_) {
+    peer* const remote = there == who ? shared_.peers.at(endpoint) : nullptr;
+    if (remote != nullptr) shared_.peers.on_reached(*remote, now);
+  }
+}
+
+void seed_list::lost(const std::string& endpoint, instant now) {
+  peer* const remote = aliases_.contains(endpoint) ? shared_.peers.at(endpoint) : nullptr;
+  // This may be the only way to its node, and nothing but a hello makes the transport dial it again.
+  if (remote != nullptr && !remote->member) shared_.peers.schedule_hello(*remote, now);
+}
+
+void seed_list::unreachable(const std::string& seed, const std::string& why) {
+  const auto found = seeds_.find(seed);
+  if (found == seeds_.end() || !found->second.endpoints.empty()) return;
+  if (std::exchange(found->second.failure, why) != why && !why.empty()) report(seed, {}, why);
+}
+
+// Null if the endpoint of a seed leads to this node.
+const peer* seed_list::other_at(const std::string& endpoint) const {
+  const auto alias = aliases_.find(endpoint);
+  return alias != aliases_.end() && alias->second == shared_.ledger.self().id() ? nullptr
+                                                                                : shared_.peers.at(endpoint);
+}
+
+bool seed_list::empty() const { return seeds_.empty() || (!greeted_ && !unanswered()); }
+
+bool seed_list::unanswered() const {
+  const auto unresolved = [](const auto& each) { return !each.second.failure.empty(); };
+  const auto other = [this](const auto& each) { return other_at(each.first) != nullptr; };
+  return !greeted_ &&
+         (resolving_ || std::ranges::any_of(seeds_, unresolved) || std::ranges::any_of(seeds_at_, other));
+}
+
+bool seed_list::may_answer(bool patient) const {
+  constexpr unsigned first_hellos = 3;
+  const auto hopeful = [&](const auto& each) {
+    const peer* const remote = other_at(each.first);
+    return remote != nullptr && (patient || remote->unanswered <= first_hellos) && !remote->closed &&
+           remote->failure.empty();
+  };
+  return !greeted_ && (resolving_ || std::ranges::any_of(seeds_at_, hopeful));
+}
+
+// Empty unless the seed is silent.
+std::string seed_list::trouble(const std::string& seed, const entry& known) const {
+  std::string tried = known.failure;
+  for (const std::string& each : known.endpoints) {
+    const peer* const remote = other_at(each);
+    if (remote == nullptr) continue;
+    if (remote->unanswered < silent_after) return {};
+    const std::string why =
+        remote->failure.empty()
+            ? "check that a node runs there, can be reached, and has the same cluster name"
+            : remote->failure;
+    if (!tried.empty()) tried += "; ";
+    tried +=
+        each.starts_with(seed) && known.endpoints.size() == 1 ? why : fmt::format("tried {}: {}", each, why);
+  }
+  return tried;
+}
+
+void seed_list::on_silent(const peer& remote, instant now) {
+  const auto [first, last] = seeds_at_.equal_range(remote.endpoint);
+  for (auto use = first; use != last; ++use) {
+    entry& known = seeds_.at(use->second);
+    const std::string why = trouble(use->second, known);
+    if (why.empty() || known.next_report > now) continue;
+    if (known.endpoints.size() > 1)
+      known.next_report = now + silence_report_pause;  // others replace silent ones
+    report(use->second, remote.id, why);
+  }
+}
+
+void seed_list::report(const std::string& seed, replica_id who, const std::string& why) const {
+  shared_.events.add(event_kind::seed_silent, who, {},
+                     fmt::format("the seed {} does not answer: {}", seed, why));
+}
+
+std::vector<std::pair<std::string, std::string>> seed_list::silent() const {
+  std::vector<std::pair<std::string, std::string>> all;
+  for (const auto& [seed, known] : seeds_) {
+    if (std::string why = trouble(seed, known); !why.empty()) all.emplace_back(seed, std::move(why));
+  }
+  return all;
+}
+
+}  // namespace hearsay::gossip
