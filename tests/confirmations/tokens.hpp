@@ -9,6 +9,8 @@
 #include <hearsay/crdt.hpp>
 #include <hearsay/sim.hpp>
 
+#include "transport/gossip/ledger/exports.hpp"
+
 /// Objects in which each write leaves a token of its own, so that a reader can tell which writes it has.
 namespace tokens {
 

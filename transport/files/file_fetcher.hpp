@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include <hearsay/gossip/detail/peers/download.hpp>
 #include <hearsay/node/files.hpp>
 
 #include "transport/files/file_folder.hpp"
+#include "transport/gossip/peers/download.hpp"
 
 namespace hearsay::transport {
 

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/sqlite/exports.hpp"
 #include "transport/system/system.hpp"
 #include "transport/zmq/endpoint.hpp"

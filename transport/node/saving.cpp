@@ -16,6 +16,7 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/files/file_exports.hpp"
+#include "transport/gossip/ledger/exports.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/sqlite/exports.hpp"
 #include "transport/system/system.hpp"

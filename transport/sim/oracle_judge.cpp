@@ -7,6 +7,8 @@
 #include <iterator>
 #include <utility>
 
+#include "transport/gossip/ledger/own_writes.hpp"
+
 namespace hearsay::sim::detail {
 namespace {
 

@@ -10,9 +10,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include <hearsay/gossip/detail/ledger/exports.hpp>
-#include <hearsay/gossip/detail/ledger/recorder.hpp>
-
+#include "transport/gossip/ledger/exports.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
 #include "transport/sqlite/record_file.hpp"
 
 namespace hearsay::transport {

@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
-#include <hearsay/gossip/detail/peers/outbox.hpp>
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/stats.hpp>
 
+#include "transport/gossip/peers/outbox.hpp"
 #include "transport/system/reporter.hpp"
 #include "transport/zmq/greeting.hpp"
 #include "transport/zmq/inbox.hpp"

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,27 +14,26 @@
 #include <vector>
 
 #include <hearsay/crdt/replica.hpp>
-#include <hearsay/gossip/detail/comparison/answers.hpp>
-#include <hearsay/gossip/detail/comparison/comparison.hpp>
-#include <hearsay/gossip/detail/peers/contacts.hpp>
-#include <hearsay/gossip/detail/delivery/delivery.hpp>
-#include <hearsay/gossip/detail/ledger/exports.hpp>
-#include <hearsay/gossip/detail/peers/fragments.hpp>
-#include <hearsay/gossip/detail/delivery/group.hpp>
-#include <hearsay/gossip/detail/ledger/ledger.hpp>
-#include <hearsay/gossip/detail/peers/outbox.hpp>
+#include <hearsay/gossip/copy_count.hpp>
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/batch_log.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/detail/peers/presence_table.hpp>
-#include <hearsay/gossip/detail/rounds/pushes.hpp>
-#include <hearsay/gossip/detail/rounds/rounds.hpp>
-#include <hearsay/gossip/detail/peers/seed_list.hpp>
 #include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/fragment.hpp>
+#include <hearsay/gossip/inquiry.hpp>
 #include <hearsay/gossip/message.hpp>
+#include <hearsay/gossip/object.hpp>
 #include <hearsay/gossip/options.hpp>
-#include <hearsay/membership/detail/detector.hpp>
+#include <hearsay/membership.hpp>
 #include <hearsay/wire/frame.hpp>
 
 namespace hearsay::gossip {
+
+struct engine_parts;
+class export_wait;
+struct own_writes;
 
 /// What a transport with authentication knows of the peer that sent a frame.
 struct verified_peer {
@@ -60,12 +61,10 @@ enum class start : std::uint8_t {
 
 /// The gossip protocol as a state machine: bytes and time in, bytes and events out.
 ///
-/// The engine does no I/O, reads no clock and starts no thread. After each call, send the frames that
-/// `poll()` returns until it returns none. Call `tick` when the time `next_tick()` has come. Only one thread
-/// may use an engine. Other threads may use the objects that were opened with a real mutex.
-///
-/// The parts of an engine are the `ledger` (the state of this node), the `rounds` (exchange of batches), the
-/// `comparison` (of objects), and with `options::members` a `group` (the members).
+/// The engine does no I/O and starts no thread. It reads only the wall clock of its replica. After each call,
+/// send the frames that `poll()` returns until it returns none. Call `tick` when the time `next_tick()` has
+/// come. Only one thread may use an engine. Other threads may use the objects that were opened with a real
+/// mutex.
 class engine {
  public:
   /// Creates an engine for a new node. Its batches carry the id of `self`. All randomness comes from `seed`.
@@ -75,14 +74,16 @@ class engine {
          gossip::start how = start::new_writer);
   engine(const engine&) = delete;
   engine& operator=(const engine&) = delete;
+  /// Sends and saves nothing more; see `stop`.
+  ~engine();
 
   /// The replica that writes for this node. After the event `id_in_use`, it is another one with a new
   /// id.
-  replica& self() const { return ledger_.self(); }
+  replica& self() const { return identity_.self(); }
   /// The replica for updates. It is `self()` until `retire`.
-  replica& writer() const { return ledger_.writer(); }
+  replica& writer() const { return identity_.writer(); }
   /// The settings of this engine.
-  const gossip::options& options() const { return options_; }
+  const gossip::options& options() const;
 
   /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`.
   /// Throws `std::invalid_argument` if the name is empty or too long, or if the object is open with another
@@ -92,7 +93,7 @@ class engine {
   template <crdt T, class Mutex = no_mutex>
   std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, instant now = {}) {
     return std::static_pointer_cast<replicated<T, Mutex>>(
-        open(std::make_shared<replicated<T, Mutex>>(name, options_.wire), now));
+        open(std::make_shared<replicated<T, Mutex>>(name, options().wire), now));
   }
 
   /// Updates an object. `change(state, writer())` must return the delta. This is for programs with one
@@ -119,23 +120,20 @@ class engine {
   /// the name is empty, too long or reserved.
   void erase(const std::string& name, instant now);
   /// Merges the parts of one object from an export, as if this node had made them in one update.
-  void import(std::vector<object_delta> parts, instant now) {
-    // What a new process has from its disk may be erased by now, and the import has to outlive that.
-    ledger_.import(std::move(parts), now, !caught_up());
-  }
+  void import(std::vector<object_delta> parts, instant now);
   /// Like `import`, but the parts have no effect if their object was erased after they were saved.
-  void take_over(std::vector<object_delta> parts, instant now) { ledger_.take_over(std::move(parts), now); }
+  void take_over(std::vector<object_delta> parts, instant now);
   /// Like `import`, for a single part.
   void import(object_delta part, instant now) { import(std::vector{std::move(part)}, now); }
   /// Like `take_over`, for a single part.
   void take_over(object_delta part, instant now) { take_over(std::vector{std::move(part)}, now); }
   /// Schedules the flush of an updated object, within `options::flush_delay`.
-  void touched(std::shared_ptr<object> object, instant now) { ledger_.touched(std::move(object), now); }
+  void touched(std::shared_ptr<object> object, instant now);
   /// The highest sequence of this node's own batches that it has put into an answer. A transport holds back
   /// writers that are far ahead of it.
-  std::uint64_t own_sent() const { return rounds_.own_sent(); }
+  std::uint64_t own_sent() const;
   /// No flush is due before this time, so `touched` can wait until then. After it, a flush is due at once.
-  instant collects_until() const { return ledger_.collects_until(); }
+  instant collects_until() const;
 
   /// Processes a frame from the network. Returns a fault if the frame was refused because of its envelope. A
   /// body that cannot be read causes the event `refused`. If the transport knows who sent the frame, it
@@ -149,9 +147,9 @@ class engine {
   /// When `tick` must be called next.
   instant next_tick() const;
   /// Removes and returns the oldest frame that waits to be sent. Returns nothing if there is none.
-  std::optional<outgoing> poll() { return out_.poll(); }
+  std::optional<outgoing> poll();
   /// Removes and returns the events since the last call. At most 1024 are kept.
-  std::vector<event> take_events() { return events_.take(); }
+  std::vector<event> take_events();
   /// All current problems with objects, peers, members and the clock. Empty if there are none. O(objects,
   /// peers and members).
   std::vector<problem> health(instant now) const;
@@ -169,30 +167,23 @@ class engine {
   /// a peer makes progress. Keep the engine running until `stopped`.
   void stop(std::optional<duration> timeout, instant now);
   /// True if a peer has the last updates, or the engine has given up.
-  bool stopped() const { return delivery_.stopped(); }
+  bool stopped() const;
   /// Notes that nothing is saved or sent from now on. Returns a message if updates are lost that way.
-  std::string close(instant now) { return delivery_.close(now); }
+  std::string close(instant now);
   /// True while `sync`, `leave` or `stop` waits. Each `tick` can then end the wait.
-  bool waiting() const { return delivery_.active(); }
+  bool waiting() const;
   /// Begins to wait until a copy of `options::storage`, which must be set, is a complete export.
-  export_wait prepare_export(instant now) const {
-    // The members that a restarted node remembers may all be gone.
-    return {ledger_, [this] { return !caught_up() && (seeds_.greeted() || seeds_.may_answer()); }, now};
-  }
+  export_wait prepare_export(instant now) const;
 
   /// Adds a seed.
-  void add_peer(const std::string& endpoint, instant now) { seeds_.set(endpoint, {endpoint}, now); }
+  void add_peer(const std::string& endpoint, instant now);
   /// Adds a seed that stands for several endpoints, such as a host name, or replaces its endpoints. Of those
   /// that have not answered, the engine tries 8 at a time. Each call replaces the ones that are silent.
-  void set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now) {
-    seeds_.set(seed, std::move(endpoints), now);
-  }
+  void set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now);
   /// Reports whether the transport is still looking for the first endpoints of a seed.
-  void resolving_seeds(bool resolving) { seeds_.set_resolving(resolving); }
+  void resolving_seeds(bool resolving);
   /// Reports that the node `who` has answered at the endpoint of a seed, but announces another endpoint.
-  void reached(const std::string& endpoint, replica_id who, instant now) {
-    seeds_.reached(endpoint, who, now);
-  }
+  void reached(const std::string& endpoint, replica_id who, instant now);
   /// Reports why the transport cannot connect to an endpoint, or has no endpoints for a seed. The messages
   /// about silent seeds and dead members end with this text.
   void unreachable(const std::string& endpoint, const std::string& why);
@@ -206,20 +197,17 @@ class engine {
   void lost(const std::string& endpoint, instant now);
   /// Puts all pending updates into batches at once. Returns false if some stay pending, because another
   /// update of their object is running.
-  bool flush(instant now) {
-    ledger_.flush(now);
-    return !ledger_.pending();
-  }
+  bool flush(instant now);
   /// Names the updates so far, for `has_flushed`.
-  std::uint64_t touches() const { return ledger_.touches(); }
+  std::uint64_t touches() const;
   /// True if these updates are in batches.
-  bool has_flushed(std::uint64_t touches) const { return ledger_.has_flushed(touches); }
+  bool has_flushed(std::uint64_t touches) const;
 
   /// @name Membership. Without `options::members`, there are no members.
   /// @{
 
   /// The name of the object that holds the members.
-  static constexpr const char* members_name = group::object_name;
+  static constexpr const char* members_name = "hearsay.members";
   /// Everything that is known about members, including dead ones.
   const membership::members& known_members() const;
   /// The members that are alive or suspected, including this node. Refused members are left out. O(n log n).
@@ -231,24 +219,24 @@ class engine {
   /// Throws `std::logic_error` without `options::members`.
   void leave(instant now);
   /// True if this node is leaving and enough members have all its updates.
-  bool handed_over() const { return delivery_.handed_over() && ledger_.unsent().empty(); }
+  bool handed_over() const;
   /// True if this node can stop, because `handed_over()` is true or it has given up. See `leave_timeout` and
   /// `leave_limit`.
-  bool left(instant now) const { return delivery_.left(now); }
+  bool left(instant now) const;
   /// For each other member that is alive or suspected: the number of this node's batches that it has not
   /// acknowledged.
   std::map<replica_id, std::uint64_t> unacknowledged() const;
   /// The number of batches that this node has made under its id.
-  std::uint64_t sealed() const { return ledger_.sealed(); }
+  std::uint64_t sealed() const;
   /// How many of these members have acknowledged the first `sequence` batches.
   std::size_t copies(std::uint64_t sequence) const;
   /// Begins to wait until so many members keep all earlier updates; see `node::sync`. The wait ends when the
   /// result says `enough`, or is destroyed. Throws `std::logic_error` without `options::members`.
   std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
   /// False while a seed may still tell this node of other members.
-  bool knows_members() const { return delivery_.knows_members(); }
+  bool knows_members() const;
   /// The failure detector, or null without `options::members`.
-  const membership::detector* detector() const { return group_ ? &group_->detector() : nullptr; }
+  const membership::detector* detector() const;
   /// @}
 
   /// @name Files, whose bytes the caller keeps. A `node` does that.
@@ -256,45 +244,43 @@ class engine {
   /// A message about a file.
   using file_message = std::variant<next_fragment, fragment>;
   /// Passes these messages on. Without a function, the engine answers that it has no file.
-  void on_files(std::function<void(replica_id from, file_message)> take) { take_file_ = std::move(take); }
+  void on_files(std::function<void(replica_id from, file_message)> take);
   /// Sends such a message to a peer. Does nothing if the peer is unknown or takes no fragments.
   void send(replica_id to, const file_message& body);
   /// @}
 
   /// What the nodes publish about themselves at the moment.
-  presence_table& presences() { return presences_; }
+  presence_table& presences();
 
   /// A hash of all objects. Equal states have equal hashes. Nothing while an object is incomplete, unopened,
   /// in use or waiting for a flush.
-  std::optional<std::uint64_t> hash() const {
-    return objects().incomplete().empty() ? ledger_.hash() : std::nullopt;
-  }
+  std::optional<std::uint64_t> hash() const;
   /// Entries that end before this time are left out of the hash. It rises in steps. Hashes can be compared if
   /// the nodes left out the same.
-  deadline hash_from() const { return ledger_.expired().deadlines_before; }
+  deadline hash_from() const;
   /// The version vector of this node.
-  const version_vector& versions() const { return ledger_.versions(); }
+  const version_vector& versions() const;
   /// The objects on this node.
-  const object_table& objects() const { return ledger_.objects(); }
+  const object_table& objects() const;
   /// The log of recent batches.
-  const batch_log& log() const { return ledger_.log(); }
+  const batch_log& log() const;
   /// The objects that the program has written to.
-  const own_writes& written() const { return ledger_.written(); }
+  const own_writes& written() const;
   /// The peers that this node knows.
-  const peer_table& peers() const { return peers_; }
+  const peer_table& peers() const;
   /// Statistics since the construction.
-  const counters& stats() const { return stats_; }
+  const counters& stats() const;
   /// Throws `storage_error` if an update is neither saved nor sent: because `flush` could not encode it, or
   /// because it came after `close`.
   void require_sent() const;
   /// True if the storage has confirmed all batches of this node, so that peers may see them.
-  bool published() const { return ledger_.unconfirmed() == 0; }
+  bool published() const;
   /// True while updates wait for a flush, or batches of this node for the storage.
-  bool pending() const { return ledger_.pending() || !published(); }
+  bool pending() const;
   /// True while this node compares its objects with those of a peer.
-  bool transferring() const { return comparison_.active(); }
+  bool transferring() const;
   /// Whether this node has everything that the first peer had when it answered.
-  bool caught_up() const { return catching_up_.done(); }
+  bool caught_up() const;
 
  private:
   // Runs an update, and again under a new id if the numbers of this one are used up.
@@ -306,61 +292,9 @@ class engine {
       update();
     }
   }
-  saved_contacts load(gossip::start how, instant now);
-  void come_back(instant now);
-  void dispatch(const wire::frame& frame, instant now);
-  bool forgotten(replica_id who);
-  void join(instant now);
-  void expire(instant now);
-  void report_storage();
-  bool expects_peers() const;
-  void check_identity(instant now);
-  void check_clock(instant now);
-  void report_clock_leads(instant now);
-  /// Notes that a peer disagrees with this node's clock. Returns true if most peers have done so lately.
-  bool most_disagree(std::map<replica_id, instant>& peers, replica_id by, instant now);
-  replica_id new_id();
-  void introduce(instant now);
-  void note_arrival(replica_id sender, arrival how, instant now);
-  void on_hello(replica_id sender, const hello& body, instant now);
-  void on_shown(const peer& by, std::span<const version_vector::entry> entries);
-  void on_digest(peer& from, const digest& body, instant now);
-  void on_exchange(peer& from, exchange body, instant now);
-  void on_ahead(const peer& from, const ahead& body, instant now);
-  void on_fragment(peer& from, fragment body, instant now);
-  void on_next(peer& from, next_fragment body, instant now);
-  group& joined();
 
-  gossip::options options_;
-  peer_table::generator random_;
-  counters stats_;
-  event_list events_;
-  ledger ledger_;
-  peer_table peers_;
-  outbox out_;
-  const resources shared_{options_, random_, stats_, events_, ledger_, peers_, out_, fragments_};
-  fragments fragments_{shared_};
-  answers answers_;
-  comparison comparison_;
-  catching_up catching_up_{shared_};
-  rounds rounds_;
-  pushes pushes_{shared_, rounds_};
-  seed_list seeds_{shared_};
-  presence_table presences_;
-  contacts contacts_;
-  holders holders_{shared_};
-  std::unique_ptr<group> group_;
-  delivery delivery_{shared_, {holders_, rounds_, catching_up_, seeds_, group_}};
-  std::function<void(replica_id, file_message)> take_file_;
-  std::string storage_failure_;                   // as last reported
-  instant next_other_cluster_{0};                 // earliest next report of another cluster
-  instant next_other_version_{0};                 // earliest next report of another wire version
-  std::map<replica_id, instant> ahead_, behind_;  // peers with such clocks, and until when that counts
-  instant refused_until_{0};    // until then, peers are assumed to refuse this node's stamps
-  instant behind_until_{0};     // until then, this node's clock is assumed to be behind
-  instant next_expiry_{0};      // when to remove expired data next
-  instant next_identity_{0};    // earliest next change of the replica id by `check_identity`
-  duration identity_pause_{0};  // before that change; doubles while they go on
+  identity identity_;  // not behind the pointer, since each update reads it
+  const std::unique_ptr<engine_parts> parts_;
 };
 
 }  // namespace hearsay::gossip

@@ -8,6 +8,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/unit/gossip/network.hpp"
+#include "transport/gossip/ledger/loader.hpp"
 
 namespace repair_test {
 
@@ -204,21 +205,24 @@ TEST_CASE("a batch in the log that cannot be decoded stays missing") {
   gossip::counters stats;
   gossip::event_list events;
   const auto nobody = [](replica_id) { return false; };
-  gossip::ledger before(options, replica(replica_id{1}), nobody, stats, events);
+  gossip::identity first(replica(replica_id{1}));
+  gossip::ledger before(options, first, nobody, stats, events);
   const auto set = before.open<or_set<std::string>, gossip::no_mutex>(name, 0s);
   set->update(
-      before.self(), [](auto& all, auto& me) { return all.add(me, "x"); }, [&] { before.touched(set, 0s); });
-  before.flush(0s);
-  REQUIRE(before.versions().at(replica_id{1}) == 1);
+      first.self(), [](auto& all, auto& me) { return all.add(me, "x"); },
+      [&] { before.flushes.touched(set, 0s); });
+  before.own.flush(0s);
+  REQUIRE(before.versions.at(replica_id{1}) == 1);
 
-  gossip::ledger after(smaller, replica(replica_id{2}), nobody, stats, events);
-  after.load(0s);
+  gossip::identity second(replica(replica_id{2}));
+  gossip::ledger after(smaller, second, nobody, stats, events);
+  load(after, 0s);
   after.open<or_set<std::string>, gossip::no_mutex>(name, 0s);
   causal_context lacks;
   lacks.insert(dot{replica_id{1}, 1});
-  after.gaps().add(set->key(), lacks, gossip::gap_cause::no_room, 0s);
-  after.repair_from_log(set->key(), 0s);
-  CHECK(after.objects().incomplete().contains(set->key()));
+  after.gaps.add(set->key(), lacks, gossip::gap_cause::no_room, 0s);
+  after.copied.repair_from_log(set->key(), 0s);
+  CHECK(after.objects.incomplete().contains(set->key()));
 }
 
 TEST_CASE("an unopened object takes no room from the others, and is complete soon after it is opened") {

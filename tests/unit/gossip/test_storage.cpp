@@ -11,6 +11,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/unit/gossip/network.hpp"
+#include "transport/gossip/ledger/loader.hpp"
 
 namespace storage_test {
 
@@ -291,17 +292,19 @@ TEST_CASE("a node remembers after a restart which origins it has folded") {
   const auto forgotten = [](replica_id origin) { return origin == replica_id{7}; };
   const bytes body = gossip::encode_batch({}, {replica_id{7}, 1});
   {
-    gossip::ledger before(options, replica(replica_id{1}), forgotten, stats, events);
-    REQUIRE(before.add(replica_id{7}, 1, body, {}, 0s) == gossip::ledger::outcome::added);
-    before.fold({}, 0s);
-    before.fold({}, 0s);
-    REQUIRE(before.versions().entries().empty());
-    before.checkpoint(false, 0s);
+    gossip::identity first(replica(replica_id{1}));
+    gossip::ledger before(options, first, forgotten, stats, events);
+    REQUIRE(before.batches.add(replica_id{7}, 1, body, {}, 0s) == gossip::batch_intake::outcome::added);
+    before.retention.fold({}, 0s);
+    before.retention.fold({}, 0s);
+    REQUIRE(before.versions.entries().empty());
+    before.durability.checkpoint(false, 0s);
   }
-  gossip::ledger after(options, replica(replica_id{2}), forgotten, stats, events);
-  after.load(0s);
-  CHECK(after.versions().entries().empty());
-  CHECK(after.add(replica_id{7}, 1, body, {}, 0s) == gossip::ledger::outcome::known);
+  gossip::identity second(replica(replica_id{2}));
+  gossip::ledger after(options, second, forgotten, stats, events);
+  load(after, 0s);
+  CHECK(after.versions.entries().empty());
+  CHECK(after.batches.add(replica_id{7}, 1, body, {}, 0s) == gossip::batch_intake::outcome::known);
 }
 
 // Each restart leaves a former process behind. Checkpoints keep only its entry as a writer.

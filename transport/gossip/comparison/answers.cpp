@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/comparison/answers.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <exception>
 #include <iterator>
+#include <map>
+#include <memory>
+#include <optional>
+#include <stdexcept>
 #include <utility>
-
-#include <hearsay/gossip/detail/comparison/answers.hpp>
-#include <hearsay/gossip/detail/peers/fragments.hpp>
+#include <vector>
 
 namespace hearsay::gossip {
 namespace {
@@ -37,6 +44,25 @@ receipts_page page_of(const causal_context& receipts, dot from, std::size_t most
     from = dots.hi + 1 == 0 ? dot{{by.value + 1}, 0} : dot{by, dots.hi + 1};
   }
   return page;
+}
+
+// What a peer can claim after it has copied all objects from here.
+claims claims_of(const answers::needs& of) {
+  claims found;
+  found.strays = of.unbatched.count();
+  const auto waiting = of.postponed.waiting_for_program();
+  std::map<replica_id, std::uint64_t> most = of.origins.ahead();
+  for (const version_vector::entry& each : of.versions.entries())
+    most[each.origin] = of.origins.merged(each.origin);
+  if (of.own.sealed() != 0) most[of.identity.id()] = of.own.sealed();
+  for (const auto& [origin, sequence] : of.versions.entries()) {
+    const auto first = waiting.find(origin);
+    const std::uint64_t claimed = first == waiting.end() ? sequence : std::min(sequence, first->second - 1);
+    if (claimed != 0) found.vector.push_back({origin, claimed});
+    if (claimed == most[origin]) most.erase(origin);
+  }
+  for (const auto& [origin, sequence] : most) found.later.push_back({origin, sequence});
+  return found;
 }
 
 void check(const fetch& body) {
@@ -72,20 +98,21 @@ class answers::finding {
   /// Whether the program has interrupted the last step.
   bool pauses() const { return pauses_ != 0; }
 
-  bool step(ledger& from, instant now) {
+  bool step(const needs& with, instant now) {
     earlier_pauses_ = std::exchange(pauses_, 0);
-    const object_table::entry* const mine = from.objects().find(key());
+    const object_table::entry* const mine = with.objects.find(key());
     if (!mine || key().type == 0) return true;
     if (!mine->state) {
       for (const expiry_note& each : mine->ended) note_ended(each.until);
       return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
     }
     const std::shared_ptr<object> type = mine->state;
-    const object::turn state = from.sealed_turn(type, now);
+    // With the flush, all that a part shows is in a batch, for which the asker can wait.
+    const object::turn state = with.own.sealed_turn(type, now);
     if (!state) return interrupted();
     if (add_receipts(state->all_receipts())) return true;
     note_ended(state->expired_until());
-    const cutoffs expired = from.expired(wall_);
+    const cutoffs expired = with.retention.expired(wall_);
     if (asked_.tells == question::about::sum) return add_unequal(*type, *state, expired);
     if (asked_.tells == question::about::events) return add_unseen(*type, *state);
     return summed_.end ? add_difference(*type, *state, expired) : subtract_sums(*state, expired);
@@ -214,16 +241,16 @@ class answers::finding {
 /// An answer that is not complete yet.
 class answers::draft {
  public:
-  draft(const resources& shared, replica_id asker, fetch asked)
+  draft(const needs& with, replica_id asker, fetch asked)
       : made{.number = asked.number, .answers = asked.demand.time},
-        shared_(shared),
+        with_(with),
         asker_(asker),
         asked_(std::move(asked)),
-        room_(std::min(shared.options.chunk_bytes, asked_.demand.bytes())) {
+        room_(std::min(with_.options.chunk_bytes, asked_.demand.bytes())) {
     if (!asked_.claims) return;
-    made.claims = shared.ledger.claims();
-    made.unlisted = shared.ledger.objects().missing(gaps::unlisted());
-    if (made.claims->strays >= asked_.strays) made.calm = shared.ledger.objects().calm_since(asked_.strays);
+    made.claims = claims_of(with_);
+    made.unlisted = with_.objects.missing(gaps::unlisted());
+    if (made.claims->strays >= asked_.strays) made.calm = with_.unbatched.calm_since(asked_.strays);
   }
 
   /// Returns true if the answer is complete.
@@ -236,20 +263,19 @@ class answers::draft {
         done_ = next->object;
         return false;
       }
-      current_.emplace(std::move(*next), asked_.time, room_, shared_.options.wire.frame_bytes / 4,
+      current_.emplace(std::move(*next), asked_.time, room_, with_.options.wire.frame_bytes / 4,
                        largest_part());
     }
-    const object_table& objects = shared_.ledger.objects();
     try {
-      if (!current_->step(shared_.ledger, now)) {
+      if (!current_->step(with_, now)) {
         if (current_->pauses()) due = now + object::step_pause;
         return false;
       }
-      if (auto found = current_->take(objects)) add(std::move(*found));
+      if (auto found = current_->take(with_.objects)) add(std::move(*found));
     } catch (const std::exception& error) {  // from the object's type; the peer continues with the next one
-      shared_.events.add(event_kind::too_large, asker_, current_->key().name,
-                         fmt::format("the object stays on this node: {}", error.what()));
-      add({.object = current_->key(), .lacks = objects.all_batches()});
+      with_.events.add(event_kind::too_large, asker_, current_->key().name,
+                       fmt::format("the object stays on this node: {}", error.what()));
+      add({.object = current_->key(), .lacks = with_.origins.all_batches()});
     }
     done_ = current_->key();
     current_.reset();
@@ -268,7 +294,7 @@ class answers::draft {
     const bool listed = answered_ < asked_.questions.size();
     if (asked_.others) {
       const auto& [after, last] = *asked_.others;
-      const auto& all = shared_.ledger.objects().all();
+      const auto& all = with_.objects.all();
       const auto other = all.upper_bound(std::max(after, done_));
       if (other != all.end() && (last.name.empty() || other->first <= last) &&
           (!listed || other->first < asked_.questions[answered_].object))
@@ -280,18 +306,17 @@ class answers::draft {
 
   // An answer that the asker cannot receive would keep all other objects from it, too.
   std::size_t largest_part() const {
-    const peer* const to = shared_.peers.find(asker_);
-    if (to == nullptr || to->takes_fragments != false) return fragments::largest_part(shared_.options);
-    const wire::limits& most = shared_.options.wire;
-    const std::size_t others = std::min(most.frame_bytes / 2, shared_.options.chunk_bytes + 4096);
+    const peer* const to = with_.peers.find(asker_);
+    if (to == nullptr || to->takes_fragments != false) return fragments::largest_part(with_.options);
+    const wire::limits& most = with_.options.wire;
+    const std::size_t others = std::min(most.frame_bytes / 2, with_.options.chunk_bytes + 4096);
     return std::min(most.frame_bytes - others, most.elements - std::min(most.elements / 2, others));
   }
   // See `fetch::checked`.
   bool leaves_out(const object_key& key) const {
-    const object_table& objects = shared_.ledger.objects();
-    const object_table::entry* const mine = asked_.checked == 0 ? nullptr : objects.find(key);
+    const object_table::entry* const mine = asked_.checked == 0 ? nullptr : with_.objects.find(key);
     return mine != nullptr && !mine->state &&
-           (objects.calm_since(asked_.checked) >> stray_group(key.name) & 1) != 0;
+           (with_.unbatched.calm_since(asked_.checked) >> stray_group(key.name) & 1) != 0;
   }
 
   void add(piece found) {
@@ -301,7 +326,7 @@ class answers::draft {
     made.pieces.push_back(std::move(found));
   }
 
-  const resources& shared_;
+  const needs& with_;
   replica_id asker_;
   fetch asked_;
   std::size_t room_;          // bytes that the answer may still have
@@ -310,7 +335,7 @@ class answers::draft {
   std::optional<finding> current_;
 };
 
-answers::answers(const resources& shared) : shared_(shared) {}
+answers::answers(const needs& with) : with_(with) {}
 answers::~answers() = default;
 
 void answers::on_fetch(peer& from, fetch body, instant now) {
@@ -320,9 +345,9 @@ void answers::on_fetch(peer& from, fetch body, instant now) {
     if (begun->made.number == body.number) return;
     drafts_.erase(begun);
   }
-  if (!shared_.peers.may_answer(from, now)) return;
-  shared_.ledger.flush(now);  // the claims have to name the batch of an erasure that the answer shows
-  work_on(drafts_.emplace(drafts_.end(), shared_, from.id, std::move(body)), now);
+  if (!with_.peers.may_answer(from, now)) return;
+  with_.own.flush(now);  // the claims have to name the batch of an erasure that the answer shows
+  work_on(drafts_.emplace(drafts_.end(), with_, from.id, std::move(body)), now);
 }
 
 void answers::tick(instant now) {
@@ -339,19 +364,19 @@ void answers::work_on(std::list<draft>::iterator answer, instant now) {
     if (--left == 0 || answer->due > now) return;
   }
   chunk made = std::move(answer->made);
-  peer* const to = shared_.peers.find(answer->asker());
+  peer* const to = with_.peers.find(answer->asker());
   const demand wanted = answer->demand();
   drafts_.erase(answer);
   if (!to) return;
   std::size_t size = 0;
   for (const piece& each : made.pieces) size += payload(each);
-  shared_.stats.payload_out += size;
-  shared_.peers.count_sent(*to, size, now);
+  with_.stats.payload_out += size;
+  with_.peers.count_sent(*to, size, now);
   made.check = checksum(made);
   bytes body = wire::encode(made);
-  const fragments::way way = shared_.large.way_to(*to, body.size(), wanted);
-  if (way == fragments::way::pulled) return shared_.large.announce(*to, std::move(body), now);
-  if (way != fragments::way::later) shared_.out.send(to->endpoint, chunk::id, body);
+  const fragments::way way = with_.fragments.way_to(*to, body.size(), wanted);
+  if (way == fragments::way::pulled) return with_.fragments.announce(*to, std::move(body), now);
+  if (way != fragments::way::later) with_.out.send(to->endpoint, chunk::id, body);
 }
 
 }  // namespace hearsay::gossip

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/comparison/copies.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cassert>
+#include <exception>
 #include <iterator>
 #include <utility>
-
-#include <hearsay/gossip/detail/comparison/copies.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -18,7 +19,7 @@ constexpr std::size_t most_undecoded = 64;   // parts; beyond that, no more are 
 }  // namespace
 
 std::size_t copies::limit() const {
-  return std::max(shared_.options.set_aside_bytes, train_bytes(shared_.options));
+  return std::max(with_.options.set_aside_bytes, train_bytes(with_.options));
 }
 
 bool copies::have_room() const { return arrived_.size() < most_undecoded && size_ <= limit(); }
@@ -35,9 +36,9 @@ void copies::add(const object_key& key, std::vector<bytes> parts, bool unseen) {
     arrived_.push_back(key);
   }
   if (unseen) held.unseen = held.parts.encoded.size();
-  const object_table::entry* const mine = shared_.ledger.objects().find(key);
+  const object_table::entry* const mine = with_.objects.find(key);
   // The parts of an unopened object will be set aside, so more than there is room for are of no use.
-  if ((!mine || !mine->state) && (held.size > shared_.options.set_aside_bytes || size_ > limit()))
+  if ((!mine || !mine->state) && (held.size > with_.options.set_aside_bytes || size_ > limit()))
     refuse(key, gap_cause::no_room);
 }
 
@@ -86,11 +87,11 @@ void copies::on_claims(replica_id peer, const claims& before, const claims& afte
 // Returns false if there is nothing to decode.
 bool copies::decode_next(const object_key& key) {
   const auto held = copies_.find(key);
-  const object_table::entry* const mine = shared_.ledger.objects().find(key);
+  const object_table::entry* const mine = with_.objects.find(key);
   if (held == copies_.end() || !mine || !mine->state) return false;
   delta_parts& parts = held->second.parts;
   try {
-    if (!parts.decode_next(*mine->state, shared_.options.wire)) return false;
+    if (!parts.decode_next(*mine->state, with_.options.wire)) return false;
     if (auto removals = mine->state->take_removals(*parts.decoded.back()))
       held->second.removals.push_back(std::move(removals));
     return true;
@@ -114,7 +115,7 @@ void copies::tick(instant now) {
   if (!arrived_.empty()) return;
   if (size_ > limit())
     hand_over_half("the copies of a peer's objects exceed the option set_aside_bytes", now);
-  const auto here = [&](const version_vector::entry& each) { return shared_.ledger.contains(each); };
+  const auto here = [&](const version_vector::entry& each) { return with_.origins.contains(each); };
   std::shared_ptr<const condition> met, unmet;  // most objects have the same as the one before
   std::size_t left = objects_at_once;
   for (auto each = due_.begin(); each != due_.end() && left > 0;) {
@@ -126,7 +127,7 @@ void copies::tick(instant now) {
     if (waits_for != met && waits_for != unmet)
       (std::ranges::all_of(needed.vector, here) && std::ranges::all_of(needed.later, here) ? met : unmet) =
           waits_for;
-    if (waits_for != met || shared_.ledger.objects().waits_for_program(key)) continue;
+    if (waits_for != met || with_.postponed.waits_for_program(key)) continue;
     add_missed(key, waits_for->source.meanwhile);
     if (!hand_over(key, &waits_for->source, now)) continue;
     due_.erase(key);
@@ -139,11 +140,11 @@ void copies::tick(instant now) {
 // never get room again while its writers go on.
 void copies::add_missed(const object_key& key, const causal_context& meanwhile) {
   if (!copies_.contains(key)) return;  // an object can be due twice
-  const bool listed = shared_.ledger.objects().find(key) != nullptr;
-  const gap& lacks = shared_.ledger.gaps().of(listed ? key : gaps::unlisted());
+  const bool listed = with_.objects.find(key) != nullptr;
+  const gap& lacks = with_.gaps.of(listed ? key : gaps::unlisted());
   copy& held = copies_.at(key);
   const causal_context missed = meanwhile.intersection(lacks.batches).minus(held.missed);
-  auto parts = shared_.ledger.logged_parts(key, missed);
+  auto parts = with_.logged.parts_of(key, missed);
   if (!parts) return refuse(key, lacks.cause);
   held.missed.merge(missed);
   std::ranges::move(*parts, std::back_inserter(held.parts.encoded));
@@ -159,16 +160,15 @@ bool copies::hand_over(const object_key& key, const snapshot_source* whole, inst
   const std::size_t live = held.parts.decoded.size();
   if (whole != nullptr) std::ranges::copy(held.removals, std::back_inserter(held.parts.decoded));
   // An object that could not merge its first half is incomplete.
-  const bool all_parts =
-      whole != nullptr && (!held.halved || !shared_.ledger.objects().incomplete().contains(key));
+  const bool all_parts = whole != nullptr && (!held.halved || !with_.gaps.all().contains(key));
   held.parts.receipt = all_parts ? held.receipts : causal_context();
-  const object_table::taken result =
-      shared_.ledger.take_parts(key, held.parts, now, held.snapshot ? whole : nullptr);
+  const delta_intake::taken result =
+      with_.copied.take_parts(key, held.parts, now, held.snapshot ? whole : nullptr);
   if (result.busy) {
     held.parts.decoded.resize(live);
     return false;
   }
-  if (!result.refused && whole != nullptr) shared_.ledger.gaps().close(key, held.missed);
+  if (!result.refused && whole != nullptr) with_.gaps.close(key, held.missed);
   assert(held.size <= size_);
   size_ -= held.size;
   held = {.removals = std::move(held.removals), .receipts = std::move(held.receipts), .halved = true};
@@ -183,14 +183,14 @@ bool copies::hand_over(const object_key& key, const snapshot_source* whole, inst
 void copies::hand_over_half(const char* why, instant now) {
   std::vector<object_key> open;
   for (const auto& [key, held] : copies_) {
-    const object_table::entry* const mine = shared_.ledger.objects().find(key);
+    const object_table::entry* const mine = with_.objects.find(key);
     if (mine && mine->state && held.size != 0) open.push_back(key);
-    if (key.era != shared_.ledger.objects().era(key.name)) open.push_back(key);  // this drops the parts
+    if (key.era != with_.objects.era(key.name)) open.push_back(key);  // this drops the parts
   }
   for (const object_key& key : open) {
-    if (!hand_over(key, nullptr, now) || key.era != shared_.ledger.objects().era(key.name)) continue;
-    shared_.events.add(event_kind::partial_copy, {}, key.name,
-                       fmt::format("a part of a peer's copy was merged without the rest, because {}", why));
+    if (!hand_over(key, nullptr, now) || key.era != with_.objects.era(key.name)) continue;
+    with_.events.add(event_kind::partial_copy, {}, key.name,
+                     fmt::format("a part of a peer's copy was merged without the rest, because {}", why));
   }
 }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/delivery/delivery.hpp"
+
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <iterator>
 #include <set>
-
-#include <hearsay/gossip/detail/delivery/delivery.hpp>
+#include <string_view>
+#include <utility>
 
 namespace hearsay::gossip {
 namespace {
@@ -15,36 +17,37 @@ constexpr duration delivery_pause = std::chrono::milliseconds(25);  // the longe
 
 delivery::wait delivery::begin(instant now) {
   if (!closed_) {
-    shared_.ledger.flush(now);
-    shared_.ledger.publish(now);
+    with_.own.flush(now);
+    with_.durability.publish(now);
     next_ = now;
   }
-  return {.begun = now, .touches = shared_.ledger.touches(), .repeats = shared_.ledger.written().repeats};
+  return {.begun = now, .touches = with_.flushes.touches(), .repeats = with_.written.repeats};
 }
 
 delivery::last_wait delivery::begin_last(duration patience, duration limit, instant now) {
   last_wait made{begin(now), {}, now, patience, now + limit};
-  for (const auto& [origin, sequence] : shared_.ledger.versions().entries())
-    made.relayed.batches.push_back({origin, shared_.ledger.gaps().complete_up_to(origin, sequence)});
+  for (const auto& [origin, sequence] : with_.versions.entries())
+    made.relayed.batches.push_back({origin, with_.gaps.complete_up_to(origin, sequence)});
   with_.holders.forget_plans();
   return made;
 }
 
 // Returns false while the updates are in no batch yet.
 bool delivery::take_mark(wait& of) {
-  const ledger& mine = shared_.ledger;
   // Peers drop the batches from before an erasure. The writes that outlive it are in later ones.
-  if (std::exchange(of.repeats, mine.written().repeats) != mine.written().repeats) {
+  if (std::exchange(of.repeats, with_.written.repeats) != with_.written.repeats) {
     of.own.reset();
-    of.touches = mine.touches();
+    of.touches = with_.flushes.touches();
   }
-  if (!of.own && mine.has_flushed(of.touches)) of.own = {mine.own_batches(), mine.written().number};
+  if (!of.own && with_.flushes.has_flushed(of.touches))
+    of.own = {with_.own.last_batches(), with_.written.number};
   return of.own.has_value();
 }
 
 bool delivery::is_saved(const mark& updates) const {
-  return std::ranges::all_of(
-      updates.batches, [&](const auto& each) { return shared_.ledger.stored(each.origin) >= each.sequence; });
+  return std::ranges::all_of(updates.batches, [&](const auto& each) {
+    return with_.durability.stored(each.origin) >= each.sequence;
+  });
 }
 
 bool delivery::all_kept(const mark& relayed, const std::vector<replica_id>& by) const {
@@ -63,12 +66,12 @@ std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, instant now
 }
 
 bool delivery::knows_members() const {
-  return with_.progress.done() || (shared_.peers.known() == 0 && !with_.seeds.may_answer());
+  return with_.catching_up.done() || (with_.peers.known() == 0 && !with_.seeds.may_answer());
 }
 
 std::size_t delivery::majority() const {
   std::size_t voters = with_.group->voters();
-  if (with_.progress.done()) return voters / 2 + 1;
+  if (with_.catching_up.done()) return voters / 2 + 1;
   // A new node knows only some members. One that knows none must not take itself for the cluster.
   for (const replica_id who : with_.group->others())
     voters = std::max<std::size_t>(voters, with_.holders.of(who).voters);
@@ -79,10 +82,10 @@ std::size_t delivery::majority() const {
 void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   const bool vote = of.copies == copy_count::majority;
   result = {.wanted = vote ? majority() : of.copies};
-  if (has_late_updates() || !shared_.ledger.unsent().empty() || !take_mark(of)) return;
+  if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of)) return;
   const group& members = *with_.group;
   const bool saved = is_saved(*of.own);
-  const bool stays = !leave_ && (!stop_ || shared_.options.storage);
+  const bool stays = !leave_ && (!stop_ || with_.options.storage);
   const std::size_t itself = stays && !(vote && members.detector().is_leaf()) ? 1 : 0;
   result.own = saved ? itself : 0;
   // A member that has restarted has two ids for a moment, but one disk.
@@ -106,23 +109,23 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
 void delivery::leave(instant now) {
   if (leave_ || closed_) return;
   with_.group->reconnect();  // members that are believed to be dead get a last chance
-  leave_ = begin_last(shared_.options.members->leave_timeout, shared_.options.members->leave_limit, now);
+  leave_ = begin_last(with_.options.members->leave_timeout, with_.options.members->leave_limit, now);
   with_.group->leave();
 }
 
 // A member that is dead has not left, and neither has a seed that never answered. This node may be cut off.
 bool delivery::is_last_member() const {
-  const bool unheard = with_.seeds.unanswered() && !shared_.ledger.written().origins.empty();
+  const bool unheard = with_.seeds.unanswered() && !with_.written.origins.empty();
   return knows_members() && !unheard && !with_.group->misses_others();
 }
 
 void delivery::proceed_leave(instant now) {
   last_wait& my = *leave_;
   group& members = *with_.group;
-  const membership::options& limits = *shared_.options.members;
+  const membership::options& limits = *with_.options.members;
   members.leave();  // this node may have taken a new id
   // The list of members may come behind large objects.
-  if (!knows_members() && members.others().empty() && shared_.ledger.beyond_vector()) progressed(now);
+  if (!knows_members() && members.others().empty() && with_.origins.beyond_vector()) progressed(now);
   my.over = my.deadline() <= now;
   if (my.over || !take_mark(my)) return;
   const std::vector<replica_id> all = members.others();
@@ -175,8 +178,8 @@ void delivery::proceed_stop(instant now) {
   bool all_hold = marked, heard = false;
   // A peer that refuses connections may be restarting. Only a timeout of the program waits for that.
   const bool patient =
-      stop_has_timeout_ && std::max(confirmed_, with_.holders.shown()) < shared_.ledger.written().number;
-  for (const auto& [endpoint, each] : shared_.peers.all()) {
+      stop_has_timeout_ && std::max(confirmed_, with_.holders.shown()) < with_.written.number;
+  for (const auto& [endpoint, each] : with_.peers.all()) {
     if (each.id == replica_id{} || (each.closed && !each.failure.empty() && !patient)) continue;
     heirs.push_back(each.id);
     heard |= each.answers_inquiries.has_value() && !each.closed && each.last_heard + stop_patience > my.begun;
@@ -189,7 +192,7 @@ void delivery::proceed_stop(instant now) {
   const bool at_stake = !marked || confirmed_ < my.own->writes;
   if (!stop_has_timeout_) {
     const bool safe =
-        marked && ((shared_.options.storage && is_saved(*my.own)) || with_.holders.shown() >= my.own->writes);
+        marked && ((with_.options.storage && is_saved(*my.own)) || with_.holders.shown() >= my.own->writes);
     // A distant seed needs several round trips for its hello.
     my.patience = at_stake && (!safe || heard || with_.seeds.may_answer()) ? stop_patience : stop_courtesy;
     if (!at_stake) my.limit = std::min(my.limit, now + stop_patience);
@@ -199,25 +202,24 @@ void delivery::proceed_stop(instant now) {
   const bool nothing = marked && my.own->batches.empty() && my.relayed.batches.empty();
   const bool delivered = !holding.empty() && all_kept(my.relayed, holding);
   const bool ends = tried || nothing || delivered || (all_hold && !with_.seeds.may_answer(at_stake));
-  my.over = my.deadline() <= now || (ends && shared_.ledger.unconfirmed() == 0);
+  my.over = my.deadline() <= now || (ends && with_.own.published());
   next_ = std::min(next_, my.deadline());
   if (marked && !my.over) want(my, std::move(heirs), 1, {&*my.own, &my.relayed}, now);
 }
 
 std::string delivery::close(instant now) {
-  closed_ = shared_.ledger.sealed();
+  closed_ = with_.own.sealed();
   stop(duration{0}, now);
   stop_->over = true;
-  shared_.ledger.publish(now);
-  const own_writes& written = shared_.ledger.written();
+  with_.durability.publish(now);
   // A vector alone proves little. It counts if no peer was left to ask.
   const std::uint64_t safe = std::max(confirmed_, answered_at_ >= stop_->begun ? 1 : with_.holders.shown());
-  const bool saved = shared_.options.storage && shared_.ledger.unconfirmed() == 0;
-  const bool single = !shared_.options.storage && with_.seeds.empty() && !with_.progress.done();
-  if (single || (!shared_.ledger.pending() && (saved || safe >= written.number))) return {};
+  const bool saved = with_.options.storage && with_.own.published();
+  const bool single = !with_.options.storage && with_.seeds.empty() && !with_.catching_up.done();
+  if (single || (!with_.flushes.pending() && (saved || safe >= with_.written.number))) return {};
   constexpr std::size_t most_names = 3;
   std::vector<std::string> names;
-  for (const auto& [key, each] : written.objects) {
+  for (const auto& [key, each] : with_.written.objects) {
     if (each.last > safe && names.size() <= most_names)
       names.push_back(names.size() < most_names ? "'" + key.name + "'" : "and others");
   }
@@ -228,7 +230,7 @@ std::string delivery::close(instant now) {
 }
 
 bool delivery::has_late_updates() const {
-  return closed_ && (shared_.ledger.pending() || shared_.ledger.sealed() != *closed_);
+  return closed_ && (with_.flushes.pending() || with_.own.sealed() != *closed_);
 }
 
 void delivery::progressed(instant now) {
@@ -243,7 +245,7 @@ void delivery::want(const wait& of, std::vector<replica_id> from, std::size_t co
     return std::ranges::all_of(marks, [&](const mark* each) { return with_.holders.holds(who, *each); });
   });
   std::ranges::stable_sort(from, std::greater(), [&](replica_id who) {
-    const peer* const remote = shared_.peers.find(who);
+    const peer* const remote = with_.peers.find(who);
     return remote != nullptr && !remote->closed ? remote->last_heard : instant::min();
   });
   const auto more = static_cast<std::size_t>(1 + (now - of.begun) / delivery_pause);
@@ -252,10 +254,10 @@ void delivery::want(const wait& of, std::vector<replica_id> from, std::size_t co
 }
 
 const peer* delivery::way_to(replica_id who) const {
-  const peer* const direct = shared_.peers.find(who);
+  const peer* const direct = with_.peers.find(who);
   if (direct != nullptr || !with_.group) return direct;
   const std::vector<replica_id> hubs = with_.group->detector().hubs_of(who);
-  return shared_.peers.latest([&](const peer& each) {
+  return with_.peers.latest([&](const peer& each) {
     return each.answers_inquiries != false && (hubs.empty() || std::ranges::count(hubs, each.id) != 0);
   });
 }
@@ -293,43 +295,43 @@ void delivery::tick(instant now) {
 bool delivery::awaits_eras(const peer& from, instant now) {
   const holders::holder& known = with_.holders.of(from.id);
   if (knows_eras_ || from.answers_inquiries == false) return false;
-  knows_eras_ = known.checked != 0 || with_.progress.done();
-  if (knows_eras_ || !shared_.ledger.needs_eras(now)) return false;
+  knows_eras_ = known.checked != 0 || with_.catching_up.done();
+  if (knows_eras_ || !with_.survivors.needs_eras(now)) return false;
   if (known.next_question <= now) with_.holders.ask(from.id, from, {}, now);
   return true;
 }
 
 void delivery::on_inquiry(replica_id sender, const inquiry& body, instant now) {
-  if (body.holder != shared_.ledger.self().id()) {
-    const peer* const holder = sender == body.asker ? shared_.peers.find(body.holder) : nullptr;
-    if (holder != nullptr) shared_.out.send(holder->endpoint, body);
+  if (body.holder != with_.identity.id()) {
+    const peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
+    if (holder != nullptr) with_.out.send(holder->endpoint, body);
     return;
   }
   asked_at_ = now;
   confirmation answer = with_.holders.answer(body);
   answer.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
-  answer.leaving = leave_ || (stop_ && !shared_.options.storage);
-  if (const std::string* const to = endpoint_of(sender)) shared_.out.send(*to, answer);
+  answer.leaving = leave_ || (stop_ && !with_.options.storage);
+  if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, answer);
 }
 
 // A member that has announced that it left is no peer any more, but waits for the confirmation of that.
 const std::string* delivery::endpoint_of(replica_id who) const {
-  if (const peer* const remote = shared_.peers.find(who)) return &remote->endpoint;
+  if (const peer* const remote = with_.peers.find(who)) return &remote->endpoint;
   const membership::member* const member = with_.group ? with_.group->known().find(who) : nullptr;
   return member != nullptr && !member->profile.endpoint.empty() ? &member->profile.endpoint : nullptr;
 }
 
 void delivery::on_confirmation(replica_id sender, const confirmation& body, instant now) {
-  if (body.asker != shared_.ledger.self().id()) {
+  if (body.asker != with_.identity.id()) {
     const std::string* const to = sender == body.holder ? endpoint_of(body.asker) : nullptr;
-    if (to != nullptr) shared_.out.send(*to, body);
+    if (to != nullptr) with_.out.send(*to, body);
     return;
   }
   answered_at_ = now;
   if (with_.holders.on_confirmation(body, now)) progressed(now);
   // It lacks something, and the rounds may not draw it for a while.
   const peer* const holder =
-      with_.holders.of(body.holder).next_question > now ? shared_.peers.find(body.holder) : nullptr;
+      with_.holders.of(body.holder).next_question > now ? with_.peers.find(body.holder) : nullptr;
   if (holder != nullptr) with_.rounds.offer_to(*holder, now);
 }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/delivery/group.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
+#include <chrono>
 #include <stdexcept>
-
-#include <hearsay/gossip/detail/delivery/group.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -52,31 +54,27 @@ membership::options& named(membership::options& own, const std::string& endpoint
 
 }  // namespace
 
-group::group(const resources& shared, gossip::rounds& rounds, gossip::contacts& contacts,
-             gossip::holders& holders, membership::options& own, instant now)
-    : shared_(shared),
-      rounds_(rounds),
-      contacts_(contacts),
-      holders_(holders),
-      own_(named(own, shared.options.endpoint)),
-      members_(shared.ledger.open<membership::members, no_mutex>(object_name, now)),
-      detector_(own_, shared.ledger.self().id(), shared.options.endpoint, shared.random(), now),
+group::group(const needs& with, std::shared_ptr<replicated<membership::members>> list,
+             membership::options& own, instant now)
+    : with_(with),
+      own_(named(own, with_.options.endpoint)),
+      members_(std::move(list)),
+      detector_(own_, with_.identity.id(), with_.options.endpoint, with_.random(), now),
       listener_(members_->on_change(
           [this](const membership::members& changes) {
             for (const auto& [who, what] : changes.all()) changed_.push_back(who);
           },
           {.local = true})) {
   detector_.lacks_batches = [this](replica_id who) {
-    return holders_.of(who).acked < shared_.ledger.sealed();
+    return with_.holders.of(who).acked < with_.own.sealed();
   };
   bury_predecessors(now);
   for (const auto& [who, what] : known().all()) changed_.push_back(who);
-  const replica_id self = shared_.ledger.self().id();
+  const replica_id self = with_.identity.id();
   const membership::member* const before = known().find(self);
-  since_ =
-      before && before->profile_time.value != 0 ? before->profile.since : shared_.ledger.self().time().now();
+  since_ = before && before->profile_time.value != 0 ? before->profile.since : with_.identity.time().now();
   changed_.push_back(self);
-  rounds_.introduce_until(now + introduction);
+  with_.rounds.introduce_until(now + introduction);
   update([&](auto& all, replica& me) { return all.announce(me, profile()); }, now);
 }
 
@@ -86,21 +84,21 @@ group::group(const resources& shared, gossip::rounds& rounds, gossip::contacts& 
 void group::bury_predecessors(instant now) {
   std::vector<replica_id> earlier;
   for (const auto& [who, member] : known().all()) {
-    const bool same = member.profile.name == own_.name || member.profile.endpoint == shared_.options.endpoint;
-    if (same && member.here() && who != shared_.ledger.self().id()) earlier.push_back(who);
+    const bool same = member.profile.name == own_.name || member.profile.endpoint == with_.options.endpoint;
+    if (same && member.here() && who != with_.identity.id()) earlier.push_back(who);
   }
   for (const replica_id who : earlier)
     update([who](auto& all, replica& me) { return all.declare_dead(me, who); }, now);
 }
 
 membership::profile group::profile() const {
-  return {own_.name, shared_.options.endpoint, since_, with_hubs(own_.tags)};
+  return {own_.name, with_.options.endpoint, since_, with_hubs(own_.tags)};
 }
 
 // If the tags of the program leave no room, others take this node for an ordinary member.
 membership::tag_map group::with_hubs(membership::tag_map tags) const {
   if (detector_.via().empty()) return tags;
-  membership::profile longer{own_.name, shared_.options.endpoint, since_, tags};
+  membership::profile longer{own_.name, with_.options.endpoint, since_, tags};
   longer.tags[membership::hubs_tag] = detector_.via();
   return longer.fault().empty() ? std::move(longer.tags) : std::move(tags);
 }
@@ -124,7 +122,7 @@ std::vector<std::pair<replica_id, membership::member>> group::members() const {
 
 template <class Change>
 void group::update(Change change, instant now) {
-  members_->update(shared_.ledger.self(), change, [&] { shared_.ledger.touched(members_, now); });
+  members_->update(with_.identity.self(), change, [&] { with_.flushes.touched(members_, now); });
 }
 
 void group::set_tags(membership::tag_map tags, instant now) {
@@ -139,9 +137,9 @@ void group::announce_leave(instant now) {
 
 std::map<replica_id, std::uint64_t> group::unacknowledged() const {
   std::map<replica_id, std::uint64_t> found;
-  const std::uint64_t own = shared_.ledger.sealed();
+  const std::uint64_t own = with_.own.sealed();
   for (const replica_id who : detector_.others()) {
-    const std::uint64_t known = holders_.of(who).acked;
+    const std::uint64_t known = with_.holders.of(who).acked;
     found[who] = own - std::min(own, known);
   }
   return found;
@@ -182,7 +180,7 @@ bool group::misses_others() const {
   const auto forgotten = [&](const saved_contacts::lost_peer& each) {
     return !each.name.empty() && !all.contains(each.name);
   };
-  return std::ranges::any_of(all, dead) || std::ranges::any_of(contacts_.all_lost(), forgotten);
+  return std::ranges::any_of(all, dead) || std::ranges::any_of(with_.contacts.all_lost(), forgotten);
 }
 
 void group::probe(replica_id who, instant now) {
@@ -194,8 +192,8 @@ void group::probe(replica_id who, instant now) {
 
 void group::receive(const wire::frame& frame, instant now) {
   const auto which = static_cast<membership::kind>(frame.kind - first_watch);
-  const membership::known_batches batches{shared_.ledger.saved(frame.sender), rounds_.short_hash()};
-  detector_.receive(known(), which, frame.sender, frame.body, batches, shared_.options.wire, now);
+  const membership::known_batches batches{with_.durability.saved(frame.sender), with_.rounds.short_hash()};
+  detector_.receive(known(), which, frame.sender, frame.body, batches, with_.options.wire, now);
 }
 
 void group::on_hello(replica_id peer, const std::string& endpoint, instant now) {
@@ -203,8 +201,8 @@ void group::on_hello(replica_id peer, const std::string& endpoint, instant now) 
 }
 
 void group::moved(instant now) {
-  rounds_.introduce_until(now + introduction);
-  detector_.moved(shared_.options.endpoint, now);
+  with_.rounds.introduce_until(now + introduction);
+  detector_.moved(with_.options.endpoint, now);
 }
 
 void group::lost(const std::string& endpoint, instant now) { detector_.lost(known(), endpoint, now); }
@@ -216,8 +214,8 @@ peer* group::restore_peer(replica_id sender, instant now) {
   if (!member || member->profile_time.value == 0 || member->status == membership::status::left)
     return nullptr;
   bool fresh = false;
-  peer* const back = shared_.peers.on_hello(sender, member->profile.endpoint, now, fresh);
-  if (fresh) rounds_.wake(now);
+  peer* const back = with_.peers.on_hello(sender, member->profile.endpoint, now, fresh);
+  if (fresh) with_.rounds.wake(now);
   return back;
 }
 
@@ -272,31 +270,31 @@ void group::carry_out(const membership::intent& wanted, instant now) {
     case action::forget: {
       const auto age = static_cast<std::uint64_t>(
           std::chrono::duration_cast<std::chrono::milliseconds>(own_.forget_after).count());
-      const std::uint64_t wall = shared_.ledger.self().time().wall();
+      const std::uint64_t wall = with_.identity.wall();
       if (wall <= age) break;
       const auto before = timestamp::from_milliseconds(wall - age);
       update([before](auto& all, replica& me) { return all.forget(me, before); }, now);
       break;
     }
     case action::send:
-      shared_.out.send(wanted.text, static_cast<kind>(first_watch + static_cast<std::uint8_t>(wanted.kind)),
-                       wanted.body);
+      with_.out.send(wanted.text, static_cast<kind>(first_watch + static_cast<std::uint8_t>(wanted.kind)),
+                     wanted.body);
       break;
     case action::greet:
-      shared_.out.send(wanted.text, hello{shared_.options.endpoint, false});
+      with_.out.send(wanted.text, hello{with_.options.endpoint, false});
       break;
     case action::link:
-      shared_.peers.link(who, wanted.text, own_.max_peers, now);
+      with_.peers.link(who, wanted.text, own_.max_peers, now);
       break;
     case action::unlink: {
-      const peer* const remote = shared_.peers.find(who);
+      const peer* const remote = with_.peers.find(who);
       failure_ = remote != nullptr ? remote->failure : std::string();
-      shared_.peers.unlink(who, now);
+      with_.peers.unlink(who, now);
       break;
     }
     case action::compare:
-      holders_.on_ack(who, wanted.batches.of_asker);
-      rounds_.compare(who, wanted.batches.vector_hash, now);
+      with_.holders.on_ack(who, wanted.batches.of_asker);
+      with_.rounds.compare(who, wanted.batches.vector_hash, now);
       break;
     case action::report:
       report(wanted);
@@ -307,17 +305,17 @@ void group::report(const membership::intent& wanted) {
   using membership::change;
   if (wanted.change == change::refused) {
     const membership::member* const member = known().find(wanted.who);
-    return shared_.events.add(event_kind::member_refused, wanted.who,
-                              member ? member->profile.name : std::string(), wanted.text);
+    return with_.events.add(event_kind::member_refused, wanted.who,
+                            member ? member->profile.name : std::string(), wanted.text);
   }
   const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
   const membership::member* const member = known().find(wanted.who);
   // Hellos cannot reach a member that only dials out.
-  if (lost && (member == nullptr || !member->is_leaf())) contacts_.lost(wanted.text, wanted.endpoint);
-  if (wanted.change == change::joined) contacts_.found(wanted.text, wanted.endpoint);
+  if (lost && (member == nullptr || !member->is_leaf())) with_.contacts.lost(wanted.text, wanted.endpoint);
+  if (wanted.change == change::joined) with_.contacts.found(wanted.text, wanted.endpoint);
   std::string text = lost ? "it does not answer: it is believed to be dead" : "";
   if (lost && !failure_.empty()) text += fmt::format(". Tried {}: {}", wanted.endpoint, failure_);
-  shared_.events.add(event_of(wanted.change), wanted.who, wanted.text, std::move(text));
+  with_.events.add(event_of(wanted.change), wanted.who, wanted.text, std::move(text));
 }
 
 }  // namespace hearsay::gossip

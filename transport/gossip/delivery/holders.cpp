@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <algorithm>
+#include "transport/gossip/delivery/holders.hpp"
 
-#include <hearsay/gossip/detail/delivery/holders.hpp>
+#include <algorithm>
+#include <chrono>
+#include <utility>
 
 namespace hearsay::gossip {
 namespace {
@@ -20,9 +22,8 @@ const holders::holder& holders::of(replica_id who) const {
 }
 
 bool holders::keeps(replica_id who, const version_vector::entry& batches) const {
-  const ledger& mine = shared_.ledger;
   return of(who).kept.at(batches.origin) >= batches.sequence ||
-         (mine.versions().at(batches.origin) == 0 && mine.reached(batches.origin) != 0);
+         (with_.versions.at(batches.origin) == 0 && with_.origins.reached(batches.origin) != 0);
 }
 
 bool holders::holds(replica_id who, const mark& updates) const {
@@ -32,8 +33,8 @@ bool holders::holds(replica_id who, const mark& updates) const {
 
 inquiry holders::compose(replica_id who, const peer& via, std::span<const mark* const> marks) {
   record& known = records_.at(who);
-  inquiry body{.number = ++number_, .asker = shared_.ledger.self().id(), .holder = who};
-  std::size_t room = std::min(shared_.options.wire.frame_bytes / 4, demand{via.room}.bytes());
+  inquiry body{.number = ++number_, .asker = with_.identity.id(), .holder = who};
+  std::size_t room = std::min(with_.options.wire.frame_bytes / 4, demand{via.room}.bytes());
   version_vector lacking;
   for (const mark* const each : marks) {
     for (const auto& [origin, sequence] : each->batches) {
@@ -42,17 +43,16 @@ inquiry holders::compose(replica_id who, const peer& via, std::span<const mark* 
   }
   const auto all = lacking.entries();
   while (body.batches.size() < std::min(all.size(), room / item_bytes))
-    body.batches.push_back(all[known.turn++ % all.size()]);
+    body.batches.push_back(all[known.next_origin++ % all.size()]);
 
-  const own_writes& written = shared_.ledger.written();
-  if (!known.check) known.check = {written.number};
-  auto next = written.objects.upper_bound(known.check->after);
-  for (; next != written.objects.end() && room != 0; ++next) {
+  if (!known.check) known.check = {with_.written.number};
+  auto next = with_.written.objects.upper_bound(known.check->after);
+  for (; next != with_.written.objects.end() && room != 0; ++next) {
     if (next->second.last <= known.checked) continue;
     body.written.push_back(next->first);
     room -= std::min(room, next->first.name.size() + item_bytes);
   }
-  known.check->ends = next == written.objects.end();
+  known.check->ends = next == with_.written.objects.end();
   return body;
 }
 
@@ -60,23 +60,23 @@ void holders::ask(replica_id who, const peer& via, std::span<const mark* const> 
   record& known = records_[who];
   known.silent_since = std::min(known.silent_since, now);
   // Repetitions get rarer, or they would fill a slow link.
-  known.next_question = now + std::max({inquiry_max, shared_.peers.wait_for(via),
-                                        std::min((now - known.silent_since) / 2, shared_.options.max_wait)});
+  known.next_question = now + std::max({inquiry_max, with_.peers.wait_for(via),
+                                        std::min((now - known.silent_since) / 2, with_.options.max_wait)});
   if (via.answers_inquiries == false) return;
   // The answer to a hello says whether the peer understands inquiries. A silent peer may not know this node.
   if (!via.answers_inquiries || known.asked)
-    shared_.out.send(via.endpoint, hello{shared_.options.endpoint, via.answers_inquiries.has_value()});
+    with_.out.send(via.endpoint, hello{with_.options.endpoint, via.answers_inquiries.has_value()});
   if (!known.asked) known.asked = compose(who, via, marks);
-  shared_.out.send(via.endpoint, *known.asked);
+  with_.out.send(via.endpoint, *known.asked);
 }
 
 confirmation holders::answer(const inquiry& asked) {
   note_shown(asked.batches, false);
   confirmation body{.number = asked.number, .asker = asked.asker, .holder = asked.holder};
   for (const version_vector::entry& each : asked.batches)
-    body.kept.push_back(shared_.ledger.saved(each.origin));
+    body.kept.push_back(with_.durability.saved(each.origin));
   for (const object_key& each : asked.written) {
-    if (const std::uint64_t era = shared_.ledger.objects().era(each.name); era > each.era)
+    if (const std::uint64_t era = with_.objects.era(each.name); era > each.era)
       body.erased.push_back({each.name, 0, era});
   }
   return body;
@@ -108,44 +108,42 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   }
   known.pause = all || known.check ? duration{0} : std::clamp(2 * known.pause, inquiry_min, inquiry_max);
   known.next_question = now + known.pause;
-  for (const object_key& each : body.erased) shared_.ledger.enter_era(each, body.holder, now);
-  if (known.checked == shared_.ledger.written().number) shared_.ledger.eras_known(false);
+  for (const object_key& each : body.erased) with_.direct.enter_era(each, body.holder, now);
+  if (known.checked == with_.written.number) with_.notes.eras_known(false);
   return more;
 }
 
 void holders::on_ack(replica_id who, std::uint64_t sequence) {
   record& known = records_[who];
   known.acked = std::max(known.acked, sequence);
-  const peer* const remote = shared_.peers.find(who);
+  const peer* const remote = with_.peers.find(who);
   if (remote != nullptr && remote->answers_inquiries == false)
-    known.kept.raise(shared_.ledger.self().id(), sequence);
+    known.kept.raise(with_.identity.id(), sequence);
 }
 
 void holders::note_shown(std::span<const version_vector::entry> theirs, bool others_equal) {
-  const own_writes& written = shared_.ledger.written();
-  if (shown_ == written.number) return;
-  const auto [origin, sequence] = written.last_batch;
+  if (shown_ == with_.written.number) return;
+  const auto [origin, sequence] = with_.written.last_batch;
   const auto listed = std::ranges::find(theirs, origin, &version_vector::entry::origin);
   if (listed != theirs.end() ? listed->sequence >= sequence
-                             : others_equal && shared_.ledger.versions().at(origin) >= sequence)
-    shown_ = written.number;
+                             : others_equal && with_.versions.at(origin) >= sequence)
+    shown_ = with_.written.number;
 }
 
 void holders::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up) {
   note_shown(theirs, true);
   if (from.answers_inquiries != false || of(from.id).silent_since == instant::max()) return;
   record& known = records_.at(from.id);
-  const ledger& mine = shared_.ledger;
   std::map<replica_id, std::uint64_t> all;
-  for (const auto entries : {mine.versions().entries(), theirs}) {
+  for (const auto entries : {with_.versions.entries(), theirs}) {
     for (const auto& [origin, sequence] : entries) all[origin] = sequence;
   }
-  if (shared_.options.members) all[mine.self().id()] = known.acked;  // only an ack speaks of the disk
+  if (with_.options.members) all[with_.identity.id()] = known.acked;  // only an ack speaks of the disk
   for (const auto& [origin, sequence] : all)
-    known.kept.raise(origin, std::min(sequence, mine.reached(origin)));
+    known.kept.raise(origin, std::min(sequence, with_.origins.reached(origin)));
   known.leaving = false;
   known.silent_since = instant::max();
-  if (caught_up || mine.written().objects.empty()) known.checked = mine.written().number;
+  if (caught_up || with_.written.objects.empty()) known.checked = with_.written.number;
 }
 
 void holders::forget_plans() {

@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/exports.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
-
-#include <hearsay/gossip/detail/ledger/exports.hpp>
 
 namespace hearsay::gossip {
 
 bool export_wait::ready(instant now) {
-  const recorder& records = *ledger_.records();
+  const recorder& records = *with_.recorder;
   if (!copies_) {
-    const auto& all = ledger_.objects().incomplete();
+    const auto& all = with_.gaps.all();
     const auto lacking = std::ranges::find_if(
         all, [](const auto& each) { return !each.first.name.starts_with(reserved_names); });
     const bool joining = lacking == all.end() && joining_();
-    const bool moves = std::exchange(vector_hash_, ledger_.versions().hash()) != ledger_.versions().hash() ||
-                       ledger_.beyond_vector();
+    const bool moves = std::exchange(vector_hash_, with_.versions.hash()) != with_.versions.hash() ||
+                       with_.origins.beyond_vector();
     if (joining && moves) repair_until_ = now + repair_time;
     if ((joining || lacking != all.end()) && now < repair_until_) return false;
     if (joining) flaw_ = "this node has not got all data of its peers yet. Try again when they answer";

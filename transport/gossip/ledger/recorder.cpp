@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/recorder.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cassert>
 #include <iterator>
 
-#include <hearsay/gossip/detail/ledger/recorder.hpp>
 #include <hearsay/wire/codec.hpp>
 
 namespace hearsay::gossip {
@@ -310,14 +311,14 @@ void recorder::begin(std::vector<saved_version> vector) {
   assert(!run_ && "the running checkpoint would lose its list of changed objects");
   run_ = checkpoint{.vector = std::move(vector),
                     .copies = copies_,
-                    .strays = std::exchange(strays_, {}),
+                    .orphans = std::exchange(orphans_, {}),
                     .left = objects_.take_changed()};
   batch_bytes_ = 0;
 }
 
-void recorder::stray(dot batch) {
+void recorder::orphan(dot batch) {
   const std::string at = key(record_kind::batch, batch.by.value, batch.counter);
-  strays_.push_back({at, at + '\0'});
+  orphans_.push_back({at, at + '\0'});
 }
 
 bool recorder::proceed(const locker& lock) {
@@ -409,11 +410,11 @@ void recorder::write_parts(const locker& lock) {
   if (!changes.records.empty() || !changes.erased.empty()) run.last_write = write(std::move(changes));
 }
 
-void recorder::finish(timestamp last, bool expects_peers) {
+void recorder::finish(timestamp last, timestamp accepted, bool expects_peers) {
   assert(run_ && run_->left.empty() && "batches are erased only when all their objects are saved");
   checkpoint run = std::move(*run_);
   run_.reset();
-  storage_write changes{std::move(run.strays), std::move(run.headers)};
+  storage_write changes{std::move(run.orphans), std::move(run.headers)};
   if (run.copies != copies_) {
     // A peer has sent parts of objects meanwhile. Parts from before and after that do not fit together.
     for (const auto& [which, at] : run.written) {
@@ -436,9 +437,8 @@ void recorder::finish(timestamp last, bool expects_peers) {
       {key(record_kind::head), wire::encode(head{run.vector, last, next_number_, places_.size()})});
   changes.erased.push_back(only(key(record_kind::more_head)));
   if (const causal_context unlisted = objects_.missing(gaps::unlisted());
-      objects_.accepted() > last || !unlisted.empty())
-    changes.records.push_back(
-        {key(record_kind::more_head), wire::encode(std::pair(objects_.accepted(), unlisted))});
+      accepted > last || !unlisted.empty())
+    changes.records.push_back({key(record_kind::more_head), wire::encode(std::pair(accepted, unlisted))});
   const bool keeps_offline = expects_peers && offline_bytes_ <= limits_.log_bytes / 2;
   if (!keeps_offline) prune_offline(run.vector, changes);
   for (const saved_version& each : run.vector) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/trains.hpp"
+
 #include <algorithm>
 #include <cassert>
 #include <utility>
-
-#include <hearsay/gossip/detail/ledger/trains.hpp>
 
 namespace hearsay::gossip {
 
@@ -73,11 +73,11 @@ train& unfinished_trains::add(dot name, bytes body, batch contents, instant now)
   return to.train;
 }
 
-void unfinished_trains::claimed(replica_id origin, std::uint64_t sequence) {
+void unfinished_trains::merged_by_peer(replica_id origin, std::uint64_t sequence) {
   const auto found = trains_.find(origin);
   if (found == trains_.end()) return;
   waiting& held = found->second;
-  held.claimed |= sequence >= held.train.first.counter && sequence <= held.train.last();
+  held.merged_by_peer |= sequence >= held.train.first.counter && sequence <= held.train.last();
 }
 
 void unfinished_trains::still_arriving(replica_id origin, instant now) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/ttl_timer.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
 #include <vector>
-
-#include <hearsay/gossip/detail/ledger/ttl_timer.hpp>
 
 namespace hearsay::gossip {
 namespace {

@@ -36,6 +36,11 @@ object::turn object::try_turn(purpose wanted) {
   return wanted == purpose::merge || arriving_.empty() ? std::move(mine) : nullptr;
 }
 
+bool object::looks_empty() {
+  const turn locked = try_turn();
+  return locked && locked->empty();
+}
+
 object::turn object::private_turn() {
   lock_mutex(state_lock);
   ++holders_;

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/peers/contacts.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
-
-#include <hearsay/gossip/detail/peers/contacts.hpp>
-#include <hearsay/gossip/detail/resources.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -20,25 +19,25 @@ std::uint64_t milliseconds_in(duration time) {
 
 }  // namespace
 
-contacts::contacts(const resources& shared, saved_contacts saved, instant now)
-    : shared_(shared), all_(std::move(saved)), saved_last_(all_.last), next_hello_(now + hello_pause) {
+contacts::contacts(const needs& with, saved_contacts saved, instant now)
+    : with_(with), all_(std::move(saved)), saved_last_(all_.last), next_hello_(now + hello_pause) {
   check("this node was away", all_.last);
 }
 
 // The longest absence that the program has promised, in milliseconds. 0 if there is none to break.
 std::uint64_t contacts::promised() const {
-  const duration keep = shared_.options.keep_removals;
+  const duration keep = with_.options.keep_removals;
   return keep == duration::max() ? 0 : milliseconds_in(keep);
 }
 
 void contacts::check(const std::string& who, std::uint64_t since) {
-  const std::uint64_t wall = shared_.ledger.self().time().wall(), away = wall - std::min(wall, since);
+  const std::uint64_t wall = with_.identity.wall(), away = wall - std::min(wall, since);
   if (promised() == 0 || since == 0 || away < promised()) return;
   // This node's own absence explains that of its peers.
   if (reported_at_ != 0 && (since < reported_at_ || wall < reported_at_ + report_pause)) return;
   reported_at_ = wall;
   constexpr std::uint64_t minute = 60'000, hour = 60 * minute;
-  shared_.events.add(
+  with_.events.add(
       event_kind::storage_old, {}, {},
       fmt::format(
           "{} for {}, longer than the option keep_removals promises. Counts under erased keys can be lost, "
@@ -51,10 +50,10 @@ void contacts::check(const std::string& who, std::uint64_t since) {
 
 bool contacts::heard() {
   check("this node was away", all_.last);
-  const std::uint64_t before = std::exchange(all_.last, shared_.ledger.self().time().wall());
+  const std::uint64_t before = std::exchange(all_.last, with_.identity.wall());
   // So the next process overestimates its absence by at most a sixteenth of the promise.
   if (promised() != 0 && (all_.last < saved_last_ || all_.last - saved_last_ > promised() / 16)) save();
-  const auto& members = shared_.options.members;
+  const auto& members = with_.options.members;
   return members && before != 0 && all_.last > before + milliseconds_in(members->forget_after);
 }
 
@@ -62,7 +61,7 @@ void contacts::lost(const std::string& name, const std::string& endpoint) {
   const bool known = std::ranges::count(all_.lost, endpoint, &saved_contacts::lost_peer::endpoint) != 0;
   if (known || (name.empty() && promised() == 0)) return;  // a seed gets its hellos anyway
   if (all_.lost.size() >= most_lost) all_.lost.erase(all_.lost.begin());
-  all_.lost.push_back({name, endpoint, shared_.ledger.self().time().wall()});
+  all_.lost.push_back({name, endpoint, with_.identity.wall()});
   save();
 }
 
@@ -77,18 +76,18 @@ void contacts::found(const std::string& name, const std::string& endpoint) {
 
 void contacts::save() {
   saved_last_ = promised() == 0 ? 0 : all_.last;  // without a promise, nothing keeps it current
-  shared_.ledger.save_contacts({saved_last_, all_.lost});
+  with_.durability.save_contacts({saved_last_, all_.lost});
 }
 
 void contacts::tick(instant now) {
   if (next() > now) return;
   next_hello_ = now + hello_pause;
   const saved_contacts::lost_peer& to = all_.lost[all_.lost.size() - 1 - turn_++ % all_.lost.size()];
-  if (!to.name.empty()) shared_.out.send(to.endpoint, hello{shared_.options.endpoint, false});
+  if (!to.name.empty()) with_.out.send(to.endpoint, hello{with_.options.endpoint, false});
 }
 
 instant contacts::next() const {
-  return all_.lost.empty() || !shared_.options.members ? instant::max() : next_hello_;
+  return all_.lost.empty() || !with_.options.members ? instant::max() : next_hello_;
 }
 
 }  // namespace hearsay::gossip

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/peers/download.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
-
-#include <hearsay/gossip/detail/peers/download.hpp>
 
 namespace hearsay::gossip {
 namespace {

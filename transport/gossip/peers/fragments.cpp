@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/peers/fragments.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,9 +8,6 @@
 #include <chrono>
 #include <span>
 #include <utility>
-
-#include <hearsay/gossip/detail/peers/fragments.hpp>
-#include <hearsay/wire/codec.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -25,24 +24,23 @@ std::size_t fragments::largest_part(const options& limits) {
 }
 
 fragments::way fragments::way_to(const peer& to, std::size_t size, const demand& demand) {
-  const wire::limits& most = shared_.options.wire;
+  const wire::limits& most = with_.options.wire;
   const bool fits = size + exchange_overhead <= most.frame_bytes && size <= most.elements;
   if (fits && size <= demand.bytes() + demand.bytes() / 4) return way::whole;
   if (to.takes_fragments) return *to.takes_fragments ? way::pulled : fits ? way::whole : way::never;
-  shared_.out.send(to.endpoint, hello{shared_.options.endpoint, false});  // the peer will ask again
+  with_.out.send(to.endpoint, hello{with_.options.endpoint, false});  // the peer will ask again
   return way::later;
 }
 
 void fragments::announce(const peer& to, dot batch, std::size_t size) {
-  shared_.out.send(to.endpoint,
-                   fragment{.of = {large_item::sort::batch, wire::encode(batch)}, .total = size});
+  with_.out.send(to.endpoint, fragment{.of = {large_item::sort::batch, wire::encode(batch)}, .total = size});
 }
 
 void fragments::announce(const peer& to, bytes chunk, instant now) {
   kept_.erase(to.id);
   std::size_t size = chunk.size();
   for (const auto& [reader, each] : kept_) size += each.body.size();
-  if (size > shared_.options.set_aside_bytes) {
+  if (size > with_.options.set_aside_bytes) {
     std::erase_if(kept_, [&](const auto& each) {
       const bool idle = each.second.used + keep_unmoved / 12 <= now;
       size -= idle ? each.second.body.size() : 0;
@@ -50,9 +48,9 @@ void fragments::announce(const peer& to, bytes chunk, instant now) {
     });
   }
   // To drop a chunk that is being read would let no reader finish. This one asks again.
-  if (size > shared_.options.set_aside_bytes && !kept_.empty()) return;
+  if (size > with_.options.set_aside_bytes && !kept_.empty()) return;
   const large_item name{large_item::sort::chunk, wire::encode(wire::hash(chunk))};
-  shared_.out.send(to.endpoint, fragment{.of = name, .total = chunk.size()});
+  with_.out.send(to.endpoint, fragment{.of = name, .total = chunk.size()});
   kept_.emplace(to.id, kept_chunk{name, std::move(chunk), now});
 }
 
@@ -61,7 +59,7 @@ void fragments::on_request(const peer& from, const next_fragment& asked, instant
   const bool batch = asked.of.is == large_item::sort::batch;
   if (batch) {
     const dot name = batch_in(asked.of);
-    if (const bytes* const body = shared_.ledger.log().find(name.by, name.counter)) whole = *body;
+    if (const bytes* const body = with_.log.find(name.by, name.counter)) whole = *body;
   } else if (const auto held = kept_.find(from.id); held != kept_.end() && held->second.name == asked.of) {
     held->second.used = now;
     whole = held->second.body;
@@ -69,18 +67,18 @@ void fragments::on_request(const peer& from, const next_fragment& asked, instant
   const auto rest =
       whole.subspan(static_cast<std::size_t>(std::min<std::uint64_t>(asked.offset, whole.size())));
   const auto data = rest.first(
-      std::min({rest.size(), std::size_t{asked.size}, download::largest_fragment(shared_.options.wire)}));
+      std::min({rest.size(), std::size_t{asked.size}, download::largest_fragment(with_.options.wire)}));
   if (batch) {
-    shared_.stats.payload_out += data.size();
-    shared_.stats.partial_answers += data.size() < rest.size() ? 1 : 0;
+    with_.stats.payload_out += data.size();
+    with_.stats.partial_answers += data.size() < rest.size() ? 1 : 0;
   }
-  shared_.out.send(from.endpoint,
-                   fragment{asked.of, whole.size(), asked.offset, asked.time, {data.begin(), data.end()}});
+  with_.out.send(from.endpoint,
+                 fragment{asked.of, whole.size(), asked.offset, asked.time, {data.begin(), data.end()}});
 }
 
 void fragments::pull(const peer& from, const fragment& announced, instant now) {
   // Beside its largest part, a batch has receipts, and a chunk has other parts.
-  const std::uint64_t most = std::uint64_t{largest_part(shared_.options)} + shared_.options.wire.frame_bytes;
+  const std::uint64_t most = std::uint64_t{largest_part(with_.options)} + with_.options.wire.frame_bytes;
   if (announced.total == 0 || announced.total > most)
     throw decode_error(
         fmt::format("a peer has announced {} bytes, but the limit is {}: set the option update_bytes "
@@ -103,8 +101,8 @@ void fragments::pull(const peer& from, const fragment& announced, instant now) {
   // The first window is small: a whole demand takes a second at 128 kbit/s, and pings would wait behind it.
   item.pulled.emplace(
       announced.of, item.total, item.data.size(),
-      link_pace{demand{from.room}.bytes() / 4, from.shortest_trip, shared_.peers.wait_for(from) / 2},
-      shared_.options.wire, now);
+      link_pace{demand{from.room}.bytes() / 4, from.shortest_trip, with_.peers.wait_for(from) / 2},
+      with_.options.wire, now);
   ask(item, now);
 }
 
@@ -119,7 +117,7 @@ bool fragments::make_room(const large_item& fresh, std::uint64_t size, instant n
     for (const auto& [name, each] : arriving_) {
       if (name.is == fresh.is) all += each.total, ++batches;
     }
-    return batches == 0 || (batches < most_batches && all <= shared_.options.set_aside_bytes);
+    return batches == 0 || (batches < most_batches && all <= with_.options.set_aside_bytes);
   };
   if (fits()) return true;
   std::erase_if(arriving_, [&](const auto& each) {
@@ -135,7 +133,7 @@ std::optional<bytes> fragments::on_fragment(peer& from, fragment answer, instant
   item.pulled->take(std::move(answer), now);
   for (bytes next; !(next = item.pulled->pop()).empty(); item.moved = now)
     item.data.insert(item.data.end(), next.begin(), next.end());
-  if (item.moved == now) shared_.ledger.still_arriving(item.batch.by, now);
+  if (item.moved == now) with_.trains.still_arriving(item.batch.by, now);
   if (!item.pulled->complete()) return ask(item, now), std::nullopt;
 
   peer_table::on_pulled(from, item.pulled->pace().window);
@@ -149,9 +147,9 @@ std::optional<bytes> fragments::on_fragment(peer& from, fragment answer, instant
 }
 
 void fragments::ask(arriving& item, instant now) {
-  const peer* const from = shared_.peers.find(item.from);
+  const peer* const from = with_.peers.find(item.from);
   if (from == nullptr || item.pulled->failed(now)) return item.pulled.reset();
-  while (const auto request = item.pulled->request(now)) shared_.out.send(from->endpoint, *request);
+  while (const auto request = item.pulled->request(now)) with_.out.send(from->endpoint, *request);
 }
 
 bool fragments::brings_batch(replica_id origin, instant now) const {
@@ -170,7 +168,7 @@ void fragments::tick(instant now) {
   std::erase_if(kept_, [now](const auto& each) { return each.second.used + keep_unmoved <= now; });
   std::erase_if(arriving_, [&](const auto& each) {
     const dot batch = each.second.batch;
-    const bool overtaken = batch != dot{} && !shared_.ledger.is_next(batch);
+    const bool overtaken = batch != dot{} && !with_.origins.is_next(batch);
     return overtaken || (!each.second.pulled && each.second.moved + keep_unmoved <= now);
   });
   for (auto& [name, each] : arriving_) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <hearsay/gossip/detail/peers/outbox.hpp>
+#include "transport/gossip/peers/outbox.hpp"
+
 #include <hearsay/wire/frame.hpp>
 
 namespace hearsay::gossip {

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <iterator>
+#include <chrono>
+#include <cstddef>
 #include <set>
 #include <stdexcept>
+#include <vector>
 
 #include <hearsay/gossip/detail/peers/presence_table.hpp>
 
-#include "transport/membership/draw.hpp"
+#include "transport/gossip/peers/outbox.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -23,27 +24,27 @@ std::size_t size_of(const presence::entry& entry) { return 32 + (entry.value ? e
 }  // namespace
 
 void presence_table::publish(topic about, std::optional<bytes> content, instant now) {
-  if (content && content->size() > shared_.options.presence_bytes)
+  if (content && content->size() > with_.options.presence_bytes)
     throw std::length_error(
         fmt::format("a presence has {} bytes, more than the {} that the option presence_bytes allows",
-                    content->size(), shared_.options.presence_bytes));
+                    content->size(), with_.options.presence_bytes));
   const auto found = own_.find(about);
   if (found == own_.end() ? !content : found->second.content == content) return;
   value& mine = own_[about];
   // An earlier process may have had the same id, and peers may still have its value.
-  mine = {std::max(mine.version + 1, shared_.ledger.self().time().wall()), std::move(content),
-          now + shared_.options.presence_ttl};
-  unsent_[{about, shared_.ledger.self().id()}] = {};
+  mine = {std::max(mine.version + 1, with_.identity.wall()), std::move(content),
+          now + with_.options.presence_ttl};
+  unsent_[{about, with_.identity.id()}] = {};
   schedule(now);
-  repeat_at_ = std::min(repeat_at_, now + shared_.options.presence_ttl / 4);
+  repeat_at_ = std::min(repeat_at_, now + with_.options.presence_ttl / 4);
   tick(now);
 }
 
 void presence_table::withdraw(instant now) {
   for (auto& [about, mine] : own_) {
     if (!mine.content) continue;
-    mine = {mine.version + 1, std::nullopt, now + shared_.options.presence_ttl};
-    unsent_[{about, shared_.ledger.self().id()}] = {};
+    mine = {mine.version + 1, std::nullopt, now + with_.options.presence_ttl};
+    unsent_[{about, with_.identity.id()}] = {};
   }
   if (!unsent_.empty()) send(now);  // without the usual pause, because the node stops
 }
@@ -59,15 +60,15 @@ std::map<replica_id, bytes> presence_table::all(topic about) const {
 void presence_table::receive(replica_id from, const presence& body, instant now) {
   std::set<topic> news;
   for (const auto& each : body.entries) {
-    if (each.who == shared_.ledger.self().id() || each.who == replica_id{}) continue;
-    if (each.value && each.value->size() > shared_.options.presence_bytes) continue;
+    if (each.who == with_.identity.id() || each.who == replica_id{}) continue;
+    if (each.value && each.value->size() > with_.options.presence_bytes) continue;
     const key name{each.about, each.who};
     const auto known = others_.find(name);
     if (known == others_.end() ? others_.size() >= most_values : each.version <= known->second.version)
       continue;
     value& stored = others_[name];
     if (stored.content != each.value) news.insert(each.about);
-    stored = {each.version, each.value, now + shared_.options.presence_ttl};
+    stored = {each.version, each.value, now + with_.options.presence_ttl};
     expire_at_ = std::min(expire_at_, stored.until);
     unsent_[name] = from;
     schedule(now);
@@ -84,9 +85,9 @@ void presence_table::greet(const std::string& endpoint) {
     body.entries.push_back({about, who, stored.version, stored.content});
     size += size_of(body.entries.back());
   };
-  for (const auto& [about, mine] : own_) add(about, shared_.ledger.self().id(), mine);
+  for (const auto& [about, mine] : own_) add(about, with_.identity.id(), mine);
   for (const auto& [name, stored] : others_) add(name.first, name.second, stored);
-  if (!body.entries.empty()) shared_.out.send(endpoint, body);
+  if (!body.entries.empty()) with_.out.send(endpoint, body);
 }
 
 void presence_table::remove(const std::function<bool(replica_id)>& gone) {
@@ -103,8 +104,8 @@ void presence_table::tick(instant now) {
     std::erase_if(own_, [&](const auto& each) { return !each.second.content && each.second.until <= now; });
     for (auto& [about, mine] : own_) {
       ++mine.version;
-      unsent_[{about, shared_.ledger.self().id()}] = {};
-      repeat_at_ = now + shared_.options.presence_ttl / 4;
+      unsent_[{about, with_.identity.id()}] = {};
+      repeat_at_ = now + with_.options.presence_ttl / 4;
       schedule(now);
     }
   }
@@ -122,7 +123,7 @@ void presence_table::expire(instant now) {
     }
     if (stored.until <= now) {
       stored.content.reset();
-      stored.until = now + shared_.options.presence_ttl;
+      stored.until = now + with_.options.presence_ttl;
       changed(name.first);
     }
     expire_at_ = std::min(expire_at_, stored.until);
@@ -139,9 +140,9 @@ void presence_table::send(instant now) {
     last_sent_ = at->first;
     const auto& [about, who] = last_sent_;
     const auto known = others_.find(last_sent_);
-    const value* const stored = who == shared_.ledger.self().id() ? &own_.at(about)
-                                : known == others_.end()          ? nullptr
-                                                                  : &known->second;
+    const value* const stored = who == with_.identity.id() ? &own_.at(about)
+                                : known == others_.end()   ? nullptr
+                                                           : &known->second;
     if (stored != nullptr) {
       values.push_back({{about, who, stored->version, stored->content}, at->second});
       size += size_of(values.back().first);
@@ -152,13 +153,13 @@ void presence_table::send(instant now) {
   send_at_ = unsent_.empty() ? instant::max() : earliest_;
 
   std::vector<const peer*> peers, chosen;
-  for (const auto& [endpoint, remote] : shared_.peers.all()) {
+  for (const auto& [endpoint, remote] : with_.peers.all()) {
     if (remote.id == replica_id{} || remote.unanswered != 0) continue;
     // A peer that only dials out may have no other source.
-    (shared_.peers.one_way().contains(remote.id) ? chosen : peers).push_back(&remote);
+    (with_.peers.one_way().contains(remote.id) ? chosen : peers).push_back(&remote);
   }
   for (std::size_t i = 0; i < std::min<std::size_t>(fanout, peers.size()); ++i) {
-    std::swap(peers[i], peers[i + draw::index(shared_.random, peers.size() - i)]);
+    std::swap(peers[i], peers[i + draw::index(with_.random, peers.size() - i)]);
     chosen.push_back(peers[i]);
   }
   for (const peer* to : chosen) {
@@ -166,7 +167,7 @@ void presence_table::send(instant now) {
     for (const auto& [entry, from] : values) {
       if (to->id != from && to->id != entry.who) body.entries.push_back(entry);
     }
-    if (!body.entries.empty()) shared_.out.send(to->endpoint, body);
+    if (!body.entries.empty()) with_.out.send(to->endpoint, body);
   }
 }
 

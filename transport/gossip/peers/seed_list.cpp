@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/peers/seed_list.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
-
-#include <hearsay/gossip/detail/peers/seed_list.hpp>
-
-#include "transport/membership/draw.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -20,7 +18,7 @@ void seed_list::set(const std::string& seed, std::vector<std::string> endpoints,
   if (!endpoints.empty()) known.failure.clear();
   choose(known, endpoints);
   for (const std::string& each : endpoints) {
-    shared_.peers.add_seed(each, now);
+    with_.peers.add_seed(each, now);
     if (!std::ranges::binary_search(known.endpoints, each)) seeds_at_.emplace(each, seed);
   }
   for (const std::string& each : known.endpoints) {
@@ -29,7 +27,7 @@ void seed_list::set(const std::string& seed, std::vector<std::string> endpoints,
     seeds_at_.erase(std::find_if(first, last, [&](const auto& use) { return use.second == seed; }));
     if (seeds_at_.contains(each)) continue;  // another seed stands for it, too
     aliases_.erase(each);
-    shared_.peers.remove_seed(each);
+    with_.peers.remove_seed(each);
   }
   known.endpoints = std::move(endpoints);
 }
@@ -37,14 +35,14 @@ void seed_list::set(const std::string& seed, std::vector<std::string> endpoints,
 // Leaves the endpoints to contact, in ascending order. If each of a thousand nodes contacted all addresses
 // of their common name at once, each would open a thousand connections.
 void seed_list::choose(const entry& seed, std::vector<std::string>& endpoints) const {
-  std::erase(endpoints, shared_.options.endpoint);
+  std::erase(endpoints, with_.options.endpoint);
   std::ranges::sort(endpoints);
   endpoints.erase(std::unique(endpoints.begin(), endpoints.end()), endpoints.end());
   if (endpoints.size() <= most_tried) return;
-  draw::shuffle(shared_.random, endpoints);
+  draw::shuffle(with_.random, endpoints);
   std::vector<std::string> kept, tried, untried;
   for (std::string& each : endpoints) {
-    const peer* const remote = shared_.peers.at(each);
+    const peer* const remote = with_.peers.at(each);
     if (remote == nullptr || remote->unanswered >= silent_after) {
       untried.push_back(std::move(each));
     } else if (remote->id != replica_id{} || aliases_.contains(each)) {
@@ -61,25 +59,25 @@ void seed_list::choose(const entry& seed, std::vector<std::string>& endpoints) c
 }
 
 void seed_list::reached(const std::string& endpoint, replica_id who, instant now) {
-  peer* const remote = shared_.peers.at(endpoint);
+  peer* const remote = with_.peers.at(endpoint);
   if (remote == nullptr || !seeds_at_.contains(endpoint)) return;
   aliases_[endpoint] = who;
-  shared_.peers.on_reached(*remote, now);
+  with_.peers.on_reached(*remote, now);
 }
 
 void seed_list::on_hello(replica_id who, const std::string& announced, instant now) {
   aliases_.erase(announced);
   greeted_ = true;
   for (const auto& [endpoint, there] : aliases_) {
-    peer* const remote = there == who ? shared_.peers.at(endpoint) : nullptr;
-    if (remote != nullptr) shared_.peers.on_reached(*remote, now);
+    peer* const remote = there == who ? with_.peers.at(endpoint) : nullptr;
+    if (remote != nullptr) with_.peers.on_reached(*remote, now);
   }
 }
 
 void seed_list::lost(const std::string& endpoint, instant now) {
-  peer* const remote = aliases_.contains(endpoint) ? shared_.peers.at(endpoint) : nullptr;
+  peer* const remote = aliases_.contains(endpoint) ? with_.peers.at(endpoint) : nullptr;
   // This may be the only way to its node, and nothing but a hello makes the transport dial it again.
-  if (remote != nullptr && !remote->member) shared_.peers.schedule_hello(*remote, now);
+  if (remote != nullptr && !remote->member) with_.peers.schedule_hello(*remote, now);
 }
 
 void seed_list::unreachable(const std::string& seed, const std::string& why) {
@@ -91,8 +89,7 @@ void seed_list::unreachable(const std::string& seed, const std::string& why) {
 // Null if the endpoint of a seed leads to this node.
 const peer* seed_list::other_at(const std::string& endpoint) const {
   const auto alias = aliases_.find(endpoint);
-  return alias != aliases_.end() && alias->second == shared_.ledger.self().id() ? nullptr
-                                                                                : shared_.peers.at(endpoint);
+  return alias != aliases_.end() && alias->second == with_.identity.id() ? nullptr : with_.peers.at(endpoint);
 }
 
 bool seed_list::empty() const { return seeds_.empty() || (!greeted_ && !unanswered()); }
@@ -145,8 +142,8 @@ void seed_list::on_silent(const peer& remote, instant now) {
 }
 
 void seed_list::report(const std::string& seed, replica_id who, const std::string& why) const {
-  shared_.events.add(event_kind::seed_silent, who, {},
-                     fmt::format("the seed {} does not answer: {}", seed, why));
+  with_.events.add(event_kind::seed_silent, who, {},
+                   fmt::format("the seed {} does not answer: {}", seed, why));
 }
 
 std::vector<std::pair<std::string, std::string>> seed_list::silent() const {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <algorithm>
+#include "transport/gossip/rounds/peer_search.hpp"
 
-#include <hearsay/gossip/detail/rounds/peer_search.hpp>
+#include <algorithm>
+#include <cstddef>
 
 namespace hearsay::gossip {
 namespace {
@@ -21,13 +22,13 @@ void peer_search::on_frame() {
 
 bool peer_search::on_hello(replica_id peer) {
   if (silent_contacts_ + 1 < alone_after) return false;
-  shared_.peers.prefer(peer);
+  with_.peers.prefer(peer);
   return true;
 }
 
 void peer_search::on_silence(bool lacked, instant now) {
   if (silent_contacts_ < search_after) ++silent_contacts_;
-  if (!lacked || active() || shared_.peers.known() < few_peers) return;
+  if (!lacked || active() || with_.peers.known() < few_peers) return;
   // This peer is probably gone. If many are, the survivors still send frames, but rounds would miss most of
   // them. A sample shows that.
   while (sample_.size() < sample_size) {
@@ -36,7 +37,7 @@ void peer_search::on_silence(bool lacked, instant now) {
     sample_.push_back(next->id);
   }
   // A new connection takes some round trips.
-  if (!sample_.empty()) count_at_ = now + 3 * shared_.peers.wait_for(*shared_.peers.find(sample_.front()));
+  if (!sample_.empty()) count_at_ = now + 3 * with_.peers.wait_for(*with_.peers.find(sample_.front()));
 }
 
 // Each contact sends hellos to more peers until a frame arrives. If the first few peers are silent, too, or
@@ -44,7 +45,7 @@ void peer_search::on_silence(bool lacked, instant now) {
 void peer_search::on_contact(instant now) {
   if (!sample_.empty() && count_at_ <= now) {
     const auto answers = std::ranges::count_if(sample_, [this](replica_id each) {
-      const peer* const remote = shared_.peers.find(each);
+      const peer* const remote = with_.peers.find(each);
       return remote != nullptr && remote->unanswered == 0;
     });
     if (3 * static_cast<std::size_t>(answers) < sample_.size() && silent_contacts_ < alone_after) call_all();
@@ -60,7 +61,7 @@ void peer_search::on_contact(instant now) {
 
 void peer_search::call_all() {
   silent_contacts_ = alone_after;
-  for (const auto& [endpoint, each] : shared_.peers.all()) {
+  for (const auto& [endpoint, each] : with_.peers.all()) {
     if (each.id != replica_id{} && each.unanswered == 0) to_greet_.push_back(each.id);
   }
 }
@@ -69,21 +70,21 @@ void peer_search::call_all() {
 void peer_search::greet_more(instant now) {
   if (to_greet_.empty()) silent_contacts_ = 0;
   for (std::size_t left = hellos_at_once; left > 0 && !to_greet_.empty(); --left, to_greet_.pop_back()) {
-    if (peer* const remote = shared_.peers.find(to_greet_.back())) greet(*remote, now);
+    if (peer* const remote = with_.peers.find(to_greet_.back())) greet(*remote, now);
   }
 }
 
 // Returns null if every peer has an unanswered hello already.
 const peer* peer_search::greet_any(instant now) {
-  peer* const remote = shared_.peers.draw(shared_.random, shared_.ledger.versions().hash(), now);
+  peer* const remote = with_.peers.draw(with_.random, with_.versions.hash(), now);
   if (remote == nullptr || remote->unanswered != 0) return nullptr;
   greet(*remote, now);
   return remote;
 }
 
 void peer_search::greet(peer& remote, instant now) {
-  shared_.peers.hello_sent(remote, shared_.random, now);
-  shared_.out.send(remote.endpoint, hello{shared_.options.endpoint, false});
+  with_.peers.hello_sent(remote, with_.random, now);
+  with_.out.send(remote.endpoint, hello{with_.options.endpoint, false});
 }
 
 }  // namespace hearsay::gossip

@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
@@ -26,6 +28,14 @@ enum class obstacle : std::uint8_t {
 
 /// Describes the obstacle. The text fits after the word "because".
 std::string_view to_string(obstacle) noexcept;
+
+/// Why a delta was not merged.
+struct refusal {
+  obstacle reason;                           ///< the obstacle
+  std::string text{};                        ///< for the event
+  instant retry = instant::max();            ///< when to try again
+  std::optional<std::vector<bytes>> rest{};  ///< what has to wait, if something was merged
+};
 
 /// A delta that is kept until its object can take it. It is merged as a whole.
 struct set_aside_delta {

@@ -99,6 +99,8 @@ class object : protected object_state {
 
   /// Locks the state. Returns null while the program uses the object, or while a merge is unfinished.
   [[nodiscard]] turn try_turn(purpose wanted = purpose::any);
+  /// True if the state is bottom. False while the program uses the object.
+  bool looks_empty();
   /// Locks an object that the program does not have. This waits only for a `fork`.
   [[nodiscard]] turn private_turn();
   /// Locks the updates that wait for a flush. Returns null while an update is running.

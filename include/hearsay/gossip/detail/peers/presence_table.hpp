@@ -2,7 +2,6 @@
 #pragma once
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -10,13 +9,16 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
-#include <hearsay/gossip/detail/resources.hpp>
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/message.hpp>
+#include <hearsay/gossip/options.hpp>
 
 namespace hearsay::gossip {
+
+class outbox;
 
 /// Ephemeral state: each node publishes values about itself, such as the position of its cursor. Only the
 /// latest value of a node counts. It travels at once and is never stored.
@@ -24,15 +26,25 @@ namespace hearsay::gossip {
 /// A node sends its values, and new ones of others, to a few random peers, and to all that only dial out. A
 /// new peer gets all of them. A node repeats its own values several times in `options::presence_ttl`. A value
 /// that is not repeated for that long disappears.
+///
+/// > A value replaces only a lower version of the same node.
 class presence_table {
  public:
+  struct needs {
+    const gossip::options& options;
+    peer_table::generator& random;
+    const gossip::identity& identity;
+    const peer_table& peers;
+    outbox& out;
+  };
+
   /// Identifies values of one kind.
   using topic = std::uint64_t;
   /// Called when the values of a topic have changed. It must not use the engine.
   using listener = std::function<void()>;
 
   /// Creates an empty table.
-  explicit presence_table(const resources& shared) : shared_(shared) {}
+  explicit presence_table(const needs& with) : with_(with) {}
 
   /// Publishes a value of this node, or withdraws it. Throws `std::length_error` if the value is longer than
   /// `options::presence_bytes`.
@@ -77,7 +89,7 @@ class presence_table {
   void expire(instant now);
   void changed(topic about) const;
 
-  const resources shared_;
+  const needs with_;
   std::map<key, value> others_;
   std::map<topic, value> own_;
   std::map<key, replica_id> unsent_;  // new values, and the peer that has sent them

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include <hearsay/crdt/replica_id.hpp>
+
+namespace hearsay::gossip {
+
+/// The state of a wait for copies, which the engine keeps current while the caller holds it.
+struct copy_count {
+  /// Stands for more than half of the members; see `node::majority`.
+  static constexpr std::size_t majority = 0;
+
+  std::size_t own = 0;               ///< 1 if this node counts, and has saved the updates
+  std::size_t wanted = 0;            ///< how many copies are enough
+  std::vector<replica_id> others{};  ///< the members that keep the updates
+  bool enough = false;               ///< true if these are enough; the wait has ended then
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <list>
+#include <utility>
+
+#include <hearsay/crdt/replica.hpp>
+
+namespace hearsay::gossip {
+
+/// Owns the replicas under which a node writes. Any thread may read them.
+///
+/// > A replica lives as long as the node, because a running update may still use an earlier one.
+class identity {
+ public:
+  explicit identity(replica first) { replace(std::move(first)); }
+
+  /// The replica of this node. Its id is the origin of the node's batches.
+  replica& self() const { return *self_.load(); }
+  /// The replica for the program's updates. It is `self()` until `replace_writer`.
+  replica& writer() const { return *writer_.load(); }
+  /// The id of `self()`.
+  replica_id id() const { return self().id(); }
+  /// Its clock.
+  clock& time() const { return self().time(); }
+  /// Its wall clock, in milliseconds since the Unix epoch.
+  std::uint64_t wall() const { return time().wall(); }
+
+  /// Continues as another replica.
+  void replace(replica fresh) { self_ = writer_ = &replicas_.emplace_back(std::move(fresh)); }
+  /// Gives only the program's updates another id.
+  void replace_writer(replica_id next) { writer_ = &replicas_.emplace_back(next, time().successor()); }
+
+  /// Notes that the current id is that of an earlier process.
+  void set_continued() { continued_ = id(); }
+  /// True while the node has this id.
+  bool is_continued() const { return continued_ == id(); }
+  /// True if the node has begun with such an id.
+  bool has_continued() const { return continued_ != replica_id{}; }
+
+ private:
+  std::list<replica> replicas_;
+  std::atomic<replica*> self_, writer_;
+  replica_id continued_{};
+};
+
+}  // namespace hearsay::gossip

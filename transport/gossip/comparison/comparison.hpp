@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
+#include <hearsay/gossip/detail/version_vector.hpp>
+#include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/message.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/comparison/compaction.hpp"
+#include "transport/gossip/comparison/copies.hpp"
+#include "transport/gossip/comparison/gap_review.hpp"
+#include "transport/gossip/comparison/questions.hpp"
+#include "transport/gossip/ledger/copy_intake.hpp"
+#include "transport/gossip/ledger/direct_writes.hpp"
+#include "transport/gossip/ledger/opener.hpp"
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/peers/fragments.hpp"
+#include "transport/gossip/peers/outbox.hpp"
+
+namespace hearsay::gossip {
+
+/// Compares the objects of this node with those of a peer, and copies what this node lacks. This is how a
+/// node gets what no log has any more: a new node, one that was away, and one with an incomplete object.
+///
+/// This node asks, and the peer keeps nothing between two answers. The peer reads its parts at different
+/// times, so they can contain half an update. They wait in `copies` until this node also has the batches that
+/// the peer has had meanwhile. Only at the end does this node claim to have the batches of the peer.
+/// docs/internals/gossip.md has the rules, and their reasons.
+///
+/// > At most one comparison runs, and one that is cut off leaves the version vector as it is.
+class comparison {
+ public:
+  struct needs {
+    const gossip::options& options;
+    peer_table::generator& random;
+    counters& stats;
+    const gossip::identity& identity;
+    gossip::origins& origins;
+    const version_vector& versions;
+    object_table& objects;
+    gossip::gaps& gaps;
+    const postponed_deltas& postponed;
+    gossip::opener& opener;
+    direct_writes& direct;
+    copy_intake& copied;
+    peer_table& peers;
+    outbox& out;
+    const gossip::fragments& fragments;
+    gossip::copies& copies;
+    gossip::compaction& compaction;
+    gossip::questions& questions;
+    gap_review& review;
+  };
+
+  /// Creates an object without a running comparison.
+  explicit comparison(const needs& with) : with_(with) {}
+
+  /// True while this node compares its objects.
+  bool active() const { return run_.has_value(); }
+  /// Repairs incomplete objects at once, because the program has opened one.
+  void hurry() { repair_at_ = repair_pause_ = {}; }
+  /// See `compaction::on_new_peer`.
+  void on_new_peer(instant now) { with_.compaction.on_new_peer(now); }
+
+  /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
+  void offer_to(peer& to, instant now);
+  /// For up to ten seconds, this node makes no reverse checks, and makes offers only to the first peer that
+  /// it has compared with. So a single peer fetches the entries that were erased while this node was away.
+  void hold_back(instant now);
+  /// Begins a comparison with a peer that has more batches, or the same ones. Throws `decode_error` if the
+  /// offer is malformed.
+  void on_offer(const peer& from, const offer& body, instant now);
+  /// True if different hashes of this peer are a reason for a comparison now. With a peer that
+  /// `hashes_differently`, that is so once a minute.
+  bool follows_audit(const peer& of, instant now);
+  /// Begins a comparison with a peer that has the same batches, unless there is one.
+  void compare(const peer& with, instant now) { begin_all(with, false, now); }
+  /// Compares the open objects with those of a peer, which then does the same in turn. Does nothing during
+  /// another comparison.
+  void check(const peer& with, instant now) {
+    if (!run_) begin(with.id, scope::check, now);
+  }
+  /// Ends the comparison, and drops what has not been merged.
+  void stop();
+  /// Whether this node waits for an answer of this peer.
+  bool awaits(const peer& from) const {
+    return run_ && run_->peer == from.id && run_->now_in == phase::awaiting;
+  }
+  /// Processes an answer. Throws `decode_error` if it is malformed.
+  void on_chunk(peer& from, chunk body, instant now);
+  /// Notes that batches have arrived. They may be the last ones that a comparison waits for.
+  void on_batches(instant now);
+
+  /// Asks what is next, repeats what was not answered, and begins repairs.
+  void tick(instant now);
+  /// When `tick` must be called next.
+  instant next() const;
+
+ private:
+  // asking <-> awaiting -> catching_up -> pausing -> asking
+  // A comparison ends in `catching_up`, or is cut off in any phase.
+  enum class phase : std::uint8_t {
+    asking,       // this node composes the next fetch
+    awaiting,     // it waits for the answer
+    catching_up,  // the peer has answered everything; this node waits for the peer's last batches
+    pausing,      // the peer has copied objects itself meanwhile, so this node will ask everything again
+  };
+  enum class scope : std::uint8_t {
+    all,      // all objects of the peer; this node then claims to have the peer's batches
+    repair,   // the open objects that are incomplete
+    compact,  // unopened objects; see `compaction`
+    merge,    // the open objects that the peer wants to compact
+    check,    // the open objects
+    reverse,  // the same, after the peer has compared its objects with this node's
+  };
+  struct run {
+    replica_id peer;
+    scope kind = scope::all;
+    std::vector<object_key> objects{};  // in the scopes repair, compact and merge
+    std::uint32_t request = 0;          // in the scope merge; see `offer::number`
+    causal_context unlisted{};          // see `chunk::unlisted`
+    bool lagging = false;  // this node lacks batches of the peer; else the reason is an audit or a check
+    bool missed = false;   // the peer has receipts that an object with content lacks here
+    phase now_in = phase::asking;
+    std::optional<claims> first{}, last{};   // of the peer, before its first answer and after the last one
+    std::optional<questions::draft> next{};  // while asking
+    fetch asked{};                           // while awaiting
+    unsigned tries = 0;
+    unsigned passes = 0;
+    instant retry{0};                  // when to go on in the current phase
+    instant pull = instant::max();     // while catching up: when to request the last batches again
+    instant give_up = instant::max();  // if they do not come
+    std::uint64_t behind = 0;          // how many of them were missing at the last look
+  };
+
+  void begin_all(const peer& with, bool lagging, instant now);
+  void begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects = {});
+  void begin_merge(instant now);
+  void enter(phase next);
+  void cut_off(instant now);
+  void pass(instant now);
+  void proceed(instant now);
+  void ask(instant now);
+  void send(instant now);
+  void take(piece& found, const question* asked, replica_id from, instant now);
+  bool take_receipts(const piece& found, const question& asked);
+  void advance(const question& asked, const piece* found);
+  void on_claims(claims told, std::uint64_t calm, instant now);
+  void catch_up(instant now);
+  void finish(instant now);
+  bool is_snapshot(const object_key& key) const;
+  bool is_open(const object_key& key) const;
+  void pull(instant now);
+  void repair(instant now);
+
+  const needs with_;
+  std::optional<run> run_;
+  std::map<replica_id, offer> merges_;   // requests of peers; at most one for each peer
+  std::set<replica_id> reverse_checks_;  // peers that have asked for one; at most one entry for each peer
+  std::uint32_t number_ = 0;             // of the last question
+  std::size_t incomplete_ = 0;           // number of incomplete objects at the last tick
+  duration repair_pause_{0};
+  instant repair_at_{0};
+  instant next_listing_{0};     // when a node with too many objects looks whether the others are gone
+  instant held_until_{0};       // see `hold_back`
+  replica_id compared_with_{};  // the peer in the last comparison of all objects
+  instant next_old_audit_{0};   // see `follows_audit`
+};
+
+}  // namespace hearsay::gossip

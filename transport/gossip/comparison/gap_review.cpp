@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/comparison/gap_review.hpp"
+
+#include <chrono>
+#include <map>
+
+namespace hearsay::gossip {
+namespace {
+
+// After this time an object loses its `gap::doubt`, since the entries may be nowhere. Audits go on.
+constexpr duration longest_doubt = std::chrono::minutes(5);
+
+}  // namespace
+
+void gap_review::conclude(const result& done, instant now) {
+  const bool all = done.all;
+  const causal_context told = version_vector::batches(done.first.vector);
+  causal_context fresh;  // folded origins are in no version vector, but are not new either
+  told.for_each_interval([&](replica_id origin, interval batches) {
+    if (all && with_.origins.reached(origin) < batches.hi)
+      fresh.insert(origin, {with_.origins.reached(origin) + 1, batches.hi});
+  });
+  const causal_context meanwhile = done.last.since(done.first);
+  with_.copied.join(now);
+  if (all) {
+    for (const auto& each : with_.gaps.all()) with_.questions.notes_on(each.first);
+    with_.questions.notes_on(gaps::unlisted());
+    // The peer says nothing of an object for which it has no room.
+    for (const auto& each : with_.objects.all()) {
+      if (!done.unlisted.empty() && each.first.type != 0) with_.questions.notes_on(each.first);
+    }
+  }
+  // Objects without room share one gap, which stays if any of them lacks something.
+  std::map<object_key, gap> reported;
+  for (const auto& [object, found] : with_.questions.all_notes()) {
+    if (object.era != with_.objects.era(object.name)) continue;
+    gap theirs = gaps::decode(found.lacks);
+    if (all && found.received == 0) theirs.batches.merge(gaps::decode(done.unlisted).batches);
+    // A later batch that the object lacks may have replaced something that this node was still to read.
+    const bool overtaken = !meanwhile.intersection(with_.gaps.of(object).batches).empty();
+    const auto refused = with_.copies.refused(object);
+    if (refused || overtaken) theirs.batches = told;
+    const object_key key = theirs.batches.empty() && !theirs.doubt ? object : with_.opener.list(object, now);
+    gap& sum = reported[key];
+    sum.batches.merge(theirs.batches);
+    if (theirs.doubt) sum.doubt.emplace();
+    if (refused || overtaken) sum.cause = refused.value_or(with_.gaps.of(object).cause);
+  }
+  for (const auto& [key, theirs] : reported) {
+    causal_context unknown = fresh;
+    unknown.merge(with_.gaps.of(key).batches);
+    with_.gaps.add(key, theirs.batches.intersection(unknown), theirs.cause, now);
+    if (all || key != gaps::unlisted()) with_.gaps.close(key, told.minus(theirs.batches));
+    if (theirs.cause == gap_cause::inherited) with_.gaps.compared(key);
+    note_doubt(key, theirs, told, !fresh.empty(), now);
+    with_.copied.repair_from_log(key, now);
+  }
+}
+
+// Nobody knows which batches wrote the entries that are in doubt. So only a peer that had all batches, and no
+// doubt of its own, has sent them.
+void gap_review::note_doubt(const object_key& key, const gap& theirs, const causal_context& told,
+                            bool inherits, instant now) {
+  const gap& mine = with_.gaps.of(key);
+  if (!mine.doubt) {
+    if (inherits && theirs.doubt)
+      with_.gaps.doubt(key, with_.origins.all_batches(), gap_cause::expired_early, now);
+    return;
+  }
+  const bool repaired = theirs.batches.empty() && !theirs.doubt && told.covers(*mine.doubt);
+  const bool at_limit = theirs.cause == gap_cause::no_room || theirs.cause == gap_cause::too_many_objects;
+  if (repaired || (now - mine.since >= longest_doubt && !at_limit)) with_.gaps.end_doubt(key);
+}
+
+}  // namespace hearsay::gossip

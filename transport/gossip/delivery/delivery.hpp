@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <hearsay/gossip/copy_count.hpp>
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
+#include <hearsay/gossip/detail/version_vector.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/delivery/group.hpp"
+#include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/ledger/flush_queue.hpp"
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/own_batches.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/gossip/ledger/surviving_writes.hpp"
+#include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/peers/seed_list.hpp"
+#include "transport/gossip/rounds/catching_up.hpp"
+#include "transport/gossip/rounds/rounds.hpp"
+
+namespace hearsay::gossip {
+
+/// Decides when `sync`, `leave` and `stop` end, and what they report. Each takes a `mark` of the updates so
+/// far, and waits until enough `holders` have it. docs/internals/confirmations.md has the rules.
+///
+/// > A copy counts only if its holder has said that it keeps the updates. No decision rests on statistics.
+class delivery {
+ public:
+  struct needs {
+    const gossip::options& options;
+    const gossip::identity& identity;
+    const gossip::origins& origins;
+    const version_vector& versions;
+    const gossip::gaps& gaps;
+    const flush_queue& flushes;
+    const own_writes& written;
+    own_batches& own;
+    surviving_writes& survivors;
+    gossip::durability& durability;
+    peer_table& peers;
+    outbox& out;
+    const seed_list& seeds;
+    const gossip::catching_up& catching_up;
+    gossip::rounds& rounds;
+    gossip::holders& holders;
+    const std::unique_ptr<gossip::group>& group;
+  };
+
+  /// Without a timeout, `stop` gives up after this time without progress, if the program's updates are at
+  /// stake.
+  static constexpr duration stop_patience = std::chrono::seconds(2);
+  /// The same if they are safe.
+  static constexpr duration stop_courtesy = std::chrono::milliseconds(200);
+  /// Without a timeout, `stop` ends after this time in any case.
+  static constexpr duration stop_limit = std::chrono::minutes(5);
+
+  explicit delivery(const needs& with) : with_(with) {}
+
+  /// @name See the functions of `engine` with the same names.
+  /// @{
+  std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
+  void leave(instant now);
+  bool handed_over() const { return leave_ && leave_->handed_over; }
+  bool left(instant now) const { return leave_ && (leave_->over || leave_->deadline() <= now); }
+  void stop(std::optional<duration> timeout, instant now);
+  bool stopped() const { return stop_ && stop_->over; }
+  std::string close(instant now);
+  bool knows_members() const;
+  /// @}
+
+  /// True once the node is closed, if it has updates that came too late.
+  bool has_late_updates() const;
+  /// True while some call waits.
+  bool active() const { return next_ != instant::max(); }
+  /// Asks a peer for the eras of this node's writes, if the node must know them before it takes batches.
+  /// Returns true until the peer has answered.
+  bool awaits_eras(const peer& from, instant now);
+
+  /// Answers an inquiry, or passes it on.
+  void on_inquiry(replica_id sender, const inquiry& body, instant now);
+  /// Takes a confirmation, or passes it on. Throws `decode_error`.
+  void on_confirmation(replica_id sender, const confirmation& body, instant now);
+  /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.
+  void progressed(instant now);
+  /// Looks at the waits with the next `tick`, because something has happened.
+  void wake() {
+    if (active()) next_ = instant{0};
+  }
+
+  /// Decides, and asks the nodes that still lack updates.
+  void tick(instant now);
+  /// When `tick` must be called next.
+  instant next() const { return next_; }
+
+ private:
+  struct wait {
+    instant begun{0};
+    std::uint64_t touches = 0;  // see `flush_queue::has_flushed`
+    std::uint64_t repeats = 0;  // see `own_writes`
+    std::optional<mark> own{};  // nothing until the updates are in batches
+  };
+  struct sync_wait : wait {
+    std::size_t copies = 0;
+    std::weak_ptr<copy_count> result{};
+  };
+  struct last_wait : wait {  // before the end of the process
+    mark relayed{};          // the batches of other nodes, of which this one may have the only copy
+    instant moved{0};        // the last progress
+    duration patience{0};    // without progress
+    instant limit{0};
+    bool handed_over = false;
+    bool over = false;
+
+    instant deadline() const { return std::min(moved + patience, limit); }
+  };
+
+  wait begin(instant now);
+  last_wait begin_last(duration patience, duration limit, instant now);
+  bool take_mark(wait& of);
+  bool is_saved(const mark& updates) const;
+  bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
+  std::size_t majority() const;
+  bool is_last_member() const;
+  void count_copies(sync_wait& of, copy_count& result, instant now);
+  void proceed_leave(instant now);
+  void proceed_stop(instant now);
+  void want(const wait& of, std::vector<replica_id> from, std::size_t count, std::vector<const mark*> marks,
+            instant now);
+  void ask(replica_id who, std::span<const mark* const> marks, instant now);
+  const peer* way_to(replica_id who) const;
+  const std::string* endpoint_of(replica_id who) const;
+
+  const needs with_;
+  std::vector<sync_wait> syncs_;
+  std::optional<last_wait> leave_, stop_;
+  bool stop_has_timeout_ = false;
+  bool knows_eras_ = false;               // see `awaits_eras`
+  std::uint64_t confirmed_ = 1;           // some other node keeps the writes up to this `own_writes::number`
+  instant answered_at_ = instant::min();  // when a peer has last answered an inquiry
+  instant asked_at_ = instant::min();     // when a peer has last sent one
+  std::optional<std::uint64_t> closed_;   // `own_batches::sealed` when the node was closed
+  std::map<replica_id, std::vector<const mark*>> wanted_;  // during `tick`
+  instant next_ = instant::max();
+};
+
+}  // namespace hearsay::gossip

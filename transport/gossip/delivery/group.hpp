@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
+#include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/object.hpp>
+#include <hearsay/gossip/options.hpp>
+#include <hearsay/membership/detail/detector.hpp>
+#include <hearsay/wire/frame.hpp>
+
+#include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/ledger/flush_queue.hpp"
+#include "transport/gossip/ledger/own_batches.hpp"
+#include "transport/gossip/peers/contacts.hpp"
+#include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/rounds/rounds.hpp"
+
+namespace hearsay::gossip {
+
+/// Membership of this node in its cluster. Holds the replicated list of members, and carries out the intents
+/// of the failure detector. Other members become peers of the rounds.
+///
+/// > A group belongs to one replica id. The engine replaces it when the node takes a new id.
+class group {
+ public:
+  struct needs {
+    const gossip::options& options;
+    peer_table::generator& random;
+    event_list& events;
+    const gossip::identity& identity;
+    flush_queue& flushes;
+    const own_batches& own;
+    gossip::durability& durability;
+    peer_table& peers;
+    outbox& out;
+    gossip::contacts& contacts;
+    gossip::rounds& rounds;
+    gossip::holders& holders;
+  };
+
+  /// Joins the cluster. `list` is the open object with the members, and `own` describes this node. Throws
+  /// `std::invalid_argument` if the endpoint is empty, or if the endpoint, the name or the tags are too long.
+  group(const needs& with, std::shared_ptr<replicated<membership::members>> list, membership::options& own,
+        instant now);
+  group(const group&) = delete;
+  group& operator=(const group&) = delete;
+  /// Removes the listener from the list of members.
+  ~group() { members_->ignore(listener_); }
+
+  /// Everything that is known about members, including dead ones.
+  const membership::members& known() const;
+  /// See `engine::members`.
+  std::vector<std::pair<replica_id, membership::member>> members() const;
+  /// See `engine::unacknowledged`.
+  std::map<replica_id, std::uint64_t> unacknowledged() const;
+  /// The live members that are no earlier processes of this node.
+  std::vector<replica_id> others() const;
+  /// The number of members that count in a majority: those that have not left, and do not only dial out.
+  std::size_t voters() const;
+  /// True if this node knows of another member, even one that is dead or has left.
+  bool remembers_others() const;
+  /// True if another member is dead, and has not left.
+  bool misses_others() const;
+  /// Asks a member for an ack.
+  void probe(replica_id who, instant now);
+  /// Changes the tags of this node. Throws `std::invalid_argument` if they are too long.
+  void set_tags(membership::tag_map tags, instant now);
+  /// See `membership::detector::leave`.
+  void leave() { detector_.leave(); }
+  /// Announces that this node has left.
+  void announce_leave(instant now);
+  /// The failure detector.
+  const membership::detector& detector() const { return detector_; }
+
+  /// Processes a frame of the failure detector: a ping, ack, relay or nack.
+  void receive(const wire::frame& frame, instant now);
+  /// Reports any frame of a peer but a hello.
+  void heard(replica_id peer, instant now) { detector_.heard(peer, now); }
+  /// See `membership::detector::arrived`.
+  void arrived(replica_id peer, bool dialled, bool through_nat, instant now) {
+    detector_.arrived(peer, dialled, through_nat, now);
+  }
+  /// Announces the endpoint in the options, which has changed.
+  void moved(instant now);
+  /// Reports that a peer said hello.
+  void on_hello(replica_id peer, const std::string& endpoint, instant now);
+  /// Makes a member a peer again that was believed to be dead and has sent a frame. Returns null if it is
+  /// unknown or has left.
+  peer* restore_peer(replica_id sender, instant now);
+  /// Reports that the transport lost its connection to an endpoint.
+  void lost(const std::string& endpoint, instant now);
+  /// Reports that the network is back.
+  void reconnect();
+
+  /// Does the work that is due.
+  void tick(instant now);
+  /// When `tick` must be called next: at once if a call of any other function or a change of the members has
+  /// left work.
+  instant next() const;
+  /// Carries out the intents of the failure detector. `tick` does this by itself.
+  void run_intents(instant now);
+
+ private:
+  template <class Change>
+  void update(Change change, instant now);
+  membership::profile profile() const;
+  membership::tag_map with_hubs(membership::tag_map tags) const;
+  void bury_predecessors(instant now);
+  void report(const membership::intent& wanted);
+  std::map<std::string_view, const membership::member*> by_name() const;
+  void carry_out(const membership::intent& wanted, instant now);
+
+  const needs with_;
+  membership::options& own_;
+  std::shared_ptr<replicated<membership::members>> members_;
+  membership::detector detector_;
+  std::vector<replica_id> changed_;  // members that changed since the last `run_intents`
+  decltype(members_->on_change({})) listener_;
+  std::string failure_;  // of the peer that was unlinked last, for the report of its death
+  timestamp horizon_;    // of the members, at the last `run_intents`
+  timestamp since_;      // when this process first announced itself
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
+#include <hearsay/gossip/detail/version_vector.hpp>
+#include <hearsay/gossip/inquiry.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/ledger/direct_writes.hpp"
+#include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/gossip/ledger/write_notes.hpp"
+#include "transport/gossip/peers/outbox.hpp"
+
+namespace hearsay::gossip {
+
+/// Some updates, named by their batches.
+struct mark {
+  std::vector<version_vector::entry> batches{};  ///< all batches up to these
+  std::uint64_t writes = 0;  ///< see `own_writes::number`; 0 if the batches are those of other nodes
+};
+
+/// Knows which other nodes keep which batches, and asks them.
+///
+/// > A node holds a mark if it keeps the batches, and knew no later era of an object that they write to.
+///
+/// Without the second condition, a peer would confirm deltas that it has dropped as erased. Nodes before
+/// version 0.4 answer no inquiry. Their acks and version vectors count once this node has caught up, because
+/// it knows the eras then.
+class holders {
+ public:
+  struct needs {
+    const gossip::options& options;
+    const gossip::identity& identity;
+    const gossip::origins& origins;
+    const version_vector& versions;
+    object_table& objects;
+    const own_writes& written;
+    write_notes& notes;
+    direct_writes& direct;
+    gossip::durability& durability;
+    peer_table& peers;
+    outbox& out;
+  };
+
+  /// What this node knows of another one.
+  struct holder {
+    version_vector kept{};          ///< the batches that it keeps
+    std::uint64_t acked = 0;        ///< the batches of this node's id that it has acknowledged in any way
+    std::uint64_t checked = 0;      ///< it knew no later era for the writes up to this `own_writes::number`
+    std::optional<bool> leaving{};  ///< see `confirmation`; nothing without an answer since `forget_plans`
+    std::uint32_t voters = 0;       ///< see `confirmation`
+    instant silent_since = instant::max();  ///< when the first question without an answer was sent
+    instant next_question{0};               ///< the earliest time for it
+  };
+
+  explicit holders(const needs& with) : with_(with) {}
+
+  /// Returns what this node knows of another one, or an empty record.
+  const holder& of(replica_id who) const;
+  /// Whether a node holds a mark.
+  bool holds(replica_id who, const mark& updates) const;
+  /// Whether a node keeps these batches. True if this node has folded their origin, as the others have.
+  bool keeps(replica_id who, const version_vector::entry& batches) const;
+  /// The writes up to this `own_writes::number` were in the version vector of some peer.
+  std::uint64_t shown() const { return shown_; }
+
+  /// Sends the next inquiry to `who` through the peer `via`, or repeats the last one.
+  void ask(replica_id who, const peer& via, std::span<const mark* const> marks, instant now);
+  /// Answers an inquiry. The caller adds what concerns the members.
+  confirmation answer(const inquiry& asked);
+  /// Takes an answer, and enters its eras. Returns true if the holder has more than before. Throws
+  /// `decode_error`.
+  bool on_confirmation(const confirmation& body, instant now);
+  /// Takes the ack of a probe.
+  void on_ack(replica_id who, std::uint64_t sequence);
+  /// Takes the entries in which the version vector of a peer may differ from this node's.
+  void on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up);
+
+  /// Forgets who stays. A leaving node must not rely on an earlier answer, since that member may rely on it.
+  void forget_plans();
+  /// Forgets the acks, because this node has a new id.
+  void forget_acks();
+  /// Forgets the nodes for which `gone` returns true.
+  void forget(const writer_test& gone);
+
+ private:
+  struct era_check {  // takes several inquiries if this node has written to many objects
+    std::uint64_t writes;
+    object_key after{};
+    bool ends = false;  // with the last inquiry
+  };
+  struct record : holder {
+    std::optional<inquiry> asked{};
+    std::optional<era_check> check{};
+    std::size_t next_origin = 0;  // to ask about, if they exceed an inquiry
+    duration pause{0};            // doubles while the answers bring nothing new
+  };
+
+  inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
+  void note_shown(std::span<const version_vector::entry> theirs, bool others_equal);
+
+  const needs with_;
+  std::map<replica_id, record> records_;
+  std::uint32_t number_ = 0;  // of the last inquiry
+  std::uint64_t shown_ = 1;
+};
+
+}  // namespace hearsay::gossip

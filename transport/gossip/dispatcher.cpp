@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/dispatcher.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr duration refusal_pause = std::chrono::minutes(1);  // between two reports of the same problem
+
+}  // namespace
+
+wire::fault dispatcher::receive(std::span<const std::byte> bytes, instant now,
+                                const std::optional<verified_peer>& from, arrival how) {
+  auto [frame, fault] = wire::open(bytes, wire::cluster_tag(with_.options.cluster), with_.options.wire);
+  if (fault == wire::fault::none && from && frame.sender != from->id) fault = wire::fault::sender;
+  if (fault != wire::fault::none) {
+    ++with_.stats.refused;
+    if (fault == wire::fault::cluster && with_.group && next_other_cluster_ <= now) {
+      next_other_cluster_ = now + refusal_pause;
+      with_.events.add(
+          event_kind::other_cluster, {}, {},
+          fmt::format("a frame from another cluster than '{}' was refused", with_.options.cluster));
+    }
+    if (fault == wire::fault::version && next_other_version_ <= now) {
+      next_other_version_ = now + refusal_pause;
+      with_.events.add(
+          event_kind::other_version, {}, {},
+          fmt::format("a frame of wire version {} was refused, since this node speaks version {}: "
+                      "upgrade the node with the lower one",
+                      wire::version_of(bytes), wire::wire_version));
+    }
+    return fault;
+  }
+  try {
+    if (frame.sender == replica_id{})
+      throw decode_error("the sender of a frame has id 0, which no replica has");
+    if (frame.kind == 0 || frame.kind >= kinds) {  // of a later version
+      ++with_.stats.unknown_kinds;
+    } else if (frame.sender != with_.identity.id()) {
+      ++with_.stats.frames_in[frame.kind];
+      with_.stats.bytes_in[frame.kind] += bytes.size();
+      if (from && frame.kind == static_cast<std::uint8_t>(kind::hello) &&
+          !read<hello>(frame.body, with_.options.wire).endpoint.ends_with(from->endpoint_end))
+        throw decode_error("a hello names the endpoint of another node");
+      if (with_.contacts.heard()) come_back(now);
+      dispatch(frame, now);
+      note_arrival(frame.sender, how, now);
+    } else if (frame.kind == static_cast<std::uint8_t>(kind::hello)) {  // own endpoint among the seeds
+      with_.peers.drop(read<hello>(frame.body, with_.options.wire).endpoint);
+    }
+  } catch (const decode_error& error) {
+    ++with_.stats.refused;
+    // The sender may have been removed from the table meanwhile.
+    if (peer* const sender = with_.peers.find(frame.sender))
+      sender->demoted_until = now + with_.options.demotion_time;
+    with_.events.add(event_kind::refused, frame.sender, {}, error.what());
+  }
+  with_.clocks.report_clock_leads(now);
+  with_.rounds.on_frame();
+  with_.delivery.wake();
+  with_.catching_up.check();
+  with_.ids.check_witnesses(now);
+  if (with_.group) with_.group->run_intents(now);  // a ping is answered at once
+  return fault;
+}
+
+void dispatcher::dispatch(const wire::frame& frame, instant now) {
+  if (const peer* const silent = with_.peers.find(frame.sender);
+      silent && silent->unanswered >= seed_list::silent_after)
+    with_.contacts.found({}, silent->endpoint);
+  peer* from = with_.peers.on_frame(frame.sender, now);
+  if (!from && with_.group) from = with_.group->restore_peer(frame.sender, now);
+  const auto kind = static_cast<gossip::kind>(frame.kind);
+  if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, with_.options.wire), now);
+  if (with_.group) with_.group->heard(frame.sender, now);
+  const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
+  if (kind == kind::inquiry) return with_.delivery.on_inquiry(frame.sender, body(inquiry()), now);
+  if (kind == kind::confirmation)
+    return with_.delivery.on_confirmation(frame.sender, body(confirmation()), now);
+  const bool about_members = kind >= kind::ping && kind <= kind::nack;
+  if (about_members && with_.group) return with_.group->receive(frame, now);
+  if (about_members || !from) {
+    ++with_.stats.unknown_sender;  // the sender will say hello
+    return;
+  }
+  if ((kind == kind::exchange || kind == kind::fragment) && with_.delivery.awaits_eras(*from, now)) return;
+  switch (kind) {
+    case kind::digest:
+      return on_digest(*from, body(digest()), now);
+    case kind::vector:
+      return with_.rounds.on_vector(*from, body(full_vector()), now);
+    case kind::exchange:
+      return on_exchange(*from, body(exchange()), now);
+    case kind::offer:
+      with_.rounds.answered_by(*from);
+      return with_.comparison.on_offer(*from, body(offer()), now);
+    case kind::fetch:
+      with_.delivery.progressed(now);
+      return with_.answers.on_fetch(*from, body(fetch()), now);
+    case kind::chunk:
+      return with_.comparison.on_chunk(*from, body(chunk()), now);
+    case kind::presence:
+      return with_.presences.receive(from->id, body(presence()), now);
+    case kind::fragment:
+      return on_fragment(*from, body(fragment()), now);
+    case kind::next:
+      return on_next(*from, body(next_fragment()), now);
+    case kind::ahead:
+      return with_.clocks.on_ahead(*from, body(ahead()), now);
+    // These need no known peer, and were handled above. Without a default, the compiler names a missing kind.
+    case kind::hello:
+    case kind::inquiry:
+    case kind::confirmation:
+    case kind::ping:
+    case kind::ack:
+    case kind::relay:
+    case kind::nack:
+      return;
+  }
+}
+
+void dispatcher::note_arrival(replica_id sender, arrival how, instant now) {
+  if (const peer* const remote = with_.peers.find(sender))
+    with_.peers.set_one_way(*remote, how == arrival::one_way);
+  if (with_.group) with_.group->arrived(sender, how >= arrival::dialled, how == arrival::through_nat, now);
+}
+
+// The other members have folded the origins in this node's version vector, so they seem to lack all their
+// batches. Each peer would fetch the whole log, or every entry that was erased meanwhile. So this node
+// catches up first.
+void dispatcher::come_back(instant now) {
+  with_.origins.forget_log();
+  with_.comparison.hold_back(now);
+}
+
+void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
+  if (body.endpoint.empty() || body.endpoint.size() > with_.options.max_name_bytes) {
+    throw decode_error("the endpoint in a hello is empty, or longer than max_name_bytes allows");
+  }
+  if (with_.group) with_.group->on_hello(sender, body.endpoint, now);
+  bool fresh = false;
+  peer* const remote = with_.peers.on_hello(sender, body.endpoint, now, fresh);
+  if (!remote) {
+    with_.events.add(event_kind::no_room, sender, {},
+                     "a new peer was refused because there are too many (option max_peers)");
+    return;
+  }
+  remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
+  remote->answers_inquiries = (body.abilities & hello::answers_inquiries) != 0;
+  if (!body.answer) with_.out.answer(body.endpoint, hello{with_.options.endpoint, true});
+  with_.rounds.on_hello(sender);
+  with_.seeds.on_hello(sender, body.endpoint, now);
+  with_.contacts.found({}, body.endpoint);
+  if (!fresh) return;
+  with_.events.add(event_kind::peer_joined, sender, {}, body.endpoint);
+  with_.presences.greet(body.endpoint);
+  with_.comparison.on_new_peer(now);
+  with_.delivery.awaits_eras(*remote, now);
+  with_.rounds.wake(now);
+}
+
+void dispatcher::on_digest(peer& from, const digest& body, instant now) {
+  from.last_digest = now;
+  if (body.time != 0) with_.clocks.on_time(from, body.time);
+  with_.rounds.on_digest(from, body, now);
+}
+
+void dispatcher::on_exchange(peer& from, exchange body, instant now) {
+  // A member acknowledges a train only at its end. Until then, its requests show the progress.
+  const auto own = std::ranges::find(body.missing, with_.identity.id(), &version_vector::entry::origin);
+  if (own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)
+    with_.delivery.progressed(now);
+  with_.rounds.on_exchange(from, std::move(body), now);
+}
+
+void dispatcher::on_fragment(peer& from, fragment body, instant now) {
+  if (body.of.is == large_item::sort::file) {
+    if (take_file_) take_file_(from.id, std::move(body));
+    return;
+  }
+  const large_item item = body.of;
+  const bool batch = item.is == large_item::sort::batch;
+  if (body.answers == 0) {
+    if (batch) with_.rounds.on_announced(from, body, now);
+    if (!batch && with_.comparison.awaits(from)) with_.fragments.pull(from, body, now);
+    return;
+  }
+  std::optional<bytes> whole = with_.fragments.on_fragment(from, std::move(body), now);
+  if (!whole) return;
+  // Neither message answers a demand: the time of the whole says nothing about that of a frame.
+  if (batch) {
+    const dot name = batch_in(item);
+    exchange alone;
+    alone.runs.push_back({name.by, name.counter, {}});
+    alone.runs.back().batches.push_back(std::move(*whole));
+    return with_.rounds.on_exchange(from, std::move(alone), now);
+  }
+  auto answer = read<chunk>(*whole, with_.options.wire);
+  answer.answers = 0;
+  with_.comparison.on_chunk(from, std::move(answer), now);
+}
+
+void dispatcher::on_next(peer& from, next_fragment body, instant now) {
+  if (body.time == 0) throw decode_error("a request for a fragment has no time");
+  if (body.of.is != large_item::sort::file) {
+    with_.delivery.progressed(now);
+    with_.fragments.on_request(from, body, now);
+  } else if (take_file_) {
+    take_file_(from.id, std::move(body));
+  } else {
+    with_.out.send(from.endpoint, fragment{.of = std::move(body.of), .answers = body.time});
+  }
+}
+
+}  // namespace hearsay::gossip

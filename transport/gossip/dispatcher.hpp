@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
+#include <hearsay/gossip/detail/peers/presence_table.hpp>
+#include <hearsay/gossip/engine.hpp>
+#include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/clock_watch.hpp"
+#include "transport/gossip/comparison/answers.hpp"
+#include "transport/gossip/comparison/comparison.hpp"
+#include "transport/gossip/delivery/delivery.hpp"
+#include "transport/gossip/delivery/group.hpp"
+#include "transport/gossip/id_changes.hpp"
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/peers/contacts.hpp"
+#include "transport/gossip/peers/fragments.hpp"
+#include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/peers/seed_list.hpp"
+#include "transport/gossip/rounds/catching_up.hpp"
+#include "transport/gossip/rounds/rounds.hpp"
+
+namespace hearsay::gossip {
+
+/// Checks each frame that arrives, and passes its body to the part that it concerns.
+///
+/// > A frame that cannot be decoded is counted and reported, and no `decode_error` reaches the caller.
+class dispatcher {
+ public:
+  struct needs {
+    const gossip::options& options;
+    counters& stats;
+    event_list& events;
+    const gossip::identity& identity;
+    gossip::origins& origins;
+    peer_table& peers;
+    outbox& out;
+    gossip::fragments& fragments;
+    seed_list& seeds;
+    presence_table& presences;
+    gossip::contacts& contacts;
+    gossip::answers& answers;
+    gossip::comparison& comparison;
+    gossip::catching_up& catching_up;
+    gossip::rounds& rounds;
+    const std::unique_ptr<gossip::group>& group;
+    gossip::delivery& delivery;
+    clock_watch& clocks;
+    id_changes& ids;
+  };
+
+  explicit dispatcher(const needs& with) : with_(with) {}
+
+  /// See `engine::receive`.
+  wire::fault receive(std::span<const std::byte> frame, instant now, const std::optional<verified_peer>& from,
+                      arrival how);
+  /// See `engine::on_files`.
+  void on_files(std::function<void(replica_id from, engine::file_message)> take) {
+    take_file_ = std::move(take);
+  }
+
+ private:
+  void dispatch(const wire::frame& frame, instant now);
+  void note_arrival(replica_id sender, arrival how, instant now);
+  void come_back(instant now);
+  void on_hello(replica_id sender, const hello& body, instant now);
+  void on_digest(peer& from, const digest& body, instant now);
+  void on_exchange(peer& from, exchange body, instant now);
+  void on_fragment(peer& from, fragment body, instant now);
+  void on_next(peer& from, next_fragment body, instant now);
+
+  const needs with_;
+  std::function<void(replica_id, engine::file_message)> take_file_;
+  instant next_other_cluster_{0};  // earliest next report of another cluster
+  instant next_other_version_{0};  // earliest next report of another wire version
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/engine_parts.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <span>
+#include <stdexcept>
+#include <utility>
+
+namespace hearsay::gossip {
+namespace {
+
+// A batch and a part travel as vectors of bytes.
+options within_limits(options all) {
+  all.flush_bytes = std::min(all.flush_bytes, all.wire.elements / 2);
+  all.chunk_bytes = std::min(all.chunk_bytes, all.wire.elements / 2);
+  all.update_bytes =
+      std::min(all.update_bytes, std::numeric_limits<std::size_t>::max() / 4);  // no sum overflows
+  return all;
+}
+
+}  // namespace
+
+engine_parts::engine_parts(gossip::options settings, gossip::identity& node, std::uint64_t seed, instant now,
+                           start how)
+    : options(within_limits(with_current_names(std::move(settings)))),
+      random(seed),
+      identity(node),
+      ledger(options, identity, std::bind_front(&engine_parts::forgotten, this), stats, events),
+      from_storage(load_storage(how, now)),
+      contacts({options, events, identity, ledger.durability, out}, from_storage.contacts, now),
+      audit({options, random, stats, ledger.versions, ledger.objects, ledger.retention, peers, comparison},
+            now),
+      rounds({options, random, stats, events, identity, ledger.trains, ledger.origins, ledger.versions,
+              ledger.batches, peers, out, fragments, comparison, catching_up, audit, search, digests, sender,
+              requests},
+             std::bind_front(&engine_parts::on_shown, this), now),
+      ids({options, random, events, identity, ledger.objects, ledger.gaps, ledger.flushes, ledger.notes,
+           ledger.own, ledger.stamps, ledger.retention, peers, comparison, rounds},
+          from_storage.deltas, std::bind_front(&engine_parts::introduce, this)) {}
+
+loaded engine_parts::load_storage(start how, instant now) {
+  if (how == start::same_writer && !options.storage)
+    throw std::invalid_argument(
+        "an engine continues an earlier writer only from its storage: set options::storage");
+  loaded found = how == start::same_writer ? load(ledger, now, [this] { return new_id(options, random); })
+                                           : load(ledger, now);
+  ledger.opener.open_known_types(now);
+  return found;
+}
+
+// A known peer without an entry among the members is a node that runs without membership. It is still there.
+bool engine_parts::forgotten(replica_id who) {
+  return group && !group->known().find(who) && !peers.find(who);
+}
+
+void engine_parts::on_shown(const peer& by, std::span<const version_vector::entry> entries) {
+  catching_up.on_vector(by, entries);
+  holders.on_vector(by, entries, catching_up.done());
+}
+
+void engine_parts::join(instant now) {
+  group.reset();
+  if (!options.members) return;
+  const gossip::group::needs with{options,           random, events, identity, ledger.flushes, ledger.own,
+                                  ledger.durability, peers,  out,    contacts, rounds,         holders};
+  group = std::make_unique<gossip::group>(
+      with, ledger.open<membership::members, no_mutex>(engine::members_name, now), *options.members, now);
+}
+
+void engine_parts::introduce(instant now) {
+  out.set_sender(identity.id());
+  holders.forget_acks();
+  peers.schedule_hellos(now);
+  join(now);
+}
+
+}  // namespace hearsay::gossip

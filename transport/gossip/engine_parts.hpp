@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <span>
+
+#include <hearsay/gossip/engine.hpp>
+
+#include "transport/gossip/dispatcher.hpp"
+#include "transport/gossip/housekeeping.hpp"
+#include "transport/gossip/ledger/ledger.hpp"
+#include "transport/gossip/ledger/loader.hpp"
+#include "transport/gossip/rounds/pushes.hpp"
+
+namespace hearsay::gossip {
+
+/// Owns the parts of an `engine`, and connects them. Each part lists what it uses in its struct `needs`, and
+/// these stand before it here.
+struct engine_parts {
+  /// Loads the storage. The arguments are those of the engine.
+  engine_parts(gossip::options settings, gossip::identity& node, std::uint64_t seed, instant now, start how);
+
+  /// Makes this node a member under its current id, if the options ask for members.
+  void join(instant now);
+
+  gossip::options options;
+  peer_table::generator random;
+  counters stats;
+  event_list events;
+  gossip::identity& identity;
+
+  // ledger/
+  gossip::ledger ledger;
+  const loaded from_storage;
+
+  // peers/
+  peer_table peers{options};
+  outbox out{options, identity.id(), stats};
+  gossip::fragments fragments{{options, stats, ledger.log, ledger.trains, ledger.origins, peers, out}};
+  seed_list seeds{{options, random, events, identity, peers}};
+  presence_table presences{{options, random, identity, peers, out}};
+  gossip::contacts contacts;
+
+  // comparison/
+  gossip::answers answers{{options, stats, events, identity, ledger.origins, ledger.versions, ledger.objects,
+                           ledger.unbatched, ledger.own, ledger.postponed, ledger.retention, peers, out,
+                           fragments}};
+  gossip::copies copies{{options, events, ledger.origins, ledger.objects, ledger.gaps, ledger.logged,
+                         ledger.postponed, ledger.copied}};
+  gossip::compaction compaction{
+      {options, random, ledger.versions, ledger.objects, ledger.gaps, ledger.postponed, peers, out}};
+  gossip::questions questions{{options, ledger.objects, ledger.retention, copies}};
+  gap_review review{
+      {ledger.origins, ledger.objects, ledger.gaps, ledger.opener, ledger.copied, copies, questions}};
+  gossip::comparison comparison{{options, random, stats, identity, ledger.origins, ledger.versions,
+                                 ledger.objects, ledger.gaps, ledger.postponed, ledger.opener, ledger.direct,
+                                 ledger.copied, peers, out, fragments, copies, compaction, questions,
+                                 review}};
+
+  // rounds/
+  gossip::catching_up catching_up{
+      {options, ledger.origins, ledger.gaps, ledger.notes, ledger.postponed, peers}};
+  auditor audit;
+  peer_search search{{options, random, ledger.versions, peers, out}};
+  gossip::digests digests{{ledger.origins, ledger.versions}};
+  batch_sender sender{{options, stats, identity, ledger.log, ledger.versions, peers, out, fragments}};
+  batch_requests requests{{options, ledger.origins, ledger.versions, peers, fragments}};
+  gossip::rounds rounds;
+  gossip::pushes pushes{{options, ledger.versions, peers, rounds}};
+
+  // delivery/
+  gossip::holders holders{{options, identity, ledger.origins, ledger.versions, ledger.objects, ledger.written,
+                           ledger.notes, ledger.direct, ledger.durability, peers, out}};
+  std::unique_ptr<gossip::group> group;  ///< null without members
+  gossip::delivery delivery{{options, identity, ledger.origins, ledger.versions, ledger.gaps, ledger.flushes,
+                             ledger.written, ledger.own, ledger.survivors, ledger.durability, peers, out,
+                             seeds, catching_up, rounds, holders, group}};
+
+  clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
+  id_changes ids;
+  gossip::housekeeping housekeeping{{options, identity, ledger.versions, ledger.objects, ledger.own,
+                                     ledger.retention, ledger.durability, peers, seeds, contacts, comparison,
+                                     holders, group, delivery}};
+  gossip::dispatcher dispatcher{{options, stats, events, identity, ledger.origins, peers, out, fragments,
+                                 seeds, presences, contacts, answers, comparison, catching_up, rounds, group,
+                                 delivery, clocks, ids}};
+
+ private:
+  loaded load_storage(start how, instant now);
+  bool forgotten(replica_id who);
+  void on_shown(const peer& by, std::span<const version_vector::entry> entries);
+  void introduce(instant now);
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/batch_intake.hpp"
+
+#include <fmt/format.h>
+
+#include <cassert>
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+namespace hearsay::gossip {
+
+batch_intake::outcome batch_intake::add(replica_id origin, std::uint64_t sequence, bytes body,
+                                        replica_id sender, instant now) {
+  const std::uint64_t known = with_.origins.reached(origin), end = with_.origins.received(origin);
+  // A node that looks ahead accepts batches at two places: after its vector, and after the peer's.
+  const bool behind_ahead = sequence == known + 1 && known < with_.origins.merged(origin);
+  if (sequence <= end && !behind_ahead) {
+    ++with_.stats.repeated;
+    return outcome::known;
+  }
+  with_.origins.unfold(origin, now);
+  // Nobody can know a batch of this node that peers do not see yet. So another process uses its id, or has a
+  // bug.
+  if (with_.own.withholds(origin) || (sequence != end + 1 && !behind_ahead)) {
+    ++with_.stats.gaps;
+    return outcome::gap;
+  }
+  if (!with_.origins.has_room(origin)) {
+    if (with_.stats.no_room++ == 0) {
+      with_.events.add(
+          event_kind::no_room, origin, {},
+          fmt::format("updates of another node are refused: there are updates of {} nodes already "
+                      "(option max_origins)",
+                      with_.options.max_origins));
+    }
+    return outcome::no_room;
+  }
+  batch contents;
+  try {
+    contents = decode_batch(body, {origin, sequence}, with_.options.wire);
+  } catch (const decode_error& error) {
+    with_.events.add(event_kind::refused, sender, {},
+                     fmt::format("batch {} of {} cannot be read: {}", sequence, origin, error.what()));
+    if (sender != origin) return outcome::unreadable;
+    body = encode_batch({}, {origin, sequence});  // an empty batch, which other nodes can read
+  }
+  const bool more = (contents.train & batch::more_follows) != 0;
+  if (behind_ahead && more) return outcome::known;  // the comparison brings this train
+  const bool continues = !behind_ahead && end != with_.origins.merged(origin);
+  if (!more && !continues) {
+    train single{.first = {origin, sequence}};
+    single.add(std::move(body), std::move(contents));
+    commit(std::move(single), now);
+    return outcome::added;
+  }
+  if (!continues) with_.trains.take(origin);  // a comparison has overtaken it
+  const std::size_t room = with_.options.set_aside_bytes -
+                           std::min(with_.options.set_aside_bytes, with_.objects.set_aside_bytes());
+  if (more && !with_.trains.make_room(origin, body.size(), room, now)) return outcome::no_room;
+  train& held = with_.trains.add({origin, sequence}, std::move(body), std::move(contents), now);
+  if (held.finished) {
+    commit(with_.trains.take(origin), now);
+  } else if (held.size >
+             2 * train_bytes(with_.options)) {  // no writer with the same options makes such a train
+    commit_part(with_.trains.take(origin), "it exceeds the option update_bytes", now);
+  } else if (!held.deltas.empty()) {
+    with_.merger.prepare(held.deltas.back(), now);
+  }
+  return outcome::added;
+}
+
+void batch_intake::retry(instant now) {
+  with_.merger.retry(now);
+  for (unfinished_trains::waiting& each : with_.trains.take_stalled(now)) {
+    // If the writer is gone, its train can never end. All nodes drop it, unless a node of version 0.2 has
+    // merged a part. Then all must merge that part, or they would never be equal.
+    const auto [origin, first] = each.train.first;
+    if (!each.merged_by_peer || first != with_.origins.merged(origin) + 1 || !with_.origins.has_room(origin))
+      continue;
+    with_.origins.unfold(origin, now);
+    commit_part(std::move(each.train), "the rest does not arrive, and a peer has merged this part", now);
+  }
+}
+
+void batch_intake::commit(train whole, instant now) {
+  assert(!whole.batches.empty());
+  const auto [origin, first] = whole.first;
+  const bool next = first == with_.origins.reached(origin) + 1;  // else this node looks ahead
+  assert(next || first == with_.origins.merged(origin) + 1);
+  std::vector<object_key> refused;
+  for (whole_delta& each : whole.deltas) {
+    object_key key = each.object;
+    if (with_.deltas.apply(std::move(each), whole.first, delta_intake::source::peer, now).refused)
+      refused.push_back(std::move(key));
+  }
+  with_.direct.repeat_writes(now);  // before the disk gets the erasure
+  with_.notes.on_peer_data();
+  with_.stats.merged += whole.batches.size();
+  if (!next) {
+    if (with_.recorder) with_.recorder->copied();
+    with_.origins.merged_ahead({origin, whole.last()});
+    return;
+  }
+  if (with_.recorder && with_.recorder->full()) {
+    with_.recorder->skipped(origin, first - 1);
+  } else if (with_.recorder) {
+    if (!refused.empty()) with_.recorder->note_refused(whole.first, refused);
+    with_.recorder->add(whole.first, whole.batches, with_.identity.time().last());
+  }
+  if (origin == with_.identity.id()) with_.own.continue_after(whole.last());
+  with_.origins.append(whole.first, whole.batches, now);
+}
+
+void batch_intake::commit_part(train part, const char* why, instant now) {
+  for (const whole_delta& each : part.deltas) {
+    with_.events.add(event_kind::partial_copy, part.first.by, each.object.name,
+                     fmt::format("a part of an update was merged without the rest, because {}", why));
+  }
+  commit(std::move(part), now);
+}
+
+}  // namespace hearsay::gossip

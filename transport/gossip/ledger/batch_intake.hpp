@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+#include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/ledger/delta_intake.hpp"
+#include "transport/gossip/ledger/direct_writes.hpp"
+#include "transport/gossip/ledger/merger.hpp"
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/own_batches.hpp"
+#include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
+#include "transport/gossip/ledger/trains.hpp"
+#include "transport/gossip/ledger/write_notes.hpp"
+
+namespace hearsay::gossip {
+
+/// Takes the batches of other nodes: checks their order, collects trains, and merges, saves and logs them. It
+/// keeps no state.
+///
+/// > The version vector advances by whole trains, and also if an object cannot merge its delta. Otherwise one
+/// > stamp from the future would silence its writer.
+class batch_intake {
+ public:
+  struct needs {
+    const gossip::options& options;
+    counters& stats;
+    event_list& events;
+    const gossip::identity& identity;
+    unfinished_trains& trains;
+    gossip::origins& origins;
+    const object_table& objects;
+    std::optional<gossip::recorder>& recorder;
+    write_notes& notes;
+    own_batches& own;
+    const postponed_deltas& postponed;
+    gossip::merger& merger;
+    delta_intake& deltas;
+    direct_writes& direct;
+  };
+
+  explicit batch_intake(const needs& with) : with_(with) {}
+
+  /// The result of `add`.
+  enum class outcome : std::uint8_t {
+    added,       ///< this node has the batch now
+    known,       ///< this node had the batch already
+    gap,         ///< the batch before it is missing
+    no_room,     ///< its origin is new, and the version vector has `max_origins` entries; or its train has to
+                 ///< wait
+    unreadable,  ///< the batch cannot be decoded
+  };
+
+  /// Adds a batch that `sender` has sent. The batches of a train take effect with the last one. A batch that
+  /// cannot be decoded counts as empty if its origin sent it. Another sender may have damaged it, so this
+  /// node waits for a copy from elsewhere.
+  outcome add(replica_id origin, std::uint64_t sequence, bytes body, replica_id sender, instant now);
+  /// Continues merges, and gives up trains, when that is due.
+  void retry(instant now);
+  /// When `retry` must be called next.
+  instant next_retry() const { return std::min(with_.postponed.next_retry(), with_.trains.next()); }
+
+ private:
+  /// Merges, saves and logs the next batches of an origin.
+  void commit(train whole, instant now);
+  void commit_part(train part, const char* why, instant now);
+
+  const needs with_;
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/copy_intake.hpp"
+
+#include <cstddef>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr std::size_t most_recalled = 1024;  // batches that one call of `recall` decodes
+
+}  // namespace
+
+delta_intake::taken copy_intake::take_parts(const object_key& key, delta_parts& parts, instant now,
+                                            const snapshot_source* snapshot) {
+  using source = delta_intake::source;
+  with_.notes.on_peer_data();
+  const source from =
+      !with_.origins.ahead().empty() || with_.gaps.all().contains(key) ? source::copy : source::check;
+  const delta_intake::taken result = with_.deltas.take(key, parts, {}, from, now, snapshot);
+  // A checkpoint writes the deltas of an unopened object at once. It need not begin again for each snapshot.
+  const object_table::entry* const entry = with_.objects.find(key);
+  const bool open = entry != nullptr && entry->state;
+  if (with_.recorder && !result.busy && (open || (result.news && snapshot == nullptr)))
+    with_.recorder->copied();
+  if (with_.recorder && result.news && with_.gaps.of(key).doubt) with_.recorder->skipped(folded_origins, 0);
+  return result;
+}
+
+void copy_intake::repair_from_log(const object_key& key, instant now) {
+  if (with_.objects.find(key) == nullptr) return;
+  const causal_context lacks = with_.gaps.of(key).batches;
+  with_.gaps.close(key, with_.logged.recall(key, lacks, most_recalled, [&](delta_parts& parts, dot batch) {
+    const auto result = with_.deltas.take(key, parts, batch, delta_intake::source::log, now);
+    return !result.busy && !result.refused;
+  }));
+}
+
+void copy_intake::join(instant now) {
+  for (const auto& [origin, sequence] : with_.origins.end_look_ahead()) {
+    if (with_.origins.reached(origin) >= sequence || !with_.origins.has_room(origin)) continue;
+    if (with_.recorder) with_.recorder->skipped(origin, with_.origins.reached(origin));
+    with_.origins.skip_to(origin, sequence, now);
+  }
+}
+
+void copy_intake::abandon() {
+  if (!with_.origins.end_look_ahead().empty())
+    with_.unbatched.add();  // the claims no longer name these batches
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <optional>
+
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+
+#include "transport/gossip/ledger/delta_intake.hpp"
+#include "transport/gossip/ledger/log_reader.hpp"
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
+#include "transport/gossip/ledger/unbatched_changes.hpp"
+#include "transport/gossip/ledger/write_notes.hpp"
+
+namespace hearsay::gossip {
+
+/// Takes what reaches the objects outside of the order of batches: the copies of a comparison, and repairs
+/// from the log. It keeps no state.
+///
+/// > The storage has no batch for such a change, so the next checkpoint has to save it.
+class copy_intake {
+ public:
+  struct needs {
+    gossip::origins& origins;
+    const object_table& objects;
+    gossip::gaps& gaps;
+    std::optional<gossip::recorder>& recorder;
+    unbatched_changes& unbatched;
+    write_notes& notes;
+    const log_reader& logged;
+    delta_intake& deltas;
+  };
+
+  explicit copy_intake(const needs& with) : with_(with) {}
+
+  /// Hands a peer's copy to its object; see `delta_intake::take`.
+  delta_intake::taken take_parts(const object_key& key, delta_parts& parts, instant now,
+                                 const snapshot_source* snapshot = nullptr);
+  /// Gives an object the batches that it lacks, as far as the log has them.
+  void repair_from_log(const object_key& key, instant now);
+  /// Raises the version vector to `origins::merged`. All objects must contain these batches, or lack them
+  /// according to their `gaps`.
+  void join(instant now);
+  /// Ends `origins::look_ahead` without raising the vector.
+  void abandon();
+
+ private:
+  const needs with_;
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+#include <hearsay/gossip/event.hpp>
+
+#include "transport/gossip/ledger/erased_names.hpp"
+#include "transport/gossip/ledger/merger.hpp"
+#include "transport/gossip/ledger/opener.hpp"
+#include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/unbatched_changes.hpp"
+
+namespace hearsay::gossip {
+
+/// The only way for a delta from outside into an object. It keeps no state.
+///
+/// > Each delta of a batch is merged, set aside, or noted in the `gaps`, unless its object was erased.
+class delta_intake {
+ public:
+  struct needs {
+    counters& stats;
+    event_list& events;
+    object_table& objects;
+    gossip::gaps& gaps;
+    unbatched_changes& unbatched;
+    postponed_deltas& postponed;
+    gossip::merger& merger;
+    erased_names& erased;
+    gossip::opener& opener;
+  };
+
+  explicit delta_intake(const needs& with) : with_(with) {}
+
+  /// Where a delta comes from.
+  enum class source : std::uint8_t {
+    peer,     ///< a batch of another node
+    log,      ///< such a batch, after the delta was refused
+    storage,  ///< a batch that an earlier process has accepted; no limit applies
+    own,      ///< a batch of this node; no limit applies
+    copy,     ///< a peer's copy, after which this node will claim more batches
+    check,    ///< any other copy; stamps in the future are left out, since the node has or gets their batches
+  };
+  /// What became of a delta.
+  struct taken {
+    bool news = false;                   ///< the object has changed, or the delta was set aside
+    bool busy = false;                   ///< the program uses the object, and the caller keeps the copy
+    std::optional<gap_cause> refused{};  ///< why the delta is neither merged nor set aside
+  };
+
+  /// Merges a delta, sets it aside, or refuses it. `batch` is the origin and the sequence of its batch, which
+  /// a refusal adds to the `gaps`, or (0, 0) for a copy. A `snapshot` of an unopened object replaces the
+  /// deltas that it contains.
+  taken take(const object_key& key, delta_parts& parts, dot batch, source from, instant now,
+             const snapshot_source* snapshot = nullptr);
+  /// The same after following the era and the name of the type in a batch.
+  taken apply(whole_delta delta, dot batch, source from, instant now);
+
+ private:
+  const needs with_;
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+
+#include "transport/gossip/ledger/delta_intake.hpp"
+#include "transport/gossip/ledger/erased_names.hpp"
+#include "transport/gossip/ledger/flush_queue.hpp"
+#include "transport/gossip/ledger/opener.hpp"
+#include "transport/gossip/ledger/own_batches.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
+#include "transport/gossip/ledger/surviving_writes.hpp"
+#include "transport/gossip/ledger/unbatched_changes.hpp"
+#include "transport/gossip/ledger/write_notes.hpp"
+
+namespace hearsay::gossip {
+
+/// Makes the writes of this node that are no updates of an open object: erasures, imports, and the repetition
+/// of `surviving_writes`. It keeps no state.
+///
+/// > Writes that outlive an erasure are sent again before the storage gets the erasure.
+class direct_writes {
+ public:
+  struct needs {
+    const gossip::identity& identity;
+    const object_table& objects;
+    std::optional<gossip::recorder>& recorder;
+    unbatched_changes& unbatched;
+    flush_queue& flushes;
+    own_writes& written;
+    write_notes& notes;
+    own_batches& own;
+    surviving_writes& survivors;
+    erased_names& erased;
+    gossip::opener& opener;
+    delta_intake& deltas;
+  };
+
+  explicit direct_writes(const needs& with) : with_(with) {}
+
+  /// Erases the objects with this name on this node, and with the next flush on all others.
+  void erase(const std::string& name, instant now);
+  /// Merges the parts of one object from elsewhere, as if this node had made them in one update. Does nothing
+  /// if this node is known to have them already, unless `even_if_known`. They belong to the current era of
+  /// their name.
+  void import(std::vector<object_delta> parts, instant now, bool even_if_known);
+  /// The same for parts that keep their era, so they have no effect if their object was erased since.
+  void take_over(std::vector<object_delta> parts, instant now, bool even_if_known = false);
+  /// Follows the era of a key that came outside of a batch; see `erased_names::enter_era`.
+  bool enter_era(const object_key& key, replica_id by, instant now);
+  /// Sends the writes again that have outlived the erasures since the last call.
+  void repeat_writes(instant now);
+
+ private:
+  const needs with_;
+};
+
+}  // namespace hearsay::gossip

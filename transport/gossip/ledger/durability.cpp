@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/durability.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace hearsay::gossip {
+
+void durability::publish(instant now) {
+  with_.own.confirm(now);
+  // Peers get the confirmed batches first, because no storage may have them any more.
+  if (with_.recorder && with_.recorder->lost()) save_again();
+}
+
+void durability::checkpoint(bool expects_peers, instant now) {
+  if (!with_.recorder) return;
+  if (with_.notes.knows_all_eras()) with_.notes.eras_known(true);  // an object may have been busy then
+  if (!with_.recorder->running()) {
+    if (!with_.recorder->due()) return;
+    std::vector<recorder::saved_version> vector;
+    for (const auto& [origin, sequence] : with_.versions.entries()) vector.push_back({origin, sequence});
+    for (const auto& [origin, each] : with_.origins.all_folded())
+      vector.push_back({origin, each.sequence, each.until});
+    with_.recorder->begin(std::move(vector));
+  }
+  if (with_.recorder->proceed([&](const auto& state) { return with_.own.sealed_turn(state, now); }))
+    with_.recorder->finish(with_.identity.time().last(), with_.stamps.accepted(), expects_peers);
+}
+
+std::uint64_t durability::saved(replica_id origin) {
+  // When an origin is folded, the gaps of its batches become doubts.
+  const auto of_folded = [](const auto& each) {
+    return each.second.doubt && each.second.cause != gap_cause::expired_early;
+  };
+  if (origin == folded_origins && std::ranges::any_of(with_.gaps.all(), of_folded)) return 0;
+  return with_.gaps.complete_up_to(origin, stored(origin));
+}
+
+void durability::report_failure() {
+  std::string failure = with_.options.storage ? with_.options.storage->failure() : std::string();
+  if (failure.empty() == storage_failure_.empty()) return;
+  with_.events.add(failure.empty() ? event_kind::storage_recovered : event_kind::storage_failed, {}, {},
+                   failure.empty() ? "updates are saved again" : "updates cannot be saved: " + failure);
+  storage_failure_ = std::move(failure);
+}
+
+// Begins anew after the storage has lost its records.
+void durability::save_again() {
+  with_.events.add(
+      event_kind::storage_damaged, {}, {},
+      "the data in this node's storage were removed or damaged. The node saves everything again");
+  const saved_contacts contacts = with_.recorder->contacts();
+  with_.recorder.emplace(with_.options, *with_.options.storage, with_.objects, with_.recorder->writes());
+  if (!with_.written.origins.empty()) with_.recorder->note_own_origins(with_.written.origins);
+  if (contacts != saved_contacts()) with_.recorder->save(contacts);
+  for (const auto& [key, entry] : with_.objects.all()) with_.objects.changed(key);
+  for (const auto& [origin, sequence] : with_.versions.entries()) with_.recorder->skipped(origin, 0);
+  with_.recorder->copied();
+  with_.own.save_again();
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+#include <hearsay/gossip/detail/version_vector.hpp>
+#include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/own_batches.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
+#include "transport/gossip/ledger/stamp_check.hpp"
+#include "transport/gossip/ledger/write_notes.hpp"
+
+namespace hearsay::gossip {
+
+/// Keeps the storage up to date with the ledger, and knows what would survive a crash. It owns the last
+/// reported failure of the storage.
+///
+/// > `saved` never names a batch that a restart could lose, or of which an object lacks a delta.
+class durability {
+ public:
+  struct needs {
+    const gossip::options& options;
+    event_list& events;
+    const gossip::identity& identity;
+    const gossip::origins& origins;
+    const version_vector& versions;
+    object_table& objects;
+    const gossip::gaps& gaps;
+    std::optional<gossip::recorder>& recorder;
+    const own_writes& written;
+    write_notes& notes;
+    own_batches& own;
+    const stamp_check& stamps;
+  };
+
+  explicit durability(const needs& with) : with_(with) {}
+
+  /// Publishes the batches of this node that the storage has confirmed.
+  void publish(instant now);
+  /// Continues a checkpoint, or begins one that is due; see `recorder`. Must not be called during a
+  /// comparison.
+  void checkpoint(bool expects_peers, instant now);
+  /// Saves the contacts of this node, if there is a storage.
+  void save_contacts(const saved_contacts& all) {
+    if (with_.recorder) with_.recorder->save(all);
+  }
+  /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
+  std::uint64_t saved(replica_id origin);
+  /// The same, whatever the objects lack.
+  std::uint64_t stored(replica_id origin) {
+    return with_.recorder ? with_.recorder->saved(origin, with_.origins.reached(origin))
+                          : with_.origins.reached(origin);
+  }
+
+  /// Reports it if the storage has begun or ceased to fail.
+  void report_failure();
+  /// Why the storage fails, as last reported. Empty if it works.
+  const std::string& failure() const { return storage_failure_; }
+
+ private:
+  void save_again();
+
+  const needs with_;
+  std::string storage_failure_;
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <set>
+#include <string>
+#include <utility>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+#include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/ledger/flush_queue.hpp"
+#include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/surviving_writes.hpp"
+
+namespace hearsay::gossip {
+
+/// Erases objects, and remembers the erased names for as long as there is room. An erasure begins a new *era*
+/// of the name, so late updates cannot reach the new object.
+///
+/// > All objects with the same name are in the same era, and the era of a remembered name never falls.
+class erased_names {
+ public:
+  struct needs {
+    const gossip::options& options;
+    event_list& events;
+    const gossip::identity& identity;
+    object_table& objects;
+    const gossip::gaps& gaps;
+    flush_queue& flushes;
+    surviving_writes& survivors;
+    postponed_deltas& postponed;
+  };
+
+  explicit erased_names(const needs& with) : with_(with) {}
+
+  /// Erases all objects with this name. Returns the key that makes other nodes do the same. Objects that the
+  /// program still holds continue without content.
+  object_key erase(const std::string& name, instant now);
+  /// True if the object `key` has not been erased. If its era is later than the one known here, the objects
+  /// with this name are erased first. `by` is the peer that sent the key.
+  bool enter_era(const object_key& key, replica_id by, instant now);
+  /// Notes an erased name from the storage.
+  void restore(const object_key& key, instant now) { erased_.emplace(now, key); }
+  /// Makes room for one more object by forgetting the oldest erased name. False if there is no room.
+  bool make_room();
+  /// See `authors::unused`.
+  std::uint64_t unused_generation(const std::string& name) const;
+
+ private:
+  void report_forgotten(const std::string& name);
+  void begin_era(const object_key& key, bool by_peer, instant now);
+  void release_erased();
+  void remove(object_table::row* which);
+
+  const needs with_;
+  std::set<std::pair<instant, object_key>> erased_;  // when, and the name; the keys have type 0
+  std::deque<object_key> held_;                      // erased while the program held them
+  bool forgot_erased_ = false;                       // reported already
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/version_vector.hpp>
+
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
+
+namespace hearsay::gossip {
+
+/// Decides when a copy of the storage is a complete export. What a peer has sent as a whole reaches the
+/// storage only with the next checkpoint.
+class export_wait {
+ public:
+  struct needs {
+    const gossip::origins& origins;
+    const version_vector& versions;
+    const gossip::gaps& gaps;
+    const std::optional<gossip::recorder>& recorder;
+  };
+
+  /// Peers get this time to repair incomplete objects.
+  static constexpr duration repair_time = std::chrono::seconds(5);
+
+  /// Begins the wait. The ledger must have a storage, and must outlive this object. `joining()` is true while
+  /// the node may still get the data of its first peer.
+  export_wait(const needs& with, std::function<bool()> joining, instant now)
+      : with_(with), joining_(std::move(joining)), repair_until_(now + repair_time) {}
+
+  /// True if the storage has everything that the objects showed at the beginning. Call it again and again.
+  bool ready(instant now);
+  /// Once it is ready: which object is incomplete in the export, and why. Empty if all are complete.
+  const std::string& flaw() const { return flaw_; }
+
+ private:
+  const needs with_;
+  std::function<bool()> joining_;
+  instant repair_until_;
+  std::uint64_t vector_hash_ = 0;        // at the last call of `ready`
+  std::optional<std::uint64_t> copies_;  // see `recorder::copies`
+  std::optional<std::uint64_t> write_;   // the last one that the export needs
+  std::string flaw_;
+};
+
+/// The deltas of all objects in a storage.
+std::vector<object_delta> deltas_of(recorder::content found);
+/// Leaves those that an import merges: none of erased objects, and none of hearsay's own objects.
+std::vector<object_delta> to_import(std::vector<object_delta> all);
+/// Groups deltas by their objects, so that a node merges each object as a whole. A group has about
+/// `most_bytes` at most.
+std::vector<std::vector<object_delta>> by_object(std::vector<object_delta> all, std::size_t most_bytes);
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <hearsay/gossip/object.hpp>
+
+#include "transport/gossip/ledger/batch_intake.hpp"
+#include "transport/gossip/ledger/copy_intake.hpp"
+#include "transport/gossip/ledger/direct_writes.hpp"
+#include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/ledger/retention.hpp"
+
+namespace hearsay::gossip {
+
+/// The state of a node that must survive a restart, and the parts that work on it. Each part uses only parts
+/// that stand before it. Together they keep one invariant:
+///
+/// > Where the vector has `n` for an origin, each delta in that origin's batches 1 to n is merged into its
+/// > object, or set aside for it, or that object is incomplete.
+///
+/// So the vector always advances, and no object waits for another one.
+struct ledger {
+  /// Creates the ledger of a new node. See `origins` for `forgotten`, and `load` for a node with a past.
+  ledger(const gossip::options& settings, gossip::identity& node, writer_test forgotten, counters& counts,
+         event_list& reports);
+  ledger(const ledger&) = delete;
+  ledger& operator=(const ledger&) = delete;
+
+  /// See `opener::open`. A new object also gets what the log has for its gap, and is swept.
+  std::shared_ptr<object> open(const std::shared_ptr<object>& fresh, instant now);
+  /// Opens the object with this name and type.
+  template <crdt T, class Mutex>
+  std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, instant now) {
+    return std::static_pointer_cast<replicated<T, Mutex>>(
+        open(std::make_shared<replicated<T, Mutex>>(name, options.wire), now));
+  }
+
+  const gossip::options& options;
+  counters& stats;
+  event_list& events;
+  gossip::identity& identity;
+
+  // What the node has.
+  batch_log log{options.log_bytes};
+  unfinished_trains trains;
+  gossip::origins origins;
+  const version_vector& versions = origins.versions();
+  object_table objects;
+  gossip::gaps& gaps = objects.gaps();
+  std::optional<gossip::recorder> recorder;  ///< nothing without a storage
+  unbatched_changes unbatched;
+  ttl_timer ttls{stats, events};
+
+  // The way of its own updates into batches.
+  flush_queue flushes{options};
+  own_writes written;
+  write_notes notes{{log, objects, recorder, flushes, written}};
+  own_batches own{{options, stats, events, identity, log, origins, versions, objects, recorder, ttls, flushes,
+                   written, notes}};
+  log_reader logged{{options, log, own}};
+  surviving_writes survivors{
+      {options, events, identity, log, objects, recorder, written, notes, own, logged}};
+
+  // The way of a delta into an object.
+  stamp_check stamps{{options, identity}};
+  postponed_deltas postponed{{options, stats, events, versions, objects}};
+  gossip::merger merger{{options, stats, events, identity, origins, objects, gaps, unbatched, ttls, flushes,
+                         stamps, postponed}};
+  erased_names erased{{options, events, identity, objects, gaps, flushes, survivors, postponed}};
+  gossip::opener opener{{options, identity, origins, objects, gaps, ttls, postponed, merger, erased}};
+  delta_intake deltas{{stats, events, objects, gaps, unbatched, postponed, merger, erased, opener}};
+
+  // The three sources of such deltas.
+  direct_writes direct{{identity, objects, recorder, unbatched, flushes, written, notes, own, survivors,
+                        erased, opener, deltas}};
+  batch_intake batches{{options, stats, events, identity, trains, origins, objects, recorder, notes, own,
+                        postponed, merger, deltas, direct}};
+  copy_intake copied{{origins, objects, gaps, recorder, unbatched, notes, logged, deltas}};
+
+  // What goes with time, and what stays after a crash.
+  gossip::retention retention{
+      {options, events, identity, origins, objects, gaps, recorder, unbatched, ttls, flushes}};
+  gossip::durability durability{
+      {options, events, identity, origins, versions, objects, gaps, recorder, written, notes, own, stamps}};
+};
+
+}  // namespace hearsay::gossip

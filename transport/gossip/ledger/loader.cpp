@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/loader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace hearsay::gossip {
+namespace {
+
+void restore_object(ledger& into, const recorder::saved_object& object,
+                    std::vector<recorder::saved_part>& parts, recorder::content& found, instant now) {
+  set_aside_deltas waiting;
+  for (auto each = parts.begin(); each != parts.end();) {
+    set_aside_delta delta{
+        .parts = {}, .batch = each->batch, .merged_before = each->of_state() && each->batch == dot()};
+    if (!each->receipts.empty()) {
+      delta.parts.receipt = std::move(each++->receipts);
+      waiting.add(std::move(delta));
+      continue;
+    }
+    do {  // the parts of a train have the same batch
+      delta.parts.encoded.push_back(std::move(each->body));
+    } while (++each != parts.end() && each->batch == delta.batch && delta.batch.counter != 0);
+    waiting.add(std::move(delta));
+  }
+  into.objects.name_type(object.key.type, object.type_name);
+  if (object.key.type == 0) into.erased.restore(object.key, now);
+  object_table::row* const row = into.objects.insert(
+      object.key,
+      {.since = now, .ended = std::move(found.ended[object.key]), .ages = std::move(found.ages[object.key])});
+  for (set_aside_delta& each : waiting.take()) into.postponed.set_aside(row, std::move(each), {}, now);
+}
+
+void restore_gap(ledger& into, const object_key& key, const causal_context& lacks, instant now) {
+  const gap saved = gaps::decode(lacks);
+  into.gaps.add(key, saved.batches, gap_cause::inherited, now);
+  if (saved.doubt) into.gaps.doubt(key, into.origins.all_batches(), gap_cause::inherited, now);
+}
+
+void restore_checkpoint(ledger& into, recorder::content& found, instant now) {
+  for (auto& [object, parts] : found.objects) restore_object(into, object, parts, found, now);
+  for (const auto& [origin, sequence, folded_until] : found.vector) {
+    if (folded_until != 0) {
+      into.origins.restore(origin, {sequence, folded_until});
+    } else {
+      into.origins.skip_to(origin, sequence, now);
+    }
+  }
+  for (const auto& [object, parts] : found.objects)
+    restore_gap(into, object.key, object.lacks_all ? into.origins.all_batches() : object.lacks, now);
+  restore_gap(into, gaps::unlisted(), found.unlisted, now);
+}
+
+// Also removes the batches that a checkpoint has kept only for this.
+offline_writes read_offline(const ledger& into, recorder::content& found) {
+  offline_writes all;
+  const std::uint64_t wall = into.identity.wall();
+  auto incomplete = found.offline;
+  for (const auto& [name, body] : found.batches) {
+    const auto by = found.offline.find(name.by);
+    if (by == found.offline.end() || name.counter < by->second.first) continue;
+    if (name.counter == by->second.first) incomplete.erase(name.by);
+    try {
+      for (const object_delta& each : decode_batch(body, name, wire::limits::none()).deltas)
+        all.add(each, std::min(by->second.started, wall));
+    } catch (const decode_error&) {
+      incomplete.insert(*by);
+    }
+  }
+  for (const auto& [origin, each] : incomplete) all.add_loss(std::min(each.started, wall));
+  std::erase_if(found.batches, [&](const auto& each) {
+    return found.offline.contains(each.first.by) && each.first.counter <= into.origins.reached(each.first.by);
+  });
+  return all;
+}
+
+// Takes over a batch or a train from the storage. Returns its parts if this node has to send them as its own.
+std::vector<object_delta> restore_train(ledger& into, train saved, const recorder::content& found,
+                                        instant now) {
+  if (saved.batches.empty()) return {};
+  const auto [origin, first] = saved.first;
+  // Damage has torn this train, and a half could remove old values without their replacements. Otherwise, a
+  // half is what a node of version 0.2 has merged.
+  const bool torn = found.damaged != 0 && (saved.headless || !saved.finished);
+  const bool orphan = torn || first > into.origins.reached(origin) + 1;
+  std::vector<object_delta> again;
+  for (whole_delta& each : saved.deltas) {
+    if (torn) break;
+    for (const bytes& part : each.parts.encoded) {
+      if (orphan) again.push_back({each.object, each.type_name, part});
+    }
+    const auto refused = found.refused.find(saved.first);
+    const bool accepted =
+        orphan || refused == found.refused.end() || std::ranges::count(refused->second, each.object) == 0;
+    into.deltas.apply(std::move(each), saved.first,
+                      accepted ? delta_intake::source::storage : delta_intake::source::peer, now);
+  }
+  for (std::uint64_t sequence = first; sequence <= saved.last(); ++sequence) {
+    if (orphan) into.recorder->orphan({origin, sequence});
+    if (orphan || sequence <= into.origins.reached(origin)) continue;
+    into.origins.unfold(origin, now);
+    if (sequence != into.versions.at(origin) + 1) break;  // the folded entry has found no room
+    into.origins.append({origin, sequence}, {&saved.batches[static_cast<std::size_t>(sequence - first)], 1},
+                        now);
+  }
+  // The batches before it were lost, or came as parts of objects. So nobody may have it, or ask for it.
+  return again;
+}
+
+void restore_batches(ledger& into, recorder::content& found, instant now) {
+  train saved;
+  std::vector<std::vector<object_delta>> orphans;
+  for (auto& [name, body] : found.batches) {
+    try {
+      batch contents = decode_batch(body, name, wire::limits::none());
+      if (saved.finished || name != dot{saved.first.by, saved.last() + 1})
+        orphans.push_back(restore_train(into, std::exchange(saved, {.first = name}), found, now));
+      saved.add(std::move(body), std::move(contents));
+    } catch (const decode_error&) {
+      ++found.damaged;
+    }
+  }
+  orphans.push_back(restore_train(into, std::move(saved), found, now));
+  // New batches come last: a continued id knows only now which numbers it has used.
+  into.own.continue_after(into.identity.is_continued() ? into.versions.at(into.identity.id()) : 0);
+  for (std::vector<object_delta>& each : orphans) into.own.seal(std::move(each), now);
+}
+
+// Restores what decides whether the writes of this node outlive an erasure.
+void restore_writes(ledger& into, const recorder::content& found, offline_writes offline, instant now) {
+  for (const auto& [key, time] : found.own_since) {
+    if (into.objects.find(key) == nullptr) continue;
+    into.objects.at(key).own_since = time;
+    into.written.objects[key];
+  }
+  if (into.identity.is_continued()) {
+    into.unbatched.continue_from(into.identity.time().now());
+    // New updates contain the writer's earlier sums. So they cannot outlive an erasure that this node has
+    // missed.
+    for (const auto& each : into.objects.all()) into.objects.at(each.first).opened = 1;
+  } else {
+    into.notes.set_offline_since(into.identity.wall());
+  }
+  into.survivors.restore(std::move(offline));
+  into.direct.repeat_writes(now);
+}
+
+void report_damage(event_list& events, const recorder::content& found) {
+  const std::string what = found.unknown
+                               ? "a part of this node's storage is damaged"
+                               : fmt::format("{} records of this node's storage are damaged", found.damaged);
+  events.add(
+      event_kind::storage_damaged, {}, {},
+      fmt::format("{}, and {} objects are incomplete. This node has kept the rest, and asks its peers for "
+                  "what is missing",
+                  what, found.missing == 0 ? "some" : fmt::format("at least {}", found.missing)));
+}
+
+}  // namespace
+
+loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id) {
+  if (!into.recorder) return {};
+  recorder::content found = into.recorder->load();
+  // An id can go on only with all its batches, and with a clock that is above all its stamps.
+  if (new_id && (found.damaged != 0 || into.identity.time().is_future(found.last))) {
+    into.identity.replace(replica(new_id(), into.identity.time().successor()));
+  } else if (new_id) {
+    into.identity.set_continued();
+  }
+  into.stamps.accept(std::max(found.last, found.accepted));
+  if (!into.identity.time().is_future(found.last)) into.identity.time().witness(found.last);
+  into.written.origins = std::move(found.own_origins);
+  restore_checkpoint(into, found, now);
+  offline_writes offline = read_offline(into, found);
+  restore_batches(into, found, now);
+  const std::uint64_t deltas = into.postponed.last_number();
+  restore_writes(into, found, std::move(offline), now);
+
+  into.events.take();  // the program learns nothing new from its own storage
+  if (into.identity.time().is_future(found.last))
+    report_corrected_clock(into.events, found.last, into.identity.wall());
+  if (found.damaged != 0) report_damage(into.events, found);
+  // Members announce themselves again and again, so their last stamp stands in for a missing record.
+  if (found.contacts.last == 0 && into.options.members) found.contacts.last = found.last.milliseconds();
+  return {std::move(found.contacts), deltas};
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/opener.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <stdexcept>
+#include <utility>
+
+namespace hearsay::gossip {
+
+std::shared_ptr<object> opener::open(std::shared_ptr<object> fresh, instant now) {
+  const object_key& key = fresh->key();
+  if (key.name.empty() || key.name.size() > with_.options.max_name_bytes) {
+    throw std::invalid_argument(fmt::format("the name of an object must have 1 to {} bytes, not {}",
+                                            with_.options.max_name_bytes, key.name.size()));
+  }
+  if (const std::uint64_t now_in = with_.objects.era(key.name); now_in != 0) fresh->erase(now_in);
+  const auto at = make_for_program(key, now);
+  object_table::entry& slot = at->second;
+  if (slot.state) {
+    const object &here = *slot.state, &wanted = *fresh;
+    if (typeid(here) != typeid(wanted))
+      throw std::invalid_argument("'" + key.name + "' is open already, with another kind of mutex");
+  } else {
+    attach(at, std::move(fresh), now);
+  }
+  if (!std::exchange(slot.used, true)) with_.objects.report_conflict(key.name);
+  return slot.state;
+}
+
+void opener::prepare_import(const object_key& key, instant now) {
+  open_if_known(make_for_program(key, now), now);
+}
+
+object_key opener::list(const object_key& key, instant now) {
+  if (with_.objects.all().contains(key)) return key;
+  if (key == gaps::unlisted() || !with_.erased.make_room()) return gaps::unlisted();
+  open_if_known(with_.objects.make(key, now), now);
+  return key;
+}
+
+void opener::open_known_types(instant now) {
+  opens_known_ = with_.options.make_object != nullptr;
+  for (const auto& each : with_.objects.all()) open_if_known(with_.objects.locate(each.first), now);
+}
+
+void opener::open_if_known(object_table::row* which, instant now) {
+  const auto& [name, type, era] = which->first;
+  if (!opens_known_ || which->second.state || type == 0) return;
+  std::shared_ptr<object> fresh = with_.options.make_object(name, type, with_.options.wire);
+  if (!fresh) return;
+  if (era != 0) fresh->erase(era);
+  attach(which, std::move(fresh), now);
+}
+
+// The objects of peers must not keep those of the program out, so these can take as much room again.
+object_table::row* opener::make_for_program(const object_key& key, instant now) {
+  auto at = with_.objects.locate(key);
+  if (at == nullptr) {
+    const auto used = [](const auto& each) { return each.second.used; };
+    if (!with_.erased.make_room() && (with_.objects.all().size() / 2 >= with_.options.max_objects ||
+                                      std::cmp_greater_equal(std::ranges::count_if(with_.objects.all(), used),
+                                                             with_.options.max_objects))) {
+      throw std::length_error(
+          fmt::format("cannot open object '{}': {} objects are open already (option max_objects)", key.name,
+                      with_.objects.all().size()));
+    }
+    at = with_.objects.make(key, now);
+    at->second.own_since = with_.identity.wall();
+  }
+  if (at->second.opened == 0) at->second.opened = with_.identity.wall();
+  return at;
+}
+
+// Gives an entry its object, which merges the deltas that were set aside for it.
+void opener::attach(object_table::row* at, std::shared_ptr<object> fresh, instant now) {
+  const object_key& key = at->first;
+  object_table::entry& slot = at->second;
+  fresh->authors().skip_to(with_.erased.unused_generation(key.name));
+  if (with_.identity.has_continued()) fresh->authors().assume_used();
+  slot.state = std::move(fresh);
+  slot.state->adopt(with_.options);
+  const std::uint64_t wall = with_.identity.wall();
+  if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
+  with_.objects.name_type(key.type, slot.state->type_name());
+  for (const expiry_note& each : std::exchange(slot.ended, {})) {
+    try {
+      // The saved parts lack these entries. If the clock has gone back, peers have to send them again.
+      if (each.until > wall + wall_clock::tolerance)
+        with_.gaps.doubt(key, with_.origins.all_batches(), gap_cause::expired_early, now);
+      else
+        slot.state->private_turn()->restore(each);
+    } catch (const decode_error&) {
+      with_.gaps.doubt(key, with_.origins.all_batches(), gap_cause::expired_early, now);
+    }
+  }
+  bool all_merged = true;
+  for (set_aside_delta& each : with_.objects.take_waiting(at)) {
+    // A receipt without parts covers all deltas before it.
+    if (each.parts.encoded.empty() && !all_merged) continue;
+    auto refused =
+        with_.merger.merge(at, each.parts, now, {.merged_before = each.merged_before, .at_once = true}).waits;
+    all_merged &= !refused;
+    if (refused && !each.parts.encoded.empty())
+      with_.postponed.postpone(key, std::move(each), std::move(*refused), now);
+  }
+  with_.ttls.note(slot.state);
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <memory>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/ledger/erased_names.hpp"
+#include "transport/gossip/ledger/merger.hpp"
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/ttl_timer.hpp"
+
+namespace hearsay::gossip {
+
+/// Adds entries to the table of objects, and gives them their state when the program or
+/// `options::make_object` opens them.
+///
+/// > The program gets an object only after the object has merged the deltas that were set aside for it, as
+/// > far as it can.
+class opener {
+ public:
+  struct needs {
+    const gossip::options& options;
+    const gossip::identity& identity;
+    const gossip::origins& origins;
+    object_table& objects;
+    gossip::gaps& gaps;
+    ttl_timer& ttls;
+    postponed_deltas& postponed;
+    gossip::merger& merger;
+    erased_names& erased;
+  };
+
+  explicit opener(const needs& with) : with_(with) {}
+
+  /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`,
+  /// after it has merged the deltas that were set aside for it. Throws `std::invalid_argument` if the name is
+  /// empty or too long, or if the object is open with another type of mutex. Throws `std::length_error` if
+  /// the program has `max_objects` open objects.
+  std::shared_ptr<object> open(std::shared_ptr<object> fresh, instant now);
+  /// Prepares an object for a write of this node without its type. Throws `std::length_error` like `open`.
+  void prepare_import(const object_key& key, instant now);
+  /// Adds an object of which a peer has told. Returns the key of its gap, which is `gaps::unlisted` if there
+  /// is no room.
+  object_key list(const object_key& key, instant now);
+  /// Opens the objects whose types `options::make_object` knows, now and whenever one appears.
+  void open_known_types(instant now);
+  /// The same for one object.
+  void open_if_known(object_table::row* which, instant now);
+
+ private:
+  object_table::row* make_for_program(const object_key& key, instant now);
+  void attach(object_table::row* at, std::shared_ptr<object> fresh, instant now);
+
+  const needs with_;
+  bool opens_known_ = false;  // see `open_known_types`
+};
+
+}  // namespace hearsay::gossip

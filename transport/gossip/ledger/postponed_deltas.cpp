@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/ledger/postponed_deltas.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace hearsay::gossip {
+
+bool postponed_deltas::postpone(const object_key& key, set_aside_delta delta, refusal why, instant now,
+                                bool limited) {
+  const auto to = with_.objects.locate(key);
+  if (to == nullptr) return true;  // a listener has erased the object
+  if (why.rest) delta.parts.encoded = std::move(*why.rest);
+  if (why.reason != obstacle::busy) delta.parts.decoded.clear();
+  delta.reason = why.reason;
+  delta.retry = why.retry;
+  const std::size_t most = to->second.state ? with_.options.set_aside_bytes : unopened_limit();
+  if (limited && with_.objects.set_aside_bytes() + delta.memory() > most) return false;
+  set_aside(to, std::move(delta), why.text, now);
+  return true;
+}
+
+// Two nodes that have not opened an object send each other all its deltas in each comparison.
+bool postponed_deltas::keep_copy(object_table::row* to, delta_parts parts, instant now) {
+  to->second.waiting.remove_known(parts);
+  const auto keep = [&](delta_parts some) {
+    return postpone(to->first, {std::move(some), {}}, {obstacle::unopened}, now, true);
+  };
+  // The receipts also cover the parts that were known, so they count only after all deltas.
+  return (parts.encoded.empty() || keep({std::move(parts.encoded)})) &&
+         (parts.receipt.empty() || keep({{}, {}, std::move(parts.receipt)}));
+}
+
+bool postponed_deltas::keep_snapshot(object_table::row* to, delta_parts parts, const snapshot_source& from,
+                                     instant now) {
+  set_aside_delta snapshot{.parts = std::move(parts), .batch = {}, .holder = from.peer};
+  std::size_t freed = 0;
+  for (const set_aside_delta& each : to->second.waiting.all())
+    freed += from.contains(each) ? each.memory() : 0;
+  if (snapshot.memory() > freed &&
+      with_.objects.set_aside_bytes() - freed + snapshot.memory() > unopened_limit())
+    return false;
+  std::vector<set_aside_delta> before = with_.objects.take_waiting(to);
+  // In the place of the first delta that goes. A later receipt may cover the entries of that delta. An
+  // earlier one may be all that is left of an erase which the peer has missed.
+  const auto goes = [&](const set_aside_delta& each) { return from.contains(each); };
+  const auto place = std::ranges::find_if(before, goes) - before.begin();
+  std::erase_if(before, goes);
+  before.insert(before.begin() + place, std::move(snapshot));
+  for (set_aside_delta& each : before) set_aside(to, std::move(each), {}, now);
+  to->second.compacted = 0;
+  for (const set_aside_delta& each : to->second.waiting.all()) {
+    if (!each.is_named_in(with_.versions))
+      to->second.compacted += each.memory();  // the peer will get the others
+  }
+  return true;
+}
+
+void postponed_deltas::set_aside(object_table::row* to, set_aside_delta delta, const std::string& text,
+                                 instant now) {
+  object_table::entry& slot = to->second;
+  if (delta.number == 0) delta.number = ++last_set_aside_, delta.since = now;
+  const obstacle reason = delta.reason;
+  const auto alike = [reason](const set_aside_delta& each) { return each.reason == reason; };
+  if (reason != obstacle::unopened && reason != obstacle::busy &&
+      std::ranges::none_of(slot.waiting.all(), alike)) {
+    with_.events.add(reason == obstacle::future ? event_kind::future_stamp : event_kind::unreadable,
+                     delta.batch.by, to->first.name, text);
+  }
+  retry_at(to->first, delta.retry);
+  if (!with_.objects.add_waiting(to, std::move(delta))) return;
+  ++additions_;
+  ++with_.stats.set_aside;
+}
+
+void postponed_deltas::set_holder(const object_key& key, replica_id peer, std::uint64_t number) {
+  const auto at = with_.objects.locate(key);
+  if (at == nullptr) return;
+  at->second.waiting.set_holder(peer, number);
+  at->second.compacted = 0;  // the next snapshot of this peer replaces more than the last one
+}
+
+void postponed_deltas::retry_at(const object_key& key, instant when) {
+  if (when == instant::max()) return;
+  instant& next = retries_.try_emplace(key, when).first->second;
+  next = std::min(next, when);
+  retry_at_ = std::min(retry_at_, next);
+}
+
+std::map<replica_id, std::uint64_t> postponed_deltas::waiting_for_program() const {
+  std::map<replica_id, std::uint64_t> first;
+  for (const auto& [key, when] : retries_) {
+    for (const set_aside_delta& each : with_.objects.at(key).waiting.all()) {
+      if (each.reason != obstacle::busy || each.batch.counter == 0) continue;
+      std::uint64_t& batch = first.try_emplace(each.batch.by, each.batch.counter).first->second;
+      batch = std::min(batch, each.batch.counter);
+    }
+  }
+  return first;
+}
+
+bool postponed_deltas::waits_for_program(const object_key& key) const {
+  if (!retries_.contains(key)) return false;
+  const auto& waiting = with_.objects.at(key).waiting.all();
+  return std::ranges::find(waiting, obstacle::busy, &set_aside_delta::reason) != waiting.end();
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/rounds/batch_sender.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+#include <utility>
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr duration time_per_byte = std::chrono::microseconds(16);  // on a slow link
+
+// The most bytes that an exchange adds to each run and to each batch.
+constexpr std::size_t run_overhead = 24;
+constexpr std::size_t batch_overhead = 8;
+constexpr std::size_t announcement_bytes = 64;  // of a frame that announces a large batch
+constexpr std::size_t most_unasked = 4096;      // bytes of a batch; half of the smallest demand
+
+}  // namespace
+
+// Data that the peer cannot use is no reason to wait: a sketch of a request is misread if this node has made
+// hundreds of batches since its digest.
+bool batch_sender::takes_more(const peer& to, const std::vector<version_vector::entry>& theirs,
+                              instant now) const {
+  const bool arriving = to.sent.until > now && std::ranges::any_of(theirs, [&](const auto& each) {
+                          return each.origin == to.sent.origin && each.sequence >= to.sent.after &&
+                                 each.sequence < to.sent.sequence;
+                        });
+  return !arriving && with_.peers.may_answer(to, now);
+}
+
+std::size_t batch_sender::room_for(const demand& demand) const {
+  // Leaves room for the request and the envelope. A batch always fits into the rest.
+  const std::size_t taken = wire::frame_overhead + 16 * with_.versions.entries().size() + 64;
+  const std::size_t frame = with_.options.wire.frame_bytes;
+  return std::min(frame - std::min(taken, frame / 2), demand.bytes());
+}
+
+bool batch_sender::add_run(exchange& body, const peer& to, const demand& demand, version_vector::entry has,
+                           std::size_t& left) {
+  const auto [origin, known] = has;
+  if (known < with_.log.floor(origin)) return false;
+  origin_run run{origin, known + 1, {}};
+  if (const bytes* const first = with_.log.find(origin, run.first)) {
+    // A large batch travels beside the exchange, so that it holds up no other origin.
+    const fragments::way way = with_.fragments.way_to(to, first->size(), demand);
+    if (way == fragments::way::pulled && left >= announcement_bytes) {
+      with_.fragments.announce(to, {origin, run.first}, first->size());
+      left -= announcement_bytes;
+    }
+    if (way != fragments::way::whole) return way != fragments::way::never;
+  }
+  while (const bytes* next = with_.log.find(origin, run.first + run.batches.size())) {
+    const std::size_t size = next->size() + batch_overhead + (run.batches.empty() ? run_overhead : 0);
+    if (size > left && !(body.runs.empty() && run.batches.empty())) {
+      ++with_.stats.partial_answers;
+      break;
+    }
+    left -= std::min(size, left);
+    run.batches.push_back(*next);
+  }
+  assert((run.batches.empty() || known + run.batches.size() <= with_.versions.at(origin)) &&
+         "a peer never gets a batch that the disk has not confirmed");
+  if (run.batches.empty()) return true;
+  if (origin == with_.identity.id()) own_sent_ = {origin, std::max(own_sent(), known + run.batches.size())};
+  body.runs.push_back(std::move(run));
+  return true;
+}
+
+void batch_sender::send(peer& to, const exchange& body, instant now) {
+  const std::size_t size = payload(body);
+  with_.stats.payload_out += size;
+  with_.peers.count_sent(to, size, now);
+  if (!body.runs.empty()) {
+    to.served_first = body.runs.front().origin;
+    const origin_run& run = body.runs.back();
+    const instant arrived = now + with_.peers.wait_for(to) + size * time_per_byte;
+    to.sent = {run.origin, run.first + run.batches.size() - 1, arrived, run.first - 1};
+  }
+  with_.out.send(to.endpoint, body);
+}
+
+// This saves the round trip of a digest, and no other node has the batch. Pushing every batch would repeat
+// data, and have no flow control.
+bool batch_sender::send_unasked(dot batch, std::uint64_t before, instant now) {
+  const bytes* const body = with_.log.find(batch.by, batch.counter);
+  if (with_.options.mode == mode::pull || body == nullptr || body->size() > most_unasked) return false;
+  if (!with_.peers.knows_trip()) return false;  // only the answer to a digest measures it
+  const peer* const last =
+      with_.peers.latest([&](const peer& each) { return each.agreed == before && each.sent.until <= now; });
+  if (last == nullptr ||
+      body->size() + run_overhead + batch_overhead > room_for(peer_table::demand_for(*last, now)))
+    return false;
+  peer* const to = with_.peers.find(last->id);
+  exchange unasked;
+  unasked.runs.push_back({batch.by, batch.counter, {*body}});
+  send(*to, unasked, now);
+  to->agreed = with_.versions.hash();
+  return true;
+}
+
+std::size_t payload(const exchange& body) {
+  std::size_t sum = 0;
+  for (const origin_run& run : body.runs) {
+    for (const bytes& each : run.batches) sum += each.size();
+  }
+  return sum;
+}
+
+}  // namespace hearsay::gossip

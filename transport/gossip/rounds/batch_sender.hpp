@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/batch_log.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
+#include <hearsay/gossip/detail/version_vector.hpp>
+#include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/peers/fragments.hpp"
+#include "transport/gossip/peers/outbox.hpp"
+
+namespace hearsay::gossip {
+
+/// Fills exchanges with batches from the log, and sends them.
+///
+/// > A peer gets no more than its demand allows, except for a single batch, and no batch that is still on its
+/// > way to it.
+class batch_sender {
+ public:
+  struct needs {
+    const gossip::options& options;
+    counters& stats;
+    const gossip::identity& identity;
+    const batch_log& log;
+    const version_vector& versions;
+    peer_table& peers;
+    outbox& out;
+    gossip::fragments& fragments;
+  };
+
+  explicit batch_sender(const needs& with) : with_(with) {}
+
+  /// True if a peer can take more data now. `theirs` holds the sequences that it has of some origins.
+  bool takes_more(const peer& to, const std::vector<version_vector::entry>& theirs, instant now) const;
+  /// The bytes for batches in the answer to a demand.
+  std::size_t room_for(const demand& demand) const;
+  /// Adds the batches that follow those which a peer has, and reduces `left`. Returns false if the peer
+  /// cannot get them, and so has to compare its objects.
+  bool add_run(exchange& body, const peer& to, const demand& demand, version_vector::entry has,
+               std::size_t& left);
+  /// Sends an exchange.
+  void send(peer& to, const exchange& body, instant now);
+  /// Sends the first batch after a pause to a peer that has had the version vector with the hash `before`.
+  /// Returns false if there is none, or the batch is large.
+  bool send_unasked(dot batch, std::uint64_t before, instant now);
+  /// See `engine::own_sent`.
+  std::uint64_t own_sent() const { return own_sent_.by == with_.identity.id() ? own_sent_.counter : 0; }
+
+ private:
+  const needs with_;
+  dot own_sent_{};  // the latest batch of this node that a peer has been sent
+};
+
+/// The bytes of all batches in an exchange.
+std::size_t payload(const exchange& body);
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
+#include <hearsay/gossip/options.hpp>
+
+#include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/write_notes.hpp"
+
+namespace hearsay::gossip {
+
+/// Knows whether this node has got everything that its first peer had. That becomes true once, and stays
+/// true.
+class catching_up {
+ public:
+  struct needs {
+    const gossip::options& options;
+    const gossip::origins& origins;
+    const gossip::gaps& gaps;
+    write_notes& notes;
+    const postponed_deltas& postponed;
+    peer_table& peers;
+  };
+
+  explicit catching_up(const needs& with) : with_(with) {}
+
+  /// Notes the entries in which the version vector of a peer may differ from this node's.
+  void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
+  /// True if the node has to ask for a vector. A peer with the same one answers no digest.
+  bool needs_vector(instant now) const;
+  /// Looks whether the node has caught up.
+  void check();
+  /// The result of the last `check`.
+  bool done() const { return done_; }
+
+ private:
+  const needs with_;
+  replica_id first_peer_{};
+  std::vector<version_vector::entry> goal_;  // what it had, and this node still lacks
+  bool done_ = false;
+};
+
+}  // namespace hearsay::gossip
