@@ -85,7 +85,7 @@ inline void import(gossip::engine& node, const std::map<std::string, hearsay::by
   hearsay::sim::disk file([](const auto&) {}, [] { return 0; });
   file.restore(records);
   for (auto& parts :
-       by_object(to_import(deltas_of(gossip::recorder::read(file))), node.options().update_bytes))
+       by_object(to_import(gossip::deltas_of(gossip::records::read(file))), node.options().update_bytes))
     node.import(std::move(parts), now);
 }
 

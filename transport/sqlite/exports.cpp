@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "transport/gossip/ledger/exports.hpp"
-#include "transport/gossip/ledger/recorder.hpp"
+#include "transport/gossip/ledger/records.hpp"
 #include "transport/sqlite/record_file.hpp"
 
 namespace hearsay::transport {
@@ -29,15 +29,15 @@ class saved_records final : public gossip::storage {
   const std::string file_;
 };
 
-gossip::recorder::content load(const std::string& file) {
+gossip::records::content load(const std::string& file) {
   saved_records source(file);
-  return gossip::recorder::read(source);
+  return gossip::records::read(source);
 }
 
 }  // namespace
 
 std::vector<gossip::object_delta> read_export(const std::string& file) {
-  gossip::recorder::content found;
+  gossip::records::content found;
   try {
     found = load(file);
   } catch (const sqlite_error& error) {
@@ -48,15 +48,15 @@ std::vector<gossip::object_delta> read_export(const std::string& file) {
         fmt::format("{} is damaged, or not an export of hearsay: {}", file, error.what()));
   }
   if (found.damaged != 0) throw std::runtime_error(fmt::format("{} is damaged", file));
-  return deltas_of(std::move(found));
+  return gossip::deltas_of(std::move(found));
 }
 
 std::vector<gossip::object_delta> read_rest(const std::string& file) {
   try {
-    return deltas_of(load(file));
+    return gossip::deltas_of(load(file));
   } catch (const sqlite_error&) {
     record_file::rebuild(file);
-    return deltas_of(load(file));
+    return gossip::deltas_of(load(file));
   }
 }
 

@@ -18,7 +18,7 @@ void durability::checkpoint(bool expects_peers, instant now) {
   if (with_.notes.knows_all_eras()) with_.notes.eras_known(true);  // an object may have been busy then
   if (!with_.recorder->running()) {
     if (!with_.recorder->due()) return;
-    std::vector<recorder::saved_version> vector;
+    std::vector<records::saved_version> vector;
     for (const auto& [origin, sequence] : with_.versions.entries()) vector.push_back({origin, sequence});
     for (const auto& [origin, each] : with_.origins.all_folded())
       vector.push_back({origin, each.sequence, each.until});

@@ -32,7 +32,7 @@ bool export_wait::ready(instant now) {
   return write_ && records.confirmed() >= *write_;
 }
 
-std::vector<object_delta> deltas_of(recorder::content found) {
+std::vector<object_delta> deltas_of(records::content found) {
   std::vector<object_delta> all;
   for (auto& [object, parts] : found.objects) {
     all.push_back({object.key, object.type_name, {}});

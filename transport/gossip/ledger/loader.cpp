@@ -14,8 +14,8 @@
 namespace hearsay::gossip {
 namespace {
 
-void restore_object(ledger& into, const recorder::saved_object& object,
-                    std::vector<recorder::saved_part>& parts, recorder::content& found, instant now) {
+void restore_object(ledger& into, const records::saved_object& object,
+                    std::vector<records::saved_part>& parts, records::content& found, instant now) {
   set_aside_deltas waiting;
   for (auto each = parts.begin(); each != parts.end();) {
     set_aside_delta delta{
@@ -44,7 +44,7 @@ void restore_gap(ledger& into, const object_key& key, const causal_context& lack
   if (saved.doubt) into.gaps.doubt(key, into.origins.all_batches(), gap_cause::inherited, now);
 }
 
-void restore_checkpoint(ledger& into, recorder::content& found, instant now) {
+void restore_checkpoint(ledger& into, records::content& found, instant now) {
   for (auto& [object, parts] : found.objects) restore_object(into, object, parts, found, now);
   for (const auto& [origin, sequence, folded_until] : found.vector) {
     if (folded_until != 0) {
@@ -59,7 +59,7 @@ void restore_checkpoint(ledger& into, recorder::content& found, instant now) {
 }
 
 // Also removes the batches that a checkpoint has kept only for this.
-offline_writes read_offline(const ledger& into, recorder::content& found) {
+offline_writes read_offline(const ledger& into, records::content& found) {
   offline_writes all;
   const std::uint64_t wall = into.identity.wall();
   auto incomplete = found.offline;
@@ -82,7 +82,7 @@ offline_writes read_offline(const ledger& into, recorder::content& found) {
 }
 
 // Takes over a batch or a train from the storage. Returns its parts if this node has to send them as its own.
-std::vector<object_delta> restore_train(ledger& into, train saved, const recorder::content& found,
+std::vector<object_delta> restore_train(ledger& into, train saved, const records::content& found,
                                         instant now) {
   if (saved.batches.empty()) return {};
   const auto [origin, first] = saved.first;
@@ -114,7 +114,7 @@ std::vector<object_delta> restore_train(ledger& into, train saved, const recorde
   return again;
 }
 
-void restore_batches(ledger& into, recorder::content& found, instant now) {
+void restore_batches(ledger& into, records::content& found, instant now) {
   train saved;
   std::vector<std::vector<object_delta>> orphans;
   for (auto& [name, body] : found.batches) {
@@ -134,7 +134,7 @@ void restore_batches(ledger& into, recorder::content& found, instant now) {
 }
 
 // Restores what decides whether the writes of this node outlive an erasure.
-void restore_writes(ledger& into, const recorder::content& found, offline_writes offline, instant now) {
+void restore_writes(ledger& into, const records::content& found, offline_writes offline, instant now) {
   for (const auto& [key, time] : found.own_since) {
     if (into.objects.find(key) == nullptr) continue;
     into.objects.at(key).own_since = time;
@@ -152,7 +152,7 @@ void restore_writes(ledger& into, const recorder::content& found, offline_writes
   into.direct.repeat_writes(now);
 }
 
-void report_damage(event_list& events, const recorder::content& found) {
+void report_damage(event_list& events, const records::content& found) {
   const std::string what = found.unknown
                                ? "a part of this node's storage is damaged"
                                : fmt::format("{} records of this node's storage are damaged", found.damaged);
@@ -167,7 +167,7 @@ void report_damage(event_list& events, const recorder::content& found) {
 
 loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id) {
   if (!into.recorder) return {};
-  recorder::content found = into.recorder->load();
+  records::content found = into.recorder->load();
   // An id can go on only with all its batches, and with a clock that is above all its stamps.
   if (new_id && (found.damaged != 0 || into.identity.time().is_future(found.last))) {
     into.identity.replace(replica(new_id(), into.identity.time().successor()));

@@ -56,9 +56,9 @@ class unfinished_trains {
 
   /// A train that waits for its next batch.
   struct waiting {
-    gossip::train train;   ///< the batches so far
-    instant begun{0};      ///< when its first batch arrived
-    instant moved{0};      ///< when its last batch arrived
+    gossip::train train;          ///< the batches so far
+    instant begun{0};             ///< when its first batch arrived
+    instant moved{0};             ///< when its last batch arrived
     bool merged_by_peer = false;  ///< true if a peer has merged a part of it, as nodes of version 0.2 do
   };
 
