@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include <hearsay/crdt/replica_id.hpp>
+#include <hearsay/gossip/frame_kind.hpp>
 
 /// The parts of frames that programs and their objects use, too. See message.hpp for the others.
 namespace hearsay::gossip {
@@ -42,31 +43,6 @@ bool valid_era(const std::string& name, std::uint64_t era);
 
 /// The hash of a type's stable name. Never 0.
 std::uint32_t type_tag(std::string_view type_name);
-
-/// The kinds of frames.
-enum class kind : std::uint8_t {
-  hello = 1,     ///< introduces the sender and its endpoint
-  digest,        ///< begins a round
-  vector,        ///< the whole version vector, sent when a digest could not be interpreted
-  exchange,      ///< batches, and a request for batches
-  offer,         ///< tells a peer that it lacks batches which are in no log
-  fetch,         ///< asks for what the sender lacks of some objects
-  chunk,         ///< answers a fetch
-  ahead,         ///< reports that the reader's clock is far ahead of the sender's
-  presence,      ///< what nodes publish about themselves at the moment
-  ping,          ///< probes a member; see membership/message.hpp for this and the next three kinds
-  ack,           ///< answers a ping
-  relay,         ///< asks the reader to ping another member
-  nack,          ///< reports that the other member has not answered so far
-  fragment,      ///< some bytes of a batch, a chunk or a file; see fragment.hpp
-  next,          ///< asks for a fragment
-  inquiry,       ///< asks which batches a node keeps; see inquiry.hpp
-  confirmation,  ///< answers an inquiry
-};
-/// The name of the enumerator.
-std::string_view to_string(kind which) noexcept;
-/// The size of an array that is indexed by `kind`.
-inline constexpr std::size_t kinds = 18;
 
 /// A writer that a node of version 0.2 is going to forget. Later nodes forget no writer, so they write empty
 /// lists of these, and ignore what they read.

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
-#include <array>
 
 #include <hearsay/gossip/detail/ledger/gaps.hpp>
 
@@ -13,21 +12,27 @@ constexpr dot doubt_mark{replica_id{}, 1};
 }  // namespace
 
 std::string_view to_string(gap_cause cause) noexcept {
-  constexpr std::array<std::string_view, 6> texts{
-      "updates are missing because there was no room for them, and peers are asked for them. Until then, "
-      "this "
-      "node confirms no later updates of their writers. Open the object, or raise the option set_aside_bytes",
-      "updates are missing because there were more objects than the option max_objects allows. This node "
-      "confirms no later updates of their writers. Erase some objects, or raise the option",
-      "updates are missing because they could not be merged, and peers are asked for them. Check that all "
-      "nodes "
-      "agree on the type",
-      "updates are missing because a program kept the object locked for long, and peers are asked for them",
-      "entries may be missing because a wrong clock has ended them, and peers are asked for them",
-      "updates are missing because the peer or the disk from which the object came lacked them, and peers "
-      "are "
-      "asked for them"};
-  return texts.at(static_cast<std::size_t>(cause));
+  switch (cause) {
+    case gap_cause::no_room:
+      return "updates are missing because there was no room for them, and peers are asked for them. Until "
+             "then, this node confirms no later updates of their writers. Open the object, or raise the "
+             "option set_aside_bytes";
+    case gap_cause::too_many_objects:
+      return "updates are missing because there were more objects than the option max_objects allows. This "
+             "node confirms no later updates of their writers. Erase some objects, or raise the option";
+    case gap_cause::unreadable:
+      return "updates are missing because they could not be merged, and peers are asked for them. Check that "
+             "all nodes agree on the type";
+    case gap_cause::locked:
+      return "updates are missing because a program kept the object locked for long, and peers are asked for "
+             "them";
+    case gap_cause::expired_early:
+      return "entries may be missing because a wrong clock has ended them, and peers are asked for them";
+    case gap_cause::inherited:
+      return "updates are missing because the peer or the disk from which the object came lacked them, and "
+             "peers are asked for them";
+  }
+  return {};
 }
 
 const gap& gaps::of(const object_key& key) const {
