@@ -239,7 +239,8 @@ duration detector::timeout(const suspicion& doubt) const {
   return doubt.own ? own : 2 * own + doubt.extra_wait;
 }
 
-// A refutation can take longer than a suspicion: it waits behind all earlier updates of its member.
+// A refutation can take longer than a suspicion: it waits behind all earlier updates of its member. A longer
+// timeout would delay every true death, and still end before a long backlog.
 void detector::heard(replica_id who, instant now) {
   extend_timers(now);
   disputes_.heard(who);

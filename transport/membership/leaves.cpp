@@ -112,9 +112,12 @@ void detector::set_role(replica_id who, last_report& seen, role next) {
 }
 
 // A peer dials back as soon as this node has connected to it. So a node that gets frames only over its own
-// connections cannot be dialled.
+// connections cannot be dialled. It acts as a leaf from the first such frame, or it would probe members that
+// it cannot reach, and accuse them.
 void detector::arrived(replica_id who, bool dialled, bool through_nat, instant now) {
   if (!dialled) {
+    // One peer that can dial this node is enough, even a neighbour behind the same NAT. If one peer that
+    // cannot dial it made it a leaf, one wrong firewall would shrink the majority.
     accepted_ = true;
     dialled_since_.reset();
     if (is_leaf()) set_hubs({}, now);
@@ -186,7 +189,8 @@ void detector::probe_leaves(const members& all, instant now) {
 }
 
 // Nobody can probe a leaf whose hubs are gone. If it is alive and reaches any member, it names new hubs.
-// Otherwise one member declares it dead, or it would never be forgotten.
+// Otherwise one member declares it dead, or it would never be forgotten. Until then it stays a leaf: as
+// ordinary members, a thousand leaves would declare each other dead while their only hub restarts.
 void detector::bury_orphans(instant now) {
   if (!any_leaves_ || leaving()) return;
   for (auto& [who, seen] : seen_) {

@@ -34,7 +34,8 @@ inline constexpr std::string_view reserved_names = "hearsay.";
 
 /// Returns the era that begins when the objects with this name are erased. `era` is their current era, and
 /// `now` is the time in milliseconds. The lowest 16 bits are a checksum, so that a bug of a peer does not
-/// erase objects by chance.
+/// erase objects by chance. With a plain count in place of the time, a restarted process would lose its first
+/// updates.
 std::uint64_t next_era(const std::string& name, std::uint64_t era, std::uint64_t now);
 /// The time at which an era began, in milliseconds.
 constexpr std::uint64_t era_start(std::uint64_t era) { return era >> 16; }

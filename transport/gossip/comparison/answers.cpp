@@ -107,7 +107,8 @@ class answers::finding {
       return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
     }
     const std::shared_ptr<object> type = mine->state;
-    // With the flush, all that a part shows is in a batch, for which the asker can wait.
+    // With the flush, all that a part shows is in a batch, for which the asker can wait. Nodes of version 0.2
+    // would ignore a list of the objects with unflushed updates.
     const object::turn state = with.own.sealed_turn(type, now);
     if (!state) return interrupted();
     if (add_receipts(state->all_receipts())) return true;

@@ -136,6 +136,7 @@ void delivery::proceed_leave(instant now) {
   const bool last = heirs.empty() && (my.handed_over || is_last_member());
   if (last) heirs = all;
   std::vector<replica_id> holding;
+  // Silent members are skipped, because the time to leave could run out before they are declared dead.
   std::size_t answering = 0;
   for (const replica_id who : heirs) {
     const bool holds = with_.holders.holds(who, *my.own);

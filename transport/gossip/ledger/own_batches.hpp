@@ -98,7 +98,8 @@ class own_batches {
   /// looked at are then added to `blocked`, so that the same flush does not look at them again.
   std::optional<std::vector<std::vector<object_delta>>> take_updates(const std::shared_ptr<object>& first,
                                                                      std::set<object_key>& blocked);
-  /// The name of an object's type on the first call, then an empty string. Peers need the name only once.
+  /// The name of an object's type on the first call, then an empty string. Peers need the name only once. It
+  /// lets the event `type_conflict` name both types.
   std::string announce(const object_key& key);
 
   const needs with_;

@@ -112,7 +112,9 @@ std::vector<stamp> receipts::take_foreign() {
 }
 
 receipts::stamped_write receipts::rename(const rival_writes& pair) const {
-  // All nodes choose the same id, so an entry that a program merges again after its erasure stays erased.
+  // All nodes choose the same id, so an entry that a program merges again after its erasure stays erased. The
+  // id rises, so the change travels as an ordinary merge. A hash of the id could be lower, and would lose to
+  // the entry that it replaces.
   const stamp next = raised(pair.theirs.written, (pair.field + 1) << 32);
   return contains(next) ? stamped_write{raised(next, 1), false} : stamped_write{next, true};
 }

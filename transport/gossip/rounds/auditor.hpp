@@ -56,7 +56,8 @@ class auditor {
   /// Compares the hash of a peer with the same version vector, at once or when that of this node is complete.
   void check(const peer& by, std::uint64_t states, instant now);
   /// Compares all objects with a peer whose version vector differs only in folded origins. Then the hashes
-  /// may differ, too, for a day if the clock of a member was ahead. At most once a minute.
+  /// may differ, too, for a day if the clock of a member was ahead. At most once a minute. The horizon alone
+  /// does not show whether a node lacks batches of a folded origin.
   void compare(const peer& with, instant now);
 
  private:

@@ -12,7 +12,8 @@
 namespace hearsay::gossip {
 
 /// Finds the peers that are left when most are gone. A digest without an answer proves nothing, because a
-/// peer with the same version vector is silent, too. A hello is always answered.
+/// peer with the same version vector is silent, too. A hello is always answered. Answering every digest
+/// instead would cost a frame in each round.
 class peer_search {
  public:
   struct needs {

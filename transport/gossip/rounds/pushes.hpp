@@ -15,7 +15,8 @@ namespace hearsay::gossip {
 /// Tells the peers that only dial out of each change.
 ///
 /// Rounds rely on each node passing an update on to a few others. Peers that only dial out cannot reach each
-/// other, so the node to which they are connected sends a digest to every one of them.
+/// other, so the node to which they are connected sends a digest to every one of them. A leaf with three hubs
+/// thus gets three digests. If only the first hub sent one, updates would be late while that hub is failing.
 class pushes {
  public:
   struct needs {

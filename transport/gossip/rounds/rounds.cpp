@@ -42,7 +42,8 @@ rounds::rounds(const needs& with, vector_observer shown, instant now)
 
 void rounds::wake(instant now) {
   interval_ = with_.options.round_min;
-  // Contact log2 of the peers. If all nodes with the changes do the same, hardly any node is left out.
+  // Contact log2 of the peers. If all nodes with the changes do the same, hardly any node is left out. Pauses
+  // that grew from the start would reach the last nodes late.
   quick_contacts_ = std::max(quick_contacts_, static_cast<unsigned>(std::bit_width(with_.peers.known())));
   acked_hash_ = 0;
   next_round_ = std::min(next_round_, std::max(now, soonest_round_));
@@ -176,7 +177,7 @@ void rounds::try_another() {
 }
 
 // True if an ack has recently shown that another member has the same version vector. Then a digest is not
-// needed.
+// needed. An idle digest consists mostly of TCP headers, so the hash in an ack is much cheaper.
 bool rounds::compared(instant now) const {
   return acked_hash_ == with_.versions.hash() && now - acked_at_ < 2 * with_.options.round_max &&
          !with_.audit.due();

@@ -16,7 +16,8 @@ namespace hearsay::gossip {
 ///
 /// When the log is full, the oldest batch is dropped. If one origin fills more than half of the log, the
 /// oldest batch of that origin is dropped instead. One busy writer thus cannot displace the batches of all
-/// others.
+/// others. A comparison serves the peers that lack dropped batches. Joining old batches instead would decode
+/// and encode them again and again, and block the node.
 class batch_log {
  public:
   /// The bytes that a batch takes in addition to its body.

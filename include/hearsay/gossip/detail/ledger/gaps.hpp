@@ -30,7 +30,9 @@ std::string_view to_string(gap_cause) noexcept;
 struct gap {
   /// The batches, as (origin, sequence), whose deltas may be missing. The first batch stands for a train.
   causal_context batches{};
-  /// Set if entries of unknown batches may be missing, too. A complete peer with these batches has them.
+  /// Set if entries of unknown batches may be missing, too. A complete peer with these batches has them. They
+  /// are not in `batches`: if a node with a fast clock had the only copy of one, all nodes would stay
+  /// incomplete for ever.
   std::optional<causal_context> doubt{};
   gap_cause cause = gap_cause::inherited;  ///< the latest one
   instant since{0};                        ///< when the gap or its doubt began

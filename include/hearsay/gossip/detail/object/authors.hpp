@@ -15,7 +15,9 @@ namespace hearsay::gossip {
 /// > No author writes to an object in two eras.
 ///
 /// An author is derived from the id of the writer and a *generation*, which rises when an object is erased
-/// after an update. In generation 0 it is the id itself. The caller holds the lock of the object.
+/// after an update. In generation 0 it is the id itself. The caller holds the lock of the object. The id of
+/// the node stays, because rights belong to it, and a new id would add a sum to every other counter.
+/// Continuing the numbers of dots in the new era would not help counters.
 class authors {
  public:
   /// The author for an update of this writer.

@@ -23,7 +23,7 @@ namespace hearsay::gossip {
 ///   here, and that would still win, has lost to a tombstone that is gone.
 /// - Under the complement of its author: "this is my delta with this number", for a type with sums. The last
 ///   receipt of a writer has all remaining numbers. So an object with all numbers has the writer's final
-///   sums.
+///   sums. A hash of these sums would take a walk over all of them, and would change when an entry ends.
 ///
 /// > A stamp is here only if the object has merged its entry, or a later write to the same key exists.
 ///

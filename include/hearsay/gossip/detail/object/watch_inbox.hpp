@@ -18,7 +18,7 @@
 namespace hearsay::gossip {
 
 /// Collects the keys for `replicated::watch`. It queues no events: the values are read from the state when
-/// the listener is called.
+/// the listener is called. A queue would grow, and the values in deltas are not the totals of a counter.
 template <hearsay::detail::has_keys T>
 class watch_inbox final : public inbox_of<T> {
   using keyed = hearsay::detail::keyed<T>;

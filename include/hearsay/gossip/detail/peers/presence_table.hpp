@@ -21,7 +21,8 @@ namespace hearsay::gossip {
 class outbox;
 
 /// Ephemeral state: each node publishes values about itself, such as the position of its cursor. Only the
-/// latest value of a node counts. It travels at once and is never stored.
+/// latest value of a node counts. It travels at once and is never stored. The next value replaces a lost one.
+/// An object would send each move of a cursor through every log and disk.
 ///
 /// A node sends its values, and new ones of others, to a few random peers, and to all that only dial out. A
 /// new peer gets all of them. A node repeats its own values several times in `options::presence_ttl`. A value
