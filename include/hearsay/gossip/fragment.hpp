@@ -18,7 +18,7 @@ struct large_item {
   enum class sort : std::uint8_t {
     batch,  ///< `id` is its origin and sequence, as an encoded `dot`
     chunk,  ///< `id` is the encoded `wire::hash` of the body of this message
-    file,   ///< `id` is 64 bytes; see docs/internals/large-values.md
+    file,   ///< `id` is 64 bytes; see docs/internals/wire.md
   };
 
   sort is = sort::batch;  ///< what it is

@@ -28,9 +28,9 @@
 #include <hearsay/wire/enum_range.hpp>
 #include <hearsay/wire/frame.hpp>
 
-/// The bodies of the frames that engines exchange. docs/internals/gossip.md describes them, and
+/// The bodies of the frames that engines exchange. docs/internals/wire.md describes them, and
 /// tests/golden/messages.txt pins their bytes. A later version may append fields, which earlier readers
-/// ignore, and add kinds. See docs/internals/wire.md.
+/// ignore, and add kinds.
 namespace hearsay::gossip {
 
 /// A frame to be sent to a peer.

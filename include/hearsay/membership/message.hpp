@@ -10,7 +10,7 @@
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/replica_id.hpp>
 
-/// The bodies of the frames of the failure detector. docs/internals/membership.md describes them.
+/// The bodies of the frames of the failure detector. docs/internals/wire.md describes them.
 namespace hearsay::membership {
 
 /// The kinds of these frames.

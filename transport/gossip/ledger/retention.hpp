@@ -25,7 +25,7 @@ namespace hearsay::gossip {
 /// the secret for the hashes of states.
 ///
 /// > Each node does this at its own time, so hashes leave out what any node may have removed.
-/// > docs/internals/gossip.md says why this is safe.
+/// > docs/internals/absence.md says why this is safe.
 class retention {
  public:
   struct needs {
