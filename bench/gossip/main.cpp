@@ -1,7 +1,28 @@
 // SPDX-License-Identifier: BSL-1.0
 // Compares hearsay with other gossip protocols: how much they send, and how soon all nodes have an update.
 // All of them run on the same links and workloads in a simulator, so the figures are the same on every
-// machine. docs/guide/simulation.md explains the tables.
+// machine.
+//
+// The other protocols are full-state push, delta-intervals with acknowledgements (Almeida et al. 2018), BP+RR
+// (Enes et al. 2019) and Scuttlebutt (van Renesse et al. 2008). A *delivery* is the arrival of one update at
+// one other node. The columns are:
+//
+//   elements   the set elements, or entries of counters or maps, that were sent, including lost ones
+//   published  the number of elements that Enes et al. measured
+//   x minimum  elements divided by the minimum, which is to send every update once to every other node
+//   payload    bytes of updates, per delivery
+//   digests    bytes of version vectors, sequence numbers and acknowledgements, per delivery
+//   all else   bytes of envelopes, names and requests, per delivery
+//   p50, p99   percentiles of the time until a node has an update, in rounds of one second
+//   buffer     the most encoded bytes that a node stored for other nodes
+//
+// In the rows "to all", a node contacts all its neighbours in each round, as in Enes et al. In the rows "to
+// one" and "with one", it contacts one random neighbour. BP+RR needs acknowledgements only in the runs with
+// loss. hearsay's payload is larger than the bare deltas of the others, because each batch also contains the
+// names and types of its objects.
+//
+// The last lines validate the simulator itself. In a network of N nodes and E links, BP+RR must send exactly
+// 2E - (N - 1) copies of each update.
 #include <fmt/format.h>
 
 #include <chrono>

@@ -13,7 +13,9 @@
 
 namespace hearsay::sim {
 
-/// What the seeds of an `oracle` may draw. Turn a feature off to narrow down a failure.
+/// What the seeds of an `oracle` may draw. Turn a feature off to narrow down a failure. About two of three
+/// storms have absences; after a stop in good order, the next process is a new writer or continues the last
+/// one. A quarter has nodes behind a NAT, and another quarter a node that gets new addresses.
 struct oracle_options {
   std::size_t most_changes = 1000;  ///< the most changes in one update; most updates have few
   bool small_limits = true;         ///< small frames, batches, chunks, logs and room for set-aside deltas
@@ -54,12 +56,17 @@ struct oracle_counts {
 
 /// Runs storms in which an oracle keeps every update, and checks the states of all nodes against them:
 ///
-/// 1. A state is the join of whole updates.
-/// 2. A node never loses an update. After a restart, it has all updates that its disk had confirmed.
-/// 3. Listeners see whole updates, and miss no change.
-/// 4. In the end, all nodes have all updates that any remaining node or disk had, and fall silent. An update
-///    of two objects has changed both or neither.
-/// 5. An update of a small object arrives in bounded time, whatever the other objects do.
+/// 1. A state is the join of whole updates. An entry with a TTL ends no earlier than its deadline, and at
+///    most three seconds later.
+/// 2. A node never loses an update. After a restart, it has all updates that its disk had confirmed. When an
+///    object is erased, this check starts again with no updates.
+/// 3. Listeners see whole updates, and miss no change: a copy that is kept from `on_change` or `watch` equals
+///    the object. `on_erase` reports exactly the keys that existed and are gone.
+/// 4. In the end, all nodes have all updates that any remaining node or disk had, show the same values, and
+///    fall silent. An update of two objects has changed both or neither, unless a node has copied objects
+///    from a peer. No entry has a deadline later than `draw.until()`.
+/// 5. An update of a small object reaches all connected nodes within five minutes, whatever the other objects
+///    do.
 /// 6. What a node has seen erased or overwritten never comes back, and what nodes forget changes no value.
 ///
 ///     using tags = hearsay::or_set<std::uint64_t>;
@@ -69,8 +76,19 @@ struct oracle_counts {
 ///     });
 ///     for (const std::uint64_t seed : hearsay::sim::seeds(200, 20'000)) oracle.run(seed);
 ///
-/// Each seed draws up to three of the objects, and its own sizes, limits, links and faults. See
-/// docs/guide/simulation.md for the exceptions to the checks.
+/// Each seed draws up to three of the objects, and its own sizes, limits, links and faults.
+///
+/// The oracle relaxes the checks in these situations:
+///
+/// - An update of an `lww_map` or an `lww_register`, alone or in a `product`, is more than `max_clock_lead`
+///   ahead of a node's clock. Nodes may have any part of it, and may keep sending until its time has come.
+/// - A clock is or was ahead. Its node may end entries early, and other nodes may receive them late. In the
+///   end all nodes must have them, unless there was a moment when no node with a correct clock had them.
+/// - A node reports `partial_copy` or `update_split`. Checks 1 and 2 stop for that object, but the nodes must
+///   still converge.
+/// - A tombstone of an `lww_map` is older than six hours. A node may lack it. An older put that no node with
+///   the tombstone has seen may then stay, but it must do so on all nodes.
+/// - A disk is restored. Checks 2 and 6 continue from what the node had at the time of the backup.
 class oracle {
  public:
   /// An oracle without objects.
