@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,6 +26,15 @@
 namespace hearsay::gossip {
 namespace {
 
+// A batch and a part travel as vectors of bytes.
+options within_limits(options all) {
+  all.flush_bytes = std::min(all.flush_bytes, all.wire.elements / 2);
+  all.chunk_bytes = std::min(all.chunk_bytes, all.wire.elements / 2);
+  all.update_bytes =
+      std::min(all.update_bytes, std::numeric_limits<std::size_t>::max() / 4);  // no sum overflows
+  return all;
+}
+
 group& joined(const engine_parts& parts) {
   if (!parts.group)
     throw std::logic_error(
@@ -35,15 +45,14 @@ group& joined(const engine_parts& parts) {
 }  // namespace
 
 engine::engine(gossip::options options, replica self, std::uint64_t seed, instant now, gossip::start how)
-    : identity_(std::move(self)),
-      parts_(std::make_unique<engine_parts>(std::move(options), identity_, seed, now, how)) {
-  for (const std::string& each : parts_->options.seeds) add_peer(each, now);
+    : options_(within_limits(with_current_names(std::move(options)))),
+      identity_(std::move(self)),
+      parts_(std::make_unique<engine_parts>(options_, identity_, seed, now, how)) {
+  for (const std::string& each : options_.seeds) add_peer(each, now);
   parts_->join(now);
 }
 
 engine::~engine() = default;
-
-const gossip::options& engine::options() const { return parts_->options; }
 
 std::shared_ptr<object> engine::open(const std::shared_ptr<object>& fresh, instant now) {
   const object_key& key = fresh->key();
@@ -56,7 +65,7 @@ std::shared_ptr<object> engine::open(const std::shared_ptr<object>& fresh, insta
 }
 
 void engine::erase(const std::string& name, instant now) {
-  if (name.empty() || name.size() > parts_->options.max_name_bytes || name.starts_with(reserved_names))
+  if (name.empty() || name.size() > options_.max_name_bytes || name.starts_with(reserved_names))
     throw std::invalid_argument(
         fmt::format("cannot erase '{}': the name is empty, too long or reserved", name));
   parts_->ledger.direct.erase(name, now);
@@ -95,7 +104,7 @@ void engine::tick(instant now) {
   if (parts_->ledger.flushes.next() <= now) parts_->ledger.own.flush(now);
   stored(now);
   for (peer* remote : parts_->peers.due_for_hello(parts_->random, now)) {
-    parts_->out.send(remote->endpoint, hello{parts_->options.endpoint, false});
+    parts_->out.send(remote->endpoint, hello{options_.endpoint, false});
     if (!remote->seed || remote->unanswered != seed_list::silent_after) continue;
     if (!parts_->group && remote->id != replica_id{}) parts_->contacts.lost({}, remote->endpoint);
     parts_->seeds.on_silent(*remote, now);
@@ -174,10 +183,10 @@ void engine::unreachable(const std::string& endpoint, const std::string& why) {
 }
 
 void engine::set_endpoint(const std::string& endpoint, instant now) {
-  const std::size_t most = std::min(parts_->options.max_name_bytes, membership::max_name_bytes);
+  const std::size_t most = std::min(options_.max_name_bytes, membership::max_name_bytes);
   if (endpoint.empty() || endpoint.size() > most)
     throw std::invalid_argument(fmt::format("the endpoint '{}' must have 1 to {} bytes", endpoint, most));
-  parts_->options.endpoint = endpoint;
+  options_.endpoint = endpoint;
   parts_->peers.drop(endpoint);
   if (parts_->group) parts_->group->moved(now);
   reconnect(now);
@@ -258,7 +267,7 @@ void engine::send(replica_id to, const file_message& body) {
   const peer* const remote = parts_->peers.find(to);
   if (remote == nullptr || remote->takes_fragments == false) return;
   // A node of an earlier version ignores the message, and its hello saves further ones.
-  if (!remote->takes_fragments) parts_->out.send(remote->endpoint, hello{parts_->options.endpoint, false});
+  if (!remote->takes_fragments) parts_->out.send(remote->endpoint, hello{options_.endpoint, false});
   std::visit([&](const auto& message) { parts_->out.send(remote->endpoint, message); }, body);
 }
 

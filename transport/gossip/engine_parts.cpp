@@ -12,22 +12,10 @@
 #include <utility>
 
 namespace hearsay::gossip {
-namespace {
 
-// A batch and a part travel as vectors of bytes.
-options within_limits(options all) {
-  all.flush_bytes = std::min(all.flush_bytes, all.wire.elements / 2);
-  all.chunk_bytes = std::min(all.chunk_bytes, all.wire.elements / 2);
-  all.update_bytes =
-      std::min(all.update_bytes, std::numeric_limits<std::size_t>::max() / 4);  // no sum overflows
-  return all;
-}
-
-}  // namespace
-
-engine_parts::engine_parts(gossip::options settings, gossip::identity& node, std::uint64_t seed, instant now,
+engine_parts::engine_parts(gossip::options& settings, gossip::identity& node, std::uint64_t seed, instant now,
                            start how)
-    : options(within_limits(with_current_names(std::move(settings)))),
+    : options(settings),
       random(seed),
       identity(node),
       ledger(options, identity, std::bind_front(&engine_parts::forgotten, this), stats, events),

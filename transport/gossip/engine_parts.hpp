@@ -16,15 +16,15 @@
 namespace hearsay::gossip {
 
 /// Owns the parts of an `engine`, and connects them. Each part lists what it uses in its struct `needs`, and
-/// these stand before it here.
+/// these stand before it here. Only callbacks lead to later parts.
 struct engine_parts {
   /// Loads the storage. The arguments are those of the engine.
-  engine_parts(gossip::options settings, gossip::identity& node, std::uint64_t seed, instant now, start how);
+  engine_parts(gossip::options& settings, gossip::identity& node, std::uint64_t seed, instant now, start how);
 
   /// Makes this node a member under its current id, if the options ask for members.
   void join(instant now);
 
-  gossip::options options;
+  gossip::options& options;
   peer_table::generator random;
   counters stats;
   event_list events;

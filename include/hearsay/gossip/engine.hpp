@@ -83,7 +83,7 @@ class engine {
   /// The replica for updates. It is `self()` until `retire`.
   replica& writer() const { return identity_.writer(); }
   /// The settings of this engine.
-  const gossip::options& options() const;
+  const gossip::options& options() const { return options_; }
 
   /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`.
   /// Throws `std::invalid_argument` if the name is empty or too long, or if the object is open with another
@@ -172,7 +172,8 @@ class engine {
   std::string close(instant now);
   /// True while `sync`, `leave` or `stop` waits. Each `tick` can then end the wait.
   bool waiting() const;
-  /// Begins to wait until a copy of `options::storage`, which must be set, is a complete export.
+  /// Begins to wait until a copy of `options::storage`, which must be set, is a complete export. Only for
+  /// hearsay itself.
   export_wait prepare_export(instant now) const;
 
   /// Adds a seed.
@@ -255,8 +256,8 @@ class engine {
   /// A hash of all objects. Equal states have equal hashes. Nothing while an object is incomplete, unopened,
   /// in use or waiting for a flush.
   std::optional<std::uint64_t> hash() const;
-  /// Entries that end before this time are left out of the hash. It rises in steps. Hashes can be compared if
-  /// the nodes left out the same.
+  /// Entries that expire before this time are left out of the hash. It rises in steps. Hashes can be compared
+  /// if the nodes left out the same.
   deadline hash_from() const;
   /// The version vector of this node.
   const version_vector& versions() const;
@@ -264,7 +265,7 @@ class engine {
   const object_table& objects() const;
   /// The log of recent batches.
   const batch_log& log() const;
-  /// The objects that the program has written to.
+  /// The objects that the program has written to. Only for hearsay itself.
   const own_writes& written() const;
   /// The peers that this node knows.
   const peer_table& peers() const;
@@ -293,6 +294,7 @@ class engine {
     }
   }
 
+  gossip::options options_;
   identity identity_;  // not behind the pointer, since each update reads it
   const std::unique_ptr<engine_parts> parts_;
 };

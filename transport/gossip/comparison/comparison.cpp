@@ -198,11 +198,10 @@ void comparison::ask(instant now) {
         .body = {.claims = !my.first || with_.copies.want_claims() || with_.questions.finished(),
                  .time = with_.identity.wall()},
         .room = std::min({with_.options.chunk_bytes, with_.options.wire.frame_bytes / 4,
-                          peer_table::demand_for(*to, now).bytes()}),
-        .lagging = my.lagging};
+                          peer_table::demand_for(*to, now).bytes()})};
   }
   my.retry = now;
-  for (std::size_t left = object::steps_at_once; !with_.questions.compose(*my.next, now);) {
+  for (std::size_t left = object::steps_at_once; !with_.questions.compose(*my.next, my.lagging, now);) {
     if (std::exchange(my.next->paused, false)) my.retry = now + object::step_pause;
     if (--left == 0 || my.retry > now) return;
   }

@@ -69,7 +69,7 @@ bool questions::skip_if_stuck(const object_key& key, instant now) {
   return true;
 }
 
-bool questions::compose(draft& next, instant now) {
+bool questions::compose(draft& next, bool lagging, instant now) {
   if (!next.current) {
     auto asked = next.room == 0 ? std::nullopt : next_question(next);
     if (!asked) return true;
@@ -77,7 +77,7 @@ bool questions::compose(draft& next, instant now) {
     next.current = survey{.asked = std::move(*asked)};
   }
   survey& work = *next.current;
-  const ready is = prepare(work, with_.retention.expired(next.body.time), next.lagging);
+  const ready is = prepare(work, with_.retention.expired(next.body.time), lagging);
   if (is == ready::busy && (work.hash.version() || work.at != cursor()) &&
       work.pauses++ < object::most_pauses) {
     next.paused = true;

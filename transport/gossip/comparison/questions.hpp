@@ -59,7 +59,6 @@ class questions {
     std::optional<survey> current{};
     fetch body{};
     std::size_t room = 0;  // in bytes
-    bool lagging = false;  // this node lacks batches of the peer
     object_key last{};     // that was considered
     bool paused = false;   // the program has interrupted the last step
   };
@@ -81,8 +80,9 @@ class questions {
   /// True if nothing is left to ask.
   bool finished() const { return !done_ && open_.empty(); }
 
-  /// Makes a step for the next fetch. Returns true if it is complete.
-  bool compose(draft& next, instant now);
+  /// Makes a step for the next fetch. Returns true if it is complete. `lagging` is true if this node lacks
+  /// batches of the peer.
+  bool compose(draft& next, bool lagging, instant now);
   /// Takes the answer to a question. `found` is null if the peer has nothing to say. Returns true if that was
   /// the last question about the object.
   bool advance(const question& asked, const piece* found);
