@@ -23,7 +23,7 @@ namespace hearsay::gossip {
 
 /// Decides when the ledger folds origins, sweeps tombstones and writes a checkpoint.
 ///
-/// > None of this happens during a comparison.
+/// > It does none of this during a comparison.
 class housekeeping {
  public:
   struct needs {

@@ -47,7 +47,7 @@ class id_changes {
     gossip::rounds& rounds;
   };
 
-  /// Calls `introduce_(now)` after each change. See `loaded` for `loaded_deltas`.
+  /// Calls `introduce(now)` after each change. See `loaded` for `loaded_deltas`.
   id_changes(const needs& with, std::uint64_t loaded_deltas, std::function<void(instant)> introduce)
       : with_(with), introduce_(std::move(introduce)), loaded_deltas_(loaded_deltas) {}
 

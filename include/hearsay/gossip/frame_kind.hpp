@@ -7,7 +7,7 @@
 
 namespace hearsay::gossip {
 
-/// The kinds of frames. Their numbers are on the wire, so a new kind goes last.
+/// The kinds of frames. Their numbers are on the wire, so a new kind goes last, and `kinds` names it.
 enum class kind : std::uint8_t {
   hello = 1,     ///< introduces the sender and its endpoint
   digest,        ///< begins a round

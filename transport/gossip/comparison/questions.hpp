@@ -19,7 +19,8 @@ namespace hearsay::gossip {
 /// Chooses and composes the questions of one `comparison`. It owns what is still to be asked, and what this
 /// node has learned about each object.
 ///
-/// > An object has at most one open question, which stays until its answer has arrived.
+/// > An object has at most one open question, which stays until its answer has arrived, or the object is
+/// > skipped or erased.
 ///
 /// A question first names the events that this node has seen, so that the peer sends exactly what is new.
 /// Then come sums of equal intervals, whose borders both nodes can compute.

@@ -25,8 +25,8 @@ namespace hearsay::gossip {
 /// Takes the batches of other nodes: checks their order, collects trains, and merges, saves and logs them. It
 /// keeps no state.
 ///
-/// > The version vector advances by whole trains, and also if an object cannot merge its delta. Otherwise one
-/// > stamp from the future would silence its writer.
+/// > The version vector advances by whole trains, except where the event `partial_copy` says so. It also
+/// > advances if an object cannot merge its delta, or one stamp from the future would silence its writer.
 class batch_intake {
  public:
   struct needs {

@@ -16,7 +16,7 @@
 namespace hearsay::gossip {
 
 /// The state of a node that must survive a restart, and the parts that work on it. Each part uses only parts
-/// that stand before it. Together they keep one invariant:
+/// that stand before it, except through callbacks. Together they keep one invariant:
 ///
 /// > Where the vector has `n` for an origin, each delta in that origin's batches 1 to n is merged into its
 /// > object, or set aside for it, or that object is incomplete.

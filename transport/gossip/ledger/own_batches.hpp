@@ -29,8 +29,8 @@ namespace hearsay::gossip {
 
 /// Puts the updates of this node into numbered batches. It owns these until the storage has confirmed them.
 ///
-/// > An update is in one batch or train. No peer sees a batch before the storage has it, so no restart can
-/// > use its number again.
+/// > An update is in one batch or train, unless it exceeds `options::update_bytes`. No peer sees a batch
+/// > before the storage has it, so no restart can use its number again.
 class own_batches {
  public:
   struct needs {

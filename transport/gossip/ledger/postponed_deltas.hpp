@@ -50,7 +50,7 @@ class postponed_deltas {
   }
   /// The latest `set_aside_delta::number`.
   std::uint64_t last_number() const { return last_set_aside_; }
-  /// Rises whenever a delta was added that its object did not have.
+  /// Rises whenever a delta is set aside.
   std::uint64_t additions() const { return additions_; }
 
   /// Schedules another attempt to merge the deltas of an object.

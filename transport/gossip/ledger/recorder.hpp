@@ -84,6 +84,7 @@ class recorder {
   /// `finish` is left to do.
   bool proceed(const checkpoint::locker& lock);
   /// Ends a checkpoint. A node that `expects_peers` keeps its `offline_writes`, up to half of `log_bytes`.
+  /// See `stamp_check` for `accepted`.
   void finish(timestamp last, timestamp accepted, bool expects_peers);
 
   /// Notes that the disk lacks the batches of `origin` after the first `before`, until the next checkpoint

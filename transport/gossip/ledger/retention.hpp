@@ -22,7 +22,7 @@
 namespace hearsay::gossip {
 
 /// Removes what time has made useless: entries whose TTL is over, tombstones, and forgotten origins. It owns
-/// the secret for the hashes of states.
+/// the key for the hashes of states.
 ///
 /// > Each node does this at its own time, so hashes leave out what any node may have removed.
 /// > docs/internals/absence.md says why this is safe.
@@ -47,12 +47,12 @@ class retention {
   /// milliseconds.
   cutoffs expired(std::uint64_t wall) const;
   /// The same for hashes that other nodes compare by their own clocks. These also leave out the entries that
-  /// will end soon, since some clocks are ahead.
+  /// will expire soon, since some clocks are ahead.
   cutoffs expired() const;
 
   /// Removes the entries whose deadline has passed.
   void expire_entries(instant now) { with_.ttls.expire(with_.identity.wall(), now); }
-  /// If the clock has gone back, lets peers send the entries again that have ended too early. Calls
+  /// If the clock has gone back, lets peers send the entries again that have expired too early. Calls
   /// `new_id()` before, because the objects forget events, and this node would use their dots again.
   void undo_expiries(const std::function<void()>& new_id, instant now);
   /// Sweeps all open objects, and confirms their expiries. `agreed` is a time that most clocks have passed.

@@ -16,8 +16,7 @@ namespace hearsay::gossip {
 /// Notes each write of this node in `own_writes`, in the log and in the storage, so that it can outlive an
 /// erasure of which the node learns later; see `surviving_writes`.
 ///
-/// > The storage gets these notes in the same write as their batch, and keeps them until a peer has told the
-/// > eras.
+/// > The storage gets these notes in the same write as their batch.
 class write_notes {
  public:
   struct needs {

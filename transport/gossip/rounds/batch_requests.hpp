@@ -17,7 +17,7 @@ namespace hearsay::gossip {
 
 /// Knows which batches this node has requested, and from which peer.
 ///
-/// > An origin has at most one open request, so that no two peers send the same batches.
+/// > An origin has at most one open request, so two peers rarely send the same batches.
 class batch_requests {
  public:
   struct needs {

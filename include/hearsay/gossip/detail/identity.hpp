@@ -12,7 +12,7 @@ namespace hearsay::gossip {
 
 /// Owns the replicas under which a node writes. Any thread may read them.
 ///
-/// > A replica lives as long as the node, because a running update may still use an earlier one.
+/// > A replica lives as long as the engine, because a running update may still use an earlier one.
 class identity {
  public:
   explicit identity(replica first) { replace(std::move(first)); }

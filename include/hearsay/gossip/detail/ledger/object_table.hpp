@@ -23,8 +23,8 @@ namespace hearsay::gossip {
 /// Owns all objects of a node, by name and type, with the deltas that are set aside for them and their
 /// `gaps`. This includes objects that the program has not opened, and erased names.
 ///
-/// > `set_aside_bytes` and `by_size` count all deltas that are set aside. An object that is added, removed or
-/// > has another gap counts as changed for the next checkpoint.
+/// > `set_aside_bytes` and `by_size` count all deltas that are set aside. An object counts as changed for the
+/// > next checkpoint after `make`, `remove`, and any change of its gap.
 class object_table {
  public:
   /// An object and what is known about it.
@@ -79,7 +79,8 @@ class object_table {
 
   /// Adds a new object. It may be one of those for which there was no room, so it inherits their gap.
   row* make(const object_key& key, instant now);
-  /// Adds an entry as it is: an erased name, or an object from the storage. It must have no deltas.
+  /// Adds an entry as it is: an erased name, or an object from the storage. It must have no deltas. If the
+  /// key exists, its entry stays.
   row* insert(const object_key& key, entry known);
   /// Removes an entry without deltas.
   void remove(row* which);
@@ -92,7 +93,7 @@ class object_table {
   std::size_t set_aside_bytes() const { return set_aside_bytes_; }
   /// The objects with such deltas, by their memory.
   const std::set<std::pair<std::size_t, object_key>>& by_size() const { return by_size_; }
-  /// True if a delta waits because its stamps are too far in the future. O(such deltas).
+  /// True if a delta waits because its stamps are too far in the future. O(deltas that are set aside).
   bool waits_for_time() const;
 
   /// What the objects lack.

@@ -23,7 +23,7 @@ namespace hearsay::gossip {
 /// Everything that the lock of an object guards: the state, the updates that wait for a flush, the parts
 /// that wait for a merge, and the news for the listeners.
 ///
-/// > Neither the program nor a listener sees a state that contains only some parts of a delta.
+/// > Neither the program nor a listener sees only some of the parts that one call of `merge` has got.
 class object_state {
  public:
   /// Describes how merges have changed the state since the object last returned a `merged`.
