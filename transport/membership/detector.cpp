@@ -81,7 +81,7 @@ void detector::observe_self(const members& all, const member* entry, instant now
     worsen_health();
     want(action::refute, self_);
   } else {
-    claim(all, self_, now);
+    enroll(all, self_, now);
   }
 }
 
@@ -97,7 +97,7 @@ void detector::enter(const members& all, replica_id who, const member& entry, in
   if (joins && now - std::exchange(entered_, now) < join_burst) worsen_health();
   report(change::joined, who, seen.name);
   intents_.back().endpoint = seen.endpoint;
-  claim(all, who, now);
+  enroll(all, who, now);
   if (seen.role != role::none && ring_.size() <= first_pings && reached_ == replica_id{})
     begin(all, who, false, now);
 }
@@ -117,7 +117,7 @@ void detector::follow(const members& all, replica_id who, const member& entry, i
   if (seen.role != role::none) want(action::link, who, entry.profile.endpoint);
   release(who, seen);
   seen.endpoint = entry.profile.endpoint;
-  claim(all, who, now);
+  enroll(all, who, now);
 }
 
 void detector::release(replica_id who, const last_report& seen) {
@@ -204,8 +204,8 @@ bool detector::is_confirmer(replica_id who) const {
 
 // If this process was restarted, its rival is gone. With the same endpoint that is certain, so the rival is
 // declared dead and must refute. With the same name, it is pinged once.
-void detector::claim(const members& all, replica_id who, instant now) {
-  for (const auto& [rival, same_endpoint] : disputes_.claim(all, who, now)) {
+void detector::enroll(const members& all, replica_id who, instant now) {
+  for (const auto& [rival, same_endpoint] : disputes_.enroll(all, who, now)) {
     if (leaving()) return;
     same_endpoint ? want(action::declare_dead, rival) : begin(all, rival, true, now);
   }

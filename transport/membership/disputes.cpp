@@ -17,13 +17,13 @@ bool older(const members& all, replica_id a, replica_id b) {
 
 }  // namespace
 
-const std::set<replica_id>& disputes::claimants(const claims& all, const std::string& key) {
+const std::set<replica_id>& disputes::users_of(const users& all, const std::string& key) {
   static const std::set<replica_id> nobody;
   const auto found = all.find(key);
   return found == all.end() ? nobody : found->second;
 }
 
-std::vector<disputes::rival> disputes::claim(const members& all, replica_id who, instant now) {
+std::vector<disputes::rival> disputes::enroll(const members& all, replica_id who, instant now) {
   std::vector<rival> found;
   const auto join = [&](std::set<replica_id>& others, bool same_endpoint) {
     others.insert(who);
@@ -41,7 +41,7 @@ std::vector<disputes::rival> disputes::claim(const members& all, replica_id who,
 }
 
 void disputes::release(replica_id who, const std::string& name, const std::string& endpoint) {
-  const auto drop = [who](claims& from, const std::string& key) {
+  const auto drop = [who](users& from, const std::string& key) {
     const auto found = from.find(key);
     if (found != from.end() && found->second.erase(who) != 0 && found->second.empty()) from.erase(found);
   };

@@ -103,7 +103,7 @@ class answers::finding {
     const object_table::entry* const mine = with.objects.find(key());
     if (!mine || key().type == 0) return true;
     if (!mine->state) {
-      for (const expiry_note& each : mine->ended) note_ended(each.until);
+      for (const expiry_note& each : mine->expired) note_ended(each.until);
       return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
     }
     const std::shared_ptr<object> type = mine->state;

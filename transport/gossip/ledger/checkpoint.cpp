@@ -97,7 +97,7 @@ storage_write checkpoint::step(const locker& lock) {
                                               false,
                                               {},
                                               parts_ + waiting_})});
-      if (const auto ended = state ? state->expiry_notes() : entry->ended; !ended.empty())
+      if (const auto ended = state ? state->expiry_notes() : entry->expired; !ended.empty())
         headers_.push_back({records::key(records::kind::ended, current_.number), wire::encode(ended)});
       if (const bytes& ages = state ? state->ages() : entry->ages; !ages.empty())
         headers_.push_back({records::key(records::kind::ages, current_.number), ages});

@@ -32,9 +32,10 @@ void restore_object(ledger& into, const records::saved_object& object,
   }
   into.objects.name_type(object.key.type, object.type_name);
   if (object.key.type == 0) into.erased.restore(object.key, now);
-  object_table::row* const row = into.objects.insert(
-      object.key,
-      {.since = now, .ended = std::move(found.ended[object.key]), .ages = std::move(found.ages[object.key])});
+  object_table::row* const row =
+      into.objects.insert(object.key, {.since = now,
+                                       .expired = std::move(found.expired[object.key]),
+                                       .ages = std::move(found.ages[object.key])});
   for (set_aside_delta& each : waiting.take()) into.postponed.set_aside(row, std::move(each), {}, now);
 }
 

@@ -85,7 +85,7 @@ void opener::attach(object_table::row* at, std::shared_ptr<object> fresh, instan
   const std::uint64_t wall = with_.identity.wall();
   if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
   with_.objects.name_type(key.type, slot.state->type_name());
-  for (const expiry_note& each : std::exchange(slot.ended, {})) {
+  for (const expiry_note& each : std::exchange(slot.expired, {})) {
     try {
       // The saved parts lack these entries. If the clock has gone back, peers have to send them again.
       if (each.until > wall + wall_clock::tolerance)

@@ -99,7 +99,7 @@ content read(storage& from) {
           break;
         }
         case kind::ended:
-          found.ended[found.objects[of->second].first.key] = decoded<std::vector<expiry_note>>(*value);
+          found.expired[found.objects[of->second].first.key] = decoded<std::vector<expiry_note>>(*value);
           break;
         case kind::receipts:
           receipts[of->second].push_back({{}, {}, decoded<causal_context>(*value), number_in(key, 1)});

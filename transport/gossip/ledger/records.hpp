@@ -178,7 +178,7 @@ struct content {
   std::map<dot, std::vector<object_key>> refused;         ///< see `recorder::note_refused`
   std::map<replica_id, offline_writes::process> offline;  ///< see `recorder::note_offline`
   std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
-  std::map<object_key, std::vector<expiry_note>> ended;  ///< entries that the parts of these objects lack
+  std::map<object_key, std::vector<expiry_note>> expired;  ///< entries that the parts of these objects lack
   std::map<object_key, bytes> ages;                      ///< of their tombstones; see `sweeper::saved`
   saved_contacts contacts;                               ///< see `recorder::save`
   std::vector<std::pair<dot, bytes>> batches;            ///< in ascending order

@@ -220,7 +220,7 @@ class detector {
   void on_gone(replica_id who, const member* entry, instant now);
   void observe_self(const members& all, const member* entry, instant now);
   void suspect(const members& all, replica_id who, const member& entry, instant now);
-  void claim(const members& all, replica_id who, instant now);
+  void enroll(const members& all, replica_id who, instant now);
   bool is_confirmer(replica_id who) const;
 
   // These are in leaves.cpp.

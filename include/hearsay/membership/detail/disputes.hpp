@@ -12,7 +12,7 @@
 
 namespace hearsay::membership {
 
-/// Which live members claim a name or an endpoint. If two do, the older one keeps it. A part of the
+/// Which live members use a name or an endpoint. If two do, the older one keeps it. A part of the
 /// `detector`.
 class disputes {
  public:
@@ -22,12 +22,12 @@ class disputes {
     bool same_endpoint;  ///< false if only the name is the same
   };
 
-  /// Creates the record of the node `self`, without claims.
+  /// Creates the record of the node `self`, without members.
   disputes(const membership::options& options, replica_id self) : options_(options), self_(self) {}
 
-  /// Notes the claims of a member of `all`. Returns the new rivals of this node.
-  std::vector<rival> claim(const members& all, replica_id who, instant now);
-  /// Ends the claims of a member.
+  /// Notes the name and the endpoint of a member of `all`. Returns the new rivals of this node.
+  std::vector<rival> enroll(const members& all, replica_id who, instant now);
+  /// Frees those of a member.
   void release(replica_id who, const std::string& name, const std::string& endpoint);
   /// Notes a hello of `who`. It begins a dispute if another member is at this endpoint.
   void greeted(replica_id who, const std::string& endpoint, instant now);
@@ -36,11 +36,9 @@ class disputes {
   void heard(replica_id who);
 
   /// The members with a name.
-  const std::set<replica_id>& named(const std::string& name) const { return claimants(names_, name); }
+  const std::set<replica_id>& named(const std::string& name) const { return users_of(names_, name); }
   /// The members at an endpoint.
-  const std::set<replica_id>& at(const std::string& endpoint) const {
-    return claimants(endpoints_, endpoint);
-  }
+  const std::set<replica_id>& at(const std::string& endpoint) const { return users_of(endpoints_, endpoint); }
   /// True if an older member has the same name or endpoint. O(log n).
   bool refused(const members& all, replica_id who) const;
 
@@ -51,7 +49,7 @@ class disputes {
   instant next() const;
 
  private:
-  using claims = std::map<std::string, std::set<replica_id>>;
+  using users = std::map<std::string, std::set<replica_id>>;
   struct dispute {
     std::string endpoint;
     instant due;
@@ -59,11 +57,11 @@ class disputes {
     bool certain = false;  // the older member has sent a frame since, or has had its time
   };
 
-  static const std::set<replica_id>& claimants(const claims& all, const std::string& key);
+  static const std::set<replica_id>& users_of(const users& all, const std::string& key);
 
   const membership::options& options_;
   replica_id self_;
-  claims names_, endpoints_;
+  users names_, endpoints_;
   std::map<replica_id, dispute> open_;  // by the younger member
   std::set<replica_id> rivals_;
 };

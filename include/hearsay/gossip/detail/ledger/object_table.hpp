@@ -40,7 +40,7 @@ class object_table {
     std::uint64_t opened =
         0;                   ///< when the program opened the object, by the wall clock in milliseconds; or 0
     bool announced = false;  ///< true if this node has sent the name of the type to its peers
-    std::vector<expiry_note> ended{};  ///< from the storage, until the program opens the object
+    std::vector<expiry_note> expired{};  ///< from the storage, until the program opens the object
     bytes ages{};                      ///< likewise; see `sweeper::saved`
     std::size_t wasted = 0;            ///< see `object_state::swept`
     std::uint64_t generation = 0;      ///< of an erased name: see `authors::unused`
