@@ -19,7 +19,6 @@ constexpr std::size_t slots_at_once = 4096;
 constexpr auto sweep_pause = 100ms;
 constexpr std::int64_t keep_ended = 60'000;  // ms, for extensions that are on their way, and for other clocks
 constexpr auto disk_patience = 30s;
-constexpr std::string_view slow_disk = "the disk does not answer";  // the node says so after a second
 
 }  // namespace
 
@@ -41,18 +40,19 @@ hearsay::node_options bridge::with_events() {
   hearsay::node_options options = given_.node;
   options.on_event = [this](const hearsay::gossip::event& event) {
     if (event.kind == event_kind::storage_failed || event.kind == event_kind::storage_recovered)
-      on_storage_event(event.kind == event_kind::storage_failed, event.text);
+      on_storage_event(event);
   };
   return options;
 }
 
-void bridge::on_storage_event(bool failed, const std::string& text) {
-  const bool slow = failed && text.ends_with(slow_disk);
+void bridge::on_storage_event(const hearsay::gossip::event& event) {
+  const bool failed = event.kind == hearsay::gossip::event_kind::storage_failed;
+  const bool slow = event.cause == hearsay::gossip::event_cause::slow_storage;
   {
     const std::lock_guard lock(mutex_);
     slow_since_ = slow ? std::optional(steady::now()) : std::nullopt;
   }
-  if (!slow) fail(failed ? text : std::string());
+  if (!slow) fail(failed ? event.text : std::string());
 }
 
 void bridge::wake() {
@@ -308,7 +308,7 @@ void bridge::flush_with_room(const std::stop_token& stop) {
 void bridge::watch_disk() {
   const std::lock_guard lock(mutex_);
   if (failing_ || !slow_since_ || steady::now() < *slow_since_ + disk_patience) return;
-  failure_ = fmt::format("updates cannot be saved: {}", slow_disk);
+  failure_ = "updates cannot be saved: the disk does not answer";
   failing_ = true;
   changed_.notify_all();
 }

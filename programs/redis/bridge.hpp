@@ -80,7 +80,7 @@ class bridge {
 
   hearsay::node_options with_events();
   void wake();
-  void on_storage_event(bool failed, const std::string& text);
+  void on_storage_event(const hearsay::gossip::event& event);
   void fail(std::string why);
   void apply_windows(keyspace& state, hearsay::replica& me);
   void with_state(const step& then);

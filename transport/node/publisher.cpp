@@ -60,9 +60,8 @@ void publisher::start(std::size_t most, log_function log, event_function on_even
 
 void publisher::publish(const gossip::event& event, instant now) {
   if (const auto line = log_line(event)) {
-    // Seeds have no id before they answer. The text up to its first remark names the seed.
-    const bool seed = event.kind == gossip::event_kind::seed_silent;
-    const std::string about = seed ? event.text.substr(0, event.text.find(": ")) : event.object;
+    // Seeds have no id before they answer.
+    const std::string& about = event.seed.empty() ? event.object : event.seed;
     log_.write(fmt::format("event {} {} {}", static_cast<int>(event.kind), event.peer, about), *line, now);
   }
   if (!events_ || events_->push(event)) return;

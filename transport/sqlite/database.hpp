@@ -74,6 +74,7 @@ class database final : public gossip::storage {
   std::uint64_t written() const { return written_; }
   bool full() const override { return waiting_bytes_ > most_waiting_ || failing_; }
   std::string failure() const override;
+  bool only_slow() const override { return !failing_; }
   /// True if the last write has failed.
   bool failing() const { return failing_; }
 

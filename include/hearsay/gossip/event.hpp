@@ -103,12 +103,23 @@ enum class event_kind : std::uint8_t {
   identity_taken [[deprecated("it is called id_in_use")]] = id_in_use,            ///< an earlier name
 };
 
+/// Why an event has happened, where a program may have to act on the difference.
+enum class event_cause : std::uint8_t {
+  none,          ///< the kind of the event says everything
+  write_failed,  ///< of `storage_failed`: a write has failed, for example because the disk is full
+  slow_storage,  ///< of `storage_failed`: a write takes too long, but may still succeed
+};
+
 /// An event for the program or its log.
 struct event {
   event_kind kind;     ///< the kind of event
   replica_id peer;     ///< the peer or member concerned, if there is one
   std::string object;  ///< the name of the object or member, if there is one
   std::string text;    ///< a description, or the endpoint or type that the event is about
+  /// Why the event has happened. Programs test this field, since the words in `text` can change.
+  event_cause cause = event_cause::none;
+  /// The seed that an event of the kind `seed_silent` is about.
+  std::string seed{};
 };
 
 /// A current problem. See `engine::health`.
@@ -147,7 +158,11 @@ class event_list {
 
   /// Adds an event.
   void add(event_kind kind, replica_id peer, std::string object, std::string text) {
-    if (events_.size() < capacity) events_.push_back({kind, peer, std::move(object), std::move(text)});
+    add({kind, peer, std::move(object), std::move(text)});
+  }
+  /// Adds an event with further fields.
+  void add(event happened) {
+    if (events_.size() < capacity) events_.push_back(std::move(happened));
   }
   /// Removes and returns all events.
   std::vector<event> take() { return std::exchange(events_, {}); }

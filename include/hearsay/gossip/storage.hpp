@@ -76,6 +76,8 @@ class storage {
   virtual std::uint64_t losses() const { return 0; }
   /// Why writes fail at the moment. Empty if they do not. The storage tries again until they succeed.
   virtual std::string failure() const { return {}; }
+  /// True if the last write has not failed, so that a `failure` only means that a write takes too long.
+  virtual bool only_slow() const { return false; }
 };
 
 }  // namespace hearsay::gossip

@@ -48,6 +48,7 @@ TEST_CASE("a seed with several endpoints is silent only if none of them answers"
       all.last_text(),
       Catch::StartsWith(
           "the seed peers does not answer: tried closed: the connection is refused; tried far: check"));
+  CHECK(all.events.back().second.seed == "peers");
   CHECK(all[0].health(all.now()).at(0).name == "peers");
 }
 

@@ -17,6 +17,7 @@ namespace disk_trouble_test {
 using namespace testing;
 namespace fs = std::filesystem;
 using hearsay::g_counter;
+using hearsay::gossip::event_cause;
 using hearsay::gossip::event_kind;
 using words = hearsay::or_set<std::string>;
 using prices = hearsay::lww_map<std::string, std::uint64_t>;
@@ -34,7 +35,10 @@ class home {
   hearsay::node_options options(std::vector<std::string> seeds = {}) {
     auto made = quick_options(std::move(seeds));
     made.data_dir = path / "data";
-    made.on_event = [this](const auto& event) { ++events_[static_cast<std::size_t>(event.kind)]; };
+    made.on_event = [this](const auto& event) {
+      if (event.kind == event_kind::storage_failed) cause = event.cause;
+      ++events_[static_cast<std::size_t>(event.kind)];
+    };
     return made;
   }
   bool reports(event_kind kind) {
@@ -43,6 +47,7 @@ class home {
 
   const fs::path path =
       fs::temp_directory_path() / ("hearsay-trouble-" + fmt::format("{}", hearsay::replica_id::random()));
+  std::atomic<event_cause> cause = event_cause::none;  // of the last failure
 
  private:
   std::array<std::atomic<int>, 64> events_{};
@@ -75,6 +80,7 @@ TEST_CASE("a data folder that is removed is reported, and filled again when it i
   node->sync();
   fs::rename(here.path / "data", here.path / "elsewhere");
   CHECK(here.reports(event_kind::storage_failed));  // although nobody writes
+  CHECK(here.cause == event_cause::write_failed);
   CHECK(node->health().size() == 1);
   CHECK_THROWS_AS(node->sync(), hearsay::gossip::storage_error);
   CHECK_THROWS_AS(add(*node, "refused"), hearsay::gossip::storage_error);
@@ -289,6 +295,7 @@ TEST_CASE("a disk that hangs is reported, and delays nobody for longer than allo
   hanging_disk::hang(true);
   add(node, "one");
   CHECK(here.reports(event_kind::storage_failed));
+  CHECK(here.cause == event_cause::slow_storage);
   CHECK(node.health().size() == 1);
   const auto start = std::chrono::steady_clock::now();
   CHECK_FALSE(node.sync(1, 100ms).enough);

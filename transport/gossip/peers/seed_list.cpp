@@ -142,8 +142,8 @@ void seed_list::on_silent(const peer& remote, instant now) {
 }
 
 void seed_list::report(const std::string& seed, replica_id who, const std::string& why) const {
-  with_.events.add(event_kind::seed_silent, who, {},
-                   fmt::format("the seed {} does not answer: {}", seed, why));
+  const std::string text = fmt::format("the seed {} does not answer: {}", seed, why);
+  with_.events.add({event_kind::seed_silent, who, {}, text, event_cause::none, seed});
 }
 
 std::vector<std::pair<std::string, std::string>> seed_list::silent() const {
