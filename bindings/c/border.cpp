@@ -10,6 +10,7 @@
 #include <new>
 
 #include <hearsay/gossip/storage.hpp>
+#include <hearsay/node/detail/wording.hpp>
 #include <hearsay/node/keys.hpp>
 
 namespace hearsay::c {
@@ -17,22 +18,11 @@ namespace {
 
 thread_local const char* last_error = "";
 
-// Copies the message without an allocation, and replaces the names that options have in C++.
-hearsay_status failed_with(hearsay_status status, std::string_view why) noexcept {
-  static constexpr std::array<std::array<std::string_view, 2>, 4> names{{{"node_options::key ", "key_dir "},
-                                                                         {"node_options::", ""},
-                                                                         {"node_options: ", ""},
-                                                                         {"hearsay::node::", ""}}};
+// Copies the message without an allocation.
+hearsay_status failed_with(hearsay_status status, const std::exception& error) noexcept {
+  const std::string_view why = detail::message_for(&detail::wording::c, error);
   thread_local std::array<char, 2048> text;
-  std::size_t size = 0;
-  while (!why.empty() && size + 1 < text.size()) {
-    const auto found =
-        std::ranges::find_if(names, [&](const auto& each) { return why.starts_with(each[0]); });
-    const auto [from, to] = found != names.end() ? *found : std::array{why.substr(0, 1), why.substr(0, 1)};
-    size += to.copy(&text[size], text.size() - 1 - size);
-    why.remove_prefix(from.size());
-  }
-  text[size] = '\0';
+  text[why.copy(text.data(), text.size() - 1)] = '\0';
   return failed(status, text.data());
 }
 
@@ -47,23 +37,23 @@ hearsay_status failed_by_exception() noexcept {
   try {
     throw;
   } catch (const failure& error) {
-    return failed_with(error.status, error.what());
+    return failed_with(error.status, error);
   } catch (const std::bad_alloc&) {
     return failed(HEARSAY_NO_MEMORY, "there is no memory left");
   } catch (const gossip::storage_error& error) {
-    return failed_with(HEARSAY_STORAGE, error.what());
+    return failed_with(HEARSAY_STORAGE, error);
   } catch (const std::overflow_error& error) {
-    return failed_with(HEARSAY_OVERFLOW, error.what());
+    return failed_with(HEARSAY_OVERFLOW, error);
   } catch (const std::runtime_error& error) {
-    return failed_with(HEARSAY_SYSTEM, error.what());
+    return failed_with(HEARSAY_SYSTEM, error);
   } catch (const std::length_error& error) {
-    return failed_with(HEARSAY_TOO_LONG, error.what());
+    return failed_with(HEARSAY_TOO_LONG, error);
   } catch (const std::invalid_argument& error) {
-    return failed_with(HEARSAY_INVALID, error.what());
+    return failed_with(HEARSAY_INVALID, error);
   } catch (const std::logic_error& error) {
-    return failed_with(HEARSAY_UNAVAILABLE, error.what());
+    return failed_with(HEARSAY_UNAVAILABLE, error);
   } catch (const std::exception& error) {
-    return failed_with(HEARSAY_FAILED, error.what());
+    return failed_with(HEARSAY_FAILED, error);
   } catch (...) {
     return failed(HEARSAY_FAILED, "an unknown exception was thrown");
   }

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "backend.hpp"
+#include "common/error_text.hpp"
 #include "page_files.hpp"
 #include "web/command_line.hpp"
 
@@ -78,7 +79,7 @@ int main(int argc, char** argv) {
     CLI11_PARSE(app, argc, argv);
     return run(given);
   } catch (const std::exception& error) {
-    fmt::print(stderr, "board: {}\n", program::with_option_names(error.what()));
+    fmt::print(stderr, "board: {}\n", program::error_text(error));
     return 1;
   }
 }

@@ -27,6 +27,7 @@
 #include "client.hpp"
 #include "common/cluster_keys.hpp"
 #include "common/end_signals.hpp"
+#include "common/error_text.hpp"
 #include "data.hpp"
 #include "file_transfer.hpp"
 #include "metrics.hpp"
@@ -208,7 +209,7 @@ class agent {
       answer(refusal(error.what()));
       return false;  // what follows may be the rest of it
     } catch (const std::exception& error) {
-      return answer(refusal(error.what()));
+      return answer(refusal(error_text(error)));
     }
   }
 
@@ -237,7 +238,7 @@ class agent {
       if (wanted.command == operation::list_files) last = files_.list(wanted, client, answer);
       if (last) last = with_copies(wanted, std::move(*last));
     } catch (const std::exception& error) {
-      last = refusal(error.what());
+      last = refusal(error_text(error));
     }
     if (last) answer(std::move(*last));
     return false;

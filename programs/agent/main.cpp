@@ -31,6 +31,7 @@
 #include "client.hpp"
 #include "common/command_line.hpp"
 #include "common/end_signals.hpp"
+#include "common/error_text.hpp"
 #include "common/key_folder.hpp"
 #include "common/system.hpp"
 #include "file_commands.hpp"
@@ -280,7 +281,7 @@ void send_command(program::client& client, arguments& given) {
 /// Runs `action`, which returns an exit code, and turns what it throws into a message and a code.
 int guarded(const arguments& given, const std::string& where, const std::function<int()>& action) {
   const auto failed = [&](const std::string& why, int code) {
-    program::print_error(where + program::with_option_names(why), code, given.client.json);
+    program::print_error(where + why, code, given.client.json);
     return code;
   };
   try {
@@ -297,9 +298,9 @@ int guarded(const arguments& given, const std::string& where, const std::functio
   } catch (const program::timed_out& error) {
     return failed(error.what(), program::exit_timeout);
   } catch (const std::invalid_argument& error) {
-    return failed(error.what(), program::exit_usage);
+    return failed(program::error_text(error), program::exit_usage);
   } catch (const std::exception& error) {
-    return failed(error.what(), program::exit_refused);
+    return failed(program::error_text(error), program::exit_refused);
   }
 }
 

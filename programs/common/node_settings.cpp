@@ -201,30 +201,4 @@ std::unique_ptr<cluster_keys> node_settings::keep_keys(hearsay::node& running) c
   return node.cluster_key ? std::make_unique<cluster_keys>(running, key_folder(keys), node) : nullptr;
 }
 
-std::string with_option_names(std::string text) {
-  const auto replace = [&](std::string_view library, std::string_view program) {
-    if (const auto at = text.find(library); at != std::string::npos)
-      text.replace(at, library.size(), program);
-  };
-  replace("node_options: ", "");
-  replace("set node_options::key or node_options::secret",
-          "name a secret with --secret-file, or run hearsay keys init, or hearsay agent --join");
-  replace("set node_options::key", "run hearsay keys init, or hearsay agent --join");
-  replace("(node_options::key)", "(--keys names its folder, which depends on the user)");
-  replace("node_options::seeds", "--seed");
-  replace("node_options::secret: ", "HEARSAY_SECRET: ");  // a file has been checked before
-  replace("node_options::secret", "a secret");
-  replace("keep_writer needs data_dir", "--keep-writer requires --data-dir");
-  constexpr std::string_view prefix = "node_options::";
-  for (auto at = text.find(prefix); at != std::string::npos; at = text.find(prefix, at)) {
-    text.replace(at, prefix.size(), "--");
-    for (; at < text.size() &&
-           (std::isalpha(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-' || text[at] == '_');
-         ++at) {
-      if (text[at] == '_') text[at] = '-';
-    }
-  }
-  return text;
-}
-
 }  // namespace program

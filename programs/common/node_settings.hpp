@@ -55,7 +55,4 @@ class node_settings {
   bool uses_environment_ = false;
 };
 
-/// Errors of the library name members of `node_options`. Returns the text with the options of the programs.
-std::string with_option_names(std::string text);
-
 }  // namespace program

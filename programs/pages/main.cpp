@@ -17,6 +17,7 @@
 
 #include <hearsay/version.hpp>
 
+#include "common/error_text.hpp"
 #include "web/command_line.hpp"
 
 namespace {
@@ -105,6 +106,6 @@ int main(int argc, char** argv) try {
   run(given);
   return 0;
 } catch (const std::exception& error) {
-  std::fprintf(stderr, "hearsay-pages: %s\n", program::with_option_names(error.what()).c_str());
+  std::fprintf(stderr, "hearsay-pages: %s\n", program::error_text(error));
   return 1;
 }

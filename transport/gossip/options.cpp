@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <stdexcept>
 
 #include <hearsay/gossip/options.hpp>
 
@@ -14,13 +13,16 @@ duration keep_removals_of(const options& all) {
   const duration own = all.keep_removals, other = all.members ? all.members->keep_removals : duration{0};
   const auto seconds = [](duration time) { return std::chrono::duration_cast<std::chrono::seconds>(time); };
   if (own != duration{0} && other != duration{0} && own != other) {
-    throw std::invalid_argument(fmt::format(
-        "the option keep_removals is {}, but members->keep_removals is {}: set only the first of them",
-        seconds(own), seconds(other)));
+    throw option_error(
+        "keep_removals",
+        fmt::format(
+            "the option keep_removals is {}, but members->keep_removals is {}: set only the first of them",
+            seconds(own), seconds(other)));
   }
   const duration kept = own != duration{0} ? own : other;
   if (kept < duration{0}) {
-    throw std::invalid_argument(
+    throw option_error(
+        "keep_removals",
         fmt::format("the option keep_removals is {}: set it to the longest absence of a node, or to 0 if "
                     "there is no limit",
                     seconds(kept)));
@@ -30,9 +32,11 @@ duration keep_removals_of(const options& all) {
 
 void limit_time(duration& time, const char* name, duration most) {
   if (time < duration{0}) {
-    throw std::invalid_argument(fmt::format(
-        "the option {} is {}: it must not be negative. For no limit, set it to gossip::duration::max()", name,
-        time));
+    throw option_error(
+        name,
+        fmt::format(
+            "the option {} is {}: it must not be negative. For no limit, set it to gossip::duration::max()",
+            name, time));
   }
   time = std::min(time, most);
 }

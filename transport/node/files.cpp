@@ -12,6 +12,7 @@
 
 #include "transport/node/file_service.hpp"
 #include "transport/node/runner.hpp"
+#include "transport/system/phrases.hpp"
 
 namespace hearsay {
 namespace {
@@ -79,7 +80,9 @@ struct files::state {
 
 files node::open_files(const std::string& name) {
   if (core_->files() == nullptr)
-    throw std::logic_error("hearsay::node::open_files: files lie on the disk; set node_options::data_dir");
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("open_files") +
+                                           "files lie on the disk; set " +
+                                           transport::phrase::option("data_dir"));
   auto names = open<transport::file_names>(name);
   core_->files()->open(names.object_);
   return files(

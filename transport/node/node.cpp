@@ -5,6 +5,7 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/node/runner.hpp"
+#include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay {
@@ -67,8 +68,8 @@ std::shared_ptr<gossip::object> node::open(const std::string& name, new_object* 
 
 void node::require_own(const detail::core_ptr& of_handle, const std::string& name) const {
   if (&*of_handle == &*core_) return;
-  throw std::invalid_argument(
-      "hearsay::node::update: '" + name +
+  throw detail::worded<std::invalid_argument>(
+      transport::phrase::about_call("update") + "'" + name +
       "' was opened on another node; open both objects on the node that updates them");
 }
 

@@ -10,6 +10,7 @@
 
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/sqlite/exports.hpp"
+#include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 #include "transport/zmq/endpoint.hpp"
 
@@ -64,7 +65,9 @@ std::function<void()> runner::waker() const {
 // Returns the options of the engine.
 gossip::options runner::settle() {
   if (endpoint().size() > options_.gossip.max_name_bytes)
-    throw std::invalid_argument("node_options: the endpoint must not be longer than gossip.max_name_bytes");
+    throw detail::worded<option_error>(
+        phrase::about_options() + "the endpoint must not be longer than gossip.max_name_bytes",
+        "gossip.max_name_bytes");
   gossip::options made = options_.gossip;
   made.cluster = options_.cluster;
   made.endpoint = endpoint();
@@ -195,7 +198,8 @@ void runner::set_online(bool online) {
   run([&](gossip::engine& engine) {
     if (online == network_.has_value()) return;
     if (!online) return go_offline(gossip::duration::zero());
-    if (mail_->closed()) throw std::logic_error("hearsay::node::set_online: the node has stopped");
+    if (mail_->closed())
+      throw detail::worded<std::logic_error>(phrase::about_call("set_online") + "the node has stopped");
     try {
       network_.emplace(options_, keys_.get(), counters_, out_->log());
       seeds_.set_online(true);
@@ -215,9 +219,11 @@ bool runner::online() {
 
 void runner::set_trusted(std::set<public_key> keys) {
   if (!keys_)
-    throw std::logic_error("hearsay::node::set_trusted: this node has no key; set node_options::key");
+    throw detail::worded<std::logic_error>(phrase::about_call("set_trusted") + "this node has no key; " +
+                                           phrase::set_key());
   if (admission_)
-    throw std::logic_error("hearsay::node::set_trusted: this node has a cluster_key; change node::keys");
+    throw detail::worded<std::logic_error>(phrase::about_call("set_trusted") +
+                                           "this node has a cluster_key; change node::keys");
   run([&](gossip::engine&) {
     if (keys_->set_trusted(std::move(keys)) && network_) network_->close_untrusted();
   });
@@ -225,8 +231,8 @@ void runner::set_trusted(std::set<public_key> keys) {
 
 std::shared_ptr<admission::list_object> runner::keys() const {
   if (!admission_)
-    throw std::logic_error(
-        "hearsay::node::keys: this node has no list of keys; set node_options::cluster_key");
+    throw detail::worded<std::logic_error>(
+        phrase::about_call("keys") + "this node has no list of keys; set " + phrase::option("cluster_key"));
   return admission_->list();
 }
 

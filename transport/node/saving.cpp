@@ -19,6 +19,7 @@
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/sqlite/exports.hpp"
+#include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay {
@@ -60,7 +61,9 @@ std::string prepare_export(transport::runner& here, const std::string& file) {
 
 void node::sync() const {
   if (core_->disk() == nullptr)
-    throw std::logic_error("hearsay::node::sync: this node has no disk; set node_options::data_dir");
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("sync") +
+                                           "this node has no disk; set " +
+                                           transport::phrase::option("data_dir"));
   require_no_lock();
   core_->save();
 }
@@ -95,7 +98,9 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
 
 void node::export_to(const std::string& file) const {
   if (core_->disk() == nullptr)
-    throw std::logic_error("hearsay::node::export_to: this node has no disk; set node_options::data_dir");
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("export_to") +
+                                           "this node has no disk; set " +
+                                           transport::phrase::option("data_dir"));
   require_no_lock();
   const auto kept = core_->files()->keep_bytes();
   const std::filesystem::path path = std::filesystem::absolute(file);

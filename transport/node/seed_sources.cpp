@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "transport/system/addresses.hpp"
+#include "transport/system/phrases.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -29,24 +30,23 @@ std::string check_seed(const std::string& seed, const node_options& options) {
   if (seed != lan_seed) {
     const parsed_endpoint where = parse_endpoint(seed, purpose::resolve, allowed);
     if (allowed != reach::encrypted || where.key || !options.secret.empty()) return where.text;
-    throw std::invalid_argument(
+    throw detail::worded<std::invalid_argument>(
         fmt::format("endpoint {:?} does not name the public key of that node: it should look like {}/KEY. "
-                    "Only nodes with "
-                    "node_options::secret need no key in their seeds",
-                    seed, where.address));
+                    "Only nodes with ",
+                    seed, where.address) +
+        phrase::option("secret") + " need no key in their seeds");
   }
   if (allowed == reach::machine) {
-    throw std::invalid_argument(
-        "the seed lan finds nodes on other machines, so this node needs a key: set node_options::key or "
-        "node_options::secret. On a network where everyone may read and join, set "
-        "node_options::allow_insecure_network instead");
+    throw detail::worded<std::invalid_argument>("the seed lan finds nodes on other machines, so " +
+                                                phrase::needs_key());
   }
   const parsed_endpoint listen = parse_endpoint(options.listen, purpose::bind, allowed);
   if (!listen.any_address && (listen.host.empty() || listen.loopback || listen.ipv6)) {
-    throw std::invalid_argument(fmt::format(
-        "the seed lan needs an IPv4 address that other machines reach, but this node listens at {}: set "
-        "node_options::listen to tcp://0.0.0.0:7400",
-        listen.text));
+    throw detail::worded<std::invalid_argument>(
+        fmt::format(
+            "the seed lan needs an IPv4 address that other machines reach, but this node listens at {}: set ",
+            listen.text) +
+        phrase::option("listen") + " to tcp://0.0.0.0:7400");
   }
   return seed;
 }

@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
 #include <vector>
 
 #include "transport/keys/secret.hpp"
 #include "transport/node/runner.hpp"
+#include "transport/system/phrases.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/sockets.hpp"
 
@@ -15,24 +17,27 @@ namespace transport {
 namespace {
 
 // Calls `parse`, and names the option in what it throws.
-auto parse_option(std::string_view option, const auto& parse) {
+auto parse_option(const std::string& option, const auto& parse) {
   try {
     return parse();
+  } catch (const detail::wording& why) {
+    throw detail::worded<option_error>(phrase::about_value(option) + why, option);
   } catch (const std::invalid_argument& error) {
-    throw std::invalid_argument(fmt::format("node_options::{}: {}", option, error.what()));
+    throw detail::worded<option_error>(phrase::about_value(option) + error.what(), option);
   }
 }
 
-void require(bool holds, std::string_view rule) {
-  if (!holds) throw std::invalid_argument(fmt::format("node_options: {}", rule));
+void require(std::string_view option, bool holds, const detail::wording& rule) {
+  if (!holds) throw detail::worded<option_error>(phrase::about_options() + rule, option);
 }
 
 // Two options that mean the same: takes the one that is set.
 void unite(std::string& own, const std::string& other, std::string_view own_name, std::string_view other_name,
            std::string_view unset = {}) {
   if (other == unset) return;
-  require(own == unset || own == other, fmt::format("{} is '{}', but {} is '{}': set only the first of them",
-                                                    own_name, own, other_name, other));
+  require(other_name, own == unset || own == other,
+          fmt::format("{} is '{}', but {} is '{}': set only the first of them", own_name, own, other_name,
+                      other));
   own = other;
 }
 
@@ -44,17 +49,19 @@ void unite_with_engine(node_options& o) {
   if (g.members) unite(o.name, g.members->name, "name", "gossip.members->name");
   if (!o.name.empty()) g.members->name = o.name;
   o.seeds.insert(o.seeds.end(), g.seeds.begin(), g.seeds.end());
-  require(o.data_dir.empty() || !g.storage, "data_dir and gossip.storage are both set: choose one of them");
-  require(!o.key || !g.make_id,
+  require("gossip.storage", o.data_dir.empty() || !g.storage,
+          "data_dir and gossip.storage are both set: choose one of them");
+  require("gossip.make_id", !o.key || !g.make_id,
           "key and gossip.make_id are both set, but ids come from the key: remove make_id");
 }
 
 // All nodes with one secret have the same key pair.
 void apply_secret(node_options& o) {
   if (o.secret.empty()) return;
-  require(!o.key && o.trusted.empty() && !o.cluster_key && !o.allow_insecure_network,
-          "node_options::secret replaces key, trusted, cluster_key and allow_insecure_network: set only the "
-          "secret");
+  require("secret", !o.key && o.trusted.empty() && !o.cluster_key && !o.allow_insecure_network,
+          phrase::option("secret") +
+              " replaces key, trusted, cluster_key and allow_insecure_network: set only the "
+              "secret");
   const std::vector<key_pair> all = parse_option("secret", [&] { return keys_in_secret(o.secret); });
   o.key = all.front();
   for (const key_pair& each : all) o.trusted.insert(each.id());
@@ -66,34 +73,43 @@ void check_endpoints(node_options& o) {
   if (!o.advertise.empty() && o.advertise != no_address) {
     const auto where =
         parse_option("advertise", [&] { return parse_endpoint(o.advertise, purpose::resolve, allowed); });
-    require(!where.key, "node_options::advertise must not name a key: this node has its own");
+    require("advertise", !where.key,
+            phrase::option("advertise") + " must not name a key: this node has its own");
     o.advertise = where.text;
   }
   for (std::string& seed : o.seeds) seed = parse_option("seeds", [&] { return check_seed(seed, o); });
   const auto is_tcp = [](const std::string& each) { return each.starts_with("tcp:") || each == lan_seed; };
-  require(
-      o.advertise != no_address || std::ranges::all_of(o.seeds, is_tcp),
-      "node_options::advertise is none, but only tcp connections carry frames back: use seeds with tcp://");
+  require("seeds", o.advertise != no_address || std::ranges::all_of(o.seeds, is_tcp),
+          phrase::option("advertise") +
+              " is none, but only tcp connections carry frames back: use seeds with tcp://");
 }
 
 void check(const node_options& o) {
   constexpr auto longest = std::chrono::hours(24);
   const gossip::options& g = o.gossip;
-  require(o.max_connections >= 1 && o.max_connections <= 16'384, "max_connections must be from 1 to 16384");
-  require(o.send_queue >= 1 && o.receive_queue >= 1, "send_queue and receive_queue must be at least 1");
-  require(o.socket_buffer >= 4096, "socket_buffer must be at least 4096");
-  require(o.backoff_min > o.backoff_min.zero() && o.backoff_min <= o.backoff_max && o.backoff_max <= longest,
+  require("max_connections", o.max_connections >= 1 && o.max_connections <= 16'384,
+          "max_connections must be from 1 to 16384");
+  require(o.send_queue < 1 ? "send_queue" : "receive_queue", o.send_queue >= 1 && o.receive_queue >= 1,
+          "send_queue and receive_queue must be at least 1");
+  require("socket_buffer", o.socket_buffer >= 4096, "socket_buffer must be at least 4096");
+  require(o.backoff_max > longest ? "backoff_max" : "backoff_min",
+          o.backoff_min > o.backoff_min.zero() && o.backoff_min <= o.backoff_max && o.backoff_max <= longest,
           "backoff_min must be above 0 and at most backoff_max, and backoff_max at most a day");
-  for (const auto time : {o.connect_timeout, o.handshake_timeout, o.stall_timeout}) {
-    require(time >= std::chrono::milliseconds(1) && time <= longest,
+  for (const auto& [name, time] : {std::pair{"connect_timeout", o.connect_timeout},
+                                   {"handshake_timeout", o.handshake_timeout},
+                                   {"stall_timeout", o.stall_timeout}}) {
+    require(name, time >= std::chrono::milliseconds(1) && time <= longest,
             "connect_timeout, handshake_timeout and stall_timeout must be from 1 ms to a day");
   }
-  require(o.stop_timeout >= o.stop_timeout.zero(), "stop_timeout must not be negative");
-  require(o.callback_queue >= 1, "callback_queue must be at least 1");
-  require(!o.keep_writer || !o.data_dir.empty(), "keep_writer needs data_dir, where the node keeps its id");
-  require(o.time != nullptr, "time must not be empty");
-  require(g.wire.frame_bytes >= 4096, "gossip.wire.frame_bytes must be at least 4096");
-  require(2 * g.flush_bytes <= g.wire.frame_bytes && 2 * g.chunk_bytes <= g.wire.frame_bytes,
+  require("stop_timeout", o.stop_timeout >= o.stop_timeout.zero(), "stop_timeout must not be negative");
+  require("callback_queue", o.callback_queue >= 1, "callback_queue must be at least 1");
+  require("keep_writer", !o.keep_writer || !o.data_dir.empty(),
+          phrase::keep_writer_needs_folder() + ", where the node keeps its id");
+  require("time", o.time != nullptr, "time must not be empty");
+  require("gossip.wire.frame_bytes", g.wire.frame_bytes >= 4096,
+          "gossip.wire.frame_bytes must be at least 4096");
+  require(g.flush_bytes > g.chunk_bytes ? "gossip.flush_bytes" : "gossip.chunk_bytes",
+          2 * g.flush_bytes <= g.wire.frame_bytes && 2 * g.chunk_bytes <= g.wire.frame_bytes,
           "gossip.flush_bytes and gossip.chunk_bytes must be at most half of gossip.wire.frame_bytes");
 }
 
@@ -105,17 +121,22 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
   options.pool.move_to(options.max_connections);
   options.farewell.move_to(options.stop_timeout);
   options.stop_timeout = std::min(options.stop_timeout, gossip::for_ever);
-  options.gossip = with_current_names(std::move(options.gossip));
+  try {
+    options.gossip = with_current_names(std::move(options.gossip));
+  } catch (const option_error& error) {
+    throw option_error("gossip." + error.option(), error.what());
+  }
   apply_secret(options);
   unite_with_engine(options);
   check_library();
   check(options);
-  require(!options.key || !options.allow_insecure_network,
-          "node_options::allow_insecure_network has no effect with node_options::key");
-  require(options.key || options.trusted.empty(),
-          "node_options::trusted has no effect without node_options::key");
-  require(!options.cluster_key || (options.key && options.trusted.empty()),
-          "node_options::cluster_key needs node_options::key, and replaces node_options::trusted");
+  require("allow_insecure_network", !options.key || !options.allow_insecure_network,
+          phrase::option("allow_insecure_network") + " has no effect with " + phrase::option("key"));
+  require("trusted", options.key || options.trusted.empty(),
+          phrase::option("trusted") + " has no effect without " + phrase::option("key"));
+  require("cluster_key", !options.cluster_key || (options.key && options.trusted.empty()),
+          phrase::option("cluster_key") + " needs " + phrase::option("key") + ", and replaces " +
+              phrase::option("trusted"));
   check_endpoints(options);
   // A child process has no threads that could be stopped, and must not touch the parent's sockets and disk.
   const std::shared_ptr<runner> started(new runner(std::move(options)),

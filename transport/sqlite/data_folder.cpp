@@ -15,6 +15,8 @@
 
 #include <hearsay/node/detail/fork.hpp>
 
+#include "transport/system/phrases.hpp"
+
 namespace hearsay::transport {
 namespace {
 
@@ -60,10 +62,10 @@ void data_folder::enter() {
   if (closed_) {
     if (!fs::exists(mark)) std::ofstream(mark) << "These data belong to a closed cluster.\n";
   } else if (fs::exists(mark)) {
-    throw std::runtime_error(
-        fmt::format("the data in {} belong to a closed cluster, and a node opens them only with its key "
-                    "(node_options::key)",
-                    path_));
+    throw detail::worded<std::runtime_error>(
+        fmt::format("the data in {} belong to a closed cluster, and a node opens them only with its key ",
+                    path_) +
+        phrase::source_of_key());
   }
   lock_ = std::move(lock);
 }

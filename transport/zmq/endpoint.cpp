@@ -11,12 +11,14 @@
 #include <optional>
 #include <stdexcept>
 
+#include "transport/system/phrases.hpp"
+
 namespace hearsay::transport {
 namespace {
 
-[[noreturn]] void refuse(std::string_view text, std::string_view why) {
+[[noreturn]] void refuse(std::string_view text, const detail::wording& why) {
   // The debug format escapes the text, which may come from another node.
-  throw std::invalid_argument(fmt::format("endpoint {:?} {}", text, why));
+  throw detail::worded<std::invalid_argument>(fmt::format("endpoint {:?} ", text) + why);
 }
 
 std::optional<std::string_view> after(std::string_view prefix, std::string_view text) {
@@ -69,7 +71,7 @@ parsed_endpoint parse_tcp(std::string_view text, std::string_view rest, purpose 
   std::optional<public_key> key;
   if (const std::size_t slash = rest.find('/'); slash != std::string_view::npos) {
     if (allowed != reach::encrypted)
-      refuse(text, "names the key of a node, but this node has none: set node_options::key");
+      refuse(text, "names the key of a node, but this node has none: " + phrase::set_key());
     if (what == purpose::bind) refuse(text, "must not name a key: this node has its own");
     try {
       key.emplace(rest.substr(slash + 1));
@@ -86,10 +88,7 @@ parsed_endpoint parse_tcp(std::string_view text, std::string_view rest, purpose 
   const bool named = what == purpose::resolve && where.text.empty() && is_host_name(rest.substr(0, colon));
   if (named) where.text = rest.substr(0, colon);
   if (allowed == reach::machine && !where.loopback) {
-    refuse(text,
-           "is not on the loopback interface, so this node needs a key: set node_options::key or "
-           "node_options::secret. On a network where everyone may read and join, set "
-           "node_options::allow_insecure_network instead");
+    refuse(text, "is not on the loopback interface, so " + phrase::needs_key());
   }
   if (where.text.empty()) {
     refuse(

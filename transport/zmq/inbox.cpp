@@ -10,6 +10,8 @@
 
 #include <hearsay/node/detail/fork.hpp>
 
+#include "transport/system/phrases.hpp"
+
 namespace hearsay::transport {
 namespace {
 
@@ -57,9 +59,9 @@ inbox::inbox(zmq::context_t& context, const parsed_endpoint& where, const node_o
       return endpoint_ = socket_.get(zmq::sockopt::last_endpoint);
     });
   } catch (const zmq::error_t& error) {
-    throw std::runtime_error(
-        fmt::format("cannot listen on {}: {}. Choose another endpoint with node_options::listen", where.text,
-                    error.what()));
+    throw detail::worded<std::runtime_error>(
+        fmt::format("cannot listen on {}: {}. Choose another endpoint with ", where.text, error.what()) +
+        phrase::option("listen"));
   }
   if (where.scheme == parsed_endpoint::kind::tcp)
     port_ = static_cast<std::uint16_t>(std::stoul(endpoint_.substr(endpoint_.rfind(':') + 1)));

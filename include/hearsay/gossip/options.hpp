@@ -7,7 +7,9 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <hearsay/crdt/detail/engaging_optional.hpp>
@@ -16,6 +18,25 @@
 #include <hearsay/gossip/storage.hpp>
 #include <hearsay/membership/options.hpp>
 #include <hearsay/wire/limits.hpp>
+
+namespace hearsay {
+
+/// An option has a wrong value, or does not fit another option.
+class option_error : public std::invalid_argument {
+ public:
+  /// `message` is the result of `what`.
+  option_error(std::string_view name, const std::string& message)
+      : std::invalid_argument(message), option_(name) {}
+
+  /// The option to change, as a field of the options that the caller has passed: for example `listen` or
+  /// `gossip.round_min` for a node, and `round_min` for an engine.
+  const std::string& option() const noexcept { return option_; }
+
+ private:
+  std::string option_;
+};
+
+}  // namespace hearsay
 
 namespace hearsay::gossip {
 
