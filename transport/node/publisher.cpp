@@ -6,6 +6,7 @@
 #include <exception>
 #include <utility>
 
+#include <hearsay/gossip/detail/object/listeners.hpp>
 #include <hearsay/node/detail/fork.hpp>
 
 #include "transport/system/system.hpp"
@@ -29,16 +30,6 @@ std::optional<std::string> log_line(const gossip::event& event) {
 }
 
 }  // namespace
-
-std::string message_of(const std::exception_ptr& error) {
-  try {
-    std::rethrow_exception(error);
-  } catch (const std::exception& known) {
-    return known.what();
-  } catch (...) {
-    return "an exception that is not derived from std::exception";
-  }
-}
 
 void publisher::start(std::size_t most, log_function log, event_function on_event) {
   most_ = most;
@@ -96,7 +87,7 @@ void publisher::call(const std::function<void()>& callback, const std::function<
     const detail::fork_exit in_child;
     callback();
   } catch (...) {
-    failed(message_of(std::current_exception()));
+    failed(gossip::describe(std::current_exception()));
   }
   mail_->notify();  // the predicate of a `wait_for` may depend on the callback
 }

@@ -66,7 +66,4 @@ class publisher : public std::enable_shared_from_this<publisher> {
   reporter log_{[this](std::string_view line) { write(line); }};
 };
 
-/// The message of an exception.
-std::string message_of(const std::exception_ptr& error);
-
 }  // namespace hearsay::transport

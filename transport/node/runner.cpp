@@ -8,7 +8,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "transport/gossip/ledger/own_writes.hpp"
+#include <hearsay/gossip/detail/object/listeners.hpp>
+
 #include "transport/sqlite/exports.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
@@ -246,7 +247,7 @@ void runner::main() {
     linger = loop();
   } catch (...) {
     failure = std::current_exception();
-    out_->log().write(fmt::format("the node has stopped: {}", message_of(failure)));
+    out_->log().write(fmt::format("the node has stopped: {}", gossip::describe(failure)));
   }
   const std::lock_guard alone(engine_mutex_);
   if (files_) files_->stop();

@@ -8,6 +8,8 @@
 #include <exception>
 #include <utility>
 
+#include <hearsay/gossip/detail/object/listeners.hpp>
+
 #include "transport/node/runner.hpp"
 #include "transport/system/system.hpp"
 
@@ -97,10 +99,10 @@ void runner::on_frame(const inbox::message& received, instant now) {
     // For example, memory ran out. The objects may now be ahead of the version vector, but never behind it,
     // and the batch will be received again.
     ++counters_.failed;
-    log.write(
-        "failed",
-        fmt::format("a frame from {} was not processed: {}", from, message_of(std::current_exception())),
-        now);
+    log.write("failed",
+              fmt::format("a frame from {} was not processed: {}", from,
+                          gossip::describe(std::current_exception())),
+              now);
   }
   if (fault == wire::fault::none) return;
   ++counters_.refused[static_cast<std::size_t>(fault)];
