@@ -27,10 +27,6 @@ namespace {
 
 }  // namespace
 
-descriptor::~descriptor() {
-  if (number_ >= 0) close(number_);
-}
-
 wakeup::wakeup() {
   std::array<int, 2> ends{};
   if (pipe(ends.data()) != 0) throw std::runtime_error("no file descriptor is left");
@@ -48,11 +44,6 @@ void wakeup::clear() const {
   std::array<char, 64> bytes{};
   while (read(read_.get(), bytes.data(), bytes.size()) > 0) {
   }
-}
-
-descriptor close_on_exec(int number) {
-  if (number >= 0) fcntl(number, F_SETFD, FD_CLOEXEC);
-  return descriptor(number);
 }
 
 void create_private_folder(const std::filesystem::path& path, std::string_view option) {

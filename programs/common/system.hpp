@@ -6,27 +6,14 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <utility>
+
+#include <hearsay/node/detail/system_calls.hpp>
 
 /// The system calls that differ between Unix systems.
 namespace program {
 
-/// Owns a file descriptor.
-class descriptor {
- public:
-  explicit descriptor(int number = -1) : number_(number) {}
-  descriptor(descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
-  descriptor& operator=(descriptor&& other) noexcept {
-    std::swap(number_, other.number_);
-    return *this;
-  }
-  ~descriptor();
-
-  int get() const { return number_; }
-
- private:
-  int number_;
-};
+using hearsay::detail::close_on_exec;
+using hearsay::detail::descriptor;
 
 /// Has a descriptor that other threads make readable.
 class wakeup {
@@ -42,9 +29,6 @@ class wakeup {
  private:
   descriptor read_, write_;
 };
-
-/// Keeps a descriptor from programs that this one starts.
-descriptor close_on_exec(int number);
 
 /// Creates a folder that only this user can enter. Throws `std::runtime_error` if it exists and others can,
 /// or if it cannot be created. `option` is the option that sets another path.

@@ -71,24 +71,17 @@ key_bytes usable(key_bytes seed) {
   throw std::runtime_error(fmt::format("cannot {} the key file {}: {}", what, path, std::strerror(errno)));
 }
 
-struct file {
-  int number;
-  ~file() {
-    if (number >= 0) ::close(number);
-  }
-};
-
 // The beginning of a file that other users cannot have read.
 class private_file {
  public:
   explicit private_file(const std::string& path) {
-    const file from{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
-    if (from.number < 0) failed("open", path);
+    const detail::descriptor from{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
+    if (from.get() < 0) failed("open", path);
     struct stat about {};
     struct statvfs mount {};
-    if (::fstat(from.number, &about) != 0) failed("read the mode of", path);
+    if (::fstat(from.get(), &about) != 0) failed("read the mode of", path);
     // Docker and Kubernetes mount secrets read-only, with an owner and a mode that the program cannot change.
-    const bool mounted = ::fstatvfs(from.number, &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
+    const bool mounted = ::fstatvfs(from.get(), &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
     if (!S_ISREG(about.st_mode) ||
         (!mounted && (about.st_uid != ::geteuid() || (about.st_mode & 077) != 0))) {
       throw std::runtime_error(fmt::format(
@@ -96,7 +89,7 @@ class private_file {
           "read-only mount. Replace the key, or run chmod 600 if you are sure that nobody has read it",
           path));
     }
-    const auto got = ::read(from.number, text_.data(), text_.size());
+    const auto got = ::read(from.get(), text_.data(), text_.size());
     if (got < 0) failed("read", path);
     size_ = static_cast<std::size_t>(got);
   }
@@ -163,11 +156,11 @@ void key_pair::save(const std::string& path) const {
   // Written under another name first, so that a crash leaves no incomplete key.
   const std::string draft = path + ".new";
   ::unlink(draft.c_str());
-  const file to{::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
-  if (to.number < 0) failed("create", path);
+  const detail::descriptor to{::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+  if (to.get() < 0) failed("create", path);
   std::string text = secret() + '\n';
-  const bool saved = ::write(to.number, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
-                     detail::sync_to_disk(to.number) == 0 && ::link(draft.c_str(), path.c_str()) == 0;
+  const bool saved = ::write(to.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
+                     detail::sync_to_disk(to.get()) == 0 && ::link(draft.c_str(), path.c_str()) == 0;
   const int reason = errno;
   sodium_memzero(text.data(), text.size());
   ::unlink(draft.c_str());

@@ -29,11 +29,8 @@ std::string fingerprint(const std::string& database) {
 
 bool remove_durably(const fs::path& file) {
   if (::unlink(file.c_str()) != 0) return false;
-  const int folder = ::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (folder < 0) return false;
-  const bool done = detail::sync_to_disk(folder) == 0;
-  ::close(folder);
-  return done;
+  const detail::descriptor folder(::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return folder.get() >= 0 && detail::sync_to_disk(folder.get()) == 0;
 }
 
 }  // namespace

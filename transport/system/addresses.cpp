@@ -64,7 +64,7 @@ std::string socket_address::text() const {
 bool is_local_address(std::string_view address) {
   auto from = socket_address::of(address, 0), to = socket_address::of(address, discard_port);
   if (!from || !to) return false;
-  const udp_socket probe(from->storage.sin6_family);
+  const auto probe = udp_socket(from->storage.sin6_family);
   if (probe.get() < 0) return errno != EAFNOSUPPORT;
   // Some machines let programs bind any address, but none lets them send from it.
   if (::bind(probe.get(), from->get(), from->size) != 0) return errno != EADDRNOTAVAIL;
@@ -74,7 +74,7 @@ bool is_local_address(std::string_view address) {
 std::string source_address(std::string_view to) {
   auto far = socket_address::of(to, discard_port);
   if (!far) return {};
-  const udp_socket probe(far->storage.sin6_family);
+  const auto probe = udp_socket(far->storage.sin6_family);
   socket_address near;
   if (::connect(probe.get(), far->get(), far->size) != 0 ||
       ::getsockname(probe.get(), near.get(), &near.size) != 0)

@@ -94,24 +94,20 @@ void begin_writing(int file) {
 
 socket_activity::socket_activity() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {}
 
-socket_activity::~socket_activity() {
-  if (epoll_ >= 0) ::close(epoll_);
-}
-
 bool socket_activity::add(int descriptor, int socket) const {
   epoll_event wanted{};
   wanted.events = EPOLLIN;
   wanted.data.fd = socket;
-  return ::epoll_ctl(epoll_, EPOLL_CTL_ADD, descriptor, &wanted) == 0;
+  return ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, descriptor, &wanted) == 0;
 }
 
 void socket_activity::remove(int descriptor) const {
-  ::epoll_ctl(epoll_, EPOLL_CTL_DEL, descriptor, nullptr);
+  ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, descriptor, nullptr);
 }
 
 std::vector<int> socket_activity::busy() const {
   std::array<epoll_event, 64> ready;
-  const int count = ::epoll_wait(epoll_, ready.data(), static_cast<int>(ready.size()), 0);
+  const int count = ::epoll_wait(epoll_.get(), ready.data(), static_cast<int>(ready.size()), 0);
   std::vector<int> sockets;
   for (int i = 0; i < count; ++i) sockets.push_back(ready[static_cast<std::size_t>(i)].data.fd);
   return sockets;
@@ -129,7 +125,6 @@ std::array<int, 2> open_pipe() {
 void begin_writing(int) {}
 
 socket_activity::socket_activity() = default;
-socket_activity::~socket_activity() = default;
 bool socket_activity::add(int, int) const { return false; }
 void socket_activity::remove(int) const {}
 std::vector<int> socket_activity::busy() const { return {}; }

@@ -41,9 +41,6 @@ traffic traffic_of(int socket);
 class socket_activity {
  public:
   socket_activity();
-  socket_activity(const socket_activity&) = delete;
-  socket_activity& operator=(const socket_activity&) = delete;
-  ~socket_activity();
 
   /// Watches what `descriptor` refers to until it is closed or removed. `busy` calls it `socket`. Returns
   /// false if that is impossible.
@@ -52,10 +49,10 @@ class socket_activity {
   /// Some of the sockets that have unread bytes. Later calls return the others.
   std::vector<int> busy() const;
   /// The descriptor, or -1.
-  int get() const { return epoll_; }
+  int get() const { return epoll_.get(); }
 
  private:
-  int epoll_ = -1;
+  detail::descriptor epoll_;
 };
 
 }  // namespace hearsay::transport

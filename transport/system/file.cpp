@@ -32,13 +32,9 @@ open_file open_file::for_appending(const std::filesystem::path& path) {
   return {path, file};
 }
 
-open_file::~open_file() {
-  if (file_ >= 0) ::close(file_);
-}
-
 std::uint64_t open_file::size() const {
   struct stat found {};
-  if (::fstat(file_, &found) != 0) refuse_file("cannot read", path_);
+  if (::fstat(file_.get(), &found) != 0) refuse_file("cannot read", path_);
   return static_cast<std::uint64_t>(found.st_size);
 }
 
@@ -46,7 +42,7 @@ std::span<std::byte> open_file::read(std::uint64_t offset, std::span<std::byte> 
   std::size_t filled = 0;
   while (filled < to.size()) {
     const ssize_t count =
-        ::pread(file_, to.data() + filled, to.size() - filled, static_cast<off_t>(offset + filled));
+        ::pread(file_.get(), to.data() + filled, to.size() - filled, static_cast<off_t>(offset + filled));
     if (count == 0) break;
     if (count < 0 && errno != EINTR) refuse_file("cannot read", path_);
     filled += count < 0 ? 0 : static_cast<std::size_t>(count);
@@ -56,16 +52,16 @@ std::span<std::byte> open_file::read(std::uint64_t offset, std::span<std::byte> 
 
 void open_file::append(std::span<const std::byte> data) const {
   while (!data.empty()) {
-    const ssize_t count = ::write(file_, data.data(), data.size());
+    const ssize_t count = ::write(file_.get(), data.data(), data.size());
     if (count < 0 && errno != EINTR) refuse_file("cannot write", path_);
     data = data.subspan(count < 0 ? 0 : static_cast<std::size_t>(count));
   }
 }
 
-void open_file::begin_sync() const { begin_writing(file_); }  // `sync` reports any error
+void open_file::begin_sync() const { begin_writing(file_.get()); }  // `sync` reports any error
 
 void open_file::sync() const {
-  if (detail::sync_to_disk(file_) != 0 && errno != EINVAL)
+  if (detail::sync_to_disk(file_.get()) != 0 && errno != EINVAL)
     refuse_file("cannot save", path_);  // some folders have no fsync
 }
 

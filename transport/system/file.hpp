@@ -8,6 +8,8 @@
 #include <span>
 #include <utility>
 
+#include <hearsay/node/detail/system_calls.hpp>
+
 namespace hearsay::transport {
 
 /// An open file. Every function throws `std::filesystem::filesystem_error` if the system refuses.
@@ -17,11 +19,6 @@ class open_file {
   static std::optional<open_file> existing(const std::filesystem::path& path);
   /// Opens a file for reading and appending, and creates it if there is none.
   static open_file for_appending(const std::filesystem::path& path);
-
-  open_file(open_file&& other) noexcept
-      : path_(std::move(other.path_)), file_(std::exchange(other.file_, -1)) {}
-  open_file& operator=(open_file&&) = delete;
-  ~open_file();
 
   const std::filesystem::path& path() const { return path_; }
   std::uint64_t size() const;
@@ -38,7 +35,7 @@ class open_file {
   open_file(std::filesystem::path path, int file) : path_(std::move(path)), file_(file) {}
 
   std::filesystem::path path_;
-  int file_;
+  detail::descriptor file_;
 };
 
 /// Waits until the names in a folder are on the disk.

@@ -19,7 +19,7 @@ namespace hearsay::transport {
 multicast_socket::multicast_socket(std::string group, std::uint16_t port)
     : group_(std::move(group)),
       port_(port),
-      socket_(AF_INET),
+      socket_(udp_socket(AF_INET)),
       only_here_(detail::close_in_children(socket_.get())) {
   const int yes = 1;
   // Bound to the group, the socket gets no datagram that a router has brought to this machine's address.

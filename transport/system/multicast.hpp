@@ -38,7 +38,7 @@ class multicast_socket {
  private:
   const std::string group_;
   const std::uint16_t port_;
-  const udp_socket socket_;
+  const detail::descriptor socket_;
   const std::shared_ptr<void> only_here_;  // no child process keeps the socket
 };
 

@@ -36,19 +36,9 @@ bool connected_to_itself(int socket) {
   return is_tcp && my_size == their_size && std::memcmp(&mine, &theirs, my_size) == 0;
 }
 
-duplicate::duplicate(int socket) : descriptor_(::fcntl(socket, F_DUPFD_CLOEXEC, 0)) {}
+detail::descriptor duplicate(int socket) { return detail::descriptor(::fcntl(socket, F_DUPFD_CLOEXEC, 0)); }
 
-duplicate::~duplicate() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
-udp_socket::udp_socket(int family) : descriptor_(::socket(family, SOCK_DGRAM, 0)) {
-  if (descriptor_ >= 0) ::fcntl(descriptor_, F_SETFD, FD_CLOEXEC);
-}
-
-udp_socket::~udp_socket() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
+detail::descriptor udp_socket(int family) { return detail::close_on_exec(::socket(family, SOCK_DGRAM, 0)); }
 
 std::string ends_of(int socket, server_port port) {
   sockaddr_in6 here{}, there{};  // has room for IPv4, too, and the port at the same place
@@ -64,7 +54,7 @@ std::string ends_of(int socket, server_port port) {
 }
 
 void shut_down(int socket, server_port port, const std::string& ends) {
-  const duplicate same(socket);
+  const auto same = duplicate(socket);
   if (ends_of(same.get(), port) == ends) ::shutdown(same.get(), SHUT_RDWR);
 }
 
@@ -79,13 +69,10 @@ bool ipc_in_use(const std::string& path) {
   } else {
     ++size;
   }
-  const int probe = ::socket(AF_UNIX, SOCK_STREAM, 0);
-  if (probe < 0) return false;
-  ::fcntl(probe, F_SETFD, FD_CLOEXEC);
-  ::fcntl(probe, F_SETFL, O_NONBLOCK);
-  const bool answered = ::connect(probe, reinterpret_cast<sockaddr*>(&address), size) == 0 || errno == EAGAIN;
-  ::close(probe);
-  return answered;
+  const auto probe = detail::close_on_exec(::socket(AF_UNIX, SOCK_STREAM, 0));
+  if (probe.get() < 0) return false;
+  ::fcntl(probe.get(), F_SETFL, O_NONBLOCK);
+  return ::connect(probe.get(), reinterpret_cast<sockaddr*>(&address), size) == 0 || errno == EAGAIN;
 }
 
 ipc_file::ipc_file(std::string path) : path_(std::move(path)), inode_(inode_of(path_)) {}

@@ -21,34 +21,11 @@ bool connected_to_itself(int socket);
 
 /// A second descriptor of a socket that belongs to libzmq. It keeps the connection, even if libzmq closes its
 /// own descriptor and the program gets the same number for another file.
-class duplicate {
- public:
-  explicit duplicate(int socket);
-  duplicate(const duplicate&) = delete;
-  duplicate& operator=(const duplicate&) = delete;
-  ~duplicate();
+/// Holds -1 if `socket` is closed already.
+detail::descriptor duplicate(int socket);
 
-  /// The descriptor, or -1 if `socket` is closed already.
-  int get() const { return descriptor_; }
-
- private:
-  int descriptor_;
-};
-
-/// Owns a new UDP socket.
-class udp_socket {
- public:
-  explicit udp_socket(int family);
-  udp_socket(const udp_socket&) = delete;
-  udp_socket& operator=(const udp_socket&) = delete;
-  ~udp_socket();
-
-  /// The descriptor, or -1 if the system has refused the socket.
-  int get() const { return descriptor_; }
-
- private:
-  int descriptor_;
-};
+/// A new UDP socket. Holds -1 if the system refuses.
+detail::descriptor udp_socket(int family);
 
 /// The port at which a TCP connection was accepted.
 struct server_port {

@@ -33,7 +33,7 @@ connection_guard::connection_guard(const node_options& options, std::size_t most
       most_bytes_(most_bytes(options)) {}
 
 std::uint64_t connection_guard::opened(int socket, server_port port) {
-  const duplicate same(socket);
+  const auto same = duplicate(socket);
   std::string ends = ends_of(same.get(), port);
   ++opened_;
   if (ends.empty()) return opened_;  // closed already, or not a tcp connection

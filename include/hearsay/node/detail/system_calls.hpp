@@ -3,9 +3,30 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 /// Calls that differ between Unix systems, and that the programs need as well as the node.
 namespace hearsay::detail {
+
+/// Owns a file descriptor, or holds -1.
+class descriptor {
+ public:
+  explicit descriptor(int number = -1) : number_(number) {}
+  descriptor(descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
+  descriptor& operator=(descriptor&& other) noexcept {
+    std::swap(number_, other.number_);
+    return *this;
+  }
+  ~descriptor();
+
+  int get() const { return number_; }
+
+ private:
+  int number_;
+};
+
+/// Keeps a descriptor from programs that this one starts.
+descriptor close_on_exec(int number);
 
 /// Like `fsync`, but on macOS it also waits until the disk has emptied its own cache.
 int sync_to_disk(int file);
