@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <utility>
 
 namespace hearsay::c {
@@ -72,9 +71,9 @@ item_queue::found item_queue::take(char*& text) {
   return found::item;
 }
 
-void item_queue::wait(std::chrono::milliseconds most) const {
+void item_queue::wait(std::chrono::nanoseconds most) const {
   pollfd wanted{descriptor(), POLLIN, 0};
-  ::poll(&wanted, 1, static_cast<int>(std::min<std::int64_t>(most.count(), std::numeric_limits<int>::max())));
+  ::poll(&wanted, 1, detail::timeout_ms(most));
 }
 
 void item_queue::abandon() noexcept { const program::wakeup closed = std::move(wakeup_); }

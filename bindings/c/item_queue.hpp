@@ -35,7 +35,7 @@ class item_queue {
   /// Takes the next item as text for `hearsay_free`.
   found take(char*& text);
   /// Waits until the descriptor is readable, a signal arrives, or the time has passed.
-  void wait(std::chrono::milliseconds most) const;
+  void wait(std::chrono::nanoseconds most) const;
   int descriptor() const { return wakeup_.get(); }
   /// Closes the descriptors in a child process, where another thread may have held the lock.
   void abandon() noexcept;

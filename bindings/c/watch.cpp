@@ -79,7 +79,7 @@ hearsay_status hearsay_watch_next(hearsay_watch* watch, int64_t timeout_ms, char
       if (next == found::item) return HEARSAY_OK;
       if (next == found::end) return failed(HEARSAY_STOPPED, "the watch has stopped");
       if (next == found::needs_all) watch->subscribe();
-      const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - clock::now());
+      const auto left = end - clock::now();
       if (left.count() <= 0) return failed(HEARSAY_TIMEOUT, "nothing has happened in this time");
       watch->items->wait(left);
     }

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include <hearsay/node/detail/system_calls.hpp>
 #include <hearsay/node/invitation.hpp>
 #include <hearsay/node/node.hpp>
 #include <hearsay/wire/codec.hpp>
@@ -59,9 +60,9 @@ outcome contact(zmq::context_t& context, const transport::parsed_endpoint& where
                                        ZMQ_EVENT_CLOSED | ZMQ_EVENT_DISCONNECTED,
                                    defaults);
   socket.connect(where.address);
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady::now());
+  const int left = detail::timeout_ms(deadline - steady::now());
   zmq_pollitem_t ready{events.handle(), 0, ZMQ_POLLIN, 0};
-  if (left.count() <= 0 || zmq_poll(&ready, 1, static_cast<long>(left.count())) <= 0) return outcome::silent;
+  if (left == 0 || zmq_poll(&ready, 1, left) <= 0) return outcome::silent;
   const auto event = events.next();
   if (!event || event->what != ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
     return event && event->what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH ? outcome::refused : outcome::silent;

@@ -132,9 +132,8 @@ bool runner::sleep(instant until, std::unique_lock<std::mutex>& engine) {
   until = mail_->sleep(until, engine_.collects_until());
   const auto left =
       std::clamp<gossip::duration>(until - std::min(steady_now(), until), {}, std::chrono::hours(1));
-  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(left).count();
   engine.unlock();
-  const int ready = zmq_poll(items_.data(), static_cast<int>(items_.size()), static_cast<long>(timeout));
+  const int ready = zmq_poll(items_.data(), static_cast<int>(items_.size()), detail::timeout_ms(left));
   mail_->wake_up();
   engine.lock();
   if (ready < 0 && zmq_errno() != EINTR) throw zmq::error_t();

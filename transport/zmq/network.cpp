@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <hearsay/crdt/replica_id.hpp>
+#include <hearsay/node/detail/system_calls.hpp>
 
 #include "transport/system/addresses.hpp"
 #include "transport/zmq/endpoint.hpp"
@@ -264,9 +265,8 @@ void network::close_untrusted() {
 }
 
 void network::close(gossip::duration linger) {
-  const auto most = std::chrono::ceil<std::chrono::milliseconds>(std::max(linger, gossip::duration{0}));
-  in_.set_linger(static_cast<int>(most.count()));
-  links_.close(static_cast<int>(most.count()));
+  in_.set_linger(detail::timeout_ms(linger));
+  links_.close(detail::timeout_ms(linger));
 }
 
 }  // namespace hearsay::transport

@@ -13,15 +13,12 @@
 
 #include <hearsay/node/detail/fork.hpp>
 #include <hearsay/node/detail/object_mutex.hpp>
+#include <hearsay/node/detail/system_calls.hpp>
 
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
 namespace {
-
-int milliseconds(node_options::duration time) {
-  return static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(time).count());
-}
 
 std::shared_ptr<zmq::context_t> make(int io_threads, int sockets) {
   auto made = std::make_shared<zmq::context_t>();
@@ -96,14 +93,14 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
   s.set(maxmsgsize, static_cast<std::int64_t>(options.gossip.wire.frame_bytes + added));  // default: no limit
   s.set(sndbuf, options.socket_buffer);  // small, since frames in the system's buffer get stale
   s.set(rcvbuf, options.socket_buffer);
-  s.set(handshake_ivl, milliseconds(options.handshake_timeout));  // default: 30 s for a silent peer
+  s.set(handshake_ivl, detail::timeout_ms(options.handshake_timeout));  // default: 30 s for a silent peer
   s.set(backlog, 1024);                                           // a whole cluster may reconnect at once
   s.set(zmq::sockopt::ipv6, ipv6);  // for IPv6 endpoints only: otherwise 127.0.0.1 reads ::ffff:127.0.0.1
   s.set(tcp_keepalive, 1);          // finds connections whose peer vanished silently
   s.set(tcp_keepalive_idle, 120);   // seconds of silence before the first probe, which costs 0.1 kB per link
   s.set(tcp_keepalive_intvl, 10);   // seconds between probes
   s.set(tcp_keepalive_cnt, 3);      // unanswered probes that end a connection
-  s.set(tcp_maxrt, milliseconds(options.stall_timeout));  // ends connections without acknowledgements
+  s.set(tcp_maxrt, detail::timeout_ms(options.stall_timeout));  // ends connections without acknowledgements
   s.set(heartbeat_ivl, 0);  // the engine checks liveness; ZMTP heartbeats can abort the process (libzmq#3937)
   s.set(heartbeat_timeout, 0);        // likewise
   s.set(heartbeat_ttl, 0);            // likewise
@@ -124,9 +121,10 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
   // with jitter and a longest pause, also after refusals. So libzmq never gets to reconnect. If that were
   // turned off, or `immediate` on, libzmq would discard the unread frames of a connection that has ended.
   s.set(immediate, 0);
-  s.set(reconnect_ivl, milliseconds(std::chrono::hours(100)));
+  s.set(reconnect_ivl, detail::timeout_ms(std::chrono::hours(100)));
   s.set(reconnect_ivl_max, 0);
-  s.set(connect_timeout, milliseconds(options.connect_timeout));  // default: two minutes, from the system
+  s.set(connect_timeout,
+        detail::timeout_ms(options.connect_timeout));  // default: two minutes, from the system
   return s;
 }
 

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <utility>
 
@@ -27,6 +30,14 @@ class descriptor {
 
 /// Keeps a descriptor from programs that this one starts.
 descriptor close_on_exec(int number);
+
+/// A time as the milliseconds that `poll` and ZeroMQ take. Rounds up, so that no wait ends early. The result
+/// is never negative, which would mean no limit.
+constexpr int timeout_ms(std::chrono::nanoseconds time) {
+  constexpr std::chrono::milliseconds longest(std::numeric_limits<int>::max());
+  return static_cast<int>(
+      std::clamp(std::chrono::ceil<std::chrono::milliseconds>(time), {}, longest).count());
+}
 
 /// Like `fsync`, but on macOS it also waits until the disk has emptied its own cache.
 int sync_to_disk(int file);
