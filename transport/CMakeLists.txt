@@ -14,7 +14,7 @@ foreach(target hearsay_gossip hearsay_sim)
 endforeach()
 
 if(HEARSAY_WITH_NODE)
-  file(GLOB sources CONFIGURE_DEPENDS files/*.cpp keys/*.cpp node/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
+  file(GLOB sources CONFIGURE_DEPENDS discovery/*.cpp files/*.cpp keys/*.cpp node/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
   hearsay_library(node ${sources})
   target_compile_definitions(hearsay_node PUBLIC HEARSAY_COMPILED_BY_${CMAKE_CXX_COMPILER_ID})
   target_link_libraries(hearsay_node PUBLIC hearsay_gossip PRIVATE cppzmq PkgConfig::libsodium SQLite::SQLite3 Threads::Threads)

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "tests/fuzz/fuzz.hpp"
+#include "transport/discovery/beacon.hpp"
 #include "transport/keys/secret.hpp"
-#include "transport/node/beacon.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/greeting.hpp"
 

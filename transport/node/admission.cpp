@@ -6,7 +6,7 @@
 
 #include <hearsay/wire/codec.hpp>
 
-#include "transport/node/seed_sources.hpp"
+#include "transport/discovery/seed_sources.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {

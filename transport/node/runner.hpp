@@ -15,13 +15,13 @@
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/stats.hpp>
 
+#include "transport/discovery/own_address.hpp"
+#include "transport/discovery/seed_sources.hpp"
 #include "transport/node/admission.hpp"
 #include "transport/node/file_service.hpp"
 #include "transport/node/mailbox.hpp"
-#include "transport/node/own_address.hpp"
 #include "transport/node/pacer.hpp"
 #include "transport/node/publisher.hpp"
-#include "transport/node/seed_sources.hpp"
 #include "transport/node/shared_runs.hpp"
 #include "transport/sqlite/database.hpp"
 #include "transport/zmq/network.hpp"

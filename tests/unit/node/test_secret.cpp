@@ -9,9 +9,9 @@
 #include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
 #include "tests/unit/wire/samples.hpp"
+#include "transport/discovery/beacon.hpp"
+#include "transport/discovery/name_watch.hpp"
 #include "transport/keys/secret.hpp"
-#include "transport/node/beacon.hpp"
-#include "transport/node/name_watch.hpp"
 
 namespace secret_test {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/beacon.hpp"
+#include "transport/discovery/beacon.hpp"
 
 #include <algorithm>
 #include <array>

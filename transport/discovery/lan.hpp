@@ -10,7 +10,7 @@
 
 #include <hearsay/node/options.hpp>
 
-#include "transport/node/beacon.hpp"
+#include "transport/discovery/beacon.hpp"
 #include "transport/system/multicast.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/security.hpp"

@@ -8,8 +8,8 @@
 
 #include <hearsay/node/options.hpp>
 
-#include "transport/node/name_watch.hpp"
-#include "transport/node/seed_sources.hpp"
+#include "transport/discovery/name_watch.hpp"
+#include "transport/discovery/seed_sources.hpp"
 #include "transport/system/reporter.hpp"
 #include "transport/zmq/endpoint.hpp"
 

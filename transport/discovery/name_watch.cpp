@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/name_watch.hpp"
+#include "transport/discovery/name_watch.hpp"
 
 #include <algorithm>
 #include <chrono>

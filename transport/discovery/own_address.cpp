@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/own_address.hpp"
+#include "transport/discovery/own_address.hpp"
 
 #include <fmt/format.h>
 

@@ -13,8 +13,8 @@
 #include <hearsay/gossip/engine.hpp>
 #include <hearsay/node/options.hpp>
 
-#include "transport/node/lan.hpp"
-#include "transport/node/name_watch.hpp"
+#include "transport/discovery/lan.hpp"
+#include "transport/discovery/name_watch.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/security.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/lan.hpp"
+#include "transport/discovery/lan.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/seed_sources.hpp"
+#include "transport/discovery/seed_sources.hpp"
 
 #include <fmt/format.h>
 
