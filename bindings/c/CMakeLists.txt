@@ -1,10 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
 
-# A node has the same defaults here as in the programs.
-if(NOT TARGET hearsay_common)
-  add_subdirectory(${PROJECT_SOURCE_DIR}/programs/common common)
-endif()
-
 # The shared library and the module for Python both contain this code.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_library(hearsay_c_code OBJECT ${sources})
@@ -14,8 +9,7 @@ target_compile_definitions(hearsay_c_code PRIVATE HEARSAY_C_VERSION="${PROJECT_V
 if(NOT APPLE)
   target_compile_options(hearsay_c_code PRIVATE -fno-semantic-interposition)
 endif()
-target_include_directories(hearsay_c_code PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/programs)
-target_link_libraries(hearsay_c_code PRIVATE hearsay::dynamic hearsay_common)
+target_link_libraries(hearsay_c_code PRIVATE hearsay::dynamic hearsay_settings)
 
 # hearsay_exports(<target> <version script>): links that code, and exports only the names in the script.
 function(hearsay_exports target script)

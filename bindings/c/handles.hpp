@@ -12,8 +12,8 @@
 
 #include <hearsay/dynamic.hpp>
 
-#include "common/cluster_keys.hpp"
 #include "node_state.hpp"
+#include "transport/settings/cluster_keys.hpp"
 
 struct hearsay_node {
   std::shared_ptr<hearsay::c::node_state> state = std::make_shared<hearsay::c::node_state>();
@@ -23,7 +23,7 @@ struct hearsay_node {
 
   std::mutex mutex;  ///< for the members below
   std::map<std::pair<hearsay::kind, std::string>, hearsay::any_object> opened;
-  std::unique_ptr<program::cluster_keys> keys;
+  std::unique_ptr<hearsay::settings::cluster_keys> keys;
   std::shared_ptr<hearsay::c::item_queue> log;  ///< until a watch takes it
 };
 

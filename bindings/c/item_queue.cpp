@@ -76,7 +76,7 @@ void item_queue::wait(std::chrono::nanoseconds most) const {
   ::poll(&wanted, 1, detail::timeout_ms(most));
 }
 
-void item_queue::abandon() noexcept { const program::wakeup closed = std::move(wakeup_); }
+void item_queue::abandon() noexcept { const hearsay::settings::wakeup closed = std::move(wakeup_); }
 
 void item_queue::show() noexcept {
   const bool now = !items_.empty() || needs_all_ || ended_;

@@ -8,8 +8,8 @@
 #include <deque>
 #include <mutex>
 
-#include "common/system.hpp"
 #include "json_text.hpp"
+#include "transport/settings/host.hpp"
 
 namespace hearsay::c {
 
@@ -52,7 +52,7 @@ class item_queue {
   std::mutex mutex_;
   std::deque<json> items_;
   bool needs_all_ = false, ended_ = false, readable_ = false;
-  program::wakeup wakeup_;
+  hearsay::settings::wakeup wakeup_;
 };
 
 }  // namespace hearsay::c

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/system.hpp"
+#include "transport/settings/host.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -114,8 +114,8 @@ void open_options::read() {
   // Under the name of its endpoint, a node with any free port would take its last run for another member.
   if (node.name.empty() && !node.data_dir.empty() && node.listen.ends_with('*')) {
     const std::string path = (std::filesystem::absolute(node.data_dir) / "").lexically_normal();
-    node.name =
-        program::host_name() + ':' + path.substr(path.size() - std::min<std::size_t>(path.size(), 180));
+    node.name = hearsay::settings::host_name() + ':' +
+                path.substr(path.size() - std::min<std::size_t>(path.size(), 180));
   }
 }
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "common/node_settings.hpp"
 #include "json_text.hpp"
+#include "transport/settings/node_settings.hpp"
 
 namespace hearsay::c {
 
@@ -22,7 +22,7 @@ class open_options {
   /// The options for a worker process of a node with this endpoint. Null if a worker could not join.
   json for_worker(const std::string& endpoint) const;
 
-  program::node_settings settings;
+  hearsay::settings::node_settings settings;
   bool watches_log = false;
 
  private:

@@ -22,8 +22,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 VERSION = ".".join(re.findall(r"#define HEARSAY_VERSION_(?:MAJOR|MINOR|PATCH) (\d+)", (ROOT / "include/hearsay/version.hpp").read_text()))
 NAME = f"hearsay_crdt-{VERSION}"
 MODULE = "hearsay/_native.abi3.so"
-SOURCES = ["CMakeLists.txt", "LICENSE", "pyproject.toml", "bindings", "cmake", "crdt", "include", "programs/common", "scripts/setup",
-           "transport"]
+SOURCES = ["CMakeLists.txt", "LICENSE", "pyproject.toml", "bindings", "cmake", "crdt", "include", "scripts/setup", "transport"]
 METADATA = f"""Metadata-Version: 2.1
 Name: hearsay-crdt
 Version: {VERSION}

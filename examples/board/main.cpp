@@ -17,7 +17,7 @@
 namespace {
 
 struct arguments {
-  program::node_settings settings;
+  hearsay::settings::node_settings settings;
   board::backend_options backend;
   web::server_options server{.address = "127.0.0.1", .port = 0};
   std::string device;

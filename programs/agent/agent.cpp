@@ -25,7 +25,6 @@
 
 #include "channel.hpp"
 #include "client.hpp"
-#include "common/cluster_keys.hpp"
 #include "common/end_signals.hpp"
 #include "common/error_text.hpp"
 #include "data.hpp"
@@ -33,6 +32,7 @@
 #include "metrics.hpp"
 #include "output.hpp"
 #include "shared_files.hpp"
+#include "transport/settings/cluster_keys.hpp"
 
 namespace program {
 namespace {
@@ -434,7 +434,7 @@ class agent {
     return made;
   }
 
-  cluster_keys& keys() {
+  hearsay::settings::cluster_keys& keys() {
     if (keys_) return *keys_;
     throw std::runtime_error(options_.settings.node.secret.empty()
                                  ? "this agent runs without keys: see hearsay keys init"
@@ -491,7 +491,7 @@ class agent {
   std::optional<bool> left_;
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::atomic<bool> ready_ = false, ending_ = false;
-  std::unique_ptr<cluster_keys> keys_;
+  std::unique_ptr<hearsay::settings::cluster_keys> keys_;
   wakeup stop_;  // readable once the agent ends
   std::stop_source stopping_;
   std::optional<metrics_server> metrics_;

@@ -6,13 +6,13 @@
 #include <optional>
 #include <string>
 
-#include "common/node_settings.hpp"
 #include "metrics.hpp"
+#include "transport/settings/node_settings.hpp"
 
 namespace program {
 
 struct agent_options {
-  node_settings settings;  ///< completed
+  hearsay::settings::node_settings settings;  ///< completed
   std::string ipc;         ///< the path of the socket for commands
   bool json = false;
   std::optional<http_address> metrics;       ///< for Prometheus and for probes

@@ -32,11 +32,11 @@
 #include "common/command_line.hpp"
 #include "common/end_signals.hpp"
 #include "common/error_text.hpp"
-#include "common/key_folder.hpp"
 #include "common/system.hpp"
 #include "file_commands.hpp"
 #include "json_commands.hpp"
 #include "output.hpp"
+#include "transport/settings/key_folder.hpp"
 #include "words.hpp"
 
 namespace {
@@ -383,8 +383,8 @@ int run_batch(program::client& client, arguments& given) {
 int main(int argc, char** argv) {
   program::end_on_signals();
   arguments given;
-  program::node_settings& settings = given.agent.settings;
-  settings.keys = program::default_keys();
+  hearsay::settings::node_settings& settings = given.agent.settings;
+  settings.keys = hearsay::settings::default_keys();
   settings.keys_optional = true;
   given.client.ipc = program::default_path();
   CLI::App app("A node of a hearsay cluster, and commands for it.", "hearsay");
@@ -437,7 +437,7 @@ int main(int argc, char** argv) {
     if (app.get_subcommands().empty()) throw CLI::RequiredError("A command");
     if (given.mode == arguments::agent_itself) return run_agent(given);
     if (given.mode == arguments::create_keys) {
-      program::print_key(program::key_folder(settings.keys).create(settings.machine_name()),
+      program::print_key(hearsay::settings::key_folder(settings.keys).create(settings.machine_name()),
                          given.client.json);
       return program::exit_done;
     }
@@ -447,7 +447,7 @@ int main(int argc, char** argv) {
     }
     if (given.mode == arguments::join) {
       program::print_key(
-          program::key_folder(settings.keys).join(settings.invitation, settings.machine_name()),
+          hearsay::settings::key_folder(settings.keys).join(settings.invitation, settings.machine_name()),
           given.client.json);
       return program::exit_done;
     }

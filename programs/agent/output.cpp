@@ -289,7 +289,7 @@ void print_left(bool json) {
   if (json) print({{"left", true}});
 }
 
-void print_keys(const std::vector<key_row>& keys, bool json) {
+void print_keys(const std::vector<hearsay::settings::key_row>& keys, bool json) {
   if (json) {
     auto all = json_value::array();
     for (const auto& each : keys) {

@@ -36,7 +36,7 @@ void print_has(bool json);
 /// The text of --help, which can contain paths from the environment.
 void print_help(const std::string& text);
 void print_left(bool json);
-void print_keys(const std::vector<key_row>& keys, bool json);
+void print_keys(const std::vector<hearsay::settings::key_row>& keys, bool json);
 /// The public key of a machine that has just become a part of a cluster.
 void print_key(const std::string& key, bool json);
 void print_secret(const std::string& secret, bool json);

@@ -23,7 +23,7 @@
 
 #include <hearsay/wire.hpp>
 
-#include "common/key_row.hpp"
+#include "transport/settings/key_row.hpp"
 
 namespace program {
 
@@ -173,7 +173,7 @@ struct reply {
   bool changed = false;
   std::vector<member_row> members;
   std::vector<name_row> names;
-  std::vector<key_row> keys;
+  std::vector<hearsay::settings::key_row> keys;
   std::map<std::string, std::string> tags;
   objects found;
 

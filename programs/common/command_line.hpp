@@ -6,15 +6,15 @@
 #include <string>
 #include <vector>
 
-#include "common/node_settings.hpp"
+#include "transport/settings/node_settings.hpp"
 
 namespace program {
 
 /// Adds the options of a node to a command. If the command has an option `--name` already, the name of the
 /// node is `--node-name` only.
-inline void add_node_options(CLI::App& command, node_settings& given) {
-  using takes = node_settings::option::takes;
-  for (const node_settings::option& each : node_settings::options()) {
+inline void add_node_options(CLI::App& command, hearsay::settings::node_settings& given) {
+  using takes = hearsay::settings::node_settings::option::takes;
+  for (const hearsay::settings::node_settings::option& each : hearsay::settings::node_settings::options()) {
     const std::string name(each.name), help(each.help);
     std::string flags = "--" + name;
     if (name == "keys" && given.keys_optional) continue;  // all commands of the agent have it

@@ -28,7 +28,7 @@ struct arguments {
   bool opens = false;
   std::size_t documents = 10'000;
   std::string auth;
-  program::node_settings settings;
+  hearsay::settings::node_settings settings;
   web::pages_options pages;
   web::server_options server;
 };
@@ -37,7 +37,7 @@ void check(const arguments& given) {
   if (!std::filesystem::exists(given.folder + "/index.html"))
     throw std::invalid_argument(
         fmt::format("'{}' has no index.html: name the folder of your page", given.folder));
-  const program::node_settings& node = given.settings;
+  const hearsay::settings::node_settings& node = given.settings;
   for (const std::string& hidden : {node.node.data_dir, node.keys, node.secret_file}) {
     if (!hidden.empty() &&
         *std::filesystem::relative(std::filesystem::absolute(hidden), given.folder).begin() != "..")

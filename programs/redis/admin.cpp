@@ -185,7 +185,8 @@ void admin::keys(api::context* client, const words& given) {
   answer_later(client, [this, verb, given](api::context* to, const std::stop_token&) {
     if (verb == "list") {
       std::vector<words> rows;
-      for (const program::key_row& each : keys_->list()) rows.push_back({each.name, each.key, each.status});
+      for (const hearsay::settings::key_row& each : keys_->list())
+        rows.push_back({each.name, each.key, each.status});
       reply_rows(to, rows);
     } else if (verb == "invite") {
       api::ReplyWithSimpleString(to, keys_->invite().c_str());

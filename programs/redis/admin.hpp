@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "bridge.hpp"
-#include "common/cluster_keys.hpp"
+#include "transport/settings/cluster_keys.hpp"
 
 namespace redis {
 
@@ -41,7 +41,7 @@ class admin {
   static void answer_later(api::context* client, answer later);
 
   bridge& shared_;
-  const std::unique_ptr<program::cluster_keys> keys_;
+  const std::unique_ptr<hearsay::settings::cluster_keys> keys_;
 };
 
 }  // namespace redis

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/node_settings.hpp"
+#include "transport/settings/node_settings.hpp"
 
 namespace redis {
 
@@ -25,7 +25,7 @@ inline bool begins_with_any(std::string_view key, const std::vector<std::string>
 }
 
 /// The arguments of the module; see docs/operating/redis.md.
-struct settings : program::node_settings {
+struct settings : hearsay::settings::node_settings {
   /// Reads pairs of a name and a value, and the keys of a closed cluster, which it joins if it has to. Throws
   /// an exception that says what is wrong.
   explicit settings(const std::vector<std::string>& words);

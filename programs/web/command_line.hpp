@@ -17,7 +17,7 @@
 namespace web {
 
 /// Adds the options of every program that serves pages.
-inline void add_options(CLI::App& app, program::node_settings& node, server_options& server) {
+inline void add_options(CLI::App& app, hearsay::settings::node_settings& node, server_options& server) {
   program::add_node_options(app, node);
   app.add_option("--http", server.port, "Port of the page; 0 for any free port")
       ->check(CLI::Range(0, 65535))

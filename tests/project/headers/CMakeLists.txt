@@ -30,7 +30,7 @@ target_link_libraries(hearsay_headers PRIVATE hearsay_laws hearsay_sim Catch2::C
 find_program(HEARSAY_CLANG clang++ DOC "Checks the library if another compiler builds it")
 if(HEARSAY_CLANG AND HEARSAY_WITH_NODE AND NOT CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   file(GLOB_RECURSE all CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/crdt/*.cpp ${PROJECT_SOURCE_DIR}/transport/*.cpp)
-  list(FILTER all EXCLUDE REGEX "/transport/dynamic/") # it is optional, and the preset clang compiles it
+  list(FILTER all EXCLUDE REGEX "/transport/(dynamic|settings)/") # they are optional, and the preset clang compiles them
   list(APPEND all ${PROJECT_SOURCE_DIR}/tests/fuzz/fuzz_laws.cpp)
   list(TRANSFORM all REPLACE "(.+)" "#include \"\\1\"")
   list(JOIN all "\n" all)

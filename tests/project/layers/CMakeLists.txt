@@ -15,9 +15,11 @@ file(WRITE ${broken}/transport/zmq/inbox.cpp "#include \"../node/runner.hpp\"\n"
 file(WRITE ${broken}/programs/agent/main.cpp "#include \"transport/node/runner.hpp\"\n")
 file(WRITE ${broken}/programs/common/system.cpp "#include \"agent/protocol.hpp\"\n")
 file(WRITE ${broken}/transport/discovery/lan.cpp "#include \"transport/node/runner.hpp\"\n")
+file(WRITE ${broken}/transport/node/node.cpp "#include \"transport/settings/host.hpp\"\n")
+file(WRITE ${broken}/bindings/c/options.cpp "#include \"common/system.hpp\"\n")
 hearsay_test(layers_broken COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check ${broken})
 string(JOIN ".*" findings "low.hpp:1:" "crdt must not include this" "detector.cpp:1:" "membership must not include this"
   "engine.cpp:1:" "gossip must not include this" "engine.cpp:2:" "from its caller" "origins.cpp:1:" "engine.hpp:1:"
   "lan.cpp:1:" "fork.cpp:1:" "keys.cpp:1:" "database.cpp:1:"
-  "inbox.cpp:1:" "main.cpp:1:" "system.cpp:1:")
+  "inbox.cpp:1:" "main.cpp:1:" "node.cpp:1:" "options.cpp:1:" "system.cpp:1:")
 set_tests_properties(layers_broken PROPERTIES PASS_REGULAR_EXPRESSION "${findings}")

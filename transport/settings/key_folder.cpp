@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "common/key_folder.hpp"
+#include "transport/settings/key_folder.hpp"
 
 #include <cereal/types/string.hpp>
 #include <cereal/types/vector.hpp>
@@ -12,9 +12,9 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "common/system.hpp"
+#include "transport/settings/host.hpp"
 
-namespace program {
+namespace hearsay::settings {
 namespace {
 
 constexpr std::uint8_t current_version = 1;
@@ -167,4 +167,4 @@ std::string default_keys() {
   return config.empty() ? variable("HOME") + "/.config/hearsay" : config + "/hearsay";
 }
 
-}  // namespace program
+}  // namespace hearsay::settings

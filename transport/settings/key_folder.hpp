@@ -7,7 +7,7 @@
 
 #include <hearsay/node.hpp>
 
-namespace program {
+namespace hearsay::settings {
 
 /// The folder in which an agent keeps what it needs to come back to a closed cluster.
 ///
@@ -68,4 +68,4 @@ bool can_be_saved(const std::string& endpoint);
 /// The default folder, in $XDG_CONFIG_HOME or in the home of the user.
 std::string default_keys();
 
-}  // namespace program
+}  // namespace hearsay::settings

@@ -11,10 +11,10 @@
 
 #include <hearsay/node.hpp>
 
-#include "common/key_folder.hpp"
-#include "common/key_row.hpp"
+#include "transport/settings/key_folder.hpp"
+#include "transport/settings/key_row.hpp"
 
-namespace program {
+namespace hearsay::settings {
 
 /// The commands of an agent for the keys of its cluster. Keeps the list of keys and the endpoints of some
 /// members in the folder up to date. If it cannot write there, it logs that and goes on. Any thread may call.
@@ -55,4 +55,4 @@ class cluster_keys {
   std::jthread saver_;
 };
 
-}  // namespace program
+}  // namespace hearsay::settings

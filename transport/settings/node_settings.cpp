@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "common/node_settings.hpp"
+#include "transport/settings/node_settings.hpp"
 
 #include <fmt/format.h>
 
@@ -15,10 +15,10 @@
 #include <stdexcept>
 #include <utility>
 
-#include "common/key_folder.hpp"
-#include "common/system.hpp"
+#include "transport/settings/host.hpp"
+#include "transport/settings/key_folder.hpp"
 
-namespace program {
+namespace hearsay::settings {
 namespace {
 
 using takes = node_settings::option::takes;
@@ -201,4 +201,4 @@ std::unique_ptr<cluster_keys> node_settings::keep_keys(hearsay::node& running) c
   return node.cluster_key ? std::make_unique<cluster_keys>(running, key_folder(keys), node) : nullptr;
 }
 
-}  // namespace program
+}  // namespace hearsay::settings

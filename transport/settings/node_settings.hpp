@@ -10,9 +10,9 @@
 
 #include <hearsay/node.hpp>
 
-#include "common/cluster_keys.hpp"
+#include "transport/settings/cluster_keys.hpp"
 
-namespace program {
+namespace hearsay::settings {
 
 /// The options that all programs have for their node; see docs/operating/options.md. Each comes from the
 /// arguments of the program, or else from the environment.
@@ -55,4 +55,4 @@ class node_settings {
   bool uses_environment_ = false;
 };
 
-}  // namespace program
+}  // namespace hearsay::settings

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "common/cluster_keys.hpp"
+#include "transport/settings/cluster_keys.hpp"
 
 #include <fmt/format.h>
 
@@ -13,11 +13,8 @@
 #include <tuple>
 #include <utility>
 
-namespace program {
+namespace hearsay::settings {
 namespace {
-
-using hearsay::key_list;
-using hearsay::listed_key;
 
 constexpr std::size_t most_seeds = 16;
 constexpr std::chrono::milliseconds save_pause{500};  // between two looks at the members
@@ -148,4 +145,4 @@ void cluster_keys::write() {
   saved_seeds_ = std::move(seeds);
 }
 
-}  // namespace program
+}  // namespace hearsay::settings

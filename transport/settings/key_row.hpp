@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-namespace program {
+namespace hearsay::settings {
 
 /// One key of a cluster, as the programs list it.
 struct key_row {
@@ -17,4 +17,4 @@ struct key_row {
   }
 };
 
-}  // namespace program
+}  // namespace hearsay::settings
