@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -45,6 +44,26 @@ std::int64_t number_of(const json& value, std::uint64_t least, std::uint64_t mos
   return value.get<std::int64_t>();
 }
 
+using hearsay::settings::node_settings;
+
+void set_option(node_settings& to, const node_settings::option& which, const json& value) {
+  using takes = node_settings::option::takes;
+  switch (which.values) {
+    case takes::flag:
+      return which.set(to, flag_of(value) ? "yes" : "no");
+    case takes::text:
+      return which.set(to, string_of(value));
+    case takes::number:
+      return which.set(to, std::to_string(number_of(value, which.allowed.least, which.allowed.most)));
+    case takes::list:
+      expect(value.is_array(), "an array", value);
+      for (const json& each : value) which.set(to, string_of(each));
+      return;
+    case takes::tags:  // not as key=value, since these keys may contain the sign
+      to.node.gossip.members->tags = tags_of(value);
+  }
+}
+
 }  // namespace
 
 membership::tag_map tags_of(const json& given) {
@@ -61,38 +80,14 @@ open_options::open_options(const char* text)
 void open_options::read() {
   settings = {};
   node_options& node = settings.node;
-  const auto string = [](std::string& to) { return [&to](const json& value) { to = string_of(value); }; };
-  const auto flag = [](bool& to) { return [&to](const json& value) { to = flag_of(value); }; };
-  const std::map<std::string_view, std::function<void(const json&)>> readers{
-      {"advertise", string(node.advertise)},
-      {"allow_insecure_network", flag(node.allow_insecure_network)},
-      {"cluster", string(node.cluster)},
-      {"data_dir", string(node.data_dir)},
-      {"keep_removals_days",
-       [&](const json& value) {
-         node.gossip.keep_removals = std::chrono::days(number_of(value, 1, 36'500));
-       }},
-      {"keep_writer", flag(node.keep_writer)},
-      {"key_dir", string(settings.keys)},
-      {"listen", string(settings.listen)},
-      {"log",
-       [&](const json& value) {
-         watches_log = string_of(value) == "watch";
-         expect(watches_log || value == "stderr", R"("stderr" or "watch")", value);
-       }},
-      {"name", string(node.name)},
-      {"secret", string(node.secret)},
-      {"secret_file", string(settings.secret_file)},
-      {"seeds",
-       [&](const json& value) {
-         expect(value.is_array(), "an array", value);
-         for (const json& each : value) node.seeds.push_back(string_of(each));
-       }},
-      {"stop_timeout_ms",
-       [&](const json& value) {
-         node.stop_timeout = std::chrono::milliseconds(number_of(value, 0, 3'600'000));
-       }},
-      {"tags", [&](const json& value) { node.gossip.members->tags = tags_of(value); }},
+  std::map<std::string_view, std::function<void(const json&)>> readers;
+  for (const auto& each : node_settings::all_options()) {
+    if (!each.c_name.empty())
+      readers[each.c_name] = [this, each](const json& value) { set_option(settings, each, value); };
+  }
+  readers["log"] = [this](const json& value) {
+    watches_log = string_of(value) == "watch";
+    expect(watches_log || value == "stderr", R"("stderr" or "watch")", value);
   };
   for (auto each = given_.begin(); each != given_.end(); ++each) {
     const auto found = readers.find(each.key());
@@ -151,9 +146,10 @@ json open_options::for_worker(const std::string& endpoint) const {
   json made{{"advertise", "none"}, {"listen", "tcp://127.0.0.1:*"}};
   made["seeds"] = parent.empty() ? node.seeds : std::vector{parent};
   if (!node.secret.empty()) made["secret"] = node.secret;
-  for (const char* same :
-       {"allow_insecure_network", "cluster", "keep_removals_days", "log", "stop_timeout_ms"}) {
-    if (given_.contains(same)) made[same] = given_[same];
+  if (given_.contains("log")) made["log"] = given_["log"];
+  for (const auto& each : node_settings::all_options()) {
+    const std::string name(each.c_name);
+    if (each.inherited && given_.contains(name)) made[name] = given_[name];
   }
   return made;
 }

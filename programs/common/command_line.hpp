@@ -22,10 +22,10 @@ inline void add_node_options(CLI::App& command, hearsay::settings::node_settings
     if (name == "name")
       flags = command.get_option_no_throw("--name") != nullptr ? "--node-name" : "--name,--node-name";
     const auto set = [&given, name](const std::string& value) { given.set(name, value); };
-    if (each.values == takes::nothing) {
+    if (each.values == takes::flag) {
       command.add_flag_function(
           flags, [set](std::int64_t count) { set(count > 0 ? "yes" : "no"); }, help);
-    } else if (each.values == takes::one) {
+    } else if (!each.repeats()) {
       command.add_option_function<std::string>(flags, set, help);
     } else {
       const auto set_all = [set](const std::vector<std::string>& values) {

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <charconv>
 #include <chrono>
@@ -29,12 +28,12 @@ bool to_flag(const std::string& value) {
   throw std::invalid_argument("write yes or no");
 }
 
-std::chrono::days to_days(const std::string& value) {
-  int days = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), days);
-  if (error != std::errc{} || end != value.data() + value.size() || days < 1 || days > 36500)
-    throw std::invalid_argument("write 1 to 36500 days");
-  return std::chrono::days(days);
+void check_number(const std::string& value, const node_settings::option::range& allowed) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
+  if (error != std::errc{} || end != value.data() + value.size() || number < allowed.least ||
+      number > allowed.most)
+    throw std::invalid_argument(fmt::format("write {} to {} {}", allowed.least, allowed.most, allowed.unit));
 }
 
 void add_tag(node_settings& to, const std::string& value) {
@@ -65,56 +64,77 @@ std::string all_addresses() { return has_ipv6() ? "tcp://[::]:7400" : "tcp://0.0
 
 }  // namespace
 
-std::span<const node_settings::option> node_settings::options() {
-  static constexpr std::array<option, 13> all{{
-      {"listen", takes::one,
+std::span<const node_settings::option> node_settings::all_options() {
+  constexpr bool inherited = true;
+  static constexpr option all[] = {
+      {"listen", "listen", takes::text,
        "Endpoint at which this node accepts connections; default: 127.0.0.1, or with a secret or keys, port "
        "7400 of all addresses",
        [](node_settings& to, const std::string& value) { to.listen = value; }},
-      {"advertise", takes::one,
+      {"advertise", "advertise", takes::text,
        "Endpoint for other nodes, if it differs from --listen; may have a host name. none: this node only "
        "dials out",
        [](node_settings& to, const std::string& value) { to.node.advertise = value; }},
-      {"seed", takes::many,
+      {"seed", "seeds", takes::list,
        "Endpoint of nodes of the cluster, such as tcp://HOST:7400, or lan for the local network; may be "
        "repeated",
        [](node_settings& to, const std::string& value) { to.node.seeds.push_back(value); }},
-      {"secret-file", takes::one,
+      {"secret-file", "secret_file", takes::text,
        "File with the secret that all nodes share; default: the text of HEARSAY_SECRET, or the file secret "
        "among the keys",
        [](node_settings& to, const std::string& value) { to.secret_file = value; }},
-      {"keys", takes::one, "Folder with the keys of this node",
+      {"keys", "key_dir", takes::text, "Folder with the keys of this node",
        [](node_settings& to, const std::string& value) { to.keys = value; }},
-      {"join", takes::one, "Invitation to a cluster, as for hearsay keys join",
+      {"join", "", takes::text, "Invitation to a cluster, as for hearsay keys join",
        [](node_settings& to, const std::string& value) { to.invitation = value; }},
-      {"allow-insecure-network", takes::nothing,
+      {"allow-insecure-network", "allow_insecure_network", takes::flag,
        "Accept endpoints on other machines without a key: nothing is encrypted, and anyone can join",
-       [](node_settings& to, const std::string& value) { to.node.allow_insecure_network = to_flag(value); }},
-      {"cluster", takes::one, "Name of the cluster; nodes of others are refused. Default: hearsay",
-       [](node_settings& to, const std::string& value) { to.node.cluster = value; }},
-      {"name", takes::one,
+       [](node_settings& to, const std::string& value) { to.node.allow_insecure_network = to_flag(value); },
+       inherited},
+      {"cluster", "cluster", takes::text,
+       "Name of the cluster; nodes of others are refused. Default: hearsay",
+       [](node_settings& to, const std::string& value) { to.node.cluster = value; }, inherited},
+      {"name", "name", takes::text,
        "Name of this node, the same after a restart; default: its endpoint, or with a secret or keys, the "
        "name of this machine",
        [](node_settings& to, const std::string& value) { to.node.name = value; }},
-      {"tag", takes::many, "key=value, visible to all members; may be repeated", add_tag},
-      {"data-dir", takes::one, "Folder in which the node keeps its state; default: only in memory",
+      {"tag", "tags", takes::tags, "key=value, visible to all members; may be repeated", add_tag},
+      {"data-dir", "data_dir", takes::text,
+       "Folder in which the node keeps its state; default: only in memory",
        [](node_settings& to, const std::string& value) { to.node.data_dir = value; }},
-      {"keep-writer", takes::nothing,
+      {"keep-writer", "keep_writer", takes::flag,
        "Keep the id across clean restarts, so that counters do not grow. Needs --data-dir; never use it if "
        "snapshots of the stopped machine or its disk are started",
        [](node_settings& to, const std::string& value) { to.node.keep_writer = to_flag(value); }},
-      {"keep-removals", takes::one,
+      {"keep-removals", "keep_removals_days", takes::number,
        "Promise that no node is away for more days than this, so that tombstones can go; default: any "
        "absence is allowed",
-       [](node_settings& to, const std::string& value) { to.node.gossip.keep_removals = to_days(value); }},
-  }};
+       [](node_settings& to, const std::string& value) {
+         to.node.gossip.keep_removals = std::chrono::days(std::stoi(value));
+       },
+       inherited, option::range{1, 36'500, "days"}},
+      // The options that only C has come last.
+      {"", "secret", takes::text, "",
+       [](node_settings& to, const std::string& value) { to.node.secret = value; }},
+      {"", "stop_timeout_ms", takes::number, "",
+       [](node_settings& to, const std::string& value) {
+         to.node.stop_timeout = std::chrono::milliseconds(std::stoi(value));
+       },
+       inherited, option::range{0, 3'600'000, "milliseconds"}},
+  };
   return all;
+}
+
+std::span<const node_settings::option> node_settings::options() {
+  const auto all = all_options();
+  return {all.begin(), std::ranges::find(all, std::string_view(), &option::name)};
 }
 
 bool node_settings::set(std::string_view name, const std::string& value) {
   const auto found = std::ranges::find(options(), name, &option::name);
   if (found == options().end()) return false;
   try {
+    if (found->values == takes::number) check_number(value, found->allowed);
     found->set(*this, value);
   } catch (const std::invalid_argument& error) {
     throw std::invalid_argument(fmt::format("'{} {}' is not valid: {}", name, value, error.what()));
@@ -129,11 +149,11 @@ void node_settings::read_environment() {
     // HEARSAY_KEYS names the folder of the agent, which no other program on its machine may share.
     if (given_.contains(each.name) || each.name == "keys") continue;
     std::string variable = variable_of(each.name);
-    if (each.values == takes::many && value_of(variable).empty()) variable += 'S';
+    if (each.repeats() && value_of(variable).empty()) variable += 'S';
     std::string text = value_of(variable);
     try {
-      if (each.values != takes::many && !text.empty()) set(each.name, text);
-      if (each.values != takes::many) continue;
+      if (!each.repeats() && !text.empty()) set(each.name, text);
+      if (!each.repeats()) continue;
       std::ranges::replace(text, ',', ' ');
       std::istringstream words(text);
       for (std::string word; words >> word;) set(each.name, word);

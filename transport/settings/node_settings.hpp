@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <set>
@@ -19,12 +20,26 @@ namespace hearsay::settings {
 class node_settings {
  public:
   struct option {
-    enum class takes { nothing, one, many };
-    std::string_view name;
+    enum class takes { flag, text, number, list, tags };
+    struct range {
+      std::uint64_t least, most;
+      std::string_view unit;
+    };
+
+    bool repeats() const { return values == takes::list || values == takes::tags; }
+
+    std::string_view name;    ///< in the programs; empty if only C has the option
+    std::string_view c_name;  ///< empty if only the programs have the option
     takes values;
     std::string_view help;
+    /// The caller has checked that a number is within `allowed`.
     void (*set)(node_settings& to, const std::string& value);
+    bool inherited = false;  ///< whether the worker processes of a node in C get the same value
+    range allowed{};         ///< of a number
   };
+  /// The options of the programs and of the C library. A new option is one row of this table.
+  static std::span<const option> all_options();
+  /// The options that the programs have.
   static std::span<const option> options();
 
   /// Sets an option. One without a value takes yes or no. Returns false if there is no such option. Throws
