@@ -353,37 +353,15 @@ class agent {
         if (!made.changed) made.result = result::missing;
         break;
       case operation::incr:
-        made.found.counter = data_.incr(wanted.name, wanted.amount);
-        break;
       case operation::count:
-        made.found.counter = data_.incr(wanted.name, key, wanted.amount, wanted.lifetime);
-        break;
       case operation::add:
-        made.changed = data_.add(wanted.name, key);
-        break;
       case operation::remove:
-        made.changed = data_.remove(wanted.name, key);
-        if (!made.changed) made.result = result::missing;
-        break;
       case operation::put:
-        data_.put(wanted.name, key, wanted.value, wanted.lifetime);
-        made.changed = true;
-        break;
       case operation::append:
-        data_.append(wanted.name, wanted.value);
-        made.changed = !wanted.value.empty();
-        break;
       case operation::replace:
-        data_.replace(wanted.name, wanted.position, wanted.amount, wanted.value);
-        made.changed = wanted.amount != 0 || !wanted.value.empty();
-        break;
       case operation::apply:
-        made.text = data_.apply(wanted.name, key, wanted.json);
-        made.changed = true;
-        break;
       case operation::erase:
-        made.changed = data_.erase(wanted.name, key);
-        if (!made.changed) made.result = result::missing;
+        made = data_.write(wanted);
         break;
       case operation::keys:
         made.keys = keys().list();

@@ -79,58 +79,65 @@ void data::wake(const std::string& name) {
   for (auto at = first; at != last; ++at) at->second->notify();
 }
 
-std::int64_t data::incr(const std::string& name, std::int64_t amount) {
-  return open(kind::counter, name).apply({{"do", "add"}, {"by", amount}}).value.get<std::int64_t>();
+std::pair<hearsay::kind, json> data::operation_of(const request& wanted) {
+  const std::string key = wanted.key.value_or("");
+  const auto& lifetime = wanted.lifetime;
+  switch (wanted.command) {
+    case operation::incr:
+      return {kind::counter, {{"do", "add"}, {"by", wanted.amount}}};
+    case operation::count:
+      if (!lifetime && is_in_document(wanted.name, key))
+        return {kind::document, {{"do", "add"}, {"path", key}, {"by", wanted.amount}}};
+      return {kind::counters, with_lifetime({{"do", "add"}, {"key", key}, {"by", wanted.amount}}, lifetime)};
+    case operation::add:
+      return {kind::set, set_operation(key, true)};
+    case operation::put:
+      if (lifetime && !at(kind::map, wanted.name, key).is_null()) {
+        throw std::invalid_argument(fmt::format(
+            "the key '{}' of {} has a value without a TTL, which would hide this one: erase the key first",
+            key, wanted.name));
+      }
+      return {lifetime ? kind::expiring_map : kind::map,
+              with_lifetime(set_operation(key, wanted.value), lifetime)};
+    case operation::append:
+      return {kind::text, {{"do", "append"}, {"text", wanted.value}}};
+    case operation::replace:
+      return {kind::text,
+              {{"do", "replace"}, {"at", wanted.position}, {"count", wanted.amount}, {"text", wanted.value}}};
+    case operation::apply:
+      if (const auto type = hearsay::kind_named(key)) return {*type, json::parse(wanted.json)};
+      throw std::invalid_argument(fmt::format("there is no kind '{}'", key));
+    default:
+      throw std::logic_error("this command has no operation");
+  }
 }
 
-std::int64_t data::incr(const std::string& name, const std::string& key, std::int64_t amount,
-                        std::optional<std::int64_t> lifetime) {
-  if (!lifetime && is_in_document(name, key))
-    return open(kind::document, name)
-        .apply({{"do", "add"}, {"path", key}, {"by", amount}})
-        .value.get<std::int64_t>();
-  const json operation = with_lifetime({{"do", "add"}, {"key", key}, {"by", amount}}, lifetime);
-  const json total = open(kind::counters, name).apply(operation).value;
-  return total.is_null() ? 0 : total.get<std::int64_t>();  // adding 0 creates no key
-}
-
-bool data::add(const std::string& name, const std::string& element) {
-  return !open(kind::set, name).apply(set_operation(element, true)).existed;
+reply data::write(const request& wanted) {
+  const operation command = wanted.command;
+  reply made;
+  if (command == operation::remove || command == operation::erase) {  // these create no object
+    const std::string key = wanted.key.value_or("");
+    made.changed =
+        command == operation::remove ? remove(kind::set, wanted.name, key) : erase(wanted.name, key);
+    if (!made.changed) made.result = result::missing;
+    return made;
+  }
+  const auto [type, change] = operation_of(wanted);
+  const auto [existed, value] = open(type, wanted.name).apply(change);
+  if (command == operation::incr || command == operation::count) {
+    made.found.counter = value.is_null() ? 0 : value.get<std::int64_t>();  // adding 0 creates no key
+  } else if (command == operation::append || command == operation::replace) {
+    made.changed = !wanted.value.empty() || (command == operation::replace && wanted.amount != 0);
+  } else {
+    made.changed = command != operation::add || !existed;
+  }
+  if (command == operation::apply && !existed && value.is_string())
+    made.text = value.get<std::string>();  // the id of a new item of a tree
+  return made;
 }
 
 bool data::has(const std::string& name, const std::string& element) {
   return !at(kind::set, name, element).is_null();
-}
-
-bool data::remove(const std::string& name, const std::string& element) {
-  return remove(kind::set, name, element);
-}
-
-void data::put(const std::string& name, const std::string& key, const std::string& value,
-               std::optional<std::int64_t> lifetime) {
-  if (lifetime && !at(kind::map, name, key).is_null()) {
-    throw std::invalid_argument(fmt::format(
-        "the key '{}' of {} has a value without a TTL, which would hide this one: erase the key first", key,
-        name));
-  }
-  open(lifetime ? kind::expiring_map : kind::map, name)
-      .apply(with_lifetime(set_operation(key, value), lifetime));
-}
-
-void data::append(const std::string& name, const std::string& text) {
-  open(kind::text, name).apply({{"do", "append"}, {"text", text}});
-}
-
-void data::replace(const std::string& name, std::int64_t position, std::int64_t count,
-                   const std::string& text) {
-  open(kind::text, name).apply({{"do", "replace"}, {"at", position}, {"count", count}, {"text", text}});
-}
-
-std::string data::apply(const std::string& name, const std::string& type, const std::string& operation) {
-  const auto which = hearsay::kind_named(type);
-  if (!which) throw std::invalid_argument(fmt::format("there is no kind '{}'", type));
-  const auto [existed, value] = open(*which, name).apply(json::parse(operation));
-  return !existed && value.is_string() ? value.get<std::string>() : "";
 }
 
 bool data::is_in_document(const std::string& name, const std::string& key) {

@@ -6,6 +6,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <hearsay/dynamic.hpp>
@@ -25,33 +26,15 @@ class data {
   /// @name Commands. Each throws what `any_object` throws.
   /// @{
 
-  /// Returns the new count.
-  std::int64_t incr(const std::string& name, std::int64_t amount);
-  /// The same for a counter under a key, or at this path of the document.
-  std::int64_t incr(const std::string& name, const std::string& key, std::int64_t amount,
-                    std::optional<std::int64_t> lifetime);
-  /// Returns whether the set has changed.
-  bool add(const std::string& name, const std::string& element);
+  /// Carries out a command that changes an object. A `put` with a lifetime writes to the expiring map, and
+  /// throws `std::invalid_argument` if `get` would find the key in the other map instead.
+  reply write(const request& wanted);
   /// Returns whether the set has the element.
   bool has(const std::string& name, const std::string& element);
-  /// Returns whether the set had the element.
-  bool remove(const std::string& name, const std::string& element);
-  /// With a lifetime, in milliseconds, writes to the expiring map. Throws `std::invalid_argument` if `get`
-  /// would find the key in the other map instead.
-  void put(const std::string& name, const std::string& key, const std::string& value,
-           std::optional<std::int64_t> lifetime);
-  void append(const std::string& name, const std::string& text);
-  void replace(const std::string& name, std::int64_t position, std::int64_t count, const std::string& text);
-  /// Carries out an operation of `any_object::apply`, as JSON. Returns the id of a new item of a tree, or
-  /// else nothing.
-  std::string apply(const std::string& name, const std::string& type, const std::string& operation);
   /// The value at a path of the document, as JSON. Nothing if it is not there, or the key is no path.
   std::optional<std::string> part(const std::string& name, const std::string& key);
   /// The items in the trash of the tree, as JSON. Nothing if there is no tree.
   std::optional<std::string> trash(const std::string& name);
-  /// Erases the values and the counter under a key, and the value at this path of the document. Returns
-  /// whether there were any.
-  bool erase(const std::string& name, const std::string& key);
   /// The value in the map, or else in the expiring map.
   std::optional<std::string> get(const std::string& name, const std::string& key);
   std::optional<std::int64_t> count(const std::string& name, const std::string& key);
@@ -101,6 +84,11 @@ class data {
   nlohmann::json at(kind type, const std::string& name, const std::string& key);
   /// Returns whether the key was there.
   bool remove(kind type, const std::string& name, const std::string& key);
+  /// Erases the values and the counter under a key, and the value at this path of the document. Returns
+  /// whether there were any.
+  bool erase(const std::string& name, const std::string& key);
+  /// The kind that a command writes to, and the argument for `any_object::apply`.
+  std::pair<kind, nlohmann::json> operation_of(const request& wanted);
   /// Whether a key is a path, and the name has a document.
   bool is_in_document(const std::string& name, const std::string& key);
   void wake(const std::string& name);
