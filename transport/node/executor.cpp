@@ -7,32 +7,15 @@
 
 #include "transport/system/system.hpp"
 
+bool hearsay::detail::callback::post() noexcept { return threads_->post(*this); }
+void hearsay::detail::callback::end() noexcept { threads_->end(*this); }
+
 namespace hearsay::transport {
 namespace {
 
 constexpr auto idle_time = std::chrono::seconds(5);
 
 }  // namespace
-
-class executor::task final : public detail::callback {
- public:
-  explicit task(std::shared_ptr<executor> threads) : threads_(std::move(threads)) {}
-  bool post() noexcept override { return threads_->post(*this); }
-  void end() noexcept override { threads_->end(*this); }
-
- private:
-  friend executor;
-  bool in_use() const { return running_on_ != std::thread::id(); }
-
-  const std::shared_ptr<executor> threads_;
-  // The executor's mutex guards the rest, except for `call_` while `running_on_` is set: only that thread
-  // uses it.
-  std::function<void()> call_;
-  std::thread::id running_on_;  // the thread that runs or destroys `call_`
-  std::size_t due_ = 0;         // number of calls to make
-  bool ended_ = false;
-  std::list<std::shared_ptr<task>>::iterator position_;  // valid until the task has ended
-};
 
 executor::~executor() {
   // A callback that destroyed the node leaves its thread here. This may be that thread, which cannot join

@@ -37,7 +37,8 @@ class executor : public std::enable_shared_from_this<executor> {
   void join() noexcept;
 
  private:
-  class task;
+  friend detail::callback;
+  using task = detail::callback;
   using lock = std::unique_lock<std::mutex>;
 
   bool post(task& job) noexcept;

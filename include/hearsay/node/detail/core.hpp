@@ -3,8 +3,11 @@
 
 #include <cstddef>
 #include <functional>
+#include <list>
 #include <memory>
 #include <string>
+#include <thread>
+#include <utility>
 
 #include <hearsay/crdt/detail/process.hpp>
 #include <hearsay/crdt/replica.hpp>
@@ -16,8 +19,9 @@ namespace hearsay {
 struct node_options;
 }
 namespace hearsay::transport {
+class executor;
 class runner;
-}
+}  // namespace hearsay::transport
 
 namespace hearsay::detail {
 
@@ -45,12 +49,26 @@ class lock_count {
 /// A function that a node calls outside its own thread, on one thread at a time.
 class callback {
  public:
-  virtual ~callback() = default;
+  explicit callback(std::shared_ptr<transport::executor> threads) : threads_(std::move(threads)) {}
+
   /// Schedules one more call and returns at once. Returns false if the callback or its node has ended.
-  virtual bool post() noexcept = 0;
+  bool post() noexcept;
   /// Waits for a running call and destroys the function. A call that ends its own callback does not wait for
   /// itself.
-  virtual void end() noexcept = 0;
+  void end() noexcept;
+
+ private:
+  friend transport::executor;
+  bool in_use() const { return running_on_ != std::thread::id(); }
+
+  const std::shared_ptr<transport::executor> threads_;
+  // The executor's mutex guards the rest, except for `call_` while `running_on_` is set: only that thread
+  // uses it.
+  std::function<void()> call_;
+  std::thread::id running_on_;  // the thread that runs or destroys `call_`
+  std::size_t due_ = 0;         // number of calls to make
+  bool ended_ = false;
+  std::list<std::shared_ptr<callback>>::iterator position_;  // valid until the callback has ended
 };
 
 /// How handles reach their node. In a child process, every use throws `std::logic_error`.
