@@ -3,10 +3,22 @@
 
 #include <hearsay/node/detail/core.hpp>
 
+#include "transport/node/checked_options.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay::detail {
+
+std::shared_ptr<transport::runner> start_node(node_options options) {
+  using transport::runner;
+  // A child process has no threads that could be stopped, and must not touch the parent's sockets and disk.
+  const std::shared_ptr<runner> started(new runner(transport::checked_options(std::move(options))),
+                                        [here = process_mark()](runner* ended) {
+                                          if (!here.inherited()) delete ended;
+                                        });
+  started->start();
+  return started;
+}
 
 replica& core_ptr::self() const { return (*this)->writer(); }
 

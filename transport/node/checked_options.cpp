@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include "transport/node/checked_options.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,14 +8,14 @@
 #include <utility>
 #include <vector>
 
+#include "transport/discovery/own_address.hpp"
+#include "transport/discovery/seed_sources.hpp"
 #include "transport/keys/secret.hpp"
-#include "transport/node/runner.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/sockets.hpp"
 
-namespace hearsay {
-namespace transport {
+namespace hearsay::transport {
 namespace {
 
 // Calls `parse`, and names the option in what it throws.
@@ -114,10 +116,8 @@ void check(const node_options& o) {
 }
 
 }  // namespace
-}  // namespace transport
 
-std::shared_ptr<transport::runner> detail::start_node(node_options options) {
-  using namespace transport;
+node_options checked_options(node_options options) {
   options.pool.move_to(options.max_connections);
   options.farewell.move_to(options.stop_timeout);
   options.stop_timeout = std::min(options.stop_timeout, gossip::for_ever);
@@ -138,13 +138,7 @@ std::shared_ptr<transport::runner> detail::start_node(node_options options) {
           phrase::option("cluster_key") + " needs " + phrase::option("key") + ", and replaces " +
               phrase::option("trusted"));
   check_endpoints(options);
-  // A child process has no threads that could be stopped, and must not touch the parent's sockets and disk.
-  const std::shared_ptr<runner> started(new runner(std::move(options)),
-                                        [here = process_mark()](runner* ended) {
-                                          if (!here.inherited()) delete ended;
-                                        });
-  started->start();
-  return started;
+  return options;
 }
 
-}  // namespace hearsay
+}  // namespace hearsay::transport
