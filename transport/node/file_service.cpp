@@ -8,7 +8,11 @@
 #include <limits>
 #include <variant>
 
-#include "transport/node/runner.hpp"
+#include "transport/node/guarded_engine.hpp"
+#include "transport/node/mailbox.hpp"
+#include "transport/node/publisher.hpp"
+#include "transport/node/saver.hpp"
+#include "transport/system/system.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -34,15 +38,20 @@ std::vector<replica_id> other_members(const gossip::engine& engine, bool with_le
   return others;
 }
 
-file_service::file_service(runner& node, const std::string& data_dir)
-    : node_(node),
+file_service::file_service(guarded_engine& guarded, const wire::limits& limits, saver& saving, mailbox& mail,
+                           publisher& out, const std::string& data_dir)
+    : engine_(guarded),
+      limits_(limits),
+      saver_(saving),
+      mail_(mail),
+      out_(out),
       folder_(data_dir),
       fetcher_(
-          folder_, node.options().wire,
+          folder_, limits_,
           {.peers =
                [this] {
                  std::map<replica_id, gossip::duration> found;
-                 node_.run([&](gossip::engine& engine) {
+                 engine_.run([&](gossip::engine& engine) {
                    for (const auto& [endpoint, each] : engine.peers().all()) {
                      if (each.id != replica_id{} && each.unanswered == 0 && each.takes_fragments != false)
                        found.emplace(each.id, each.shortest_trip);
@@ -53,13 +62,11 @@ file_service::file_service(runner& node, const std::string& data_dir)
            .ask = [this](replica_id to, gossip::next_fragment asked) { send(to, std::move(asked)); },
            .arrived = [this](const file_id& id) { on_arrived(id); },
            .report =
-               [this](const std::string& problem) {
-                 node_.out().log().write("files", problem, steady_now());
-               }}) {}
+               [this](const std::string& problem) { out_.log().write("files", problem, steady_now()); }}) {}
 
 void file_service::start(gossip::engine& engine) {
-  server_ = node_.out().add_listener({}, [this] { serve(); });
-  worker_ = node_.out().add_listener({}, [this] { work(); });
+  server_ = out_.add_listener({}, [this] { serve(); });
+  worker_ = out_.add_listener({}, [this] { work(); });
   engine.on_files(
       [this](replica_id from, gossip::engine::file_message body) { on_message(from, std::move(body)); });
 }
@@ -86,7 +93,7 @@ void file_service::send(replica_id to, gossip::engine::file_message body) {
     const std::lock_guard lock(mutex_);
     if (!stopped_) outgoing_.emplace_back(to, std::move(body));
   }
-  node_.mail().wake();
+  mail_.wake();
 }
 
 file_service::entry* file_service::find(const file_id& id) {
@@ -125,7 +132,7 @@ void file_service::serve() {
       if (const auto file = open_file::existing(folder_.path(*file_id::decode(asked.of.id)))) {
         const std::uint64_t total = file->size();
         const std::size_t most =
-            std::min<std::size_t>(asked.size, gossip::download::largest_fragment(node_.options().wire));
+            std::min<std::size_t>(asked.size, gossip::download::largest_fragment(limits_));
         answer.data.resize(
             static_cast<std::size_t>(std::min<std::uint64_t>(most, total - std::min(total, asked.offset))));
         answer.data.resize(file->read(asked.offset, answer.data).size());
@@ -133,8 +140,7 @@ void file_service::serve() {
       }
     } catch (const std::filesystem::filesystem_error& error) {
       answer.data.clear();
-      node_.out().log().write("files", fmt::format("a peer does not get a file: {}", error.what()),
-                              steady_now());
+      out_.log().write("files", fmt::format("a peer does not get a file: {}", error.what()), steady_now());
     }
     progress_ += answer.data.size();
     send(to, std::move(answer));
@@ -248,8 +254,8 @@ void file_service::work() {
     try {
       sweep(of, steady_now());
     } catch (const std::runtime_error& error) {
-      node_.out().log().write("files", fmt::format("erased files stay on the disk for now: {}", error.what()),
-                              steady_now());
+      out_.log().write("files", fmt::format("erased files stay on the disk for now: {}", error.what()),
+                       steady_now());
     }
   }
   fetcher_.tick(steady_now());
@@ -259,7 +265,7 @@ void file_service::work() {
   for (const auto& [of, each] : objects_) due = std::min(due, each.sweep_at);
   const bool earlier = due < due_.exchange(due);
   lock.unlock();
-  if (earlier) node_.mail().wake();
+  if (earlier) mail_.wake();
 }
 
 std::shared_ptr<void> file_service::keep_bytes(std::optional<file_key> of) {
@@ -278,7 +284,7 @@ void file_service::sweep(const name_hash& of, instant now) {
   swept.sweep_at = now + sweep_retry;
   lock.unlock();
   bool complete = false, caught_up = false;
-  node_.run([&](gossip::engine& engine) {
+  engine_.run([&](gossip::engine& engine) {
     const gossip::object_table::entry* const known = engine.objects().find(swept.names->key());
     complete = known != nullptr && !engine.objects().incomplete().contains(swept.names->key());
     caught_up = engine.caught_up();
@@ -315,7 +321,7 @@ void file_service::sweep(const name_hash& of, instant now) {
   if (!unchecked_.empty()) worker_->post();
   lock.unlock();
 
-  if (!garbage.empty()) node_.save();  // after a crash, the names must not be older than the bytes
+  if (!garbage.empty()) saver_.save();  // after a crash, the names must not be older than the bytes
   bool finished = complete;
   for (const file_folder::stored& each : garbage) {
     const std::lock_guard deleting(deleting_);
@@ -366,7 +372,7 @@ std::size_t file_service::copies(std::vector<file_id>& of, const std::vector<rep
             each, gossip::next_fragment{.of = {gossip::large_item::sort::file, id.encoded()}, .time = 1});
     }
   }
-  node_.mail().wake();
+  mail_.wake();
   return fewest;
 }
 

@@ -24,7 +24,10 @@
 
 namespace hearsay::transport {
 
-class runner;
+class guarded_engine;
+class mailbox;
+class publisher;
+class saver;
 
 /// The names of the files in one object.
 using file_names = lww_map<std::string, file_info>;
@@ -35,12 +38,13 @@ std::vector<replica_id> other_members(const gossip::engine& engine, bool with_le
 /// Keeps the bytes in a node's folder equal to the names in its open objects, and sends bytes to peers.
 ///
 /// The node's thread only passes messages, so a disk that hangs stops no gossip. One callback serves peers,
-/// and another one fetches and deletes.
+/// and another one fetches and deletes. Bytes are deleted only after the change of their name is saved.
 class file_service : public std::enable_shared_from_this<file_service> {
  public:
   using instant = gossip::instant;
 
-  file_service(runner& node, const std::string& data_dir);
+  file_service(guarded_engine& guarded, const wire::limits& limits, saver& saving, mailbox& mail,
+               publisher& out, const std::string& data_dir);
   /// Connects to the engine, before the node's thread starts.
   void start(gossip::engine& engine);
   /// Ends all waits.
@@ -103,7 +107,11 @@ class file_service : public std::enable_shared_from_this<file_service> {
   void sweep_soon(const name_hash& of);
   entry* find(const file_id& id);
 
-  runner& node_;
+  guarded_engine& engine_;
+  const wire::limits limits_;
+  saver& saver_;
+  mailbox& mail_;
+  publisher& out_;
   const file_folder folder_;
   file_fetcher fetcher_;  // belongs to `worker_`
   std::shared_ptr<detail::callback> server_, worker_;

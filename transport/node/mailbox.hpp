@@ -25,7 +25,7 @@ namespace hearsay::transport {
 
 /// Everything that the thread of a node shares with the threads of the program: its work, and the news of it.
 ///
-/// A thread that takes several locks takes them in this order: the lock of the engine (runner), of an object,
+/// A thread that takes several locks takes them in this order: the lock of the engine, of an object,
 /// of the mailbox, of the publisher, of the executor. Nothing waits for the engine while it holds an object.
 class mailbox {
  public:

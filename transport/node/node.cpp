@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <stdexcept>
 #include <utility>
 
+#include <hearsay/gossip/detail/exports.hpp>
 #include <hearsay/node/node.hpp>
 
+#include "transport/files/file_exports.hpp"
 #include "transport/node/runner.hpp"
+#include "transport/sqlite/exports.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
@@ -47,6 +55,14 @@ bool hand_over_files(transport::runner& here) {
                          [&] { return here.files()->copies(left, others, 1), left.empty(); });
   }
   return true;
+}
+
+void require_no_lock() {
+  if (detail::lock_count::held != 0) {
+    throw std::logic_error(
+        "hearsay: sync and export_to wait for running updates, so call them after `update` or `read`, not "
+        "within");
+  }
 }
 
 }  // namespace
@@ -130,6 +146,77 @@ std::map<replica_id, std::uint64_t> node::unacknowledged() const {
 
 void node::set_tags(const membership::tag_map& tags) {
   core_->run([&](gossip::engine& engine) { engine.set_tags(tags, steady_now()); });
+}
+
+void node::sync() const {
+  if (core_->disk() == nullptr)
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("sync") +
+                                           "this node has no disk; set " +
+                                           transport::phrase::option("data_dir"));
+  require_no_lock();
+  core_->saving().save();
+}
+
+saved_copies node::sync(std::size_t copies, time_limit timeout) const {
+  require_no_lock();
+  const gossip::instant end = steady_now() + timeout.value();
+  if (!core_->saving().save(end)) return {};
+  std::shared_ptr<const gossip::copy_count> count;
+  saved_copies found;
+  auto files = core_->files() != nullptr ? core_->files()->own(false) : std::vector<transport::file_id>();
+  const auto look = [&](gossip::engine& engine) {
+    if (!count) count = engine.sync(copies, steady_now());
+    std::size_t others = count->others.size();
+    if (!files.empty()) {
+      const auto peers = transport::other_members(engine, copies != majority);
+      others = std::min(others, core_->files()->copies(files, peers, count->wanted - count->own));
+    }
+    found = {count->own + others, count->enough && count->own + others >= count->wanted};
+  };
+  const auto over = [&] {
+    core_->run(look);
+    return found.enough;
+  };
+  // No frame says that a peer has finished a file, so this thread asks again and again.
+  while (!files.empty() && steady_now() < end && !core_->mail().closed()) {
+    if (wait_for(std::min<gossip::duration>(end - steady_now(), std::chrono::milliseconds(50)), over))
+      return found;
+  }
+  wait_for(end - steady_now(), over);
+  return found;
+}
+
+void node::export_to(const std::string& file) const {
+  if (core_->disk() == nullptr)
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("export_to") +
+                                           "this node has no disk; set " +
+                                           transport::phrase::option("data_dir"));
+  require_no_lock();
+  const auto kept = core_->files()->keep_bytes();
+  const std::filesystem::path path = std::filesystem::absolute(file);
+  const std::string flaw = core_->saving().prepare_export(file);
+  core_->disk()->copy_to(path);
+  try {
+    transport::export_files(core_->files()->folder(), path);
+  } catch (const std::runtime_error& error) {
+    std::error_code ignored;
+    std::filesystem::remove(path, ignored);
+    throw gossip::storage_error(fmt::format("cannot write {}: {}", file, error.what()));
+  }
+  if (!flaw.empty())
+    throw gossip::storage_error(fmt::format("{} is written, but incomplete: {}", file, flaw));
+}
+
+void node::import_from(const std::string& file) const {
+  transport::runner& here = *core_;  // throws in a child process
+  std::vector<gossip::object_delta> all = transport::read_export(file);
+  const auto kept = here.files() != nullptr ? here.files()->keep_bytes() : nullptr;
+  if (here.files() != nullptr) transport::import_files(here.files()->folder(), file);
+  for (auto& parts : by_object(to_import(std::move(all)), here.options().update_bytes))
+    here.run([&](gossip::engine& engine) { engine.import(std::move(parts), steady_now()); });
+  if (here.disk() != nullptr && detail::lock_count::held == 0) here.saving().save();
+  if (here.mail().closed())
+    throw gossip::storage_error(fmt::format("the objects in {} are not sent: the node has stopped", file));
 }
 
 bool node::leave() {

@@ -10,7 +10,6 @@
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
-#include "transport/sqlite/exports.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 #include "transport/zmq/endpoint.hpp"
@@ -27,7 +26,9 @@ runner::runner(node_options options)
       engine_(settle(), replica(first_id_, clock(options_.time, steady_milliseconds)),
               replica_id::random().value, steady_now(),
               continues() ? gossip::start::same_writer : gossip::start::new_writer) {
-  if (disk_) files_ = std::make_shared<file_service>(*this, std::filesystem::absolute(options_.data_dir));
+  if (disk_)
+    files_ = std::make_shared<file_service>(guarded_, engine_.options().wire, saver_, *mail_, *out_,
+                                            std::filesystem::absolute(options_.data_dir));
   if (options_.cluster_key) admission_.emplace(engine_, *keys_, options_, steady_now());
 }
 
@@ -84,8 +85,7 @@ void runner::start() {
                 std::exchange(options_.on_event, nullptr));
     if (disk_) {
       disk_->notify([mail = mail_] { mail->wake(); });
-      taker_ = out_->add_listener({}, [this] { take_found(); });
-      if (!disk_->found().empty()) taker_->post();
+      saver_.start();
       files_->start(engine_);
     }
     thread_ = start_quiet_thread([this] { main(); });
@@ -106,13 +106,6 @@ void runner::stop() noexcept {
   out_->close(options_.stop_timeout);
 }
 
-void runner::run(const mailbox::work& what) {
-  if (mail_->run(what)) return;
-  const std::lock_guard alone(engine_mutex_);
-  mail_->take_updates(engine_);
-  what(engine_);
-}
-
 void runner::pace_writer() {
   std::uint64_t made = 0;
   const bool running = mail_->run([&](gossip::engine& engine) {
@@ -120,52 +113,6 @@ void runner::pace_writer() {
     made = engine.versions().at(self().id());
   });
   if (running) pacer_.wait(made, steady_now());
-}
-
-void runner::save() {
-  save_();
-  const std::lock_guard engine(engine_mutex_);
-  engine_.require_sent();
-}
-
-bool runner::save(instant end) {
-  if (mail_->closed()) return true;
-  const auto last = flush(end);
-  if (!last || (disk_ && !disk_->sync_until(*last, database::time_point(end)))) return false;
-  const std::lock_guard engine(engine_mutex_);
-  engine_.require_sent();
-  return true;
-}
-
-// Puts the updates of all threads into batches. Returns the number of the write that has the last of them, or
-// nothing if an update runs until `end`. The thread that waits does the work itself, which saves two changes
-// of threads.
-std::optional<std::uint64_t> runner::flush(instant end) {
-  std::unique_lock engine(engine_mutex_);
-  mail_->take_updates(engine_);
-  const std::uint64_t earlier = engine_.touches();
-  while (!engine_.flush(steady_now()) && !engine_.has_flushed(earlier)) {  // an update is running
-    engine.unlock();
-    if (steady_now() >= end) return std::nullopt;
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    engine.lock();
-  }
-  mail_->notify();  // updates may be waiting for this flush
-  return disk_ ? disk_->written() : 0;
-}
-
-// Merges what had to make room for the file that the disk uses now.
-void runner::take_found() {
-  for (const std::string& file : disk_->found()) {
-    try {
-      for (auto& parts : by_object(read_rest(file), options().update_bytes))
-        run([&](gossip::engine& engine) { engine.take_over(std::move(parts), steady_now()); });
-      save();
-      record_file::remove(file);
-    } catch (const std::exception& error) {
-      out_->log().write(fmt::format("the data in {} stay there: {}", file, error.what()));
-    }
-  }
 }
 
 node_stats runner::stats() {
@@ -249,7 +196,7 @@ void runner::main() {
     failure = std::current_exception();
     out_->log().write(fmt::format("the node has stopped: {}", gossip::describe(failure)));
   }
-  const std::lock_guard alone(engine_mutex_);
+  const auto alone = guarded_.lock();
   if (files_) files_->stop();
   mail_->close(engine_, failure);
   mail_->take_updates(engine_);
@@ -292,7 +239,7 @@ void runner::warn() {
 }
 
 gossip::duration runner::loop() {
-  std::unique_lock engine(engine_mutex_);
+  auto engine = guarded_.lock();
   std::optional<instant> end;
   bool busy = false;
   for (;;) {
@@ -320,10 +267,7 @@ gossip::duration runner::loop() {
     }
     const std::uint64_t saved = disk_ ? disk_->confirmed() : 0;
     if (options().storage) engine_.stored(now);
-    if (disk_) {
-      if (const std::uint64_t losses = disk_->losses(); std::exchange(losses_, losses) != losses)
-        taker_->post();
-    }
+    saver_.tick();
     engine_.self().time().wall();  // read regularly, to notice the end of a clock jump
     apply_keys(now);
     if (files_) files_->tick(engine_, now);

@@ -19,10 +19,11 @@
 #include "transport/discovery/seed_sources.hpp"
 #include "transport/node/admission.hpp"
 #include "transport/node/file_service.hpp"
+#include "transport/node/guarded_engine.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/pacer.hpp"
 #include "transport/node/publisher.hpp"
-#include "transport/node/shared_runs.hpp"
+#include "transport/node/saver.hpp"
 #include "transport/sqlite/database.hpp"
 #include "transport/zmq/network.hpp"
 
@@ -44,21 +45,16 @@ class runner {
   const std::string& endpoint() const noexcept { return *endpoint_; }
   mailbox& mail() const noexcept { return *mail_; }
   publisher& out() const noexcept { return *out_; }
+  saver& saving() noexcept { return saver_; }
   /// Null without `node_options::data_dir`.
   database* disk() const noexcept { return disk_.get(); }
   /// Null without `node_options::data_dir`.
   file_service* files() const noexcept { return files_.get(); }
 
-  /// Does some work with the engine on the node's thread, and waits for it. Does it on the calling thread if
-  /// the node's thread has ended. Rethrows what it throws.
-  void run(const mailbox::work& what);
+  /// See `guarded_engine::run`.
+  void run(const mailbox::work& what) { guarded_.run(what); }
   /// Waits until the node's thread has taken all updates. Waits longer if peers are behind; see `pacer`.
   void pace_writer();
-  /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
-  void save();
-  /// The same, until `end` at the latest. Returns whether it has succeeded. Without a disk, the updates are
-  /// in batches then. Does nothing once the node has stopped.
-  bool save(gossip::instant end);
   node_stats stats();
   void add_peer(const std::string& endpoint);
   void set_online(bool online);
@@ -78,8 +74,6 @@ class runner {
   gossip::options settle();
   replica_id first_id();
   bool continues() const;
-  std::optional<std::uint64_t> flush(instant end);
-  void take_found();
   void main();
   /// Runs until the node stops. Returns how long sent frames may still linger.
   gossip::duration loop();
@@ -109,9 +103,10 @@ class runner {
   std::set<std::string> endpoints_{
       address_.endpoint()};  // all that the node has had; programs keep references
   std::atomic<const std::string*> endpoint_{&*endpoints_.begin()};
-  std::mutex engine_mutex_;  // guards the engine. The node's thread holds it except while it sleeps.
   const replica_id first_id_ = first_id();
   gossip::engine engine_;
+  guarded_engine guarded_{engine_, *mail_};
+  saver saver_{guarded_, engine_.options(), disk_.get(), *mail_, *out_};
   std::shared_ptr<file_service> files_;
   std::optional<admission> admission_;  // exists with `node_options::cluster_key`
 
@@ -119,9 +114,6 @@ class runner {
   std::vector<zmq_pollitem_t> items_;
   pacer pacer_;
 
-  shared_runs save_{[this] { disk_->sync(*flush(instant::max())); }};
-  std::shared_ptr<detail::callback> taker_;  // calls `take_found`
-  std::uint64_t losses_ = 0;                 // of the disk, when it was called last
   std::mutex joining_;
   std::thread thread_;
 };

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/node/saver.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include <hearsay/gossip/detail/exports.hpp>
+
+#include "transport/gossip/ledger/exports.hpp"
+#include "transport/sqlite/exports.hpp"
+#include "transport/system/system.hpp"
+
+namespace hearsay::transport {
+
+void saver::start() {
+  taker_ = out_.add_listener({}, [this] { take_found(); });
+  if (!disk_->found().empty()) taker_->post();
+}
+
+void saver::tick() {
+  if (disk_ == nullptr) return;
+  if (const std::uint64_t losses = disk_->losses(); std::exchange(losses_, losses) != losses) taker_->post();
+}
+
+void saver::save() {
+  save_();
+  engine_.get(engine_.lock()).require_sent();
+}
+
+bool saver::save(instant end) {
+  if (mail_.closed()) return true;
+  const auto last = flush(end);
+  if (!last || (disk_ && !disk_->sync_until(*last, database::time_point(end)))) return false;
+  engine_.get(engine_.lock()).require_sent();
+  return true;
+}
+
+// Puts the updates of all threads into batches. Returns the number of the write that has the last of them, or
+// nothing if an update runs until `end`. The thread that waits does the work itself, which saves two changes
+// of threads.
+std::optional<std::uint64_t> saver::flush(instant end) {
+  auto lock = engine_.lock();
+  gossip::engine& engine = engine_.get(lock);
+  mail_.take_updates(engine);
+  const std::uint64_t earlier = engine.touches();
+  while (!engine.flush(steady_now()) && !engine.has_flushed(earlier)) {  // an update is running
+    lock.unlock();
+    if (steady_now() >= end) return std::nullopt;
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    lock.lock();
+  }
+  mail_.notify();  // updates may be waiting for this flush
+  return disk_ ? disk_->written() : 0;
+}
+
+// Merges what had to make room for the file that the disk uses now.
+void saver::take_found() {
+  for (const std::string& file : disk_->found()) {
+    try {
+      for (auto& parts : by_object(read_rest(file), options_.update_bytes))
+        engine_.run([&](gossip::engine& engine) { engine.take_over(std::move(parts), steady_now()); });
+      save();
+      record_file::remove(file);
+    } catch (const std::exception& error) {
+      out_.log().write(fmt::format("the data in {} stay there: {}", file, error.what()));
+    }
+  }
+}
+
+std::string saver::prepare_export(const std::string& file) {
+  using namespace std::chrono_literals;
+  constexpr auto longest = 10min;
+  const instant begun = steady_now();
+  std::optional<gossip::export_wait> wait;
+  for (bool ready = false;; std::this_thread::sleep_for(10ms)) {
+    save();
+    const instant now = steady_now();
+    engine_.run([&](gossip::engine& engine) {
+      if (!wait) wait.emplace(engine.prepare_export(now));
+      ready = wait->ready(now);
+    });
+    if (ready || mail_.closed()) return wait->flaw();
+    if (now - begun > longest)
+      throw gossip::storage_error(
+          fmt::format("cannot write {}: the node is still copying objects from a peer, or an object stays "
+                      "locked. Try again later",
+                      file));
+  }
+}
+
+}  // namespace hearsay::transport

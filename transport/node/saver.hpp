@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "transport/node/guarded_engine.hpp"
+#include "transport/node/mailbox.hpp"
+#include "transport/node/publisher.hpp"
+#include "transport/node/shared_runs.hpp"
+#include "transport/sqlite/database.hpp"
+
+namespace hearsay::transport {
+
+/// Brings the updates of the program to the disk, for the threads that wait for that. Also owns the callback
+/// that merges the files in `database::found`.
+///
+/// No thread waits for the disk here while it holds the engine's lock. A found file is removed only after its
+/// records are saved again.
+class saver {
+ public:
+  using instant = gossip::instant;
+
+  /// `disk` is null without `node_options::data_dir`. Keeps references to all arguments.
+  saver(guarded_engine& engine, const gossip::options& options, database* disk, mailbox& mail, publisher& out)
+      : engine_(engine), options_(options), disk_(disk), mail_(mail), out_(out) {}
+
+  /// Begins to merge found files. Requires a disk.
+  void start();
+  /// Looks for such files again if the disk has lost its own. For the node's thread.
+  void tick();
+
+  /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
+  void save();
+  /// The same, until `end` at the latest. Returns whether it has succeeded. Without a disk, the updates are
+  /// in batches then. Does nothing once the node has stopped.
+  bool save(instant end);
+  /// Waits until the disk has all that the objects show. Returns `gossip::export_wait::flaw`.
+  std::string prepare_export(const std::string& file);
+
+ private:
+  std::optional<std::uint64_t> flush(instant end);
+  void take_found();
+
+  guarded_engine& engine_;
+  const gossip::options& options_;
+  database* const disk_;
+  mailbox& mail_;
+  publisher& out_;
+  shared_runs save_{[this] { disk_->sync(*flush(instant::max())); }};
+  std::shared_ptr<detail::callback> taker_;  // calls `take_found`
+  std::uint64_t losses_ = 0;                 // of the disk, when it was called last
+};
+
+}  // namespace hearsay::transport
