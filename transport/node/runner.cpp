@@ -23,29 +23,13 @@ runner::runner(node_options options)
                                       : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
                                                                    options_.key.has_value())),
       network_(std::in_place, options_, keys_.get(), counters_, out_->log()),
-      engine_(settle(), replica(first_id_, clock(options_.time, steady_milliseconds)),
+      engine_(settle(), replica(first_.id(), clock(options_.time, steady_milliseconds)),
               replica_id::random().value, steady_now(),
-              continues() ? gossip::start::same_writer : gossip::start::new_writer) {
+              first_.continues() ? gossip::start::same_writer : gossip::start::new_writer) {
   if (disk_)
     files_ = std::make_shared<file_service>(guarded_, engine_.options().wire, saver_, *mail_, *out_,
                                             std::filesystem::absolute(options_.data_dir));
   if (options_.cluster_key) admission_.emplace(engine_, *keys_, options_, steady_now());
-}
-
-// The id in the ticket of the last process, or a new one.
-replica_id runner::first_id() {
-  if (const auto ticket = options_.keep_writer ? disk_->ticket().ticket : std::nullopt) {
-    if (!keys_ || keys_->new_replica(ticket->salt) == ticket->id)
-      return ticket->id;  // else the key has changed
-  }
-  const replica_id random = replica_id::random();
-  if (keys_) return keys_->new_replica(random.value);
-  return options_.gossip.make_id ? options_.gossip.make_id(random.value) : random;
-}
-
-bool runner::continues() const {
-  const auto ticket = options_.keep_writer ? disk_->ticket().ticket : std::nullopt;
-  return ticket && ticket->id == first_id_;
 }
 
 void runner::retire(instant now) {
@@ -207,17 +191,8 @@ void runner::main() {
 }
 
 void runner::warn() {
-  if (const found_ticket* const found = options_.keep_writer ? &disk_->ticket() : nullptr) {
-    const bool changed = found->ticket && found->ticket->id != self().id();
-    const std::string why = !changed
-                                ? found->fault
-                                : fmt::format("{} since it had the id {}",
-                                              continues() ? "its clock went back or its data were damaged"
-                                                          : "its key has changed",
-                                              found->ticket->id);
-    if (!why.empty())
-      out_->log().write(fmt::format("this node takes a new id despite keep_writer, because {}", why));
-  }
+  if (const std::string why = first_.why_not_continued(self().id()); !why.empty())
+    out_->log().write(fmt::format("this node takes a new id despite keep_writer, because {}", why));
   if (options_.allow_insecure_network) {
     out_->log().write(fmt::format(
         "allow_insecure_network is set: nothing is encrypted, and anyone who reaches {} can read, "

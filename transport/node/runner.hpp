@@ -19,6 +19,7 @@
 #include "transport/discovery/seed_sources.hpp"
 #include "transport/node/admission.hpp"
 #include "transport/node/file_service.hpp"
+#include "transport/node/first_writer.hpp"
 #include "transport/node/guarded_engine.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/pacer.hpp"
@@ -72,8 +73,6 @@ class runner {
   const node_options& bound();
   std::function<void()> waker() const;
   gossip::options settle();
-  replica_id first_id();
-  bool continues() const;
   void main();
   /// Runs until the node stops. Returns how long sent frames may still linger.
   gossip::duration loop();
@@ -103,7 +102,8 @@ class runner {
   std::set<std::string> endpoints_{
       address_.endpoint()};  // all that the node has had; programs keep references
   std::atomic<const std::string*> endpoint_{&*endpoints_.begin()};
-  const replica_id first_id_ = first_id();
+  const first_writer first_{options_.keep_writer ? disk_->ticket() : found_ticket{}, keys_.get(),
+                            options_.gossip};
   gossip::engine engine_;
   guarded_engine guarded_{engine_, *mail_};
   saver saver_{guarded_, engine_.options(), disk_.get(), *mail_, *out_};
