@@ -28,5 +28,5 @@ endif()
 
 # In the everyday tests, each of the two largest libraries has two halves. A change of one file then compiles only its half.
 if(HEARSAY_BUILD_TESTS AND CMAKE_BUILD_TYPE STREQUAL Debug AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND HEARSAY_WITH_NODE AND NOT HEARSAY_SANITIZE)
-  set_target_properties(hearsay_gossip hearsay_node PROPERTIES UNITY_BUILD_BATCH_SIZE 26)
+  set_target_properties(hearsay_gossip hearsay_node PROPERTIES UNITY_BUILD_BATCH_SIZE 28)
 endif()

@@ -22,24 +22,18 @@ runner::runner(node_options options)
       disk_(options_.data_dir.empty() ? nullptr
                                       : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
                                                                    options_.key.has_value())),
-      network_(std::in_place, options_, keys_.get(), counters_, out_->log()),
-      engine_(settle(), replica(first_.id(), clock(options_.time, steady_milliseconds)),
+      engine_(engine_options(), replica(first_.id(), clock(options_.time, steady_milliseconds)),
               replica_id::random().value, steady_now(),
-              first_.continues() ? gossip::start::same_writer : gossip::start::new_writer) {
+              first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),
+      admission_(options_.cluster_key ? std::make_unique<admission>(engine_, *keys_, options_, steady_now())
+                                      : nullptr) {
   if (disk_)
     files_ = std::make_shared<file_service>(guarded_, engine_.options().wire, saver_, *mail_, *out_,
                                             std::filesystem::absolute(options_.data_dir));
-  if (options_.cluster_key) admission_.emplace(engine_, *keys_, options_, steady_now());
 }
 
 void runner::retire(instant now) {
   if (!options_.keep_writer) engine_.retire(now);
-}
-
-// Completes the options, now that the port is known.
-const node_options& runner::bound() {
-  options_.listen = network_->endpoint();
-  return options_;
 }
 
 std::function<void()> runner::waker() const {
@@ -48,8 +42,7 @@ std::function<void()> runner::waker() const {
   };
 }
 
-// Returns the options of the engine.
-gossip::options runner::settle() {
+gossip::options runner::engine_options() {
   if (endpoint().size() > options_.gossip.max_name_bytes)
     throw detail::worded<option_error>(
         phrase::about_options() + "the endpoint must not be longer than gossip.max_name_bytes",
@@ -57,7 +50,7 @@ gossip::options runner::settle() {
   gossip::options made = options_.gossip;
   made.cluster = options_.cluster;
   made.endpoint = endpoint();
-  made.seeds.clear();  // `seeds_` passes them on
+  made.seeds.clear();  // `net_` passes them on
   if (disk_) made.storage = disk_;
   if (keys_) made.make_id = [this](std::uint64_t random) { return keys_->new_replica(random); };
   return made;
@@ -121,31 +114,25 @@ node_stats runner::stats() {
 
 void runner::add_peer(const std::string& endpoint) {
   run([&](gossip::engine& engine) {
-    seeds_.add(endpoint);
-    if (!mail_->closed()) seeds_.tick(engine, steady_now());
+    net_.seeds().add(endpoint);
+    if (!mail_->closed()) net_.seeds().tick(engine, steady_now());
   });
 }
 
 void runner::set_online(bool online) {
   run([&](gossip::engine& engine) {
-    if (online == network_.has_value()) return;
-    if (!online) return go_offline(gossip::duration::zero());
+    if (online == net_.online()) return;
+    if (!online) return net_.go_offline(gossip::duration::zero());
     if (mail_->closed())
       throw detail::worded<std::logic_error>(phrase::about_call("set_online") + "the node has stopped");
-    try {
-      network_.emplace(options_, keys_.get(), counters_, out_->log());
-      seeds_.set_online(true);
-    } catch (...) {
-      go_offline(gossip::duration::zero());
-      throw;
-    }
+    net_.go_online();
     engine.reconnect(steady_now());
   });
 }
 
 bool runner::online() {
   bool answer = false;
-  run([&](gossip::engine&) { answer = network_.has_value(); });
+  run([&](gossip::engine&) { answer = net_.online(); });
   return answer;
 }
 
@@ -157,7 +144,7 @@ void runner::set_trusted(std::set<public_key> keys) {
     throw detail::worded<std::logic_error>(phrase::about_call("set_trusted") +
                                            "this node has a cluster_key; change node::keys");
   run([&](gossip::engine&) {
-    if (keys_->set_trusted(std::move(keys)) && network_) network_->close_untrusted();
+    if (keys_->set_trusted(std::move(keys))) net_.close_untrusted();
   });
 }
 
@@ -187,7 +174,7 @@ void runner::main() {
   const writer_ticket ticket{self().id(), keys_ ? keys_->salt() : 0};
   if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
   if (const std::string lost = engine_.close(steady_now()); !lost.empty()) out_->log().write(lost);
-  go_offline(linger);
+  net_.go_offline(linger);
 }
 
 void runner::warn() {
@@ -219,18 +206,18 @@ gossip::duration runner::loop() {
   bool busy = false;
   for (;;) {
     const instant now = steady_now();
-    busy |= follow_network(now);  // first, so that work for other threads finds the seeds in the engine
+    busy |= net_.follow_network(engine_, now);  // first, so that work for other threads finds the seeds
     // Work for other threads does not count, since most of it only reads, often for a `wait_for`.
     const mailbox::letters found = mail_->take(engine_);
     busy |= found.updates;
     if (found.stop && !end) {
       end = now + options_.stop_timeout;
       retire(now);
-      const bool limited = options_.stop_timeout != node_options::while_progressing || !network_;
+      const bool limited = options_.stop_timeout != node_options::while_progressing || !net_.online();
       engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now);
     }
-    busy |= receive();
-    take_news(now);
+    busy |= pump_.receive();
+    net_.report_connections(engine_, now);
     if (engine_.next_tick() <= now) {
       const std::uint64_t changes = engine_.stats().changes;
       busy |= engine_.pending();  // updates may be waiting for this flush
@@ -244,24 +231,22 @@ gossip::duration runner::loop() {
     if (options().storage) engine_.stored(now);
     saver_.tick();
     engine_.self().time().wall();  // read regularly, to notice the end of a clock jump
-    apply_keys(now);
+    pump_.apply_keys(now);
     if (files_) files_->tick(engine_, now);
-    if (network_) network_->tick(now);
-    busy |= send(now);
+    if (net_.online()) net_.sockets().tick(now);
+    busy |= pump_.send(now);
     busy |= publish_events(now);
     if (busy) mail_->notify();
-    if (engine_.stopped() || (end && !network_ && !engine_.pending())) {
+    if (engine_.stopped() || (end && !net_.online() && !engine_.pending())) {
       engine_.flush(now);  // the disk still gets what came after the call of `stop`
       return std::clamp(*end - now, {}, gossip::delivery::stop_courtesy);
     }
-    const instant links_due =
-        network_ ? std::min({network_->next_tick(), seeds_.next(), address_.next()}) : instant::max();
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
     const bool saving = disk_ ? disk_->written() > saved && !disk_->failing() : !engine_.published();
     const instant saved_soon = saving ? now + options_.gossip.flush_delay : instant::max();
-    busy = sleep(std::min({engine_.next_tick(), links_due, invitations_end, saved_soon,
-                           files_ ? files_->next() : instant::max()}),
-                 engine);
+    const instant due = std::min({engine_.next_tick(), net_.next(), invitations_end, saved_soon,
+                                  files_ ? files_->next() : instant::max()});
+    busy = net_.sleep(*mail_, due, engine_.collects_until(), engine);
   }
 }
 

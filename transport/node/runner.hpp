@@ -1,37 +1,36 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <atomic>
-#include <cstdint>
+#include <functional>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <set>
+#include <string>
 #include <thread>
-#include <vector>
 
 #include <hearsay/gossip/engine.hpp>
 #include <hearsay/node/detail/core.hpp>
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/stats.hpp>
 
-#include "transport/discovery/own_address.hpp"
-#include "transport/discovery/seed_sources.hpp"
 #include "transport/node/admission.hpp"
+#include "transport/node/connectivity.hpp"
 #include "transport/node/file_service.hpp"
 #include "transport/node/first_writer.hpp"
+#include "transport/node/frame_pump.hpp"
 #include "transport/node/guarded_engine.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/pacer.hpp"
 #include "transport/node/publisher.hpp"
 #include "transport/node/saver.hpp"
 #include "transport/sqlite/database.hpp"
-#include "transport/zmq/network.hpp"
 
 namespace hearsay::transport {
 
-/// A running node: the engine, and the thread that moves bytes between it, the network and the disk. All
-/// functions are for other threads. They reach the engine through the mailbox.
+/// A running node. Owns the engine, the other parts, and the thread that calls them in turn.
+///
+/// No part knows the runner, and each part outlives those that refer to it. The public functions are for
+/// other threads, and reach the engine through the mailbox.
 class runner {
  public:
   /// Opens the folder and binds the socket. Throws as `node` does.
@@ -43,7 +42,7 @@ class runner {
   replica& writer() const noexcept { return engine_.writer(); }
   const gossip::options& options() const noexcept { return engine_.options(); }
   /// See `node::endpoint`.
-  const std::string& endpoint() const noexcept { return *endpoint_; }
+  const std::string& endpoint() const noexcept { return net_.endpoint(); }
   mailbox& mail() const noexcept { return *mail_; }
   publisher& out() const noexcept { return *out_; }
   saver& saving() noexcept { return saver_; }
@@ -70,23 +69,12 @@ class runner {
  private:
   using instant = gossip::instant;
 
-  const node_options& bound();
   std::function<void()> waker() const;
-  gossip::options settle();
+  gossip::options engine_options();
   void main();
   /// Runs until the node stops. Returns how long sent frames may still linger.
   gossip::duration loop();
   void warn();
-  // These are in traffic.cpp. Those that return a `bool` return whether they did anything.
-  void go_offline(gossip::duration linger);
-  bool follow_network(instant now);
-  void take_news(instant now);
-  bool receive();
-  void on_frame(const inbox::message& received, instant now);
-  void apply_keys(instant now);
-  bool send(instant now);
-  bool sleep(instant until, std::unique_lock<std::mutex>& engine);
-
   bool publish_events(instant now);
   void report_shared_key(replica_id member, instant now);
 
@@ -96,23 +84,16 @@ class runner {
   transport_counters counters_;
   const std::unique_ptr<security> keys_;  // null without `node_options::key`
   const std::shared_ptr<database> disk_;  // null without `node_options::data_dir`
-  std::optional<network> network_;        // exists while the node is online
-  seed_sources seeds_{bound(), keys_.get(), waker()};
-  own_address address_{options_, seeds_, out_->log(), waker()};
-  std::set<std::string> endpoints_{
-      address_.endpoint()};  // all that the node has had; programs keep references
-  std::atomic<const std::string*> endpoint_{&*endpoints_.begin()};
+  connectivity net_{options_, keys_.get(), counters_, *out_, waker()};
   const first_writer first_{options_.keep_writer ? disk_->ticket() : found_ticket{}, keys_.get(),
                             options_.gossip};
   gossip::engine engine_;
   guarded_engine guarded_{engine_, *mail_};
   saver saver_{guarded_, engine_.options(), disk_.get(), *mail_, *out_};
   std::shared_ptr<file_service> files_;
-  std::optional<admission> admission_;  // exists with `node_options::cluster_key`
-
-  instant next_refusal_{0};  // earliest next report of a peer that refuses this node's key
-  std::vector<zmq_pollitem_t> items_;
+  const std::unique_ptr<admission> admission_;  // null without `node_options::cluster_key`
   pacer pacer_;
+  frame_pump pump_{engine_, net_, admission_.get(), pacer_, counters_, out_->log()};
 
   std::mutex joining_;
   std::thread thread_;
