@@ -21,6 +21,8 @@ class node_state {
   void require_own_process() const {
     if (inherited()) refuse_forked();
   }
+  /// C++ accepts writes after `stop`. Here, a thread that still writes while its program ends has to learn
+  /// that no peer gets the update.
   void require_running() const {
     require_own_process();
     if (stopping_) refuse_stopped();

@@ -18,6 +18,7 @@
 namespace hearsay::transport {
 
 /// Finds the nodes of the same cluster on the local networks, by the beacons that all of them send.
+/// mDNS would need a responder or a daemon.
 class lan {
  public:
   using instant = gossip::instant;

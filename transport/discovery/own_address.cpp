@@ -14,7 +14,8 @@
 namespace hearsay::transport {
 namespace {
 
-// Other members declare a silent one dead after 0.7 s at the earliest.
+// Other members declare a silent one dead after 0.7 s at the earliest. A check takes a few system calls.
+// Unlike netlink, it works on every Unix system and under the filters of systemd.
 constexpr gossip::duration address_check_pause = std::chrono::milliseconds(100);
 constexpr gossip::duration own_lookup_pause = std::chrono::seconds(5);
 

@@ -57,7 +57,8 @@ void unite_with_engine(node_options& o) {
           "key and gossip.make_id are both set, but ids come from the key: remove make_id");
 }
 
-// All nodes with one secret have the same key pair.
+// All nodes with one secret have the same key pair. CURVE needs the key of the other side before it connects,
+// and a name with many addresses cannot carry a key for each.
 void apply_secret(node_options& o) {
   if (o.secret.empty()) return;
   require("secret", !o.key && o.trusted.empty() && !o.cluster_key && !o.allow_insecure_network,

@@ -80,6 +80,7 @@ void runner::stop() noexcept {
     const std::lock_guard lock(joining_);
     if (thread_.joinable()) thread_.join();
   }
+  // A listener often holds a handle of its node, so neither would be freed if the listener stayed.
   out_->close(options_.stop_timeout);
 }
 

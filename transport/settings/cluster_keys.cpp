@@ -48,6 +48,7 @@ cluster_keys::cluster_keys(hearsay::node& node, key_folder folder, const hearsay
   std::erase_if(saved_seeds_, std::not_fn(can_be_saved));
   changes_ = node_.keys().on_change([this](const key_list&) { save(); }, {.local = true});
   save();
+  // The thread polls the members, so that no program has to pass its events on.
   saver_ = std::jthread([this](const std::stop_token& stop) {
     std::mutex unused;
     std::unique_lock lock(unused);
