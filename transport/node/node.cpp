@@ -7,10 +7,10 @@
 #include <stdexcept>
 #include <utility>
 
-#include <hearsay/gossip/detail/exports.hpp>
 #include <hearsay/node/node.hpp>
 
 #include "transport/files/file_exports.hpp"
+#include "transport/gossip/ledger/exports.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/sqlite/exports.hpp"
 #include "transport/system/phrases.hpp"

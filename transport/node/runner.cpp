@@ -10,6 +10,8 @@
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
+#include "transport/gossip/delivery/delivery.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 #include "transport/zmq/endpoint.hpp"

@@ -7,9 +7,8 @@
 #include <thread>
 #include <utility>
 
-#include <hearsay/gossip/detail/exports.hpp>
-
 #include "transport/gossip/ledger/exports.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/sqlite/exports.hpp"
 #include "transport/system/system.hpp"
 
