@@ -7,7 +7,7 @@
 
 namespace board {
 
-/// A request of a page to its node. docs/guide/collaborative.md lists all requests.
+/// A request of a page to its node.
 struct request {
   enum class kind { act, undo, redo, history, online, begin };
 

@@ -18,7 +18,7 @@ export class Refused extends Error {
   mark?: Mark;
 }
 
-/** Why something has to wait. The page keeps it, and tries again every two seconds. */
+/** Why something has to wait. The page keeps it, and tries again after a second or two. */
 export interface Delay {
   /** The HTTP status from the node or a gateway: 401 or 403 if a login is missing, 302 for any redirect, and 0 without an answer. */
   status: number;
@@ -105,7 +105,7 @@ export interface Keyed<Value> extends Emits<{
   close(): void;
 }
 
-/** Values by key. Of concurrent writes to a key, the one that a node receives last wins. */
+/** Values by key. Of concurrent writes to a key, the one with the later timestamp wins. */
 export interface Values<Value> extends Keyed<Value> {
   get(key: string): Value | undefined;
   set(key: string, value: Value): Promise<unknown>;

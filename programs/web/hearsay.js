@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The objects of a hearsay node in a web page. hearsay.d.ts describes what pages use, and docs/guide/collaborative.md how it works.
+// The objects of a hearsay node in a web page. hearsay.d.ts describes what pages use, and docs/internals/pages.md how it works.
 //
 //     import { connect } from "/hearsay.js";
 //     const node = connect();

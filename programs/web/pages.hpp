@@ -46,7 +46,7 @@ struct pages_options {
 };
 
 /// Lets pages in browsers read and change objects of a node. hearsay.js is the other side, and
-/// docs/guide/collaborative.md describes both.
+/// docs/internals/pages.md describes both.
 ///
 ///     hearsay::node node(options);
 ///     web::pages pages(node);

@@ -11,7 +11,7 @@
 namespace hearsay::transport {
 
 /// The datagram with which a node makes itself known on a local network. Anybody can forge it, so it has no
-/// address, and only suggests whom to dial. docs/internals/networks.md has its bytes.
+/// address, and only suggests whom to dial. docs/internals/wire.md has its bytes.
 struct beacon {
   std::uint32_t cluster = 0;      ///< see `wire::cluster_tag`
   std::uint16_t port = 0;         ///< at which the node listens

@@ -42,8 +42,7 @@ namespace hearsay::gossip {
 
 class object;
 
-/// A point in time on the caller's monotonic clock. Only differences matter. The engine reads no clock
-/// itself.
+/// A point in time on the caller's monotonic clock. Only differences matter.
 using instant = std::chrono::nanoseconds;
 /// A span of time.
 using duration = std::chrono::nanoseconds;

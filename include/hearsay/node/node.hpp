@@ -162,6 +162,7 @@ class node {
   /// but not while another member is dead, or if it has writes and no seed has answered.
   /// Members that leave at the same time wait up to a second for each other.
   /// Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case.
+  /// The bytes of files get the same time again.
   /// Before that, it waits in the same way until another member has the bytes of each file that is open here.
   /// Throws `std::logic_error` without the option.
   bool leave();

@@ -119,8 +119,8 @@ struct node_options {
   /// The default of `stop_timeout`. Its nanosecond tells it from a time that the program has set.
   static constexpr duration while_progressing = std::chrono::milliseconds(200) + duration(1);
   /// The time limit for `stop` to hand the last updates to another node. By default, `stop` goes on while a
-  /// peer makes progress; see docs/guide/node.md. The same limit, by default 200 ms, applies to the listeners
-  /// and callbacks that process what is left for them, before and after that.
+  /// peer makes progress; see docs/guide/durability.md. The same limit, by default 200 ms, applies to the
+  /// listeners and callbacks that process what is left for them, before and after that.
   HEARSAY_RENAMED(duration, stop_timeout, while_progressing, farewell);
   /// @}
 
@@ -154,7 +154,7 @@ struct node_options {
   ///
   /// **A single machine cannot be revoked**, and each node can pose as any other. To change the secret, list
   /// up to four, separated by line breaks or commas. The node uses the first, and admits all of them; see
-  /// docs/operating/containers.md.
+  /// docs/operating/deploying.md.
   std::string secret{};
 };
 

@@ -68,7 +68,7 @@ class shared {
   /// mutators, and returns nothing. Their changes reach the other nodes within milliseconds. Every disk,
   /// reader and listener gets all of them or none, up to `gossip.update_bytes` (docs/guide/node.md, Whole
   /// updates). If `change` throws, `update` rethrows, and all changes made before that are still sent. Costs
-  /// as much as `change` and the encoding of its deltas. Never waits for the network. When the unsent changes
+  /// as much as `change` and the encoding of its deltas. Needs no answer of a peer. When the unsent changes
   /// fill a batch, it waits until the node's thread has taken them, so a program writes no faster than its
   /// node sends.
   ///
