@@ -215,8 +215,8 @@ hearsay_status hearsay_query(hearsay_object* object, const char* question, char*
 hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch);
 /** Watches the events of a node from now on. Each item has "kind", "peer", "name" and "text". */
 hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch);
-/** Takes the log of a node with the option "log": "watch", from its start. Each item has "text". A node has
- *  one such watch. */
+/** Takes the log of a node with the option "log": "watch", from its start. Each item has "text", and "info"
+ * if it reports no problem. A node has one such watch. */
 hearsay_status hearsay_watch_log(hearsay_node* node, hearsay_watch** watch);
 /** A descriptor for poll or any event loop. It is readable while an item waits, and after the watch has
  *  stopped. Do not read or close it. Returns -1 for null, and in a child process. */

@@ -18,7 +18,10 @@ namespace {
 void start(hearsay_node& made, const open_options& given) {
   node_options options = merge_all_kinds(given.settings.node);
   options.on_event = [state = made.state](const gossip::event& happened) { state->publish(happened); };
-  if (made.log) options.log = [lines = made.log](std::string_view line) { lines->add({{"text", line}}); };
+  if (const auto lines = made.log) {
+    options.log = [lines](std::string_view line) { lines->add({{"text", line}}); };
+    options.log_info = [lines](std::string_view line) { lines->add({{"text", line}, {"info", true}}); };
+  }
   made.node = std::make_unique<node>(std::move(options));
 }
 

@@ -58,7 +58,7 @@ bool connectivity::follow_network(gossip::engine& engine, instant now) {
   const bool moves = address_.endpoint() != endpoint();
   if (moves) {
     endpoint_ = &*endpoints_.insert(address_.endpoint()).first;
-    out_.log().write("this node announces the endpoint " + endpoint());
+    out_.inform("this node announces the endpoint " + endpoint());
     engine.set_endpoint(endpoint(), now);
   } else if (new_network) {
     engine.reconnect(now);

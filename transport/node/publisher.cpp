@@ -31,13 +31,16 @@ std::optional<std::string> log_line(const gossip::event& event) {
 
 }  // namespace
 
-void publisher::start(std::size_t most, log_function log, event_function on_event) {
+void publisher::start(std::size_t most, log_function log, log_function log_info, event_function on_event) {
   most_ = most;
   if (!log) log = [](std::string_view line) { fmt::print(stderr, "hearsay: {}\n", line); };
-  lines_.emplace(
-      *threads_, most_, [self = shared_from_this(), log = std::move(log)](const std::string& line) {
-        self->call([&] { log(line); }, [](const std::string&) {});  // a failing log has nowhere to say so
-      });
+  lines_.emplace(*threads_, most_,
+                 [self = shared_from_this(), log = std::move(log),
+                  info = std::move(log_info)](const waiting_line& line) {
+                   // A failing log has nowhere to say so.
+                   self->call([&] { (line.problem || !info ? log : info)(line.text); },
+                              [](const std::string&) {});
+                 });
   if (!on_event) return;
   events_.emplace(*threads_, most_,
                   [self = shared_from_this(), on_event = std::move(on_event)](const gossip::event& event) {
@@ -71,12 +74,16 @@ std::shared_ptr<detail::callback> publisher::add_listener(std::string object, st
   });
 }
 
+void publisher::inform(std::string line) {
+  if (lines_ && !lines_->push({std::move(line), false})) ++dropped_lines_;
+}
+
 void publisher::write(std::string_view line) {
   if (!lines_) return;
   if (missing_ > 0 &&
-      lines_->push(fmt::format("{} lines are missing here: the log callback was too slow", missing_)))
+      lines_->push({fmt::format("{} lines are missing here: the log callback was too slow", missing_)}))
     missing_ = 0;
-  if (lines_->push(std::string(line))) return;
+  if (lines_->push({std::string(line)})) return;
   ++missing_;
   ++dropped_lines_;
 }

@@ -61,7 +61,7 @@ gossip::options runner::engine_options() {
 void runner::start() {
   try {
     out_->start(options_.callback_queue, std::exchange(options_.log, nullptr),
-                std::exchange(options_.on_event, nullptr));
+                std::exchange(options_.log_info, nullptr), std::exchange(options_.on_event, nullptr));
     if (disk_) {
       disk_->notify([mail = mail_] { mail->wake(); });
       saver_.start();
@@ -191,9 +191,11 @@ void runner::warn() {
   }
   if (parse_endpoint(options_.listen, purpose::bind, reach_of(options_)).any_address &&
       options_.advertise.empty()) {
-    out_->log().write(endpoint().starts_with(undialable)
-                          ? "this machine has no address yet, so the node waits for a network"
-                          : "this node announces the endpoint " + endpoint());
+    if (endpoint().starts_with(undialable)) {
+      out_->log().write("this machine has no address yet, so the node waits for a network");
+    } else {
+      out_->inform("this node announces the endpoint " + endpoint());
+    }
   }
   const std::size_t files = 5 * options_.max_connections + options_.gossip.max_peers + 32;
   if (open_file_limit() < files) {

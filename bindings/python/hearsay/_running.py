@@ -24,8 +24,8 @@ LISTENERS_END = 5.0  # seconds for which `close` waits for listeners that run
 def _log_line(line: dict[str, Any]) -> None:
     if "missed" in line:
         log.warning("%d lines of the log were dropped", line["missed"])
-    is_news = "announces the endpoint" in line["text"]  # all other lines are about problems
-    log.log(logging.INFO if is_news else logging.WARNING, "%s", line["text"].removeprefix("hearsay: "))
+    level = logging.INFO if line.get("info") else logging.WARNING
+    log.log(level, "%s", line["text"].removeprefix("hearsay: "))
 
 
 class Running:

@@ -156,6 +156,9 @@ struct node_options {
   /// up to four, separated by line breaks or commas. The node uses the first, and admits all of them; see
   /// docs/operating/deploying.md.
   std::string secret{};
+
+  /// If it is set, receives the lines that report no problem, in place of `log`.
+  std::function<void(std::string_view)> log_info{};
 };
 
 }  // namespace hearsay
