@@ -13,7 +13,7 @@ namespace program {
 
 struct agent_options {
   hearsay::settings::node_settings settings;  ///< completed
-  std::string ipc;         ///< the path of the socket for commands
+  std::string ipc;                            ///< the path of the socket for commands
   bool json = false;
   std::optional<http_address> metrics;       ///< for Prometheus and for probes
   std::size_t clients = 64;                  ///< connections at a time, watches included; more are refused

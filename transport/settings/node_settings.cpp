@@ -67,60 +67,59 @@ std::string all_addresses() { return has_ipv6() ? "tcp://[::]:7400" : "tcp://0.0
 std::span<const node_settings::option> node_settings::all_options() {
   constexpr bool inherited = true;
   static constexpr option all[] = {
-      {"listen", "listen", takes::text,
+      {"listen", "listen",
        "Endpoint at which this node accepts connections; default: 127.0.0.1, or with a secret or keys, port "
        "7400 of all addresses",
-       [](node_settings& to, const std::string& value) { to.listen = value; }},
-      {"advertise", "advertise", takes::text,
+       [](node_settings& to, const std::string& value) { to.listen = value; }, takes::text},
+      {"advertise", "advertise",
        "Endpoint for other nodes, if it differs from --listen; may have a host name. none: this node only "
        "dials out",
-       [](node_settings& to, const std::string& value) { to.node.advertise = value; }},
-      {"seed", "seeds", takes::list,
+       [](node_settings& to, const std::string& value) { to.node.advertise = value; }, takes::text},
+      {"seed", "seeds",
        "Endpoint of nodes of the cluster, such as tcp://HOST:7400, or lan for the local network; may be "
        "repeated",
-       [](node_settings& to, const std::string& value) { to.node.seeds.push_back(value); }},
-      {"secret-file", "secret_file", takes::text,
+       [](node_settings& to, const std::string& value) { to.node.seeds.push_back(value); }, takes::list},
+      {"secret-file", "secret_file",
        "File with the secret that all nodes share; default: the text of HEARSAY_SECRET, or the file secret "
        "among the keys",
-       [](node_settings& to, const std::string& value) { to.secret_file = value; }},
-      {"keys", "key_dir", takes::text, "Folder with the keys of this node",
-       [](node_settings& to, const std::string& value) { to.keys = value; }},
-      {"join", "", takes::text, "Invitation to a cluster, as for hearsay keys join",
-       [](node_settings& to, const std::string& value) { to.invitation = value; }},
-      {"allow-insecure-network", "allow_insecure_network", takes::flag,
+       [](node_settings& to, const std::string& value) { to.secret_file = value; }, takes::text},
+      {"keys", "key_dir", "Folder with the keys of this node",
+       [](node_settings& to, const std::string& value) { to.keys = value; }, takes::text},
+      {"join", "", "Invitation to a cluster, as for hearsay keys join",
+       [](node_settings& to, const std::string& value) { to.invitation = value; }, takes::text},
+      {"allow-insecure-network", "allow_insecure_network",
        "Accept endpoints on other machines without a key: nothing is encrypted, and anyone can join",
        [](node_settings& to, const std::string& value) { to.node.allow_insecure_network = to_flag(value); },
-       inherited},
-      {"cluster", "cluster", takes::text,
-       "Name of the cluster; nodes of others are refused. Default: hearsay",
-       [](node_settings& to, const std::string& value) { to.node.cluster = value; }, inherited},
-      {"name", "name", takes::text,
+       takes::flag, inherited},
+      {"cluster", "cluster", "Name of the cluster; nodes of others are refused. Default: hearsay",
+       [](node_settings& to, const std::string& value) { to.node.cluster = value; }, takes::text, inherited},
+      {"name", "name",
        "Name of this node, the same after a restart; default: its endpoint, or with a secret or keys, the "
        "name of this machine",
-       [](node_settings& to, const std::string& value) { to.node.name = value; }},
-      {"tag", "tags", takes::tags, "key=value, visible to all members; may be repeated", add_tag},
-      {"data-dir", "data_dir", takes::text,
-       "Folder in which the node keeps its state; default: only in memory",
-       [](node_settings& to, const std::string& value) { to.node.data_dir = value; }},
-      {"keep-writer", "keep_writer", takes::flag,
+       [](node_settings& to, const std::string& value) { to.node.name = value; }, takes::text},
+      {"tag", "tags", "key=value, visible to all members; may be repeated", add_tag, takes::tags},
+      {"data-dir", "data_dir", "Folder in which the node keeps its state; default: only in memory",
+       [](node_settings& to, const std::string& value) { to.node.data_dir = value; }, takes::text},
+      {"keep-writer", "keep_writer",
        "Keep the id across clean restarts, so that counters do not grow. Needs --data-dir; never use it if "
        "snapshots of the stopped machine or its disk are started",
-       [](node_settings& to, const std::string& value) { to.node.keep_writer = to_flag(value); }},
-      {"keep-removals", "keep_removals_days", takes::number,
+       [](node_settings& to, const std::string& value) { to.node.keep_writer = to_flag(value); },
+       takes::flag},
+      {"keep-removals", "keep_removals_days",
        "Promise that no node is away for more days than this, so that tombstones can go; default: any "
        "absence is allowed",
        [](node_settings& to, const std::string& value) {
          to.node.gossip.keep_removals = std::chrono::days(std::stoi(value));
        },
-       inherited, option::range{1, 36'500, "days"}},
+       takes::number, inherited, option::range{1, 36'500, "days"}},
       // The options that only C has come last.
-      {"", "secret", takes::text, "",
-       [](node_settings& to, const std::string& value) { to.node.secret = value; }},
-      {"", "stop_timeout_ms", takes::number, "",
+      {"", "secret", "", [](node_settings& to, const std::string& value) { to.node.secret = value; },
+       takes::text},
+      {"", "stop_timeout_ms", "",
        [](node_settings& to, const std::string& value) {
          to.node.stop_timeout = std::chrono::milliseconds(std::stoi(value));
        },
-       inherited, option::range{0, 3'600'000, "milliseconds"}},
+       takes::number, inherited, option::range{0, 3'600'000, "milliseconds"}},
   };
   return all;
 }

@@ -30,10 +30,10 @@ class node_settings {
 
     std::string_view name;    ///< in the programs; empty if only C has the option
     std::string_view c_name;  ///< empty if only the programs have the option
-    takes values;
     std::string_view help;
     /// The caller has checked that a number is within `allowed`.
     void (*set)(node_settings& to, const std::string& value);
+    takes values;
     bool inherited = false;  ///< whether the worker processes of a node in C get the same value
     range allowed{};         ///< of a number
   };

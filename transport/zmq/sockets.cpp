@@ -94,7 +94,7 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
   s.set(sndbuf, options.socket_buffer);  // small, since frames in the system's buffer get stale
   s.set(rcvbuf, options.socket_buffer);
   s.set(handshake_ivl, detail::timeout_ms(options.handshake_timeout));  // default: 30 s for a silent peer
-  s.set(backlog, 1024);                                           // a whole cluster may reconnect at once
+  s.set(backlog, 1024);             // a whole cluster may reconnect at once
   s.set(zmq::sockopt::ipv6, ipv6);  // for IPv6 endpoints only: otherwise 127.0.0.1 reads ::ffff:127.0.0.1
   s.set(tcp_keepalive, 1);          // finds connections whose peer vanished silently
   s.set(tcp_keepalive_idle, 120);   // seconds of silence before the first probe, which costs 0.1 kB per link
