@@ -33,8 +33,8 @@ engine_parts::engine_parts(gossip::options& settings, gossip::identity& node, st
 
 loaded engine_parts::load_storage(start how, instant now) {
   if (how == start::same_writer && !options.storage)
-    throw std::invalid_argument(
-        "an engine continues an earlier writer only from its storage: set options::storage");
+    throw option_error("storage",
+                       "an engine continues an earlier writer only from its storage: set options::storage");
   loaded found = how == start::same_writer ? load(ledger, now, [this] { return new_id(options, random); })
                                            : load(ledger, now);
   ledger.opener.open_known_types(now);

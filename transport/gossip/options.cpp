@@ -6,6 +6,8 @@
 
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/delivery/tag_names.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -28,6 +30,13 @@ duration keep_removals_of(const options& all) {
                     seconds(kept)));
   }
   return kept;
+}
+
+void check_profile(const membership::options& own) {
+  if (const std::string fault = membership::profile{own.name, "any", {}, own.tags}.fault(); !fault.empty())
+    throw option_error(own.name.size() > membership::max_name_bytes ? "members->name" : "members->tags",
+                       fault);
+  check_tag_names(own.tags);
 }
 
 void limit_time(duration& time, const char* name, duration most) {
@@ -101,6 +110,7 @@ options options::wan() {
 }
 
 options with_current_names(options all) {
+  if (all.members) check_profile(*all.members);
   all.silence.move_to(all.hello_after);
   all.demotion.move_to(all.demotion_time);
   all.audit.move_to(all.audit_interval);

@@ -127,6 +127,8 @@ node_options checked_options(node_options options) {
   } catch (const option_error& error) {
     throw option_error("gossip." + error.option(), error.what());
   }
+  require("name", options.name.size() <= membership::max_name_bytes,
+          fmt::format("a member's name may have at most {} bytes", membership::max_name_bytes));
   apply_secret(options);
   unite_with_engine(options);
   check_library();

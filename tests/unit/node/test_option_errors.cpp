@@ -25,6 +25,10 @@ std::pair<std::string, std::string> refusal(const hearsay::node_options& options
 TEST_CASE("an error about an option has the name of the option", "[node]") {
   CHECK(refusal({.listen = "nowhere"}).first == "listen");
   CHECK(refusal({.seeds = {"nowhere"}}).first == "seeds");
+  CHECK(refusal({.name = std::string(5000, 'x')}).first == "name");
+  hearsay::node_options tagged;
+  tagged.gossip.members->tags["hearsay.x"] = "1";
+  CHECK(refusal(tagged).first == "gossip.members->tags");
   CHECK(refusal({.send_queue = 0}).first == "send_queue");
   CHECK(refusal({.receive_queue = 0}).first == "receive_queue");
   CHECK(refusal({.stall_timeout = 0s}).first == "stall_timeout");

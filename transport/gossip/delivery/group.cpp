@@ -8,6 +8,8 @@
 #include <chrono>
 #include <stdexcept>
 
+#include "transport/gossip/delivery/tag_names.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -35,20 +37,10 @@ event_kind event_of(membership::change what) {
   return event_kind::member_refused;
 }
 
-void check_names(const membership::tag_map& tags) {
-  const auto found = tags.lower_bound(std::string(reserved_names));
-  if (found != tags.end() && found->first.starts_with(reserved_names)) {
-    throw std::invalid_argument(
-        fmt::format("the tag '{}' is reserved for hearsay: choose a name that does not begin with '{}'",
-                    found->first, reserved_names));
-  }
-}
-
 membership::options& named(membership::options& own, const std::string& endpoint) {
   if (own.name.empty()) own.name = endpoint;
-  const membership::profile about{own.name, endpoint, {}, own.tags};
-  if (const std::string fault = about.fault(); !fault.empty()) throw std::invalid_argument(fault);
-  check_names(own.tags);
+  if (const std::string fault = membership::profile{{}, endpoint, {}, {}}.fault(); !fault.empty())
+    throw option_error("endpoint", fault);
   return own;
 }
 
@@ -126,7 +118,7 @@ void group::update(Change change, instant now) {
 }
 
 void group::set_tags(membership::tag_map tags, instant now) {
-  check_names(tags);
+  check_tag_names(tags);
   update([&](auto& all, replica& me) { return all.retag(me, with_hubs(tags)); }, now);
   own_.tags = std::move(tags);
 }
