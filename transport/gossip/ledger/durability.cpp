@@ -38,13 +38,15 @@ std::uint64_t durability::saved(replica_id origin) {
 }
 
 void durability::report_failure() {
+  const bool was_slow = with_.options.storage && with_.options.storage->only_slow();
   std::string failure = with_.options.storage ? with_.options.storage->failure() : std::string();
   if (failure.empty() == storage_failure_.empty()) return;
   if (failure.empty()) {
     with_.events.add(event_kind::storage_recovered, {}, {}, "updates are saved again");
   } else {
-    const auto cause =
-        with_.options.storage->only_slow() ? event_cause::slow_storage : event_cause::write_failed;
+    // Another thread may have ended a write since the text was read.
+    const auto cause = was_slow && with_.options.storage->only_slow() ? event_cause::slow_storage
+                                                                      : event_cause::write_failed;
     with_.events.add({event_kind::storage_failed, {}, {}, "updates cannot be saved: " + failure, cause});
   }
   storage_failure_ = std::move(failure);
