@@ -47,6 +47,13 @@ def test_two_hosts_see_each_others_counts():
     assert alpha.stop(signal.SIGINT) == -signal.SIGINT
 
 
+def test_the_announced_endpoint_is_no_warning():
+    alpha, _ = hosts()
+    logs = "import logging, sys\nlogging.basicConfig(level=logging.INFO, stream=sys.stdout)\n"
+    alpha.launch(sys.executable, "-u", "-c", logs + BEGIN + FOLLOW, SECRET=SECRET)
+    until(lambda: "INFO:hearsay:this node announces the endpoint" in alpha.log())
+
+
 def test_a_second_process_of_a_host_takes_another_port():
     alpha, _ = hosts()
     alpha.launch(sys.executable, "-c", BEGIN + FOLLOW, SECRET=SECRET)
