@@ -63,16 +63,18 @@ class session {
   /// An event begins with two bytes: what happens, and at which node or with which value.
   void run() {
     while (!in_.empty()) {
-      const std::uint8_t what = next() % 22, value = next();
+      constexpr std::uint8_t count = gossip::kinds + 6;  // after all kinds of frames
+      const auto what = static_cast<std::uint8_t>(next() % (count + 1));
+      const std::uint8_t value = next();
       const std::size_t i = value % correct_nodes;
       if (what == 0) {
         value % 2 == 0 ? all_.heal() : all_.cut({0});
       } else if (const auto sort = static_cast<std::uint8_t>(what < 20 ? what : what - 6);
-                 what < 14 || what >= 20) {
+                 what < 14 || (what >= 20 && what < count)) {
         const replica_id sender = value < 128 ? all_[correct_nodes].self().id() : replica_id{value};
         const bytes body = completed(static_cast<kind>(sort), take(next()), asked_);
         all_[i].receive(wire::seal(sort, cluster_, sender, body), all_.now());
-      } else if (what == 13) {
+      } else if (what == count) {
         update<g_counter>(i, "visits", [&](auto& x, auto& me) { return x.increment(me, value); });
       } else if (what == 14) {
         const std::string tag(value, 'x');

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include <hearsay/gossip/fragment.hpp>
+#include <hearsay/gossip/inquiry.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/membership/message.hpp>
 
@@ -61,6 +63,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       decode<membership::relay>,
       decode<membership::nack>,
       decode<gossip::batch>,
+      decode<gossip::presence>,
+      decode<gossip::fragment>,
+      decode<gossip::next_fragment>,
+      decode<gossip::inquiry>,
+      decode<gossip::confirmation>,
   };
   targets[data[0] % std::size(targets)](std::as_bytes(std::span(data, size).subspan(1)));
   return 0;
