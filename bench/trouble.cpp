@@ -105,7 +105,9 @@ void intervals() {
       for (std::uint64_t i = 0; i < 50'000; ++i)
         gaps.insert(hearsay::dot{me.id(), 2 * (from * 50'000 + i) + 10});
       hearsay::bytes state = hearsay::wire::encode(gaps);
-      state.insert(state.end(), {std::byte{1}, std::byte{0}, std::byte{0}});  // all elements are removed
+      // Each interval has no live dot and one dead dot, so no elements follow.
+      for (int i = 0; i < 50'000; ++i) state.insert(state.end(), {std::byte{0}, std::byte{1}});
+      state.push_back(std::byte{0});
       const auto delta = hearsay::wire::decode<or_set<std::uint64_t>>(state);
       set.merge(delta);
       return delta;
