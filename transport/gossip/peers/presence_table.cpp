@@ -10,6 +10,7 @@
 #include <hearsay/gossip/detail/peers/presence_table.hpp>
 
 #include "transport/gossip/peers/outbox.hpp"
+#include "transport/membership/draw.hpp"
 
 namespace hearsay::gossip {
 namespace {

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "transport/membership/draw.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
