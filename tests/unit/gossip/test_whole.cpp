@@ -175,8 +175,8 @@ TEST_CASE("a writer encodes a large delta itself, and asks for a flush") {
   CHECK_FALSE(add('b'));
   CHECK(add('c'));
   CHECK(set.try_flush().take().deltas.size() == 1);
-  for (int i = 0; i < 60; ++i) add('a');                   // and nobody flushes
-  CHECK(set.try_flush().take().deltas.size() == 8 + 1);    // the flush encodes the rest
+  for (int i = 0; i < 60; ++i) add('a');                 // and nobody flushes
+  CHECK(set.try_flush().take().deltas.size() == 8 + 1);  // the flush encodes the rest
 }
 
 TEST_CASE("a damaged record drops its whole train") {

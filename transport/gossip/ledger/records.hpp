@@ -179,9 +179,9 @@ struct content {
   std::map<replica_id, offline_writes::process> offline;  ///< see `recorder::note_offline`
   std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
   std::map<object_key, std::vector<expiry_note>> expired;  ///< entries that the parts of these objects lack
-  std::map<object_key, bytes> ages;                      ///< of their tombstones; see `sweeper::saved`
-  saved_contacts contacts;                               ///< see `recorder::save`
-  std::vector<std::pair<dot, bytes>> batches;            ///< in ascending order
+  std::map<object_key, bytes> ages;                        ///< of their tombstones; see `sweeper::saved`
+  saved_contacts contacts;                                 ///< see `recorder::save`
+  std::vector<std::pair<dot, bytes>> batches;              ///< in ascending order
   std::size_t damaged = 0;    ///< the number of damaged records; if it is not 0, `vector` is empty
   std::uint64_t missing = 0;  ///< the number of objects that are gone or lack a part
   bool unknown = false;       ///< true if nobody knows how many records are damaged

@@ -21,9 +21,9 @@ inline std::size_t encoded_bytes(const causal_context& receipts) {
 /// The parts of one delta. An object takes all of them or none, so all are decoded before the first one is
 /// merged. A node decodes them as they arrive, because decoding a large delta at once would take long.
 struct delta_parts {
-  std::vector<bytes> encoded;       ///< all parts
-  decoded_parts decoded{};          ///< the first of them
-  causal_context receipt{};         ///< counts after all parts; see `receipts`
+  std::vector<bytes> encoded;  ///< all parts
+  decoded_parts decoded{};     ///< the first of them
+  causal_context receipt{};    ///< counts after all parts; see `receipts`
 
   /// Decodes the next part. Returns false if all are decoded. Throws `decode_error`.
   bool decode_next(const object& type, const wire::limits& limits) {

@@ -19,12 +19,12 @@ inline const summary_key& plain_key() {
 
 /// What nodes remove from objects, each at its own time, so that hashes leave it out.
 struct cutoffs {
-  timestamp tombstones_before{};                             ///< tombstones that were written earlier
+  timestamp tombstones_before{};                               ///< tombstones that were written earlier
   deadline deadlines_before = deadline::from_milliseconds(0);  ///< entries with an earlier deadline
-  const summary_key* key = &plain_key();                     ///< the secret of the cluster, for hashes
-  duration keep{0};                                          ///< see `options::keep_removals`
-  std::uint64_t wall = 0;                                    ///< the time in milliseconds
-  replica_id writer{};                                       ///< the id under which the node writes
+  const summary_key* key = &plain_key();                       ///< the secret of the cluster, for hashes
+  duration keep{0};                                            ///< see `options::keep_removals`
+  std::uint64_t wall = 0;                                      ///< the time in milliseconds
+  replica_id writer{};                                         ///< the id under which the node writes
 };
 
 /// Tombstones of an lww_map before this time have expired at `wall`. It rises in steps, so that two nodes
