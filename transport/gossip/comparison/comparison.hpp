@@ -128,12 +128,12 @@ class comparison {
   struct run {
     replica_id peer;
     scope kind = scope::all;
-    std::vector<object_key> objects{};  // in the scopes repair, compact and merge
-    std::uint32_t request = 0;          // in the scope merge; see `offer::number`
-    causal_context unlisted{};          // see `chunk::unlisted`
     bool lagging = false;  // this node lacks batches of the peer; else the reason is an audit or a check
     bool missed = false;   // the peer has receipts that an object with content lacks here
     phase now_in = phase::asking;
+    std::uint32_t request = 0;               // in the scope merge; see `offer::number`
+    std::vector<object_key> objects{};       // in the scopes repair, compact and merge
+    causal_context unlisted{};               // see `chunk::unlisted`
     std::optional<claims> first{}, last{};   // of the peer, before its first answer and after the last one
     std::optional<questions::draft> next{};  // while asking
     fetch asked{};                           // while awaiting
