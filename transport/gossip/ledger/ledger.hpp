@@ -80,7 +80,7 @@ struct ledger {
                         postponed, merger, deltas, direct}};
   copy_intake copied{{origins, objects, gaps, recorder, unbatched, notes, logged, deltas}};
 
-  // What goes with time, and what stays after a crash.
+  // These parts remove expired data, and save the rest.
   gossip::retention retention{
       {options, events, identity, origins, objects, gaps, recorder, unbatched, ttls, flushes}};
   gossip::durability durability{
