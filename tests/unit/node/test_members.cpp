@@ -68,7 +68,10 @@ std::size_t members_here(const hearsay::node& node) { return node.members().size
 
 TEST_CASE("a node that was offline comes back with the same endpoint and the same state", "[members]") {
   hearsay::node a(member("first"));
-  hearsay::node b(member("second", {a.endpoint()}));
+  auto second = member("second", {a.endpoint()});
+  // Until its first probe is answered, a new node would wait nine times as long for others.
+  second.gossip.members->max_health = 0;
+  hearsay::node b(second);
   auto here = a.open<hearsay::g_counter>("visits");
   auto there = b.open<hearsay::g_counter>("visits");
   const auto count = [](auto& now, auto& me) { return now.increment(me, 1); };
