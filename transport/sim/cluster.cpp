@@ -199,6 +199,7 @@ bool cluster::run_until(instant limit, const std::function<bool()>& done) {
         break;
       case what::tick: {
         node& due = nodes_[next.to];
+        if (!due.engine && due.tick == next.at) due.tick = instant{-1};  // the next process may start now
         if (!due.engine || due.paused || due.tick != next.at) break;  // outdated: another tick is scheduled
         due.tick = instant{-1};
         due.engine->self().time().wall();  // read regularly, as a node does
