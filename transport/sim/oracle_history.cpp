@@ -88,6 +88,15 @@ bool history::accept_tidying(const any_state& state, std::uint64_t era, std::uin
   return true;
 }
 
+state_ptr history::removable_sums(const any_state& removal, std::uint64_t era) const {
+  const state_ptr others = object.bottom->copy();
+  for (const past_update& each : updates) {
+    const state_ptr news = each.era == era ? each.delta->copy()->absorb(removal) : nullptr;
+    if (news && news->equals(removal)) others->merge(*each.delta);
+  }
+  return others->removal_of_sums();
+}
+
 void history::carry_tidying(std::uint64_t from, std::uint64_t to, const std::vector<replica_id>& authors) {
   if (!tidied_.contains(from)) return;
   for (const replica_id each : authors)

@@ -64,6 +64,9 @@ class history {
   /// Returns true if it has accepted something.
   bool accept_tidying(const any_state& state, std::uint64_t era, std::uint64_t ended);
 
+  /// The removal of the sums that are erased without the updates that contain a part of `removal`.
+  state_ptr removable_sums(const any_state& removal, std::uint64_t era) const;
+
   /// The join of the deltas that `allowed` names, the expired tombstones and the accepted tidying. Null if
   /// there are none.
   state_ptr delta_of(const leeway& allowed, std::uint64_t era) const;

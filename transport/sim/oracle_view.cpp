@@ -92,7 +92,8 @@ void view::check_whole(const any_state& state, const state_ptr& allowed, const c
   // `history::accept_tidying` does not notice that a node has removed an erased sum if an update removes it,
   // too.
   const state_ptr with = whole->copy(), beyond = past_.object.tidied ? with->absorb(state) : nullptr;
-  if (beyond && with->equals(state) && !whole->removal_of_sums()->absorb(*beyond))
+  if (beyond && with->equals(state) &&
+      !(whole->removal_of_sums()->absorb(*beyond) && past_.removable_sums(*beyond, era_)->absorb(*beyond)))
     return join_->merge(*beyond);
   require(whole_, past_.contained(state, era_), state, allowed);
   throw violation(fmt::format("{}: {}{}", check, explain(state, *whole), difference(state, *whole)));
