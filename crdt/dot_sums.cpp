@@ -228,7 +228,23 @@ void dot_sums::weaken(replica_id by, interval run, leaf, leaf theirs, causal_con
   if (changes != nullptr) changes->insert(by, run);
 }
 
+void dot_sums::for_each_total(replica_id writer, total_visitor visit) {
+  for_each(writer, {1, std::numeric_limits<std::uint64_t>::max()}, [&](interval at, leaf) {
+    tally& mine = *find({writer, at.lo});
+    tally rest = mine;
+    visit(2 * at.lo, rest.up);
+    visit(2 * at.lo + 1, rest.down);
+    rest.erased_up -= std::min(rest.erased_up, mine.up - rest.up);
+    rest.erased_down -= std::min(rest.erased_down, mine.down - rest.down);
+    // No sum may be empty, so this one becomes a tombstone.
+    if ((rest.up | rest.down) == 0) rest = {mine.up, mine.down, mine.up, mine.down, mine.until};
+    if (rest != mine) replace(mine, rest);
+    return true;
+  });
+}
+
 void dot_sums::collect(causal_context& removed, collection& how) {
+  if (how.totals) return for_each_total(how.totals->first, how.totals->second);
   constexpr std::size_t tombstone_bytes = 126;  // with its key and its entries in the indexes
   std::vector<dot> old;
   for_each([&](dot which, const tally& each) {

@@ -325,6 +325,15 @@ class causal : public detail::assignable<Self>, public Contents {
     context_ = std::move(kept);
   }
 
+  /// See hearsay::detail::continuable. O(n) for a type with counters.
+  void for_each_total([[maybe_unused]] replica_id writer, [[maybe_unused]] detail::total_visitor visit) {
+    if constexpr (has_sums) {
+      detail::collection walk{.by_age = false, .totals = {{writer, visit}}};
+      causal_context removed;
+      store_.collect(removed, walk);
+    }
+  }
+
   /// See hearsay::collect.
   Self collect() {
     detail::collection by_age;

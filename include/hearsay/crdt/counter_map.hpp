@@ -104,8 +104,8 @@ class counter_map_contents : public sorted_keys<counter_map_contents<K>, K> {
 ///     here.merge(gone);                    // here.value("apples") == 2
 ///
 /// The map keeps a sum for each key and each replica that has counted under it, about 80 bytes in memory. Its
-/// size does not depend on the number of increments. Every process is a new replica, so a key that is counted
-/// by each of 1,000 processes takes 80 kB.
+/// size does not depend on the number of increments. Processes that follow each other continue the
+/// same sums; see docs/operating/short-lived.md.
 ///
 /// An erased key keeps a sum until its replica can no longer count on it unnoticed. A node removes its own
 /// erased sums within about an hour, and those of processes that have stopped in good order. Those of a

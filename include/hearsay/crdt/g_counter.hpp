@@ -75,6 +75,9 @@ class g_counter : public detail::assignable<g_counter> {
   /// See hearsay::part.
   g_counter part(const range& within, const summary_key&) const;
 
+  /// See hearsay::detail::continuable.
+  void for_each_total(replica_id writer, detail::total_visitor visit) { sums_.show(writer, 0, visit); }
+
   /// Prints the value.
   fmt::appender print(fmt::appender out) const;
 

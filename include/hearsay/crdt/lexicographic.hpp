@@ -249,6 +249,11 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
     out.second_ = hearsay::written_by(second_, writer);
     return out;
   }
+  /// See hearsay::detail::continuable. The totals get other names when the first component advances.
+  void for_each_total(replica_id writer,
+                      detail::total_visitor visit) requires detail::continuable<A> && detail::continuable<B> {
+    detail::for_each_total(second_, writer, visit, component().shift);
+  }
   /// See hearsay::forget_writers.
   template <class Gone>
   void forget_writers(const Gone& gone) {

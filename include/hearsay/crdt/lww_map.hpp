@@ -21,6 +21,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/clock.hpp>
+#include <hearsay/crdt/detail/continuing.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/erase_matching.hpp>
 #include <hearsay/crdt/detail/key_collector.hpp>
@@ -346,6 +347,9 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
 
   /// Whether the content can be printed.
   static constexpr bool prints = detail::can_print<K, V>;
+  /// See hearsay::detail::continuable. A delta contains no earlier write of its writer.
+  void for_each_total(replica_id, detail::total_visitor) const noexcept {}
+
   /// Prints the live entries as `{key: value}`, by ascending key.
   fmt::appender print(fmt::appender out) const requires prints { return detail::print_map(out, *this); }
 
@@ -521,7 +525,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     const auto found = entries_.locate(key);
     const slot_number old = found.slot;
     const bool known = old != detail::no_slot;
-    const stamp written{by.time().now(known ? entries_[old].written.time : timestamp{}), by.id()};
+    const stamp written{by.time().now(known ? entries_[old].written.time : timestamp{}), by.author()};
     lww_map delta;
     delta.set({}, known ? std::move(key) : K(key), std::optional<V>(value), written);
     if (const auto* const observer = detail::write_observer::of(this))

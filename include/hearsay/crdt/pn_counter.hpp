@@ -76,6 +76,12 @@ class pn_counter : public detail::assignable<pn_counter> {
   /// See hearsay::part.
   pn_counter part(const range& within, const summary_key&) const;
 
+  /// See hearsay::detail::continuable.
+  void for_each_total(replica_id writer, detail::total_visitor visit) {
+    sums_.up.show(writer, 0, visit);
+    sums_.down.show(writer, 1, visit);
+  }
+
   /// Prints the value.
   fmt::appender print(fmt::appender out) const;
 

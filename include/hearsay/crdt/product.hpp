@@ -332,6 +332,21 @@ class product : public detail::assignable<product<Fields>> {
     });
     return out;
   }
+  /// See hearsay::detail::last_dots.
+  std::optional<std::uint64_t> last_dots(replica_id writer) const {
+    std::optional<std::uint64_t> sum = 0;
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      const auto more = detail::last_dots(get<I>(), writer);
+      sum = sum && more ? std::optional(*sum + *more) : std::nullopt;
+    });
+    return sum;
+  }
+  /// See hearsay::detail::continuable.
+  void for_each_total(replica_id writer, detail::total_visitor visit) requires fields::continuable {
+    fields::for_each([&]<std::size_t I>(index<I>) {
+      detail::for_each_total(detail::field<I>(fields_), writer, visit, component<I>().shift);
+    });
+  }
   /// See hearsay::forget_writers.
   template <class Gone>
   void forget_writers(const Gone& gone) {

@@ -28,8 +28,8 @@ class replica {
   /// The id, which never changes.
   replica_id id() const noexcept { return id_; }
   /// The id under which data types number the events of this writer, and keep its counts. It is `id()`,
-  /// except in a node's updates of an erased object: the numbers begin again there, and an import can bring
-  /// back the earlier ones.
+  /// except in two kinds of updates of a node. A node can continue the writer of a process that has ended.
+  /// And the numbers of an erased object begin again, while an import can bring back the earlier ones.
   replica_id author() const noexcept { return author_; }
   /// The clock that stamps the writes.
   class clock& time() noexcept {

@@ -6,8 +6,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
+#include <utility>
 
 #include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/crdt/detail/continuing.hpp>
 
 namespace hearsay::detail {
 
@@ -33,6 +36,8 @@ struct collection {
   std::uint64_t shift = 0;
   /// About how much memory the tombstones take that the walk has left.
   std::size_t kept_bytes = 0;
+  /// If set, each counter shows the totals of this writer, and does not look at its tombstones.
+  std::optional<std::pair<replica_id, total_visitor>> totals{};
 
   /// Returns the next age of the tombstones with these dots.
   std::uint8_t age(replica_id by, interval run, std::uint8_t before) const;

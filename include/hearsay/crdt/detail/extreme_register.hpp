@@ -10,6 +10,7 @@
 #include <type_traits>
 #include <utility>
 
+#include <hearsay/crdt/detail/continuing.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/metrics.hpp>
 #include <hearsay/crdt/optional_copy.hpp>
@@ -86,6 +87,9 @@ class extreme_register : public assignable<Self> {
 
   /// Whether the content can be printed.
   static constexpr bool prints = can_print<T>;
+  /// See hearsay::detail::continuable. A delta contains no earlier write of its writer.
+  void for_each_total(replica_id, detail::total_visitor) const noexcept {}
+
   /// Prints the value, or `nothing`.
   fmt::appender print(fmt::appender out) const requires prints {
     return is_bottom() ? detail::format_to(out, "nothing") : print_value(out, *best_);

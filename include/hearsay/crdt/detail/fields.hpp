@@ -18,6 +18,7 @@
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/detail/collection.hpp>
+#include <hearsay/crdt/detail/continuing.hpp>
 #include <hearsay/crdt/detail/journal.hpp>
 #include <hearsay/crdt/detail/plain_values.hpp>
 #include <hearsay/crdt/detail/print.hpp>
@@ -139,6 +140,7 @@ struct fields<T, std::index_sequence<I...>> {
   static constexpr bool restampable =
       tombstones && ((!keeps_tombstones<field_type<I, T>> || detail::restampable<field_type<I, T>>)&&...);
   static constexpr bool sums = (contains_sums<field_type<I, T>> || ...);
+  static constexpr bool continuable = (detail::continuable<field_type<I, T>> && ...);
   static constexpr bool rights = (holds_rights<field_type<I, T>> || ...);
   static constexpr bool printable = can_print<field_type<I, T>...>;
   static constexpr bool named = (detail::has_name<field_type<I, T>> && ...);

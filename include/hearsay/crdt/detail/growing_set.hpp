@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/crdt/detail/continuing.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/key_collector.hpp>
 #include <hearsay/crdt/detail/keyed_slots.hpp>
@@ -191,6 +192,9 @@ class growing_set : public assignable<Self> {
 
   /// Whether the content can be printed.
   static constexpr bool prints = can_print<T>;
+  /// See hearsay::detail::continuable. A delta contains no earlier write of its writer.
+  void for_each_total(replica_id, detail::total_visitor) const noexcept {}
+
   /// Prints the present elements in braces, in ascending order.
   fmt::appender print(fmt::appender out) const requires prints { return print_sorted(out, self()); }
 

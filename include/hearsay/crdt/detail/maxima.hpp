@@ -13,6 +13,7 @@
 #include <span>
 #include <utility>
 
+#include <hearsay/crdt/detail/continuing.hpp>
 #include <hearsay/crdt/detail/int128.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/errors.hpp>
@@ -89,6 +90,15 @@ class maxima {
     }
     total_ += amount;
     return entries_[own_].number += amount;
+  }
+  /// Shows the number of a key under this name, if there is one. `visit` may lower it. O(log n).
+  void show(const Key& key, std::uint64_t name, total_visitor visit) {
+    const auto at = std::ranges::lower_bound(entries_, key, {}, &entry::key);
+    if (at == entries_.end() || at->key != key) return;
+    std::uint64_t rest = at->number;
+    visit(name, rest);
+    total_ -= std::exchange(at->number, rest) - rest;
+    if (rest == 0) entries_.erase(at);
   }
   /// Adds a key that is above all others.
   void append(const Key& key, std::uint64_t number) {

@@ -145,6 +145,7 @@ class dot_sums : public dot_values<tally, boxed<tally_index>> {
     return extra() != nullptr && *extra() ? &**extra() : nullptr;
   }
   void make_index() noexcept;
+  void for_each_total(replica_id writer, total_visitor visit);
   void replace(tally& mine, const tally& next) noexcept;
 };
 
