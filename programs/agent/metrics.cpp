@@ -53,7 +53,9 @@ constexpr std::string_view gossip_names[] = {"frames_received",
                                              "frames_of_unknown_kinds",
                                              "partial_answers",
                                              "trains",
-                                             "changes"};
+                                             "changes",
+                                             "folds",
+                                             "tickets_used"};
 constexpr std::string_view transport_names[] = {"messages_sent",
                                                 "message_bytes_sent",
                                                 "messages_received",

@@ -55,6 +55,7 @@ void servers::forget(const std::string& name) {
     }
     set.add(me, life_of(gone.processes.front(), gone.latest));
   });
+  node_.forget(name);  // or the list of members would renew its entry
 }
 
 }  // namespace redis

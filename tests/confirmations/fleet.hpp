@@ -41,6 +41,7 @@ class fleet : public sim::cluster {
     options_.chunk_bytes = 500 + below(8'000);
     if (!one_in(4)) options_.checkpoint_bytes = 1'000 + below(20'000);
     if (!one_in(3)) options_.log_bytes = 20'000 + below(20'000);
+    if (seed % 2 == 0) options_.max_origins = 23;  // nodes fold two origins already
     for (std::size_t i = 0; i < 3; ++i) options_.seeds.push_back(name(i));
     roles.resize(job + 1);
     for (std::size_t i = 0; i <= job; ++i) {
@@ -92,7 +93,10 @@ class fleet : public sim::cluster {
   std::string problems() {
     std::string all;
     for (std::size_t i = 0; i < size(); ++i) {
-      const auto found = alive(i) ? (*this)[i].health(now()) : std::vector<gossip::problem>();
+      auto found = alive(i) ? (*this)[i].health(now()) : std::vector<gossip::problem>();
+      // The limits are small, so a table may stay nearly full.
+      std::erase_if(found,
+                    [](const auto& each) { return each.text.find(" of at most ") != std::string::npos; });
       if (!found.empty())
         all += fmt::format("\n  health of {}: {}: {}", name(i), found[0].name, found[0].text);
     }
@@ -110,7 +114,7 @@ class fleet : public sim::cluster {
 
   std::size_t job = 0;  // its place, and the number of servers
   bool named = false;
-  bool floods = false;  // there will be too many objects, so stores forget erasures
+  bool floods = false;  // there will be too many objects for the stores
   std::vector<role> roles;
 
  private:

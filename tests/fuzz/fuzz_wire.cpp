@@ -68,6 +68,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       decode<gossip::next_fragment>,
       decode<gossip::inquiry>,
       decode<gossip::confirmation>,
+      decode<gossip::fold>,
+      decode<gossip::unfold>,
+      decode<gossip::claim>,
+      decode<gossip::grant>,
   };
   targets[data[0] % std::size(targets)](std::as_bytes(std::span(data, size).subspan(1)));
   return 0;

@@ -47,6 +47,10 @@ struct narrator {
         return "ping " + names.at(as(membership::relay()).who) + " for me";
       case gossip::kind::nack:
         return "no answer so far";
+      case gossip::kind::claim:
+        return "do you have a spare writer id?";
+      case gossip::kind::grant:
+        return as(gossip::grant()).tickets.empty() ? "no" : "yes, take this one";
       default:
         return {};
     }

@@ -99,6 +99,11 @@ TEST_CASE("the golden messages", "[golden]") {
   is_message(file, "offer to merge", gossip::offer{{}, false, 7, {visits}, true});
   is_message(file, "inquiry", gossip::inquiry{7, a, b, {{a, 300}}, {visits}});
   is_message(file, "confirmation", gossip::confirmation{7, a, b, {300}, {visits}, 3, true});
+  const std::vector<gossip::version_vector::entry> folded{{a, 300}, {b, 1}};
+  is_message(file, "fold", gossip::fold{5, {gossip::fold_name(folded)}, folded});
+  is_message(file, "unfold", gossip::unfold{300});
+  is_message(file, "claim", gossip::claim{7, 1});
+  is_message(file, "grant", gossip::grant{5, 7, folded, {{a, {300}, {{9, a, 2, {299}}}}}});
 }
 
 }  // namespace messages_test

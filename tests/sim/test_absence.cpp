@@ -317,7 +317,7 @@ TEST_CASE("members meet again after a long partition, although their seed has le
 }
 
 TEST_CASE("a node reports once that it begins to forget erased objects") {
-  nodes<prices> all(1, {.max_objects = 10});
+  nodes<prices> all(1, {.max_erased_names = 10});
   for (int i = 0; i < 9; ++i) all[0].erase(std::to_string(i), all.now());
   CHECK(all.events(0, event_kind::no_room) == 0);
   for (int i = 9; i < 20; ++i) all[0].erase(std::to_string(i), all.now());

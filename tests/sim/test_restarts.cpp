@@ -40,6 +40,7 @@ TEST_CASE("erased sums go if their writer runs or has stopped, and stay if it ha
   for (const std::size_t i : {1U, 2U, 3U}) all.change(i, count("apples", 5));
   all.stop(2);
   all.crash(3);
+  all.stop(0);  // it may keep the id of node 2, which a crash would lose
   all.start(0);
   all.change(0, erase("apples"));
   CHECK(all.state(0).metrics().dots == 3);

@@ -63,7 +63,10 @@ wire::fault dispatcher::receive(std::span<const std::byte> bytes, instant now,
   with_.clocks.report_clock_leads(now);
   with_.rounds.on_frame();
   with_.delivery.wake();
+  with_.folds.tick(now);
   with_.catching_up.check();
+  with_.succession.tick(now);
+  with_.limits.check();
   with_.ids.check_witnesses(now);
   if (with_.group) with_.group->run_intents(now);  // a ping is answered at once
   return fault;
@@ -82,6 +85,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   if (kind == kind::inquiry) return with_.delivery.on_inquiry(frame.sender, body(inquiry()), now);
   if (kind == kind::confirmation)
     return with_.delivery.on_confirmation(frame.sender, body(confirmation()), now);
+  if (kind == kind::grant) return with_.tickets.on_grant(frame.sender, body(grant()), now);
   const bool about_members = kind >= kind::ping && kind <= kind::nack;
   if (about_members && with_.group) return with_.group->receive(frame, now);
   if (about_members || !from) {
@@ -97,8 +101,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::exchange:
       return on_exchange(*from, body(exchange()), now);
     case kind::offer:
-      with_.rounds.answered_by(*from);
-      return with_.comparison.on_offer(*from, body(offer()), now);
+      return on_offer(*from, body(offer()), now);
     case kind::fetch:
       with_.delivery.progressed(now);
       return with_.answers.on_fetch(*from, body(fetch()), now);
@@ -112,10 +115,22 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
       return on_next(*from, body(next_fragment()), now);
     case kind::ahead:
       return with_.clocks.on_ahead(*from, body(ahead()), now);
+    case kind::farewell:
+      if (!from->member) with_.peers.on_ended(*from, now);  // the list of members removes the others
+      return;
+    case kind::fold:
+      return with_.rounds.on_fold(*from, body(fold()), now);
+    case kind::unfold:
+      return with_.folds.on_unfold(body(unfold()), now);
+    case kind::bequest:
+      return with_.tickets.on_bequest(*from, now);
+    case kind::claim:
+      return with_.tickets.on_claim(*from, body(claim()));
     // These need no known peer, and were handled above. Without a default, the compiler names a missing kind.
     case kind::hello:
     case kind::inquiry:
     case kind::confirmation:
+    case kind::grant:
     case kind::ping:
     case kind::ack:
     case kind::relay:
@@ -142,6 +157,10 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   if (body.endpoint.empty() || body.endpoint.size() > with_.options.max_name_bytes) {
     throw decode_error("the endpoint in a hello is empty, or longer than max_name_bytes allows");
   }
+  if (with_.group && with_.group->has_just_left(sender)) {  // it only waits for the confirmation of that
+    if (!body.answer) with_.out.answer(body.endpoint, hello{with_.options.endpoint, true});
+    return;
+  }
   if (with_.group) with_.group->on_hello(sender, body.endpoint, now);
   bool fresh = false;
   peer* const remote = with_.peers.on_hello(sender, body.endpoint, now, fresh);
@@ -152,6 +171,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   }
   remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
   remote->answers_inquiries = (body.abilities & hello::answers_inquiries) != 0;
+  remote->handles_churn = (body.abilities & hello::handles_churn) != 0;
   if (!body.answer) with_.out.answer(body.endpoint, hello{with_.options.endpoint, true});
   with_.rounds.on_hello(sender);
   with_.seeds.on_hello(sender, body.endpoint, now);
@@ -170,11 +190,19 @@ void dispatcher::on_digest(peer& from, const digest& body, instant now) {
   with_.rounds.on_digest(from, body, now);
 }
 
+void dispatcher::on_offer(peer& from, const offer& body, instant now) {
+  with_.rounds.answered_by(from);
+  with_.comparison.on_offer(from, body, now);
+  with_.folds.on_vector(from, body.vector, now);
+}
+
 void dispatcher::on_exchange(peer& from, exchange body, instant now) {
   // A member acknowledges a train only at its end. Until then, its requests show the progress.
   const auto own = std::ranges::find(body.missing, with_.identity.id(), &version_vector::entry::origin);
   if (own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)
     with_.delivery.progressed(now);
+  if (std::ranges::find(body.runs, from.id, &origin_run::origin) != body.runs.end())
+    with_.policy.met(from.id);
   with_.rounds.on_exchange(from, std::move(body), now);
 }
 

@@ -19,8 +19,10 @@
 #include "transport/gossip/comparison/comparison.hpp"
 #include "transport/gossip/delivery/delivery.hpp"
 #include "transport/gossip/delivery/group.hpp"
+#include "transport/gossip/fold_policy.hpp"
 #include "transport/gossip/id_changes.hpp"
 #include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/limit_watch.hpp"
 #include "transport/gossip/peers/contacts.hpp"
 #include "transport/gossip/peers/fragments.hpp"
 #include "transport/gossip/peers/outbox.hpp"
@@ -50,11 +52,16 @@ class dispatcher {
     gossip::answers& answers;
     gossip::comparison& comparison;
     gossip::catching_up& catching_up;
+    fold_gossip& folds;
     gossip::rounds& rounds;
+    ticket_exchange& tickets;
+    gossip::succession& succession;
     const std::unique_ptr<gossip::group>& group;
     gossip::delivery& delivery;
     clock_watch& clocks;
     id_changes& ids;
+    fold_policy& policy;
+    limit_watch& limits;
   };
 
   explicit dispatcher(const needs& with) : with_(with) {}
@@ -73,6 +80,7 @@ class dispatcher {
   void come_back(instant now);
   void on_hello(replica_id sender, const hello& body, instant now);
   void on_digest(peer& from, const digest& body, instant now);
+  void on_offer(peer& from, const offer& body, instant now);
   void on_exchange(peer& from, exchange body, instant now);
   void on_fragment(peer& from, fragment body, instant now);
   void on_next(peer& from, next_fragment body, instant now);

@@ -61,6 +61,8 @@ std::shared_ptr<object> engine::open(const std::shared_ptr<object>& fresh, insta
   std::shared_ptr<object> state = parts_->ledger.open(fresh, now);
   if (first_use && objects().incomplete().contains(state->key())) parts_->comparison.hurry();
   if (first_use) parts_->ids.check_opened(state->key(), now);
+  if (first_use) parts_->succession.check_opened(state);
+  parts_->limits.check();
   return state;
 }
 
@@ -73,7 +75,7 @@ void engine::erase(const std::string& name, instant now) {
 
 void engine::import(std::vector<object_delta> parts, instant now) {
   // What a new process has from its disk may be erased by now, and the import has to outlive that.
-  parts_->ledger.direct.import(std::move(parts), now, !caught_up());
+  parts_->ledger.direct.import(std::move(parts), now, !parts_->catching_up.done());
 }
 
 void engine::take_over(std::vector<object_delta> parts, instant now) {
@@ -115,7 +117,10 @@ void engine::tick(instant now) {
   parts_->pushes.tick(now);
   parts_->comparison.tick(now);
   parts_->answers.tick(now);
+  parts_->folds.tick(now);
   parts_->catching_up.check();
+  parts_->succession.tick(now);
+  parts_->limits.check();
   parts_->delivery.tick(now);
   if (parts_->group) {
     parts_->presences.remove([this](replica_id who) {
@@ -131,8 +136,8 @@ instant engine::next_tick() const {
                    parts_->peers.next_hello(), parts_->ledger.flushes.next(),
                    parts_->ledger.batches.next_retry(), parts_->comparison.next(), parts_->answers.next(),
                    parts_->presences.next(), parts_->housekeeping.next(), parts_->ledger.ttls.next(),
-                   parts_->contacts.next(), parts_->delivery.next(),
-                   parts_->group ? parts_->group->next() : instant::max()});
+                   parts_->contacts.next(), parts_->delivery.next(), parts_->folds.next(),
+                   parts_->succession.next(), parts_->group ? parts_->group->next() : instant::max()});
 }
 
 std::optional<outgoing> engine::poll() { return parts_->out.poll(); }
@@ -145,9 +150,13 @@ void engine::renew_identity(instant now) { parts_->ids.renew(now); }
 
 void engine::retire(instant now) { parts_->ids.retire(now); }
 
-void engine::stop(std::optional<duration> timeout, instant now) {
+void engine::keep_writer() { parts_->succession.keep_own_id(); }
+
+void engine::stop(std::optional<duration> timeout, instant now, bool for_good) {
+  parts_->succession.end(false, now);
+  if (!parts_->catching_up.done()) parts_->comparison.stay_behind();
   parts_->presences.withdraw(now);
-  parts_->delivery.stop(timeout, now);
+  parts_->delivery.stop(timeout, for_good, now);
 }
 
 bool engine::stopped() const { return parts_->delivery.stopped(); }
@@ -178,7 +187,11 @@ void engine::reached(const std::string& endpoint, replica_id who, instant now) {
 }
 
 void engine::unreachable(const std::string& endpoint, const std::string& why) {
-  if (peer* const remote = parts_->peers.at(endpoint)) remote->failure = why;
+  if (peer* const remote = parts_->peers.at(endpoint)) {
+    remote->failure = why;
+    // Its process has ended, or it will dial this node again.
+    if (!why.empty() && remote->closed && !remote->seed && !remote->member) parts_->peers.drop(endpoint);
+  }
   parts_->seeds.unreachable(endpoint, why);
 }
 
@@ -228,8 +241,11 @@ void engine::set_tags(membership::tag_map tags, instant now) {
 
 void engine::leave(instant now) {
   joined(*parts_);
+  parts_->succession.end(false, now);
   parts_->delivery.leave(now);
 }
+
+void engine::forget(const std::string& name, instant now) { joined(*parts_).forget(name, now); }
 
 bool engine::handed_over() const {
   return parts_->delivery.handed_over() && parts_->ledger.own.unsent().empty();
@@ -309,6 +325,6 @@ bool engine::pending() const { return parts_->ledger.flushes.pending() || !publi
 
 bool engine::transferring() const { return parts_->comparison.active(); }
 
-bool engine::caught_up() const { return parts_->catching_up.done(); }
+bool engine::caught_up() const { return parts_->catching_up.done() && parts_->succession.has_chosen(); }
 
 }  // namespace hearsay::gossip

@@ -64,27 +64,41 @@ struct engine_parts {
   auditor audit;
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};
-  batch_sender sender{{options, stats, identity, ledger.log, ledger.versions, peers, out, fragments}};
+  fold_gossip folds{
+      {options, ledger.origins, ledger.versions, ledger.gaps, ledger.folds, peers, out, comparison}};
+  gossip::newcomers newcomers{{options, ledger.log, ledger.versions, ledger.objects}};
+  batch_sender sender{
+      {options, stats, identity, ledger.log, ledger.origins, ledger.versions, peers, out, fragments, folds}};
   batch_requests requests{{options, ledger.origins, ledger.versions, peers, fragments}};
   gossip::rounds rounds;
   gossip::pushes pushes{{options, ledger.versions, peers, rounds}};
 
   // delivery/
   gossip::holders holders{{options, identity, ledger.origins, ledger.versions, ledger.objects, ledger.written,
-                           ledger.notes, ledger.direct, ledger.durability, peers, out}};
+                           ledger.notes, ledger.own, ledger.direct, ledger.durability, peers, out}};
+  ticket_exchange tickets{
+      {options, random, identity, ledger.versions, ledger.tickets, ledger.own, peers, out}};
+  gossip::succession succession{{options, stats, identity, peers, ledger.objects, ledger.flushes,
+                                 ledger.tickets, ledger.written, ledger.own, ledger.retention, catching_up,
+                                 tickets}};
   std::unique_ptr<gossip::group> group;  ///< null without members
   gossip::delivery delivery{{options, identity, ledger.origins, ledger.versions, ledger.gaps, ledger.flushes,
                              ledger.written, ledger.own, ledger.survivors, ledger.durability, peers, out,
-                             seeds, catching_up, rounds, holders, group}};
+                             seeds, catching_up, rounds, holders, group, succession}};
 
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
   id_changes ids;
-  gossip::housekeeping housekeeping{{options, identity, ledger.versions, ledger.objects, ledger.own,
+  fold_policy policy{{options, identity, ledger.versions, ledger.objects, ledger.folds, ledger.written, peers,
+                      folds, group}};
+  limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};
+  gossip::housekeeping housekeeping{{options, stats, identity, ledger.versions, ledger.objects, ledger.own,
                                      ledger.retention, ledger.durability, peers, seeds, contacts, comparison,
-                                     holders, group, delivery}};
-  gossip::dispatcher dispatcher{{options, stats, events, identity, ledger.origins, peers, out, fragments,
-                                 seeds, presences, contacts, answers, comparison, catching_up, rounds, group,
-                                 delivery, clocks, ids}};
+                                     folds, catching_up, holders, group, delivery, policy},
+                                    [this](replica_id who) { return forgotten(who); }};
+  gossip::dispatcher dispatcher{{options,    stats,       events, identity,  ledger.origins, peers,
+                                 out,        fragments,   seeds,  presences, contacts,       answers,
+                                 comparison, catching_up, folds,  rounds,    tickets,        succession,
+                                 group,      delivery,    clocks, ids,       policy,         limits}};
 
  private:
   loaded load_storage(start how, instant now);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
@@ -63,6 +64,7 @@ std::vector<problem> health_of(const engine_parts& node, const membership::membe
     tell(subject::clock, {}, "it is behind those of other nodes, so their updates have to wait");
   if (node.clocks.is_ahead(now))
     tell(subject::clock, {}, "peers set updates of this node aside because its clock is ahead");
+  std::ranges::move(node.limits.problems(), std::back_inserter(all));
   return all;
 }
 

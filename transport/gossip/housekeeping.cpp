@@ -2,6 +2,7 @@
 #include "transport/gossip/housekeeping.hpp"
 
 #include <chrono>
+#include <utility>
 
 namespace hearsay::gossip {
 namespace {
@@ -10,23 +11,53 @@ constexpr duration sweep_pause = std::chrono::minutes(1);  // without members, w
 
 }  // namespace
 
+instant housekeeping::next() const {
+  const bool many_members = with_.group && with_.group->known().all().size() > group::least_pruned;
+  if (with_.policy.is_crowded() && with_.versions.hash() != looked_at_)
+    return std::min(next_, looked_ + look_pause() / 16);
+  return with_.policy.is_large() || many_members ? std::min(next_, looked_ + look_pause()) : next_;
+}
+
+// Nodes have different pauses, and longer ones in a large cluster, so that two rarely fold at once.
+duration housekeeping::look_pause() const {
+  const auto crowd = static_cast<std::int64_t>(1 + with_.peers.known() / 16);
+  return with_.options.round_max / 512 * static_cast<std::int64_t>(256 + with_.identity.id().value % 509) *
+         crowd;
+}
+
 void housekeeping::tick(instant now) {
-  if (next_ > now) return;
+  if (next() > now) return;
+  // A node that is cut off does not know whether an older node takes part, and its writes may have to outlive
+  // an erasure. A short-lived peer may have come and gone since the last look.
+  const bool visited = std::exchange(merged_, with_.stats.merged) != with_.stats.merged;
+  const bool alone = !expects_peers();
+  const bool in_touch = (with_.peers.known() != 0 || visited) && with_.catching_up.done();
+  if (!with_.comparison.active() && (alone || in_touch || with_.policy.is_crowded()))
+    with_.policy.fold_due(alone, now);
+  if (with_.group && (alone || in_touch) && !with_.spread.is_held(now)) with_.group->prune(alone, now);
+  looked_ = now;
+  looked_at_ = with_.versions.hash();
+  if (next_ <= now) sweep(now);
+}
+
+void housekeeping::sweep(instant now) {
   next_ = now + (with_.options.members ? with_.options.members->fold_interval : sweep_pause);
   with_.holders.forget([this](replica_id who) {
     const membership::member* const member = with_.group ? with_.group->known().find(who) : nullptr;
     return with_.peers.find(who) == nullptr && (member == nullptr || !member->here());
   });
+  with_.spread.forget_old(now);
   if (with_.comparison.active()) return;
-  // Only audits detect that a node lacks batches of a folded origin. Members whose clocks are ahead look as
-  // if they were forgotten, as long as what they have said of themselves waits.
-  // A node that is cut off may have the only copy of some batches. Peers can confirm them only by their
-  // origins.
-  const bool cut_off = with_.peers.known() == 0 && expects_peers() &&
-                       with_.versions.entries().size() < with_.options.max_origins / 2;
-  if (with_.group && with_.options.audit_interval > duration{0} && !cut_off &&
-      !with_.objects.waits_for_time())
-    with_.retention.fold(with_.group->known().horizon(), now);
+  // Members whose clocks are ahead look as if they were forgotten, as long as what they have said of
+  // themselves waits. A node that is cut off may have the only copy of some batches.
+  const bool cut_off = with_.peers.known() == 0 && expects_peers();
+  if (with_.group && !cut_off && !with_.objects.waits_for_time()) {
+    with_.holders.note_forgotten(forgotten_);
+    const auto is_gone = [this](replica_id origin) {
+      return origin != with_.identity.id() && forgotten_(origin);
+    };
+    with_.retention.end_gaps(is_gone, with_.options.members->forget_after / 4 * 3, now);
+  }
   with_.retention.sweep_all(with_.peers.agreed_time(with_.identity.wall(), now), now);
 }
 

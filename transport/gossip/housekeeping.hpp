@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstdint>
 #include <memory>
+#include <utility>
 
 #include <hearsay/gossip/detail/identity.hpp>
 #include <hearsay/gossip/detail/ledger/object_table.hpp>
@@ -13,6 +15,7 @@
 #include "transport/gossip/delivery/delivery.hpp"
 #include "transport/gossip/delivery/group.hpp"
 #include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/fold_policy.hpp"
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/retention.hpp"
@@ -21,13 +24,15 @@
 
 namespace hearsay::gossip {
 
-/// Decides when the ledger folds origins, sweeps tombstones and writes a checkpoint.
+/// Decides when the ledger folds origins, sweeps tombstones and writes a checkpoint, and when the list of
+/// members is pruned.
 ///
-/// > It does none of this during a comparison.
+/// > The ledger does none of this during a comparison.
 class housekeeping {
  public:
   struct needs {
     const gossip::options& options;
+    const counters& stats;
     const gossip::identity& identity;
     const version_vector& versions;
     const object_table& objects;
@@ -38,25 +43,35 @@ class housekeeping {
     const seed_list& seeds;
     const gossip::contacts& contacts;
     const gossip::comparison& comparison;
+    const fold_gossip& spread;
+    const gossip::catching_up& catching_up;
     gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
     gossip::delivery& delivery;
+    fold_policy& policy;
   };
 
-  explicit housekeeping(const needs& with) : with_(with) {}
+  /// `forgotten(origin)` is true if no member remembers that origin.
+  housekeeping(const needs& with, writer_test forgotten) : with_(with), forgotten_(std::move(forgotten)) {}
 
   /// Folds and sweeps, if that is due.
   void tick(instant now);
   /// When `tick` must be called next.
-  instant next() const { return next_; }
+  instant next() const;
   /// Publishes what the storage has confirmed, and continues a checkpoint.
   void stored(instant now);
 
  private:
   bool expects_peers() const;
+  duration look_pause() const;
+  void sweep(instant now);
 
   const needs with_;
-  instant next_{0};
+  writer_test forgotten_;
+  instant next_{0};              // sweep
+  instant looked_{0};            // for origins to fold
+  std::uint64_t looked_at_ = 0;  // the hash of the version vector at that time
+  std::uint64_t merged_ = 0;     // `counters::merged` at that time
 };
 
 }  // namespace hearsay::gossip

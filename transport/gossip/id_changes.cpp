@@ -62,15 +62,19 @@ void id_changes::retire(instant now) {
   const peer* const latest = with_.peers.latest();  // it is the most likely to be running
   const replica_id heir = latest != nullptr ? latest->id : replica_id{};
   const std::set<replica_id> ids{with_.identity.id(), with_.identity.writer().id()};
+  const replica_id continued = with_.succession.hands_on_own_id() ? with_.identity.id() : replica_id{};
   // First the new writer: an update that comes after the orders must not use one of these ids.
   // Not `new_id`: no frame has this sender, and a node with a key would take the id for its connections.
   with_.identity.replace_writer(replica_id{with_.random() | 1});
   for (const std::shared_ptr<object>& each : with_.objects.opened()) {
     for (const replica_id id : ids) {
+      // No holder of a ticket writes to an object with rights, which this node may have inherited.
+      if (id == continued && !each->has_rights()) continue;
       if (each->retire(id, heir)) with_.flushes.touched(each, now);
     }
   }
   with_.own.flush(now);
+  with_.succession.end(true, now);
 }
 
 bool id_changes::may_reuse_dots(const object_key& key) const {
@@ -91,6 +95,7 @@ void id_changes::correct_clock(instant now) {
 void id_changes::become(replica fresh, instant now) {
   assert(fresh.id() != with_.identity.id() && "the numbers of batches begin again, so the id must be new");
   with_.own.flush(now);
+  with_.succession.drop_tickets();
   with_.identity.replace(std::move(fresh));
   with_.own.begin_origin();
 }

@@ -13,6 +13,7 @@
 #include <hearsay/gossip/options.hpp>
 
 #include "transport/gossip/comparison/comparison.hpp"
+#include "transport/gossip/delivery/succession.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/retention.hpp"
@@ -45,6 +46,7 @@ class id_changes {
     const peer_table& peers;
     gossip::comparison& comparison;
     gossip::rounds& rounds;
+    gossip::succession& succession;
   };
 
   /// Calls `introduce(now)` after each change. See `loaded` for `loaded_deltas`.

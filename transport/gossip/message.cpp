@@ -18,18 +18,23 @@ batch_check check(std::span<const std::byte> deltas, dot name) {
   return out;
 }
 
-// The checksum of the bytes after the first field, which is the checksum itself. Covers appended fields, too.
-std::uint32_t checksum_after(std::span<const std::byte> body) {
+}  // namespace
+
+// Covers appended fields, too.
+std::uint32_t checksum(std::span<const std::byte> body) {
   const auto last = std::ranges::find_if(body, [](std::byte each) { return (each >> 7) == std::byte{0}; });
   return static_cast<std::uint32_t>(wire::hash(std::span(last + 1, body.end())));
 }
 
-}  // namespace
+std::uint32_t checksum(const chunk& body) { return checksum(wire::encode(body)); }
 
-std::uint32_t checksum(const chunk& body) { return checksum_after(wire::encode(body)); }
+version_vector::entry fold_name(std::span<const version_vector::entry> entries) {
+  const std::vector<version_vector::entry> all(entries.begin(), entries.end());
+  return {replica_id{wire::hash(wire::encode(all, wire::limits::none())) | 1}, version_vector::fold_sequence};
+}
 
 void verify(std::uint32_t check, std::span<const std::byte> body) {
-  if (check != checksum_after(body)) throw decode_error("a chunk was damaged by its sender");
+  if (check != checksum(body)) throw decode_error("a message was damaged by its sender");
 }
 
 causal_context claims::since(const claims& earlier) const {
@@ -54,9 +59,10 @@ std::uint64_t next_era(const std::string& name, std::uint64_t era, std::uint64_t
 }
 
 std::string_view to_string(kind which) noexcept {
-  constexpr std::array names{"?",     "hello", "digest",   "vector",   "exchange", "offer",
-                             "fetch", "chunk", "ahead",    "presence", "ping",     "ack",
-                             "relay", "nack",  "fragment", "next",     "inquiry",  "confirmation"};
+  constexpr std::array names{"?",        "hello", "digest",   "vector",   "exchange", "offer",
+                             "fetch",    "chunk", "ahead",    "presence", "ping",     "ack",
+                             "relay",    "nack",  "fragment", "next",     "inquiry",  "confirmation",
+                             "farewell", "fold",  "unfold",   "bequest",  "claim",    "grant"};
   static_assert(names.size() == kinds, "each kind of frame needs a name");
   const auto index = static_cast<std::size_t>(which);
   return names[index < kinds ? index : 0];

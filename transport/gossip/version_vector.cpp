@@ -3,6 +3,7 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <iterator>
 
 #include <hearsay/crdt/errors.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
@@ -65,6 +66,12 @@ void version_vector::drop(replica_id origin) {
   hash_ -= hash_of(origin, found->sequence);
   origins_hash_ -= hash_of(origin, ~std::uint64_t{0});
   entries_.erase(found);
+}
+
+std::vector<version_vector::entry> version_vector::folds() const {
+  std::vector<entry> found;
+  std::ranges::copy_if(entries_, std::back_inserter(found), &entry::is_fold);
+  return found;
 }
 
 std::optional<std::size_t> version_vector::rank(replica_id origin) const {

@@ -75,7 +75,8 @@ void detector::sweep(const members& all, instant now) {
 void detector::observe_self(const members& all, const member* entry, instant now) {
   if (leaving() && entry && entry->status == status::left) return;
   if (!entry || entry->incarnation.value == 0 || entry->profile_time.value == 0 ||
-      entry->profile.endpoint != endpoint_ || entry->profile.name != options_.name) {
+      entry->profile.endpoint != endpoint_ || entry->profile.name != options_.name ||
+      entry->profile.tags.contains(last_seen_tag)) {
     want(action::announce, self_);
   } else if (entry->status != status::alive) {
     worsen_health();

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <iterator>
 #include <limits>
 #include <stdexcept>
@@ -31,6 +32,14 @@ bool remember(member& entry, timestamp horizon) {
     entry.profile = {};
   }
   return entry.incarnation.value != 0 || entry.profile_time.value != 0;
+}
+
+// When a member has last said something itself.
+timestamp last_seen(const member& entry) {
+  timestamp seen = std::max(entry.incarnation, entry.profile_time);
+  if (const auto tag = entry.profile.tags.find(last_seen_tag); tag != entry.profile.tags.end())
+    std::from_chars(tag->second.data(), tag->second.data() + tag->second.size(), seen.value);
+  return seen;
 }
 
 // Joins the status of `theirs` into `mine`. Returns what was new, with incarnation 0 if nothing was.
@@ -169,10 +178,7 @@ members members::declare_dead(replica&, replica_id who) {
 
 members members::forget(replica&, timestamp before) {
   members delta;
-  for (const auto& [id, entry] : members_) {
-    if (!entry.here()) continue;
-    before = std::min(before, timestamp{std::min(entry.incarnation, entry.profile_time).value - 1});
-  }
+  before = std::min(before, below_live());
   const bool some = std::ranges::any_of(members_, [&](const auto& each) {
     return each.second.incarnation <= before && each.second.profile_time <= before;
   });
@@ -180,6 +186,70 @@ members members::forget(replica&, timestamp before) {
   delta.horizon_ = before;
   merge(delta);
   return delta;
+}
+
+members members::prune(replica&, timestamp before, timestamp expired) {
+  members delta;
+  delta.horizon_ = std::min(before, below_live());
+  if (delta.horizon_ <= horizon_) return {};
+  const timestamp above{delta.horizon_.value + 1};
+  for (const auto& [name, each] : by_name()) {
+    const auto& [id, entry] = *each;
+    if (entry.status != status::dead || std::min(entry.incarnation, entry.profile_time) >= above) continue;
+    const timestamp seen = last_seen(entry);
+    if (seen <= expired) continue;
+    member kept{std::max(entry.incarnation, above),
+                status::dead,
+                {},
+                std::max(entry.profile_time, above),
+                entry.profile};
+    tag_map& tags = kept.profile.tags;
+    tags[last_seen_tag] = std::to_string(seen.value);
+    // A member that returns announces its tags again.
+    if (!kept.profile.fault().empty())
+      std::erase_if(tags,
+                    [](const auto& tag) { return tag.first != last_seen_tag && tag.first != hubs_tag; });
+    delta.members_.emplace(id, std::move(kept));
+  }
+  merge(delta);
+  return delta;
+}
+
+members members::declare_left(replica& by, replica_id who, profile known) {
+  const member* const before = find(who);
+  if (before != nullptr && (before->here() || before->status == status::left)) return {};
+  member said{before != nullptr ? before->incarnation : timestamp(), status::left, {}, {}, {}};
+  if (said.incarnation == timestamp()) said.incarnation = by.time().now(horizon_);
+  if (before == nullptr) {
+    if (const std::string what = known.fault(); !what.empty()) throw std::invalid_argument(what);
+    said.profile_time = said.incarnation;
+    said.profile = std::move(known);
+  }
+  members delta;
+  delta.members_.emplace(who, std::move(said));
+  merge(delta);
+  return delta;
+}
+
+std::map<std::string_view, const members::map::value_type*> members::by_name() const {
+  const auto rank = [](const member& each) { return std::pair(each.here(), each.profile.since); };
+  std::map<std::string_view, const map::value_type*> found;
+  for (const auto& each : members_) {
+    // The horizon has passed the profile of such a member, and will pass its status.
+    if (each.second.profile_time == timestamp() && each.second.status >= status::dead) continue;
+    const map::value_type*& latest = found[each.second.profile.name];
+    if (latest == nullptr || rank(latest->second) < rank(each.second)) latest = &each;
+  }
+  return found;
+}
+
+timestamp members::below_live() const {
+  timestamp below{std::numeric_limits<std::uint64_t>::max() - 1};
+  for (const auto& [id, entry] : members_) {
+    if (entry.here())
+      below = std::min(below, timestamp{std::min(entry.incarnation, entry.profile_time).value - 1});
+  }
+  return below;
 }
 
 const member* members::find(replica_id who) const {

@@ -70,7 +70,7 @@ void require_no_lock() {
 node::node(node_options options) : core_(detail::start_node(std::move(options))) {}
 node::~node() {
   if (core_.inherited()) return;
-  core_->stop();
+  core_->stop(true);
   core_->out().join();
 }
 
@@ -238,6 +238,10 @@ bool node::leave() {
   });
   stop();
   return done && files_held;
+}
+
+void node::forget(const std::string& name) {
+  core_->run([&](gossip::engine& engine) { engine.forget(name, steady_now()); });
 }
 
 bool node::catch_up(time_limit quiet, time_limit most) const {

@@ -29,6 +29,7 @@ runner::runner(node_options options)
               first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),
       admission_(options_.cluster_key ? std::make_unique<admission>(engine_, *keys_, options_, steady_now())
                                       : nullptr) {
+  if (options_.keep_writer) engine_.keep_writer();
   if (disk_)
     files_ = std::make_shared<file_service>(guarded_, engine_.options().wire, saver_, *mail_, *out_,
                                             std::filesystem::absolute(options_.data_dir));
@@ -74,7 +75,8 @@ void runner::start() {
   }
 }
 
-void runner::stop() noexcept {
+void runner::stop(bool for_good) noexcept {
+  if (for_good && !options().storage) leaves_ = true;
   // Listeners may write. They may also wait for the node, and only its end releases them.
   out_->drain(std::min(options_.stop_timeout, gossip::delivery::stop_patience));
   mail_->stop();
@@ -219,7 +221,7 @@ gossip::duration runner::loop() {
       end = now + options_.stop_timeout;
       retire(now);
       const bool limited = options_.stop_timeout != node_options::while_progressing || !net_.online();
-      engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now);
+      engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now, leaves_);
     }
     busy |= pump_.receive();
     net_.report_connections(engine_, now);

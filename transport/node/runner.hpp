@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -64,7 +65,8 @@ class runner {
   /// Prepares the end of this process, unless the next one continues its id; see `engine::retire`. For the
   /// node's thread.
   void retire(gossip::instant now);
-  void stop() noexcept;
+  /// With `for_good`, a member without a disk also leaves, unless it has stopped before.
+  void stop(bool for_good = false) noexcept;
 
  private:
   using instant = gossip::instant;
@@ -95,6 +97,7 @@ class runner {
   pacer pacer_;
   frame_pump pump_{engine_, net_, admission_.get(), pacer_, counters_, out_->log()};
 
+  std::atomic<bool> leaves_ = false;
   std::mutex joining_;
   std::thread thread_;
 };

@@ -105,6 +105,11 @@ std::span<const node_settings::option> node_settings::all_options() {
        "snapshots of the stopped machine or its disk are started",
        [](node_settings& to, const std::string& value) { to.node.keep_writer = to_flag(value); },
        takes::flag},
+      {"no-writer-reuse", "no_writer_reuse",
+       "Neither continue nor hand on the writer ids of processes that have ended. Set it on all nodes if "
+       "snapshots of a running machine are started",
+       [](node_settings& to, const std::string& value) { to.node.gossip.reuse_writers = !to_flag(value); },
+       takes::flag, inherited},
       {"keep-removals", "keep_removals_days",
        "Promise that no node is away for more days than this, so that tombstones can go; default: any "
        "absence is allowed",

@@ -155,7 +155,7 @@ void invariants::check_limits(std::size_t i) const {
     if (size > most) fail(i, fmt::format("{}: {}, above the limit of {}", what, size, most));
   };
   within("log_bytes", engine.log().size_bytes(), limits.log_bytes);
-  within("max_objects", (engine.objects().all().size() + 1) / 2,
+  within("max_objects", (engine.objects().size() + 1) / 2,
          limits.max_objects);  // and as many of the program
   within("max_origins", engine.versions().entries().size(), limits.max_origins);
   within("max_peers", engine.peers().all().size(), limits.max_peers + limits.seeds.size());

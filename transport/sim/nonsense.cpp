@@ -163,6 +163,17 @@ bytes nonsense(std::span<const std::byte> frame, std::uint32_t cluster, std::spa
         return change(gossip::inquiry());
       case kind::confirmation:
         return change(gossip::confirmation());
+      case kind::farewell:
+      case kind::bequest:
+        break;  // they have no fields
+      case kind::fold:
+        return change(gossip::fold());
+      case kind::unfold:
+        return change(gossip::unfold());
+      case kind::claim:
+        return change(gossip::claim());
+      case kind::grant:
+        return change(gossip::grant());
       case kind::ping:
         return change(membership::ping());
       case kind::ack:

@@ -82,6 +82,7 @@ plan::plan(std::mt19937_64& random, const oracle_options& allowed, const std::ve
   absences = actions % 3 != 0 && allowed.absences;
   if (actions % 4 == 0 && allowed.networks) behind_nat = nodes > 3 ? 2 : 1;
   moves = actions % 4 == 1 && allowed.networks;
+  if (actions % 2 == 0 && allowed.small_limits) options.max_origins = 23;  // nodes fold two origins already
 }
 
 std::string plan::describe() const {

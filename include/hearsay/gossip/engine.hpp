@@ -80,7 +80,7 @@ class engine {
   /// The replica that writes for this node. After the event `id_in_use`, it is another one with a new
   /// id.
   replica& self() const { return identity_.self(); }
-  /// The replica for updates. It is `self()` until `retire`.
+  /// The replica for updates. It has the id of `self()` until `retire`, but can have another `author`.
   replica& writer() const { return identity_.writer(); }
   /// The settings of this engine.
   const gossip::options& options() const { return options_; }
@@ -159,13 +159,19 @@ class engine {
   void renew_identity(instant now);
 
   /// Prepares the end of this process. Transfers this node's rights in all open objects to the peer that has
-  /// answered last, and tells the peers that its sums are final, so that they can remove the erased ones.
+  /// answered last. Hands its writer id on to a peer, or else tells the peers that its sums are final, so
+  /// that they can remove the erased ones.
   /// Keep the engine running until a peer or the storage has its batches. Later updates must use `writer()`,
   /// which has a new id and no rights.
   void retire(instant now);
+
+  /// Announces that this process will not `retire`, because the next one continues with `start::same_writer`.
+  /// It then writes under its own id. Call it before the first frame arrives.
+  void keep_writer();
   /// Begins to deliver the last updates to a peer; see `node::stop`. Without a `timeout`, that goes on while
-  /// a peer makes progress. Keep the engine running until `stopped`.
-  void stop(std::optional<duration> timeout, instant now);
+  /// a peer makes progress. Keep the engine running until `stopped`. With `for_good`, a member announces that
+  /// it has left, once a peer has its updates.
+  void stop(std::optional<duration> timeout, instant now, bool for_good = false);
   /// True if a peer has the last updates, or the engine has given up.
   bool stopped() const;
   /// Notes that nothing is saved or sent from now on. Returns a message if updates are lost that way.
@@ -219,6 +225,10 @@ class engine {
   /// Begins to leave the cluster. This node hands over its batches and then announces that it has left.
   /// Throws `std::logic_error` without `options::members`.
   void leave(instant now);
+  /// Announces that the dead member with this name has left; see `node::forget`. Throws
+  /// `std::invalid_argument` if it is alive or unknown, and `std::logic_error` without `options::members`.
+  void forget(const std::string& name, instant now);
+
   /// True if this node is leaving and enough members have all its updates.
   bool handed_over() const;
   /// True if this node can stop, because `handed_over()` is true or it has given up. See `leave_timeout` and
@@ -280,7 +290,7 @@ class engine {
   bool pending() const;
   /// True while this node compares its objects with those of a peer.
   bool transferring() const;
-  /// Whether this node has everything that the first peer had when it answered.
+  /// Whether this node has everything that the first peer had when it answered, and has chosen its writer id.
   bool caught_up() const;
 
  private:

@@ -98,6 +98,8 @@ enum class event_kind : std::uint8_t {
   /// This node has merged a part of an update, or of a peer's copy of `object`, without the rest. `text` says
   /// why. The object can show half an update until the rest arrives.
   partial_copy,
+  /// A table is three quarters full, and will refuse data at its limit. `text` names the option.
+  nearly_full,
 
   object_heard [[deprecated("it is called unopened_object")]] = unopened_object,  ///< an earlier name
   identity_taken [[deprecated("it is called id_in_use")]] = id_in_use,            ///< an earlier name
@@ -204,6 +206,8 @@ struct counters {
   std::uint64_t partial_answers = 0;  ///< times that an answer had no room for all batches of an origin
   std::uint64_t trains = 0;           ///< updates of this node that took several batches
   std::uint64_t changes = 0;          ///< times that a merge or a deadline has changed an object
+  std::uint64_t folds = 0;            ///< times that one entry has replaced others in the version vector
+  std::uint64_t tickets_used = 0;     ///< 1 if this process has continued the writer of another one
 };
 
 }  // namespace hearsay::gossip

@@ -22,6 +22,7 @@
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/strips.hpp>
+#include <hearsay/gossip/churn.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/object_key.hpp>
 #include <hearsay/wire/codec.hpp>
@@ -165,8 +166,10 @@ struct hello {
   static constexpr std::uint64_t takes_fragments = 16;
   /// Likewise: the sender understands the messages of inquiry.hpp.
   static constexpr std::uint64_t answers_inquiries = 32;
+  /// Likewise: the sender understands the messages of churn.hpp.
+  static constexpr std::uint64_t handles_churn = 64;
   /// The abilities of every engine of this version.
-  static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries;
+  static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries | handles_churn;
 
   std::string endpoint;                       ///< the address of the sender
   bool answer = false;                        ///< true in the answer to a hello
@@ -459,7 +462,10 @@ std::size_t stray_group(const std::string& name);
 /// The checksum of all other fields. A chunk determines which batches its reader claims to have afterwards.
 /// If a peer damaged it before sending it, it would damage the data of others.
 std::uint32_t checksum(const chunk& body);
-/// Throws `decode_error` unless `body`, the bytes of a chunk, has this checksum.
+/// The same for the bytes of any message whose first field is its checksum.
+std::uint32_t checksum(std::span<const std::byte> body);
+
+/// Throws `decode_error` unless `body`, the bytes of such a message, has this checksum.
 void verify(std::uint32_t check, std::span<const std::byte> body);
 
 /// Decodes the body of a frame, without the fields that a later version has appended. Throws `decode_error`.

@@ -22,6 +22,13 @@
 #include <hearsay/gossip/detail/object/watch_inbox.hpp>
 #include <hearsay/wire/frame.hpp>
 
+namespace hearsay::detail {
+
+inline replica& replica_of(replica& writer) { return writer; }
+replica& replica_of(const std::invocable auto& writer) { return writer(); }
+
+}  // namespace hearsay::detail
+
 namespace hearsay::gossip {
 
 /// A mutex that does nothing, for objects that only one thread uses.
@@ -73,7 +80,8 @@ class replicated final : public object {
         returned(&delta);
       }
     };
-    return start_update([&]() -> replica& { return replica_of(writer); }, call, [&] { notify(); });
+    return start_update([&]() -> replica& { return hearsay::detail::replica_of(writer); }, call,
+                        [&] { notify(); });
   }
 
   /// Calls `look(state)` under the lock and returns the result.
@@ -195,7 +203,7 @@ class replicated final : public object {
     const program_turn mine(*this);
     const std::lock_guard writing(mutexes_[writing_lock]);
     replica& node = writer();
-    replica renamed(node, authors_.use(node.id()));
+    replica renamed(node, use_author(node));
     replica& me = renamed.author() == node.author() ? node : renamed;
     if constexpr (value_of<T>::facts.restampable || value_of<T>::facts.sums) {
       if (!receipts_.writes_as(me)) begin_writer(me);
@@ -291,9 +299,6 @@ class replicated final : public object {
     return box;
   }
 
-  static replica& replica_of(replica& writer) { return writer; }
-  static replica& replica_of(const std::invocable auto& writer) { return writer(); }
-
   value_of<T> typed_;        // the state
   std::optional<T> recent_;  // the join of the latest updates; see `object_state::has_recent`
   Mutex mutexes_[3];         // by `lock_name`
@@ -325,6 +330,8 @@ bool update_together(const std::shared_ptr<replicated<A, Mutex>>& a,
   // The updates would take these in the order of the arguments, which ThreadSanitizer reports as a cycle.
   const auto writing_first = in_order ? a->lock_writing() : b->lock_writing();
   const auto writing_second = in_order ? b->lock_writing() : a->lock_writing();
+  // The node can change its writer at any time, and both objects have to note the one that `change` gets.
+  replica& chosen = hearsay::detail::replica_of(writer);
   bool many = false;
   const auto in_a = [&](A& state_of_a, replica&) {
     const auto in_both = [&](B& state_of_b, replica& me) {
@@ -332,13 +339,13 @@ bool update_together(const std::shared_ptr<replicated<A, Mutex>>& a,
       b->tie(a);
       change(state_of_a, state_of_b, me);
     };
-    many = b->update(writer, in_both, [&] { notify(b); });
+    many = b->update(chosen, in_both, [&] { notify(b); });
   };
   // Within the two reads, neither object begins another era.
   return a->read([&](const A&) {
     return b->read([&](const B&) {
       agree(a->authors(), b->authors());
-      return a->update(writer, in_a, [&] { notify(a); }) || many;
+      return a->update(chosen, in_a, [&] { notify(a); }) || many;
     });
   });
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/replica_id.hpp>
 #include <hearsay/gossip/frame_kind.hpp>
 
@@ -44,6 +45,20 @@ bool valid_era(const std::string& name, std::uint64_t era);
 
 /// The hash of a type's stable name. Never 0.
 std::uint32_t type_tag(std::string_view type_name);
+
+/// Where a writer has stopped in one object. The next process with its id continues there.
+struct writer_trace {
+  std::uint64_t object = 0;  ///< the hash of the `object_key`
+  replica_id author{};       ///< see `replica::author`
+  std::uint64_t dots = 0;    ///< see `detail::last_dots`; 0 unless entries have had deadlines
+  timestamp stamped{};       ///< the end of the author's last receipt for an `lww_map`, or 0
+
+  /// For cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(object, author, dots, stamped);
+  }
+};
 
 /// A writer that a node of version 0.2 is going to forget. Later nodes forget no writer, so they write empty
 /// lists of these, and ignore what they read.

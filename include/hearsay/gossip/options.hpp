@@ -140,8 +140,7 @@ struct options {
   std::size_t answer_rate = std::size_t{256} << 20;
   /// The most frames that wait for the transport. Beyond the limit, the oldest are dropped.
   std::size_t outbox_frames = 1024;
-  /// The most objects on this node. Unopened ones count, too. Names of erased objects are kept while there is
-  /// room.
+  /// The most objects on this node. Unopened ones count, too. Empty and erased ones without a handle do not.
   std::size_t max_objects = 65'536;
   /// The longest name of an object and the longest endpoint, in bytes.
   std::size_t max_name_bytes = 256;
@@ -176,6 +175,13 @@ struct options {
   std::function<std::shared_ptr<object>(const std::string& name, std::uint32_t type,
                                         const wire::limits& most)>
       make_object{};
+
+  /// The most names of erased objects that this node remembers. Beyond it, the node forgets the oldest one.
+  std::size_t max_erased_names = std::size_t{1} << 20;
+  /// Lets a process that has caught up continue the writer id of one that has ended, so that objects do not
+  /// grow with each process. Turn it off on all nodes if you ever start a copy of the memory of a running
+  /// process, such as a snapshot of a virtual machine. See docs/operating/short-lived.md.
+  bool reuse_writers = true;
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.

@@ -41,6 +41,8 @@ inline constexpr std::size_t max_accusers = 8;
 /// The tag of a member that only dials out, a *leaf*. Its value has the ids of the members to which the leaf
 /// is connected, its *hubs*, separated by commas.
 inline constexpr const char* hubs_tag = "hearsay.via";
+/// The tag with the last stamp of a dead member whose entry `members::prune` has renewed.
+inline constexpr const char* last_seen_tag = "hearsay.seen";
 /// The most hubs of one leaf.
 inline constexpr std::size_t max_hubs = 3;
 

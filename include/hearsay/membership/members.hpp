@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <hearsay/crdt/detail/print.hpp>
@@ -65,12 +66,26 @@ class members {
   /// Raises the horizon to `before`, but not to a stamp of a member that is `here()`. This forgets the
   /// members without a later stamp. Bottom if there are none. O(n).
   members forget(replica& by, timestamp before);
+
+  /// Like `forget`, but keeps the dead members that `by_name` returns, unless their last own stamp is not
+  /// above `expired`. Their entries get stamps above the horizon. O(n log n).
+  members prune(replica& by, timestamp before, timestamp expired);
+
+  /// Announces that `who` has left, unless it is `here()`. If it is unknown, it gets an entry with this
+  /// profile. A member that is alive refutes this. O(log n).
+  members declare_left(replica& by, replica_id who, profile known = {});
   /// @}
 
   /// All known members by id.
   const map& all() const noexcept { return members_; }
   /// The member with this id, or null if it is unknown or forgotten. O(log n).
   const member* find(replica_id who) const;
+  /// One process for each name: a live one, or else the latest. O(n log n).
+  std::map<std::string_view, const map::value_type*> by_name() const;
+
+  /// The highest horizon that keeps all members that are `here()`. O(n).
+  timestamp below_live() const;
+
   /// Information up to this stamp is forgotten.
   timestamp horizon() const noexcept { return horizon_; }
 

@@ -61,10 +61,9 @@ struct options {
   /// The longest pause between these hellos. The pause grows to a 64th of the time since the last death.
   HEARSAY_RENAMED(duration, retry_max, std::chrono::seconds(30), retry);
   /// A member that is dead or has left is forgotten this long after its last announcement. Live members
-  /// announce themselves four times in this time.
+  /// announce themselves four times in this time. If many members leave, they are forgotten within seconds.
   HEARSAY_RENAMED(duration, forget_after, std::chrono::hours(24), forget);
-  /// The pause between searches for traces of forgotten members. After at most twice this time, only the data
-  /// of a forgotten member is left.
+  /// The pause between searches for members that can be forgotten.
   HEARSAY_RENAMED(duration, fold_interval, std::chrono::minutes(1), fold);
   /// @}
 

@@ -48,7 +48,8 @@ class node {
   node(const node&) = delete;
   node& operator=(const node&) = delete;
   /// Stops the node and waits for running listeners and callbacks. If one of them destroys the node, the
-  /// destructor waits for the others only. Handles and their objects stay usable.
+  /// destructor waits for the others only. Handles and their objects stay usable. A running member without
+  /// `node_options::data_dir` also announces that it has left, if a peer takes its last updates.
   ~node();
 
   /// Returns the object with this name and type, and creates it if there is none. Every node that opens the
@@ -166,6 +167,11 @@ class node {
   /// Before that, it waits in the same way until another member has the bytes of each file that is open here.
   /// Throws `std::logic_error` without the option.
   bool leave();
+
+  /// Removes a member that is gone for good, on all nodes, as if it had left. Majorities no longer count it.
+  /// If it returns, it is a member again. Throws `std::invalid_argument` if no member has this name, or if it
+  /// is alive or suspected, and `std::logic_error` without the option.
+  void forget(const std::string& name);
   /// @}
 
   /// Whether this node knows an object with this name and type. The program may not have opened it.
@@ -204,9 +210,10 @@ class node {
   void import_from(const std::string& file) const;
 
   /// Waits until this node has everything that the first peer had when it answered. That peer may be a new
-  /// node, too. A program without `node_options::data_dir` calls this before it shows its objects. Returns
-  /// false if nothing has arrived for the time `quiet`, for example because no peer answers, or after the
-  /// time `most`.
+  /// node, too. A program without `node_options::data_dir` calls this before it shows its objects, and a
+  /// short-lived one before its first update, so that it can continue the writer id of an earlier process.
+  /// Returns false if nothing has arrived for the time `quiet`, for example because no peer answers, or after
+  /// the time `most`.
   bool catch_up(time_limit quiet, time_limit most = std::chrono::minutes(1)) const;
 
   /// Contacts another node as if it were a seed. Throws `std::invalid_argument` for an endpoint that the

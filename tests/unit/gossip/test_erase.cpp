@@ -130,12 +130,12 @@ TEST_CASE("a node that was away for longer than the log reaches learns what was 
 
 TEST_CASE("an erased object that the program holds takes the place of its name if there is no other room") {
   gossip::options options;
-  options.max_objects = 3;
+  options.max_erased_names = 0;
   rooms net(1, options);
   const auto second = net[0].open<g_counter>("second"), third = net[0].open<g_counter>("third");
   net[0].erase("second", net.now());
   net[0].erase("third", net.now());
-  CHECK(net[0].objects().all().size() == 3);
+  CHECK(net[0].objects().erased_names() == 0);
   net[0].update(third, test::one_more, net.now());
   CHECK(third->read(test::value) == 1);
 }
@@ -157,7 +157,7 @@ TEST_CASE("names that are erased again and again take no room from others") {
     net.run_for(1s);
   }
   for (const std::size_t i : {0u, 1u}) {
-    CHECK(net[i].objects().all().size() <= 10);
+    CHECK(net[i].objects().erased_names() == 100);
     CHECK(net[i].objects().size() <= 3);
     CHECK(net[i].objects().incomplete().empty());
     CHECK(net[i].health(net.now()).empty());

@@ -270,7 +270,9 @@ TEST_CASE("the limits on objects, set-aside bytes, origins and peers hold, and a
   CHECK(b.engine.objects().all().size() == 10);
   CHECK(b.engine.versions().at(replica_id{9}) == 30);
   CHECK(b.has_event(event_kind::no_room));
-  for (int i = 0; i < 10; ++i) CHECK_NOTHROW(b.engine.open<g_counter>("mine " + std::to_string(i)));
+  std::vector<std::shared_ptr<gossip::object>> handles(10);
+  for (int i = 0; auto& each : handles)
+    CHECK_NOTHROW(each = b.engine.open<g_counter>("mine " + std::to_string(i++)));
   CHECK(b.engine.objects().all().size() == 20);  // none was dropped for them
   CHECK_THROWS_AS(b.engine.open<g_counter>("one more"), std::length_error);
   CHECK_THROWS_AS(b.engine.open<g_counter>(""), std::invalid_argument);
@@ -373,7 +375,8 @@ TEST_CASE("the damage that a member does with batches in the name of others ends
   std::vector<std::shared_ptr<gossip::replicated<g_counter>>> counts;
   for (std::size_t i = 0; i < 4; ++i) counts.push_back(net[i].open<g_counter>("n"));
   const auto write = [&] {
-    for (const std::size_t i : {std::size_t{0}, std::size_t{1}}) net[i].update(counts[i], one_more, net.now());
+    for (const std::size_t i : {std::size_t{0}, std::size_t{1}})
+      net[i].update(counts[i], one_more, net.now());
   };
   write();
   net.run_for(2s);
@@ -401,9 +404,8 @@ TEST_CASE("the damage that a member does with batches in the name of others ends
   const instant end = net.now();
   write();
   const auto equal = [&] {
-    return std::ranges::all_of(counts, [&](const auto& each) {
-      return each->read(value) == counts[0]->read(value);
-    });
+    return std::ranges::all_of(counts,
+                               [&](const auto& each) { return each->read(value) == counts[0]->read(value); });
   };
   CHECK(net.run_until(end + 10s, equal));
 }
@@ -451,8 +453,8 @@ TEST_CASE("a peer that asks for everything again and again is answered at a limi
     CHECK(ask(nothing) == 2 * once);
   }
   SECTION("objects are sent at `answer_rate`") {
-    const gossip::fetch fetch{
-        .questions = {{.object = b.engine.objects().all().begin()->first}}, .demand = all};
+    const gossip::fetch fetch{.questions = {{.object = b.engine.objects().all().begin()->first}},
+                              .demand = all};
     const auto once = ask(fetch);
     CHECK(once > 0);
     for (int i = 0; i < 10'000; ++i) ask(fetch);

@@ -204,9 +204,8 @@ TEST_CASE("a batch in the log that cannot be decoded stays missing") {
   const std::string name(100, 's');  // the batch has it
   gossip::counters stats;
   gossip::event_list events;
-  const auto nobody = [](replica_id) { return false; };
   gossip::identity first(replica(replica_id{1}));
-  gossip::ledger before(options, first, nobody, stats, events);
+  gossip::ledger before(options, first, stats, events);
   const auto set = before.open<or_set<std::string>, gossip::no_mutex>(name, 0s);
   set->update(
       first.self(), [](auto& all, auto& me) { return all.add(me, "x"); },
@@ -215,7 +214,7 @@ TEST_CASE("a batch in the log that cannot be decoded stays missing") {
   REQUIRE(before.versions.at(replica_id{1}) == 1);
 
   gossip::identity second(replica(replica_id{2}));
-  gossip::ledger after(smaller, second, nobody, stats, events);
+  gossip::ledger after(smaller, second, stats, events);
   load(after, 0s);
   after.open<or_set<std::string>, gossip::no_mutex>(name, 0s);
   causal_context lacks;

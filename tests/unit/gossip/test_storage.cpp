@@ -284,26 +284,23 @@ TEST_CASE("a new node is killed again and again while it copies a large object o
 
 TEST_CASE("a node remembers after a restart which origins it has folded") {
   gossip::options options;
-  options.members.emplace();
-  options.checkpoint_bytes = 0;
+  options.checkpoint_bytes = GENERATE(0U, 1'000'000U);
   options.storage = std::make_shared<history>();
   gossip::counters stats;
   gossip::event_list events;
-  const auto forgotten = [](replica_id origin) { return origin == replica_id{7}; };
   const bytes body = gossip::encode_batch({}, {replica_id{7}, 1});
+  const gossip::folds::list folded{{replica_id{7}, 1}};
   {
     gossip::identity first(replica(replica_id{1}));
-    gossip::ledger before(options, first, forgotten, stats, events);
+    gossip::ledger before(options, first, stats, events);
     REQUIRE(before.batches.add(replica_id{7}, 1, body, {}, 0s) == gossip::batch_intake::outcome::added);
-    before.retention.fold({}, 0s);
-    before.retention.fold({}, 0s);
-    REQUIRE(before.versions.entries().empty());
+    before.folds.add(folded, true, 0s);
     before.durability.checkpoint(false, 0s);
   }
   gossip::identity second(replica(replica_id{2}));
-  gossip::ledger after(options, second, forgotten, stats, events);
+  gossip::ledger after(options, second, stats, events);
   load(after, 0s);
-  CHECK(after.versions.entries().empty());
+  CHECK(std::ranges::equal(after.versions.entries(), std::array{gossip::fold_name(folded)}));
   CHECK(after.batches.add(replica_id{7}, 1, body, {}, 0s) == gossip::batch_intake::outcome::known);
 }
 

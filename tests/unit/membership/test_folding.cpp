@@ -64,10 +64,10 @@ TEST_CASE("data that grows with every restart of a node is folded away", "[membe
       log = std::max(log, all[i].log().batches());
     }
   }
-  // There is a new process every 4 s. It is remembered for 60 to 75 s, and removed after two checks 2 s
-  // apart.
+  // There is a new process every 4 s. It is remembered for 60 to 75 s. Its origin waits for a minute, or for
+  // 31 others.
   CHECK(members < 4 + 75 / 4 + 5);
-  CHECK(origins < 4 + 80 / 4 + 10);
+  CHECK(origins < 4 + 32 + 5);
   CHECK(log < 1'000);
   all.run_for(30s);
   for (std::size_t i = 0; i < 4; ++i) CHECK(size(all, i) == static_cast<std::size_t>(restarts));

@@ -217,7 +217,7 @@ TEST_CASE("a member that only dials out counts in no majority", "[two_way]") {
   CHECK((hubs.enough && hubs.members == 2));
   CHECK(leaf.sync(5, deadline).members == 5);
 
-  second.reset();
+  second->stop();  // without leaving
   first.open<g_counter>("n").update(plus(1));
   CHECK(first.sync(4, deadline).enough);
   CHECK_FALSE(first.sync(node::majority, 100ms).enough);

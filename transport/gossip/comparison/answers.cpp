@@ -54,7 +54,7 @@ claims claims_of(const answers::needs& of) {
   std::map<replica_id, std::uint64_t> most = of.origins.ahead();
   for (const version_vector::entry& each : of.versions.entries())
     most[each.origin] = of.origins.merged(each.origin);
-  if (of.own.sealed() != 0) most[of.identity.id()] = of.own.sealed();
+  if (of.own.sealed() != 0 && !of.own.is_folded()) most[of.identity.id()] = of.own.sealed();
   for (const auto& [origin, sequence] : of.versions.entries()) {
     const auto first = waiting.find(origin);
     const std::uint64_t claimed = first == waiting.end() ? sequence : std::min(sequence, first->second - 1);

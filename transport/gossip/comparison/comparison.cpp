@@ -57,7 +57,7 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
   }
   const auto ahead = [&](const auto& each) { return each.sequence > with_.origins.reached(each.origin); };
   const bool audit = std::ranges::equal(body.vector, with_.versions.entries());
-  if (audit ? follows_audit(from, now) : std::ranges::any_of(body.vector, ahead))
+  if (audit ? follows_audit(from, now) : !stays_behind_ && std::ranges::any_of(body.vector, ahead))
     begin_all(from, !audit, now);
 }
 

@@ -82,11 +82,17 @@ class comparison {
   /// Begins a comparison with a peer that has more batches, or the same ones. Throws `decode_error` if the
   /// offer is malformed.
   void on_offer(const peer& from, const offer& body, instant now);
+  /// Ignores the offers of peers with more batches from now on. A process that only writes and ends would
+  /// otherwise make a peer hash all its objects.
+  void stay_behind() { stays_behind_ = true; }
   /// True if different hashes of this peer are a reason for a comparison now. With a peer that
   /// `hashes_differently`, that is so once a minute.
   bool follows_audit(const peer& of, instant now);
   /// Begins a comparison with a peer that has the same batches, unless there is one.
   void compare(const peer& with, instant now) { begin_all(with, false, now); }
+  /// The same with a peer that has more batches.
+  void catch_up_with(const peer& with, instant now) { begin_all(with, true, now); }
+
   /// Compares the open objects with those of a peer, which then does the same in turn. Does nothing during
   /// another comparison.
   void check(const peer& with, instant now) {
@@ -173,7 +179,8 @@ class comparison {
   std::size_t incomplete_ = 0;           // number of incomplete objects at the last tick
   duration repair_pause_{0};
   instant repair_at_{0};
-  instant next_listing_{0};     // when a node with too many objects looks whether the others are gone
+  instant next_listing_{0};  // when a node with too many objects looks whether the others are gone
+  bool stays_behind_ = false;
   instant held_until_{0};       // see `hold_back`
   replica_id compared_with_{};  // the peer in the last comparison of all objects
   instant next_old_audit_{0};   // see `follows_audit`

@@ -15,9 +15,9 @@ constexpr duration longest_doubt = std::chrono::minutes(5);
 void gap_review::conclude(const result& done, instant now) {
   const bool all = done.all;
   const causal_context told = version_vector::batches(done.first.vector);
-  causal_context fresh;  // folded origins are in no version vector, but are not new either
+  causal_context fresh;  // folded origins are in no version vector, but are not new either, even if forgotten
   told.for_each_interval([&](replica_id origin, interval batches) {
-    if (all && with_.origins.reached(origin) < batches.hi)
+    if (all && with_.origins.reached(origin) < batches.hi && with_.origins.merged(origin) >= batches.hi)
       fresh.insert(origin, {with_.origins.reached(origin) + 1, batches.hi});
   });
   const causal_context meanwhile = done.last.since(done.first);

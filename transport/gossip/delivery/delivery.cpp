@@ -153,6 +153,8 @@ void delivery::proceed_leave(instant now) {
     return want(my, std::move(heirs), needed, {&*my.own, &my.relayed}, now);
   }
   if (!holding.empty()) confirmed_ = std::max(confirmed_, my.own->writes);
+  with_.succession.on_delivered(now);
+  if (with_.succession.is_ending()) return;  // members take no tickets from a node that has left
   if (std::exchange(my.handed_over, true)) {
     // Members that leave at the same time may still need an answer.
     my.over = asked_at_ + 4 * delivery_pause <= now || my.moved + 2 * limits.probe_timeout <= now;
@@ -165,8 +167,9 @@ void delivery::proceed_leave(instant now) {
   my.moved = now;
 }
 
-void delivery::stop(std::optional<duration> timeout, instant now) {
+void delivery::stop(std::optional<duration> timeout, bool for_good, instant now) {
   if (stop_) return;
+  stop_leaves_ = for_good && with_.group && !leave_;
   stop_has_timeout_ = timeout.has_value();
   const duration limit = std::min(timeout.value_or(stop_limit), for_ever);
   stop_ = begin_last(limit, limit, now);
@@ -203,14 +206,38 @@ void delivery::proceed_stop(instant now) {
   const bool nothing = marked && my.own->batches.empty() && my.relayed.batches.empty();
   const bool delivered = !holding.empty() && all_kept(my.relayed, holding);
   const bool ends = tried || nothing || delivered || (all_hold && !with_.seeds.may_answer(at_stake));
-  my.over = my.deadline() <= now || (ends && with_.own.published());
+  if (ends) with_.succession.on_delivered(now);
+  if (ends && with_.succession.is_ending() && !stop_has_timeout_) my.patience = stop_patience;
+  const bool done = ends && with_.own.published() && !with_.succession.is_ending();
+  if (done && !heirs.empty() && std::exchange(stop_leaves_, false)) {
+    with_.group->leave();
+    with_.group->announce_leave(now);
+    static_cast<wait&>(my) = begin(now);
+    my.relayed = {};
+    my.moved = now;
+    return;
+  }
+  my.over = my.deadline() <= now || done;
+  if (my.over) say_farewell();
   next_ = std::min(next_, my.deadline());
   if (marked && !my.over) want(my, std::move(heirs), 1, {&*my.own, &my.relayed}, now);
 }
 
+// A member that has not left stays in the list, and may return.
+void delivery::say_farewell() {
+  const membership::member* const self =
+      with_.group ? with_.group->known().find(with_.identity.id()) : nullptr;
+  if (self != nullptr && self->status != membership::status::left) return;
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    // Dialling a silent peer would only delay the end of the process.
+    if (each.handles_churn == true && !each.closed && each.unanswered == 0 && each.failure.empty())
+      with_.out.send(endpoint, farewell());
+  }
+}
+
 std::string delivery::close(instant now) {
   closed_ = with_.own.sealed();
-  stop(duration{0}, now);
+  stop(duration{0}, false, now);
   stop_->over = true;
   with_.durability.publish(now);
   // A vector alone proves little. It counts if no peer was left to ask.

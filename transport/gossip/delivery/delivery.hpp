@@ -21,6 +21,7 @@
 
 #include "transport/gossip/delivery/group.hpp"
 #include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/delivery/succession.hpp"
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/origins.hpp"
@@ -58,6 +59,7 @@ class delivery {
     gossip::rounds& rounds;
     gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
+    gossip::succession& succession;
   };
 
   /// Without a timeout, `stop` gives up after this time without progress, if the program's updates are at
@@ -76,7 +78,7 @@ class delivery {
   void leave(instant now);
   bool handed_over() const { return leave_ && leave_->handed_over; }
   bool left(instant now) const { return leave_ && (leave_->over || leave_->deadline() <= now); }
-  void stop(std::optional<duration> timeout, instant now);
+  void stop(std::optional<duration> timeout, bool for_good, instant now);
   bool stopped() const { return stop_ && stop_->over; }
   std::string close(instant now);
   bool knows_members() const;
@@ -138,6 +140,7 @@ class delivery {
   void count_copies(sync_wait& of, copy_count& result, instant now);
   void proceed_leave(instant now);
   void proceed_stop(instant now);
+  void say_farewell();
   void want(const wait& of, std::vector<replica_id> from, std::size_t count, std::vector<const mark*> marks,
             instant now);
   void ask(replica_id who, std::span<const mark* const> marks, instant now);
@@ -148,6 +151,7 @@ class delivery {
   std::vector<sync_wait> syncs_;
   std::optional<last_wait> leave_, stop_;
   bool stop_has_timeout_ = false;
+  bool stop_leaves_ = false;              // true until `stop` has announced that
   bool knows_eras_ = false;               // see `awaits_eras`
   std::uint64_t confirmed_ = 1;           // some other node keeps the writes up to this `own_writes::number`
   instant answered_at_ = instant::min();  // when a peer has last answered an inquiry

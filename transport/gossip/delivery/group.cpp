@@ -14,6 +14,8 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration introduction = std::chrono::seconds(2);
+constexpr std::int64_t vanishing_timeouts = 20;                  // in units of probe_timeout; see `vanished_`
+constexpr duration established_after = std::chrono::minutes(5);  // see `may_prune`
 constexpr auto first_watch = static_cast<std::uint8_t>(kind::ping);
 static_assert(first_watch + membership::kinds == static_cast<std::size_t>(kind::fragment));
 
@@ -146,33 +148,141 @@ std::vector<replica_id> group::others() const {
   return found;
 }
 
-// A member that was restarted has several ids. A live one stands for it, or else the latest.
-std::map<std::string_view, const membership::member*> group::by_name() const {
-  const auto rank = [](const membership::member& each) { return std::pair(each.here(), each.profile.since); };
-  std::map<std::string_view, const membership::member*> found;
-  for (const auto& [who, member] : known().all()) {
-    const membership::member*& latest = found[member.profile.name];
-    if (latest == nullptr || rank(*latest) < rank(member)) latest = &member;
-  }
-  return found;
-}
-
 std::size_t group::voters() const {
-  return static_cast<std::size_t>(std::ranges::count_if(by_name(), [](const auto& each) {
-    return each.second->status != membership::status::left && !each.second->is_leaf();
-  }));
+  const auto all = known().by_name();
+  const auto unlisted =
+      std::ranges::count_if(vanished_, [&](const auto& each) { return !all.contains(each.first); });
+  return static_cast<std::size_t>(unlisted + std::ranges::count_if(all, [](const auto& each) {
+                                    return each.second->second.status != membership::status::left &&
+                                           !each.second->second.is_leaf();
+                                  }));
 }
 
-bool group::remembers_others() const { return by_name().size() > 1; }
+bool group::remembers_others() const { return known().by_name().size() > 1; }
 
 bool group::misses_others() const {
-  const auto all = by_name();
-  const auto dead = [](const auto& each) { return each.second->status == membership::status::dead; };
+  const auto all = known().by_name();
+  const auto dead = [](const auto& each) { return each.second->second.status == membership::status::dead; };
   // After a day without contact, the list of members has forgotten them.
   const auto forgotten = [&](const saved_contacts::lost_peer& each) {
     return !each.name.empty() && !all.contains(each.name);
   };
   return std::ranges::any_of(all, dead) || std::ranges::any_of(with_.contacts.all_lost(), forgotten);
+}
+
+timestamp group::ago(duration time) const {
+  const auto age =
+      static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(time).count());
+  const std::uint64_t wall = with_.identity.wall();
+  return timestamp::from_milliseconds(wall - std::min(wall, age));
+}
+
+void group::forget(const std::string& name, instant now) {
+  const auto all = known().by_name();
+  const auto& lost = with_.contacts.all_lost();
+  const auto listed = all.find(name);
+  const auto contact = std::ranges::find(lost, name, &saved_contacts::lost_peer::name);
+  if (name.empty() || (listed == all.end() && contact == lost.end()))
+    throw std::invalid_argument(
+        fmt::format("cannot forget '{}': no member has this name. known_members lists the names",
+                    name.substr(0, membership::max_name_bytes)));
+  const replica_id who = listed != all.end() ? listed->second->first : replica_id{with_.random() | 1};
+  if (listed != all.end() && (listed->second->second.here() || detector_.may_refute(who)))
+    throw std::invalid_argument(fmt::format(
+        "cannot forget '{}': it is a current member. Stop it, and wait until it is believed to be dead",
+        name));
+  // The other nodes may remember it as a lost contact, too.
+  const membership::profile last{name, contact != lost.end() ? contact->endpoint : std::string(), {}, {}};
+  update([&](auto& list, replica& me) { return list.declare_left(me, who, last); }, now);
+}
+
+bool group::is_established(const membership::member& which) const {
+  return which.profile.since <= ago(established_after);
+}
+
+// The horizon also passes members that this node has never heard of, and a majority may have admitted some.
+// Short-lived processes do not count: neither do the live ones make a majority, nor do the dead ones suggest
+// a partition.
+bool group::may_prune() const {
+  std::size_t alive = 0, dead = 0;
+  for (const auto& [name, each] : known().by_name()) {
+    const auto& [who, entry] = *each;
+    if (entry.status == membership::status::left || entry.is_leaf()) continue;
+    alive += entry.here() && is_established(entry) ? 1 : 0;
+    dead += !entry.here() && !brief_.contains(who) ? 1 : 0;
+  }
+  return dead == 0 || alive > dead;
+}
+
+// Each step costs as much as the members that stay, so it waits for half as many processes that have ended.
+void group::prune(bool alone, instant now) {
+  const auto& all = known().all();
+  const auto ended = std::ranges::count_if(all, [](const auto& each) { return !each.second.here(); });
+  if (std::cmp_less(ended, least_pruned) || detector_.leaving() || !may_prune()) return;
+  const auto named = known().by_name();
+  std::vector<timestamp> useless;  // the last stamps of the processes that have left or were replaced
+  for (const auto& each : all) {
+    const membership::member& entry = each.second;
+    const auto first = named.find(entry.profile.name);
+    if (entry.status == membership::status::left ||
+        (!entry.here() && (first == named.end() || first->second != &each)))
+      useless.push_back(std::max(entry.incarnation, entry.profile_time));
+  }
+  const std::size_t enough = std::max(least_pruned, (all.size() - useless.size()) / 2);
+  if (useless.size() < enough) return;
+  std::ranges::sort(useless);
+  const membership::member* const self = known().find(with_.identity.id());
+  if (self != nullptr && std::min(self->incarnation, self->profile_time) <= useless[useless.size() - enough])
+    update([&](auto& list, replica& me) { return list.announce(me, profile()); }, now);
+  // The announcement of a new member must have time to arrive, or the horizon would pass it.
+  const timestamp before = alone ? useless.back() : ago(4 * own_.probe_timeout);
+  if (std::min(before, known().below_live()) >= useless[enough - 1])
+    update([&](auto& list, replica& me) { return list.prune(me, before, ago(own_.forget_after)); }, now);
+}
+
+// A node that prunes the list renews the members that it believes dead, also those that have left meanwhile.
+void group::keep_departures(const std::vector<replica_id>& changed, bool pruned, instant now) {
+  for (const replica_id who : changed) {
+    const membership::member* const member = known().find(who);
+    if (member != nullptr && member->status == membership::status::dead && left_.contains(who) &&
+        member->profile.tags.contains(membership::last_seen_tag))
+      update([who](auto& list, replica& me) { return list.declare_left(me, who, {}); }, now);
+    has_left(who) ? void(left_.insert(who)) : void(left_.erase(who));
+    if (member != nullptr && member->here()) brief_.erase(who);
+    if (member != nullptr && !member->here() && !is_established(*member)) brief_.insert(who);
+  }
+  if (!pruned) return;
+  for (std::set<replica_id>* const ids : {&left_, &brief_})
+    std::erase_if(*ids, [this](replica_id who) { return known().find(who) == nullptr; });
+}
+
+// Nothing has to look for a member that has left. Only such a member leaves the list before its time.
+void group::drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now) {
+  bool some = pruned;
+  for (const replica_id who : changed) {
+    if (!has_left(who)) continue;
+    some = true;
+    if (peer* const remote = with_.peers.find(who); remote != nullptr && !remote->member)
+      with_.peers.on_ended(*remote, now);
+  }
+  if (!some || with_.contacts.all_lost().empty()) return;
+  const auto all = known().by_name();
+  const std::uint64_t recently = ago(own_.forget_after / 2).milliseconds();
+  const bool early = known().horizon().milliseconds() > recently;
+  with_.contacts.forget([&](const saved_contacts::lost_peer& each) {
+    const auto found = all.find(each.name);
+    return found != all.end() ? found->second->second.status == membership::status::left
+                              : pruned && early && each.since > recently;
+  });
+}
+
+bool group::has_left(replica_id who) const {
+  const membership::member* const member = known().find(who);
+  return member != nullptr && member->status == membership::status::left;
+}
+
+bool group::has_just_left(replica_id who) const {
+  return has_left(who) && known().find(who)->incarnation > ago(vanishing_timeouts * own_.probe_timeout);
 }
 
 void group::probe(replica_id who, instant now) {
@@ -212,6 +322,7 @@ peer* group::restore_peer(replica_id sender, instant now) {
 }
 
 void group::tick(instant now) {
+  std::erase_if(vanished_, [now](const auto& each) { return each.second <= now; });
   detector_.tick(known(), now);
   run_intents(now);
 }
@@ -223,10 +334,8 @@ instant group::next() const {
 
 void group::run_intents(instant now) {
   for (;;) {
-    if (const timestamp horizon = known().horizon(); horizon != horizon_) {
-      horizon_ = horizon;
-      detector_.sweep(known(), now);
-    }
+    const bool pruned = std::exchange(horizon_, known().horizon()) != known().horizon();
+    if (pruned) detector_.sweep(known(), now);
     std::vector<replica_id> changed = std::exchange(changed_, {});
     std::ranges::sort(changed);
     changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
@@ -238,8 +347,10 @@ void group::run_intents(instant now) {
     std::stable_partition(changed.begin(), changed.end(), is_here);
     for (const replica_id who : changed) detector_.observe(known(), who, now);
     const std::vector<membership::intent> wanted = detector_.take(now);
-    if (wanted.empty() && changed_.empty()) return;
     for (const membership::intent& each : wanted) carry_out(each, now);
+    keep_departures(changed, pruned, now);
+    drop_departed(changed, pruned, now);
+    if (wanted.empty() && changed_.empty()) return;
   }
 }
 
@@ -259,15 +370,9 @@ void group::carry_out(const membership::intent& wanted, instant now) {
     case action::declare_dead:
       update([who](auto& all, replica& me) { return all.declare_dead(me, who); }, now);
       break;
-    case action::forget: {
-      const auto age = static_cast<std::uint64_t>(
-          std::chrono::duration_cast<std::chrono::milliseconds>(own_.forget_after).count());
-      const std::uint64_t wall = with_.identity.wall();
-      if (wall <= age) break;
-      const auto before = timestamp::from_milliseconds(wall - age);
-      update([before](auto& all, replica& me) { return all.forget(me, before); }, now);
+    case action::forget:
+      update([this](auto& all, replica& me) { return all.forget(me, ago(own_.forget_after)); }, now);
       break;
-    }
     case action::send:
       with_.out.send(wanted.text, static_cast<kind>(first_watch + static_cast<std::uint8_t>(wanted.kind)),
                      wanted.body);
@@ -289,11 +394,11 @@ void group::carry_out(const membership::intent& wanted, instant now) {
       with_.rounds.compare(who, wanted.batches.vector_hash, now);
       break;
     case action::report:
-      report(wanted);
+      report(wanted, now);
   }
 }
 
-void group::report(const membership::intent& wanted) {
+void group::report(const membership::intent& wanted, instant now) {
   using membership::change;
   if (wanted.change == change::refused) {
     const membership::member* const member = known().find(wanted.who);
@@ -302,6 +407,8 @@ void group::report(const membership::intent& wanted) {
   }
   const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
   const membership::member* const member = known().find(wanted.who);
+  if (lost && member == nullptr)
+    vanished_.insert_or_assign(wanted.text, now + vanishing_timeouts * own_.probe_timeout);
   // Hellos cannot reach a member that only dials out.
   if (lost && (member == nullptr || !member->is_leaf())) with_.contacts.lost(wanted.text, wanted.endpoint);
   if (wanted.change == change::joined) with_.contacts.found(wanted.text, wanted.endpoint);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -72,6 +73,20 @@ class group {
   bool remembers_others() const;
   /// True if another member is dead, and has not left.
   bool misses_others() const;
+  /// True if a process has just announced that it has left. One that speaks later was removed by `forget`,
+  /// and has to learn of that, so that it can refute it.
+  bool has_just_left(replica_id who) const;
+
+  /// See `engine::forget`.
+  void forget(const std::string& name, instant now);
+
+  /// The list keeps fewer processes that have ended until `forget_after` has passed.
+  static constexpr std::size_t least_pruned = 32;
+
+  /// Removes the processes that have left or were replaced, if there are many. `alone` is true if this node
+  /// expects no peer. O(n log n).
+  void prune(bool alone, instant now);
+
   /// Asks a member for an ack.
   void probe(replica_id who, instant now);
   /// Changes the tags of this node. Throws `std::invalid_argument` if they are too long.
@@ -117,8 +132,13 @@ class group {
   membership::profile profile() const;
   membership::tag_map with_hubs(membership::tag_map tags) const;
   void bury_predecessors(instant now);
-  void report(const membership::intent& wanted);
-  std::map<std::string_view, const membership::member*> by_name() const;
+  void report(const membership::intent& wanted, instant now);
+  timestamp ago(duration time) const;
+  bool has_left(replica_id who) const;
+  bool is_established(const membership::member& which) const;
+  bool may_prune() const;
+  void keep_departures(const std::vector<replica_id>& changed, bool pruned, instant now);
+  void drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now);
   void carry_out(const membership::intent& wanted, instant now);
 
   const needs with_;
@@ -128,8 +148,13 @@ class group {
   std::vector<replica_id> changed_;  // members that changed since the last `run_intents`
   decltype(members_->on_change({})) listener_;
   std::string failure_;  // of the peer that was unlinked last, for the report of its death
-  timestamp horizon_;    // of the members, at the last `run_intents`
-  timestamp since_;      // when this process first announced itself
+  // Members that the horizon has passed, because the node that raised it did not know them. They count as
+  // voters until this time, by which they have announced themselves again.
+  std::map<std::string, instant> vanished_;
+  std::set<replica_id> brief_;  // listed members that have died before they were established
+  std::set<replica_id> left_;   // listed members that have left
+  timestamp horizon_;           // of the members, at the last `run_intents`
+  timestamp since_;             // when this process first announced itself
 };
 
 }  // namespace hearsay::gossip

@@ -22,8 +22,23 @@ const holders::holder& holders::of(replica_id who) const {
 }
 
 bool holders::keeps(replica_id who, const version_vector::entry& batches) const {
-  return of(who).kept.at(batches.origin) >= batches.sequence ||
-         (with_.versions.at(batches.origin) == 0 && with_.origins.reached(batches.origin) != 0);
+  const auto listed = [&](const version_vector::entry& each) {
+    return of(who).kept.at(each.origin) >= each.sequence;
+  };
+  if (listed(batches)) return true;
+  if (is_folded(batches)) return std::ranges::all_of(with_.versions.folds(), listed);
+  const peer* const remote = with_.peers.find(who);
+  return remote != nullptr && remote->handles_churn == false && forgotten_.contains(batches.origin);
+}
+
+// The batches of a mark were all in the vector once, or belong to this node.
+bool holders::is_folded(const version_vector::entry& batches) const {
+  const replica_id origin = batches.origin;
+  if (with_.versions.at(origin) != 0 || with_.versions.folds().empty()) return false;
+  const std::uint64_t known = with_.origins.reached(origin);
+  return known != 0
+             ? known >= batches.sequence
+             : with_.origins.merged(origin) == 0 && with_.own.find({origin, batches.sequence}) == nullptr;
 }
 
 bool holders::holds(replica_id who, const mark& updates) const {
@@ -36,10 +51,16 @@ inquiry holders::compose(replica_id who, const peer& via, std::span<const mark* 
   inquiry body{.number = ++number_, .asker = with_.identity.id(), .holder = who};
   std::size_t room = std::min(with_.options.wire.frame_bytes / 4, demand{via.room}.bytes());
   version_vector lacking;
+  bool folded = false;
   for (const mark* const each : marks) {
     for (const auto& [origin, sequence] : each->batches) {
-      if (!keeps(who, {origin, sequence})) lacking.raise(origin, sequence);
+      if (keeps(who, {origin, sequence})) continue;
+      lacking.raise(origin, sequence);
+      folded |= with_.versions.at(origin) == 0;
     }
+  }
+  if (folded) {  // the holder may have forgotten such an origin
+    for (const auto& [origin, sequence] : with_.versions.folds()) lacking.raise(origin, sequence);
   }
   const auto all = lacking.entries();
   while (body.batches.size() < std::min(all.size(), room / item_bytes))
@@ -161,6 +182,23 @@ void holders::forget_acks() {
 
 void holders::forget(const writer_test& gone) {
   std::erase_if(records_, [&](const auto& each) { return gone(each.first); });
+  for (auto& [who, each] : records_) {
+    version_vector current;
+    for (const auto& [origin, sequence] : each.kept.entries()) {
+      if (with_.origins.merged(origin) != 0 || origin == with_.identity.id()) current.raise(origin, sequence);
+    }
+    each.kept = std::move(current);
+  }
+}
+
+void holders::note_forgotten(const writer_test& forgotten) {
+  const std::set<replica_id> before = std::exchange(newly_forgotten_, {});
+  forgotten_.clear();
+  for (const auto& [origin, sequence] : with_.versions.entries()) {
+    if (origin == with_.identity.id() || !forgotten(origin)) continue;
+    newly_forgotten_.insert(origin);
+    if (before.contains(origin)) forgotten_.insert(origin);
+  }
 }
 
 }  // namespace hearsay::gossip

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -47,6 +48,7 @@ class holders {
     object_table& objects;
     const own_writes& written;
     write_notes& notes;
+    const own_batches& own;
     direct_writes& direct;
     gossip::durability& durability;
     peer_table& peers;
@@ -70,7 +72,7 @@ class holders {
   const holder& of(replica_id who) const;
   /// Whether a node holds a mark.
   bool holds(replica_id who, const mark& updates) const;
-  /// Whether a node keeps these batches. True if this node has folded their origin, as the others have.
+  /// Whether a node keeps these batches. If this node has folded their origin, its folds count, too.
   bool keeps(replica_id who, const version_vector::entry& batches) const;
   /// The writes up to this `own_writes::number` were in the version vector of some peer.
   std::uint64_t shown() const { return shown_; }
@@ -94,6 +96,10 @@ class holders {
   /// Forgets the nodes for which `gone` returns true.
   void forget(const writer_test& gone);
 
+  /// Notes which origins no member remembers. An older member drops these after two calls, so it cannot
+  /// confirm them any more, and counts as keeping them.
+  void note_forgotten(const writer_test& forgotten);
+
  private:
   struct era_check {  // takes several inquiries if this node has written to many objects
     std::uint64_t writes;
@@ -108,12 +114,15 @@ class holders {
   };
 
   inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
+  bool is_folded(const version_vector::entry& batches) const;
   void note_shown(std::span<const version_vector::entry> theirs, bool others_equal);
 
   const needs with_;
   std::map<replica_id, record> records_;
   std::uint32_t number_ = 0;  // of the last inquiry
   std::uint64_t shown_ = 1;
+  std::set<replica_id> newly_forgotten_,
+      forgotten_;  // at the last call of `note_forgotten`, and the last two
 };
 
 }  // namespace hearsay::gossip

@@ -39,6 +39,16 @@ std::uint64_t batch_log::floor(replica_id origin) const {
   return found == lanes_.end() ? 0 : found->second.floor;
 }
 
+std::uint64_t batch_log::last(replica_id origin) const {
+  const auto found = lanes_.find(origin);
+  return found == lanes_.end() ? 0 : found->second.floor + found->second.batches.size();
+}
+
+std::size_t batch_log::bytes_of(replica_id origin) const {
+  const auto found = lanes_.find(origin);
+  return found == lanes_.end() ? 0 : found->second.bytes - overhead * found->second.batches.size();
+}
+
 void batch_log::skip_to(replica_id origin, std::uint64_t sequence) {
   lane& of_origin = lanes_[origin];
   while (!of_origin.batches.empty()) drop_oldest(of_origin);

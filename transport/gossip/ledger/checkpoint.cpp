@@ -70,8 +70,10 @@ storage_write checkpoint::step(const locker& lock) {
   while (!left_.empty() && size < step_bytes_) {
     const object_key& which = *left_.begin();
     const object_table::entry* const entry = objects_.find(which);
-    if (entry) {
-      const object::turn state = entry->state ? lock(entry->state) : nullptr;
+    const object::turn state = entry && entry->state ? lock(entry->state) : nullptr;
+    // The next process could not tell that an empty object is unused; see `unused_objects`.
+    const bool blank = state && current_.number == 0 && state->is_blank() && objects_.is_current(which);
+    if (entry && !blank) {
       if (entry->state && !state) {  // the program uses it; go on with the others unless it is half written
         if (current_.number != 0) break;
         busy_.insert(left_.extract(left_.begin()));

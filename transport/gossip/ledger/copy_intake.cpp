@@ -22,7 +22,11 @@ delta_intake::taken copy_intake::take_parts(const object_key& key, delta_parts& 
   const bool open = entry != nullptr && entry->state;
   if (with_.recorder && !result.busy && (open || (result.news && snapshot == nullptr)))
     with_.recorder->copied();
-  if (with_.recorder && result.news && with_.gaps.of(key).doubt) with_.recorder->skipped(folded_origins, 0);
+  // The copy may have the batches of any origin that is in doubt, and only a checkpoint saves it.
+  if (const auto& doubt = with_.gaps.of(key).doubt; with_.recorder && result.news && doubt) {
+    with_.recorder->skipped(folded_origins, 0);
+    doubt->for_each_replica([this](replica_id origin) { with_.recorder->skipped(origin, 0); });
+  }
   return result;
 }
 

@@ -17,7 +17,8 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
   };
   auto at = with_.objects.locate(key);
   if (at == nullptr) {
-    if (!with_.erased.make_room() && limited) return refuse(gaps::unlisted(), gap_cause::too_many_objects);
+    if (!with_.unused.make_room(false, now) && limited)
+      return refuse(gaps::unlisted(), gap_cause::too_many_objects);
     at = with_.objects.make(key, now);
     with_.opener.open_if_known(at, now);
   }

@@ -29,6 +29,7 @@ class delta_intake {
     unbatched_changes& unbatched;
     postponed_deltas& postponed;
     gossip::merger& merger;
+    unused_objects& unused;
     erased_names& erased;
     gossip::opener& opener;
   };

@@ -21,7 +21,7 @@ void durability::checkpoint(bool expects_peers, instant now) {
     std::vector<records::saved_version> vector;
     for (const auto& [origin, sequence] : with_.versions.entries()) vector.push_back({origin, sequence});
     for (const auto& [origin, each] : with_.origins.all_folded())
-      vector.push_back({origin, each.sequence, each.until});
+      vector.push_back({origin, each.sequence, 1});
     with_.recorder->begin(std::move(vector));
   }
   if (with_.recorder->proceed([&](const auto& state) { return with_.own.sealed_turn(state, now); }))
@@ -29,12 +29,20 @@ void durability::checkpoint(bool expects_peers, instant now) {
 }
 
 std::uint64_t durability::saved(replica_id origin) {
-  // When an origin is folded, the gaps of its batches become doubts.
-  const auto of_folded = [](const auto& each) {
-    return each.second.doubt && each.second.cause != gap_cause::expired_early;
+  // After a day, the gap of an unopened object becomes a doubt; see `retention::end_gaps`. It concerns the
+  // origins that have made no batch since.
+  const auto kept = [&](replica_id each) {
+    const version_vector::entry last{each, with_.origins.reached(each)};
+    const auto doubts = [&](const auto& of) {
+      const gap& lacks = of.second;
+      return lacks.doubt && lacks.cause != gap_cause::expired_early &&
+             (last.is_fold() || lacks.doubt->max(each) >= last.sequence);
+    };
+    return std::ranges::any_of(with_.gaps.all(), doubts) ? 0 : with_.gaps.complete_up_to(each, stored(each));
   };
-  if (origin == folded_origins && std::ranges::any_of(with_.gaps.all(), of_folded)) return 0;
-  return with_.gaps.complete_up_to(origin, stored(origin));
+  if (!with_.origins.all_folded().contains(origin)) return kept(origin);
+  const auto whole = [&](const version_vector::entry& fold) { return kept(fold.origin) == fold.sequence; };
+  return std::ranges::all_of(with_.versions.folds(), whole) ? kept(origin) : 0;
 }
 
 void durability::report_failure() {

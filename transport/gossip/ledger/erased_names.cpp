@@ -19,13 +19,17 @@ object_key erased_names::erase(const std::string& name, instant now) {
 bool erased_names::enter_era(const object_key& key, replica_id by, instant now) {
   const std::uint64_t here = with_.objects.era(key.name);
   if (key.era <= here || !valid_era(key.name, key.era)) return key.era == here;
+  // A new node learns of all erasures, and has had none of these objects.
+  const auto first = with_.objects.all().lower_bound({key.name, 1, 0});
+  const bool had_object = first != with_.objects.all().end() && first->first.name == key.name;
   begin_era({key.name, 0, key.era}, true, now);
-  with_.events.add(event_kind::erased, by, key.name, "another node has erased the object");
+  if (had_object) with_.events.add(event_kind::erased, by, key.name, "another node has erased the object");
   return true;
 }
 
+// Forgets the oldest name if there is no room for another one.
 bool erased_names::make_room() {
-  if (with_.objects.all().size() < with_.options.max_objects) return true;
+  if (erased_.size() < with_.options.max_erased_names) return true;
   if (erased_.empty()) return false;
   report_forgotten(erased_.begin()->second.name);
   remove(with_.objects.locate(erased_.begin()->second));
@@ -46,8 +50,8 @@ void erased_names::report_forgotten(const std::string& name) {
   with_.events.add(
       event_kind::no_room, {}, name,
       fmt::format("this node begins to forget which objects were erased, so a node that was away can bring "
-                  "them back: it knows {} names already. Raise the option max_objects on all nodes",
-                  with_.objects.all().size()));
+                  "them back: it knows {} names already. Raise the option max_erased_names on all nodes",
+                  erased_.size()));
 }
 
 void erased_names::begin_era(const object_key& key, bool by_peer, instant now) {
@@ -99,11 +103,8 @@ void erased_names::release_erased() {
     if (found == nullptr || !found->second.state) continue;
     if (found->second.state.use_count() > 1) {
       held_.push_back(key);
-    } else if (found->second.state->looks_empty() && found->second.waiting.all().empty() &&
-               !with_.gaps.all().contains(key)) {
-      if (const auto name = with_.objects.locate({key.name, 0, key.era}); name != nullptr)
-        name->second.generation = std::max(name->second.generation, found->second.state->authors().unused());
-      remove(found);
+    } else {
+      with_.unused.release(found);
     }
   }
 }

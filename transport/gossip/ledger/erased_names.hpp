@@ -8,7 +8,6 @@
 #include <utility>
 
 #include <hearsay/gossip/detail/identity.hpp>
-#include <hearsay/gossip/detail/ledger/gaps.hpp>
 #include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -16,11 +15,12 @@
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/ledger/surviving_writes.hpp"
+#include "transport/gossip/ledger/unused_objects.hpp"
 
 namespace hearsay::gossip {
 
-/// Erases objects, and remembers the erased names for as long as there is room. An erasure begins a new *era*
-/// of the name, so late updates cannot reach the new object.
+/// Erases objects, and remembers the erased names up to `options::max_erased_names`. An erasure begins a new
+/// *era* of the name, so late updates cannot reach the new object.
 ///
 /// > All objects with the same name are in the same era, and the era of a remembered name never falls.
 class erased_names {
@@ -30,10 +30,10 @@ class erased_names {
     event_list& events;
     const gossip::identity& identity;
     object_table& objects;
-    const gossip::gaps& gaps;
     flush_queue& flushes;
     surviving_writes& survivors;
     postponed_deltas& postponed;
+    unused_objects& unused;
   };
 
   explicit erased_names(const needs& with) : with_(with) {}
@@ -46,12 +46,11 @@ class erased_names {
   bool enter_era(const object_key& key, replica_id by, instant now);
   /// Notes an erased name from the storage.
   void restore(const object_key& key, instant now) { erased_.emplace(now, key); }
-  /// Makes room for one more object by forgetting the oldest erased name. False if there is no room.
-  bool make_room();
   /// See `authors::unused`.
   std::uint64_t unused_generation(const std::string& name) const;
 
  private:
+  bool make_room();
   void report_forgotten(const std::string& name);
   void begin_era(const object_key& key, bool by_peer, instant now);
   void release_erased();

@@ -86,6 +86,26 @@ void gaps::close(const object_key& key, const causal_context& batches) {
   shrunk(key, closed);
 }
 
+void gaps::inherit(const causal_context& from, const causal_context& to, instant now) {
+  for (auto& [key, each] : gaps_) {
+    if (each.doubt && !each.doubt->intersection(from).empty()) each.doubt->merge(to);
+    if (each.batches.intersection(from).empty()) continue;
+    const bool shared = each.shared_by_peer;
+    add(key, to, gap_cause::inherited, now);
+    each.shared_by_peer = shared;
+  }
+}
+
+void gaps::drop(const causal_context& batches) {
+  in_any_.reset();
+  for (auto& [key, each] : gaps_) {
+    if (each.doubt) each.doubt = each.doubt->minus(batches);
+    if (each.batches.intersection(batches).empty()) continue;
+    each.batches = each.batches.minus(batches);
+    changed_(key, {});
+  }
+}
+
 void gaps::compared(const object_key& key) {
   if (const auto found = gaps_.find(key); found != gaps_.end()) found->second.shared_by_peer = true;
 }

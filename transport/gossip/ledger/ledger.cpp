@@ -8,13 +8,13 @@
 
 namespace hearsay::gossip {
 
-ledger::ledger(const gossip::options& settings, gossip::identity& node, writer_test forgotten,
-               counters& counts, event_list& reports)
+ledger::ledger(const gossip::options& settings, gossip::identity& node, counters& counts, event_list& reports)
     : options(settings),
       stats(counts),
       events(reports),
       identity(node),
-      origins({options, identity, log, trains}, std::move(forgotten)),
+      origins({options, identity, log, trains},
+              [this](const version_vector::entry& last, instant now) { folds.on_unfolded(last, now); }),
       objects(options, versions, events, [this](const causal_context& repaired) {
         if (!recorder) return;
         // The disk gets these batches only with the next checkpoint.

@@ -11,6 +11,7 @@
 #include "transport/gossip/ledger/copy_intake.hpp"
 #include "transport/gossip/ledger/direct_writes.hpp"
 #include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/ledger/folds.hpp"
 #include "transport/gossip/ledger/retention.hpp"
 
 namespace hearsay::gossip {
@@ -23,9 +24,8 @@ namespace hearsay::gossip {
 ///
 /// So the vector always advances, and no object waits for another one.
 struct ledger {
-  /// Creates the ledger of a new node. See `origins` for `forgotten`, and `load` for a node with a past.
-  ledger(const gossip::options& settings, gossip::identity& node, writer_test forgotten, counters& counts,
-         event_list& reports);
+  /// Creates the ledger of a new node. See `load` for a node with a past.
+  ledger(const gossip::options& settings, gossip::identity& node, counters& counts, event_list& reports);
   ledger(const ledger&) = delete;
   ledger& operator=(const ledger&) = delete;
 
@@ -52,26 +52,29 @@ struct ledger {
   gossip::gaps& gaps = objects.gaps();
   std::optional<gossip::recorder> recorder;  ///< nothing without a storage
   unbatched_changes unbatched;
+  gossip::folds folds{{stats, origins, versions, gaps, recorder}};
   ttl_timer ttls{stats, events};
 
   // The way of its own updates into batches.
   flush_queue flushes{options};
+  ticket_pool tickets{{origins, flushes}};
   own_writes written;
   write_notes notes{{log, objects, recorder, flushes, written}};
   own_batches own{{options, stats, events, identity, log, origins, versions, objects, recorder, ttls, flushes,
                    written, notes}};
   log_reader logged{{options, log, own}};
   surviving_writes survivors{
-      {options, events, identity, log, objects, recorder, written, notes, own, logged}};
+      {options, events, identity, log, objects, recorder, written, notes, own, logged, tickets}};
 
   // The way of a delta into an object.
   stamp_check stamps{{options, identity}};
   postponed_deltas postponed{{options, stats, events, versions, objects}};
   gossip::merger merger{{options, stats, events, identity, origins, objects, gaps, unbatched, ttls, flushes,
                          stamps, postponed}};
-  erased_names erased{{options, events, identity, objects, gaps, flushes, survivors, postponed}};
-  gossip::opener opener{{options, identity, origins, objects, gaps, ttls, postponed, merger, erased}};
-  delta_intake deltas{{stats, events, objects, gaps, unbatched, postponed, merger, erased, opener}};
+  unused_objects unused{{options, objects, postponed}};
+  erased_names erased{{options, events, identity, objects, flushes, survivors, postponed, unused}};
+  gossip::opener opener{{options, identity, origins, objects, gaps, ttls, postponed, merger, unused, erased}};
+  delta_intake deltas{{stats, events, objects, gaps, unbatched, postponed, merger, unused, erased, opener}};
 
   // The three sources of such deltas.
   direct_writes direct{{identity, objects, recorder, unbatched, flushes, written, notes, own, survivors,
@@ -82,7 +85,7 @@ struct ledger {
 
   // These parts remove expired data, and save the rest.
   gossip::retention retention{
-      {options, events, identity, origins, objects, gaps, recorder, unbatched, ttls, flushes}};
+      {options, events, identity, origins, objects, gaps, recorder, unbatched, ttls, flushes, tickets}};
   gossip::durability durability{
       {options, events, identity, origins, versions, objects, gaps, recorder, written, notes, own, stamps}};
 };

@@ -47,9 +47,10 @@ void restore_gap(ledger& into, const object_key& key, const causal_context& lack
 
 void restore_checkpoint(ledger& into, records::content& found, instant now) {
   for (auto& [object, parts] : found.objects) restore_object(into, object, parts, found, now);
-  for (const auto& [origin, sequence, folded_until] : found.vector) {
-    if (folded_until != 0) {
-      into.origins.restore(origin, {sequence, folded_until});
+  for (const auto& [origin, sequence, folded] : found.vector) {
+    // No fold is known to stand for the entries that an earlier version has folded.
+    if (folded == 1 && origin != into.identity.id()) {
+      into.origins.fold({origin, sequence}, now);
     } else {
       into.origins.skip_to(origin, sequence, now);
     }
@@ -129,8 +130,9 @@ void restore_batches(ledger& into, records::content& found, instant now) {
     }
   }
   orphans.push_back(restore_train(into, std::move(saved), found, now));
+  for (folds::list& each : found.folds) into.folds.restore(std::move(each), now);
   // New batches come last: a continued id knows only now which numbers it has used.
-  into.own.continue_after(into.identity.is_continued() ? into.versions.at(into.identity.id()) : 0);
+  into.own.continue_after(into.identity.is_continued() ? into.origins.reached(into.identity.id()) : 0);
   for (std::vector<object_delta>& each : orphans) into.own.seal(std::move(each), now);
 }
 

@@ -114,14 +114,25 @@ bool object_table::waits_for_time() const {
   });
 }
 
+bool object_table::is_current(const object_key& key) const {
+  const entry* const slot = find(key);
+  return slot != nullptr && slot->waiting.all().empty() && !gaps_.all().contains(key);
+}
+
 causal_context object_table::missing(const object_key& key) const {
   const entry* const slot = find(key);
   const gap& lacks = gaps_.of(slot != nullptr ? key : gaps::unlisted());
   causal_context all = gaps::encode(lacks.batches, lacks.doubt.has_value());
   if (slot != nullptr && slot->state) {
     for (const set_aside_delta& each : slot->waiting.all()) {
-      each.batch.counter == 0 ? all.merge(version_vector::batches(versions_.entries()))
-                              : all.insert(each.batch);
+      if (each.is_named_in(versions_)) {
+        all.insert(each.batch);
+      } else if (each.batch.counter == 0) {
+        all.merge(version_vector::batches(versions_.entries()));
+      } else {
+        all.insert(each.batch);  // this node may have merged it ahead of its vector
+        all.merge(version_vector::batches(versions_.folds()));
+      }
     }
   }
   return all;

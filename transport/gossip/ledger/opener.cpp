@@ -36,7 +36,7 @@ void opener::prepare_import(const object_key& key, instant now) {
 
 object_key opener::list(const object_key& key, instant now) {
   if (with_.objects.all().contains(key)) return key;
-  if (key == gaps::unlisted() || !with_.erased.make_room()) return gaps::unlisted();
+  if (key == gaps::unlisted() || !with_.unused.make_room(false, now)) return gaps::unlisted();
   open_if_known(with_.objects.make(key, now), now);
   return key;
 }
@@ -60,12 +60,13 @@ object_table::row* opener::make_for_program(const object_key& key, instant now) 
   auto at = with_.objects.locate(key);
   if (at == nullptr) {
     const auto used = [](const auto& each) { return each.second.used; };
-    if (!with_.erased.make_room() && (with_.objects.all().size() / 2 >= with_.options.max_objects ||
-                                      std::cmp_greater_equal(std::ranges::count_if(with_.objects.all(), used),
-                                                             with_.options.max_objects))) {
+    if (!with_.unused.make_room(true, now) &&
+        (with_.objects.size() / 2 >= with_.options.max_objects ||
+         std::cmp_greater_equal(std::ranges::count_if(with_.objects.all(), used),
+                                with_.options.max_objects))) {
       throw std::length_error(
           fmt::format("cannot open object '{}': {} objects are open already (option max_objects)", key.name,
-                      with_.objects.all().size()));
+                      with_.objects.size()));
     }
     at = with_.objects.make(key, now);
     at->second.own_since = with_.identity.wall();
@@ -79,6 +80,7 @@ void opener::attach(object_table::row* at, std::shared_ptr<object> fresh, instan
   const object_key& key = at->first;
   object_table::entry& slot = at->second;
   fresh->authors().skip_to(with_.erased.unused_generation(key.name));
+  fresh->authors().set_process(with_.identity.id(), attached_++);
   if (with_.identity.has_continued()) fresh->authors().assume_used();
   slot.state = std::move(fresh);
   slot.state->adopt(with_.options);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstdint>
 #include <memory>
 
 #include <hearsay/gossip/detail/identity.hpp>
@@ -32,7 +33,8 @@ class opener {
     ttl_timer& ttls;
     postponed_deltas& postponed;
     gossip::merger& merger;
-    erased_names& erased;
+    unused_objects& unused;
+    const erased_names& erased;
   };
 
   explicit opener(const needs& with) : with_(with) {}
@@ -57,7 +59,8 @@ class opener {
   void attach(object_table::row* at, std::shared_ptr<object> fresh, instant now);
 
   const needs with_;
-  bool opens_known_ = false;  // see `open_known_types`
+  bool opens_known_ = false;    // see `open_known_types`
+  std::uint64_t attached_ = 0;  // objects that have got a state
 };
 
 }  // namespace hearsay::gossip

@@ -5,6 +5,7 @@
 #include <bit>
 #include <cassert>
 #include <chrono>
+#include <iterator>
 #include <set>
 
 namespace hearsay::gossip {
@@ -20,6 +21,7 @@ std::uint64_t origins::reached(replica_id origin) const {
 }
 
 std::uint64_t origins::merged(replica_id origin) const {
+  if (is_promised(origin)) return version_vector::fold_sequence;
   const auto ahead = ahead_.find(origin);
   return std::max(reached(origin), ahead == ahead_.end() ? 0 : ahead->second);
 }
@@ -31,7 +33,7 @@ std::uint64_t origins::received(replica_id origin) const {
 }
 
 std::vector<version_vector::entry> origins::received() const {
-  std::set<replica_id> all;
+  std::set<replica_id> all = promised_;
   for (const version_vector::entry& each : versions_.entries()) all.insert(each.origin);
   for (const auto& each : ahead_) all.insert(each.first);
   for (const auto& each : with_.trains.all()) all.insert(each.first);
@@ -65,43 +67,70 @@ void origins::look_ahead(std::span<const version_vector::entry> vector) {
   }
 }
 
-bool origins::foldable(replica_id origin) const {
-  return origin != folded_origins && origin != with_.identity.id() && forgotten_(origin);
+std::map<replica_id, std::uint64_t> origins::end_look_ahead() {
+  end_promises();
+  return std::exchange(ahead_, {});
 }
 
-void origins::fold(timestamp horizon, const std::function<void(replica_id)>& dropped, instant now) {
-  const std::uint64_t wall = with_.identity.wall();
-  std::erase_if(folded_, [wall](const auto& each) { return each.second.until <= wall; });
-  const auto forget_after = static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(with_.options.members->forget_after).count());
-  std::vector<version_vector::entry> due;
-  std::vector<replica_id> others;
-  for (const version_vector::entry& each : versions_.entries()) {
-    if (!foldable(each.origin)) continue;
-    if (std::ranges::binary_search(foldable_, each.origin)) {
-      due.push_back(each);
-    } else {
-      others.push_back(each.origin);
-    }
-  }
-  for (const auto& [origin, sequence] : due) {
-    assert(origin != with_.identity.id() && "this node would number its next batch from 1 again");
-    folded_[origin] = {sequence, wall + forget_after};
-    versions_.drop(origin);
-    recent_.drop(origin);
-    with_.log.drop(origin);
-    dropped(origin);
-  }
-  foldable_ = std::move(others);
-  if (std::exchange(horizon_, horizon) == horizon && horizon.value > versions_.at(folded_origins)) {
-    skip_to(folded_origins, horizon.value, now);
-  }
+void origins::promise(replica_id fold, std::span<const version_vector::entry> entries) {
+  promised_.insert(fold);
+  for (const auto& [origin, sequence] : entries) replaced_.raise(origin, sequence);
+}
+
+std::vector<version_vector::entry> origins::offered() const {
+  std::vector<version_vector::entry> all;
+  std::ranges::copy_if(versions_.entries(), std::back_inserter(all),
+                       [this](const auto& each) { return replaced_.at(each.origin) < each.sequence; });
+  return all;
+}
+
+bool origins::fold(const version_vector::entry& last, instant now) {
+  const auto [origin, sequence] = last;
+  const std::uint64_t before = reached(origin);
+  // Only another process with the same id can have made later batches of this node; see `id_changes`.
+  if (sequence == 0 || before > sequence || (origin == with_.identity.id() && before != sequence))
+    return false;
+  const bool listed = versions_.at(origin) != 0;
+  if (before != sequence) with_.log.drop(origin);
+  versions_.drop(origin);
+  recent_.drop(origin);
+  resumed_.erase(origin);
+  folded_.try_emplace(origin, folded{0, now}).first->second.sequence = sequence;
+  return listed;
 }
 
 void origins::unfold(replica_id origin, instant now) {
   const auto found = folded_.find(origin);
-  if (found == folded_.end() || !has_room(origin)) return;
-  skip_to(origin, found->second.sequence, now);
+  if (found == folded_.end() || !(has_room(origin) || origin == with_.identity.id())) return;
+  const std::uint64_t sequence = found->second.sequence;
+  folded_.erase(found);
+  if (with_.log.last(origin) != sequence) with_.log.skip_to(origin, sequence);
+  raise(origin, sequence, now);
+  resumed_[origin] = sequence;
+  unfolded_({origin, sequence}, now);
+}
+
+std::uint64_t origins::resumed(replica_id origin) const {
+  const auto found = resumed_.find(origin);
+  return found == resumed_.end() ? 0 : found->second;
+}
+
+std::vector<version_vector::entry> origins::forget_folded(instant now) {
+  const std::size_t most = std::min(most_remembered, with_.options.max_origins / 4);
+  if (folded_.size() <= most) return {};
+  std::vector<std::pair<instant, replica_id>> by_age;
+  for (const auto& [origin, each] : folded_) {
+    // The next batch of this node continues its folded entry.
+    if (origin != with_.identity.id()) by_age.emplace_back(each.since, origin);
+  }
+  std::ranges::sort(by_age);
+  std::vector<version_vector::entry> forgotten;
+  for (const auto& [since, origin] : by_age) {
+    if (folded_.size() <= (now - since < least_memory ? with_.options.max_origins : most)) break;
+    forgotten.push_back({origin, folded_.extract(origin).mapped().sequence});
+    with_.log.drop(origin);
+  }
+  return forgotten;
 }
 
 void origins::raise(replica_id origin, std::uint64_t sequence, instant now) {
@@ -121,12 +150,14 @@ duration origins::window() const {
 }
 
 void origins::append(dot first, std::span<bytes> batches, instant now) {
+  unfold(first.by, now);
   std::uint64_t sequence = first.counter;
   for (bytes& body : batches) with_.log.append(first.by, sequence++, std::move(body));
   raise(first.by, sequence - 1, now);
 }
 
 void origins::skip_to(replica_id origin, std::uint64_t sequence, instant now) {
+  unfold(origin, now);
   folded_.erase(origin);
   with_.log.skip_to(origin, sequence);
   raise(origin, sequence, now);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -16,8 +17,7 @@
 
 namespace hearsay::gossip {
 
-/// An origin that no replica has. Its sequence in a version vector is a horizon of the members. It means that
-/// the objects contain everything from the origins that were forgotten up to this horizon.
+/// An origin that no replica has. Members before version 0.4 fold all forgotten origins into it.
 inline constexpr replica_id folded_origins{};
 
 /// A predicate on writers.
@@ -29,8 +29,8 @@ using writer_test = std::function<bool(replica_id)>;
 /// > For each origin, `reached <= merged <= received`. The log ends with the batch that the vector names. An
 /// > origin is in the vector or folded, never both.
 ///
-/// The entries of origins that all members have forgotten are *folded* into one. docs/internals/membership.md
-/// explains why this is safe.
+/// An origin is *folded* if an entry of the vector stands for its batches; see `folds`. The node remembers
+/// the latest folded origins, with their batches in the log, because some peers have not folded them yet.
 class origins {
  public:
   struct needs {
@@ -40,13 +40,19 @@ class origins {
     const unfinished_trains& trains;
   };
 
-  /// `forgotten(origin)` must be true once no member remembers that origin.
-  origins(const needs& with, writer_test forgotten) : with_(with), forgotten_(std::move(forgotten)) {}
+  /// A node remembers this many folded origins, or a quarter of `options::max_origins` if that is less.
+  static constexpr std::size_t most_remembered = 512;
+  /// For this time it remembers more, up to `options::max_origins`.
+  static constexpr duration least_memory = std::chrono::seconds(30);
+
+  /// `unfolded` is called when a folded origin has returned to the vector.
+  origins(const needs& with, std::function<void(const version_vector::entry&, instant)> unfolded)
+      : with_(with), unfolded_(std::move(unfolded)) {}
 
   /// The folded entry of an origin.
   struct folded {
     std::uint64_t sequence;
-    std::uint64_t until;  ///< in ms since 1970, since it is saved
+    instant since;
   };
 
   /// The version vector.
@@ -65,7 +71,7 @@ class origins {
   /// This sequence for each origin.
   std::vector<version_vector::entry> received() const;
   /// True if `received` exceeds the version vector for some origin.
-  bool beyond_vector() const { return !ahead_.empty() || !with_.trains.all().empty(); }
+  bool beyond_vector() const { return !ahead_.empty() || !promised_.empty() || !with_.trains.all().empty(); }
   /// Whether `batch_intake::add` would take this batch now.
   bool is_next(dot batch) const {
     const std::uint64_t known = reached(batch.by);
@@ -92,19 +98,36 @@ class origins {
   /// `merged` for the origins of which this node looks ahead.
   const std::map<replica_id, std::uint64_t>& ahead() const { return ahead_; }
   /// Returns the same, and from now on accepts only batches that follow on the version vector.
-  std::map<replica_id, std::uint64_t> end_look_ahead() { return std::exchange(ahead_, {}); }
+  std::map<replica_id, std::uint64_t> end_look_ahead();
 
-  /// True if no member remembers `origin`, so that its entry may be folded at any time.
-  bool foldable(replica_id origin) const;
-  /// Folds the entries of the origins that were foldable at the last call and still are, and calls `dropped`
-  /// after each. `horizon` is the horizon of the members.
-  void fold(timestamp horizon, const std::function<void(replica_id)>& dropped, instant now);
-  /// Restores the folded entry of `origin`, because another node has more of its batches.
+  /// Lets `merged` include a fold whose batches are merged, but which has to wait for a comparison.
+  void promise(replica_id fold, std::span<const version_vector::entry> entries);
+
+  /// The entries of the vector without those that such folds replace. Peers may have forgotten these, and
+  /// would fetch their batches again.
+  std::vector<version_vector::entry> offered() const;
+
+  /// True if `promise` was called since the last `end_look_ahead` or `end_promises`.
+  bool is_promised(replica_id fold) const { return promised_.contains(fold); }
+
+  /// Undoes `promise`.
+  void end_promises() { promised_.clear(), replaced_ = {}; }
+
+  /// Folds an origin up to this batch, unless the vector has later ones. Returns true if it has left the
+  /// vector. The folds in the vector must stand for these batches.
+  bool fold(const version_vector::entry& last, instant now);
+
+  /// Restores the folded entry of `origin`, because it has more batches or a peer needs the entry.
   void unfold(replica_id origin, instant now);
+
+  /// The sequence with which an origin in the vector was unfolded, or 0.
+  std::uint64_t resumed(replica_id origin) const;
+
   /// The folded entries.
   const std::map<replica_id, folded>& all_folded() const { return folded_; }
-  /// Takes over such an entry from the storage.
-  void restore(replica_id origin, folded entry) { folded_[origin] = entry; }
+
+  /// Forgets the oldest of these entries, and returns them.
+  std::vector<version_vector::entry> forget_folded(instant now);
 
  private:
   void raise(replica_id origin, std::uint64_t sequence, instant now);
@@ -112,13 +135,14 @@ class origins {
   duration window() const;
 
   const needs with_;
-  writer_test forgotten_;
+  std::function<void(const version_vector::entry&, instant)> unfolded_;
   version_vector versions_;
   recent_changes recent_;
   std::map<replica_id, std::uint64_t> ahead_;  // see `look_ahead`
+  std::set<replica_id> promised_;
+  version_vector replaced_;  // by these folds
   std::map<replica_id, folded> folded_;
-  std::vector<replica_id> foldable_;  // at the last `fold`
-  timestamp horizon_;                 // at the last `fold`
+  std::map<replica_id, std::uint64_t> resumed_;
 };
 
 }  // namespace hearsay::gossip

@@ -74,6 +74,7 @@ void own_batches::seal(std::vector<object_delta> parts, instant now) {
   std::uint64_t train_start = 0;
   for (const batch& contents : make_batches(std::move(parts), with_.options)) {
     if ((contents.train & batch::continues) == 0 && ++trains == 2) {
+      has_split_ = true;
       with_.events.add(
           event_kind::update_split, {}, contents.deltas.front().object.name,
           fmt::format("an update exceeds {} bytes (option update_bytes), so other nodes can see parts of "
@@ -106,22 +107,30 @@ void own_batches::seal(std::vector<object_delta> parts, instant now) {
 void own_batches::confirm(instant now) {
   while (!unconfirmed_.empty() && unconfirmed_.front().write <= with_.recorder->confirmed()) {
     auto& [name, body, write] = unconfirmed_.front();
-    if (name.counter == with_.versions.at(name.by) + 1) {  // else another process has used the same id
+    if (name.counter == with_.origins.reached(name.by) + 1) {  // else another process has used the same id
       with_.origins.append(name, {&body, 1}, now);
     }
     unconfirmed_.pop_front();
   }
 }
 
+bool own_batches::is_folded() const {
+  const replica_id id = with_.identity.id();
+  return sealed_ != 0 && with_.versions.at(id) == 0 && with_.origins.reached(id) >= sealed_;
+}
+
 std::vector<version_vector::entry> own_batches::last_batches() const {
   version_vector all;
+  bool folded = is_folded();
   for (const replica_id origin : with_.written.origins) {
-    const replica_id entry =
-        with_.versions.at(origin) != 0 || origin == with_.identity.id() ? origin : folded_origins;
-    all.raise(entry, with_.versions.at(entry));
+    all.raise(origin, with_.versions.at(origin));
+    folded |= with_.versions.at(origin) == 0 && origin != with_.identity.id();
+  }
+  if (folded) {
+    for (const auto& [origin, sequence] : with_.versions.folds()) all.raise(origin, sequence);
   }
   for (const unconfirmed_batch& each : unconfirmed_) all.raise(each.name.by, each.name.counter);
-  all.raise(with_.identity.id(), sealed_);
+  if (!is_folded()) all.raise(with_.identity.id(), sealed_);
   return {all.entries().begin(), all.entries().end()};
 }
 

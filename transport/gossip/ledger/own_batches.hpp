@@ -70,7 +70,10 @@ class own_batches {
 
   /// The number of batches that this node has made under its id.
   std::uint64_t sealed() const { return sealed_; }
-  /// The last batch of this node's id, and of the earlier ids under which the program has written.
+  /// True if folds stand for all batches of this id. A new peer then never hears of the id.
+  bool is_folded() const;
+  /// The last batch of this node's id, and of the earlier ids under which the program has written. The folds
+  /// stand for ids that have left the version vector.
   std::vector<version_vector::entry> last_batches() const;
   /// True if the storage has confirmed all batches, so that peers may see them.
   bool published() const { return unconfirmed_.empty(); }
@@ -78,6 +81,9 @@ class own_batches {
   bool withholds(replica_id origin) const {
     return !published() && (unconfirmed_.front().name.by == origin || unconfirmed_.back().name.by == origin);
   }
+  /// True if an update of this process has stayed on this node, or has travelled without its receipt.
+  bool has_flaws() const { return has_split_ || !unsent_.empty(); }
+
   /// A batch that is in the log, or unconfirmed. Null if there is none.
   const bytes* find(dot batch) const;
 
@@ -104,6 +110,7 @@ class own_batches {
 
   const needs with_;
   std::uint64_t sealed_ = 0;
+  bool has_split_ = false;
   std::deque<unconfirmed_batch> unconfirmed_;
   std::map<object_key, std::string> unsent_;
   instant blocked_since_ = instant::max();  // since then, each flush has met a running update

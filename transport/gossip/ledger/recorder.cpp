@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/gossip/churn.hpp>
 #include <hearsay/wire/codec.hpp>
 
 namespace hearsay::gossip {
@@ -50,6 +51,22 @@ std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp
   }
   unconfirmed_.emplace_back(first, write(std::move(changes)));
   return writes_;
+}
+
+// The batches of a fold are in earlier writes, unless some were skipped. So a fold needs no checkpoint.
+void recorder::add_fold(const std::vector<version_vector::entry>& entries) {
+  const replica_id fold = fold_name(entries).origin;
+  bytes list = wire::encode(entries, wire::limits::none());
+  layout_.batch_bytes += list.size();
+  const std::uint64_t number =
+      write({{}, {{records::key(records::kind::fold, layout_.next_fold++), std::move(list)}}});
+  unconfirmed_.emplace_back(dot{fold, 1}, number);
+  if (!skipped_.empty()) skipped_[fold] = 0;
+}
+
+void recorder::unfolded(replica_id origin) {
+  if (!skipped_.empty()) skipped_[origin] = 0;
+  unconfirmed_.emplace_back(dot{origin, 1}, writes_);  // the last checkpoint may be unconfirmed
 }
 
 void recorder::note_refused(dot batch, const std::vector<object_key>& objects) {
@@ -115,7 +132,11 @@ bool recorder::due() const {
 
 void recorder::begin(std::vector<records::saved_version> vector) {
   assert(!run_ && "the running checkpoint would lose its list of changed objects");
+  std::vector<records::saved_version> replaced = std::exchange(forgotten_, {});
+  replaced.insert(replaced.end(), vector.begin(), vector.end());
   run_.emplace(checkpoint_run{std::move(vector),
+                              std::move(replaced),
+                              layout_.next_fold,
                               copies_,
                               std::exchange(orphans_, {}),
                               {objects_, objects_.take_changed(), limits_.chunk_bytes, layout_.next_number}});
@@ -145,6 +166,7 @@ void recorder::finish(timestamp last, timestamp accepted, bool expects_peers) {
       objects_.changed(which);
     }
     changes.records.clear();
+    forgotten_.insert(forgotten_.end(), run.replaced.begin(), run.replaced.end() - std::ssize(run.vector));
     write(std::move(changes));
     return;
   }
@@ -166,8 +188,11 @@ void recorder::finish(timestamp last, timestamp accepted, bool expects_peers) {
     changes.records.push_back(
         {records::key(records::kind::more_head), wire::encode(std::pair(accepted, unlisted))});
   const bool keeps_offline = expects_peers && offline_bytes_ <= limits_.log_bytes / 2;
-  if (!keeps_offline) prune_offline(run.vector, changes);
-  for (const records::saved_version& each : run.vector) {
+  if (!keeps_offline) prune_offline(run.replaced, changes);
+  if (run.folds != 0)
+    changes.erased.push_back(
+        {records::key(records::kind::fold), records::key(records::kind::fold, run.folds)});
+  for (const records::saved_version& each : run.replaced) {
     if (keeps_offline && offline_.contains(each.origin)) continue;
     if (refused_.contains(each.origin)) {
       changes.erased.push_back({records::key(records::kind::refused, each.origin.value),

@@ -41,6 +41,15 @@ class recorder {
   /// Saves consecutive batches in one write, so that a crash leaves all of them or none. Returns the number
   /// of the write; see `storage::confirmed`.
   std::uint64_t add(dot first, std::span<const bytes> batches, timestamp last);
+  /// Saves the list of a fold.
+  void add_fold(const std::vector<version_vector::entry>& entries);
+
+  /// Notes that a folded origin has returned to the version vector.
+  void unfolded(replica_id origin);
+
+  /// Notes that the node has forgotten a folded origin. The next checkpoint removes its batches.
+  void forgotten(const version_vector::entry& last) { forgotten_.push_back({last.origin, last.sequence}); }
+
   /// @name Facts that are saved with the next write
   /// @{
 
@@ -107,6 +116,8 @@ class recorder {
  private:
   struct checkpoint_run {
     std::vector<records::saved_version> vector;
+    std::vector<records::saved_version> replaced;  // the same with the forgotten origins
+    std::uint64_t folds;                           // the records below this number are replaced, too
     std::uint64_t copies;
     std::vector<storage_write::range> orphans;
     checkpoint objects;
@@ -127,6 +138,7 @@ class recorder {
   std::uint64_t writes_;
   std::deque<std::pair<dot, std::uint64_t>> unconfirmed_;  // batches, and the writes that contain them
   std::map<replica_id, std::uint64_t> skipped_;
+  std::vector<records::saved_version> forgotten_;  // since the last checkpoint began
   std::optional<checkpoint_run> run_;
   saved_contacts contacts_;
   storage_write noted_;           // for the next write

@@ -125,6 +125,11 @@ content read(storage& from) {
         case kind::offline:
           found.offline[{number}] = decoded<offline_writes::process>(*value);
           break;
+        case kind::fold:
+          found.folds.push_back(decoded<std::vector<version_vector::entry>>(*value));
+          found.layout.next_fold = number + 1;
+          found.layout.batch_bytes += value->size();
+          break;
         default:  // of a later version, which may be back soon
           break;
       }

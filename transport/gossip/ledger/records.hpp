@@ -60,7 +60,8 @@ enum class kind : char {
   own_origins = 'a',
   own_since = 'b',
   refused = 'c',
-  offline = 'd'
+  offline = 'd',
+  fold = 'e'
 };
 
 /// The parts of a state are numbered from 0. Then come its receipts, and then the deltas that are set aside.
@@ -85,14 +86,14 @@ void erase_object(std::uint64_t number, storage_write& changes);
 
 /// An entry of the version vector as it was saved.
 struct saved_version {
-  replica_id origin;               ///< see `version_vector::entry`
-  std::uint64_t sequence = 0;      ///< likewise
-  std::uint64_t folded_until = 0;  ///< when a folded entry expires, in ms since 1970; else 0
+  replica_id origin;           ///< see `version_vector::entry`
+  std::uint64_t sequence = 0;  ///< likewise
+  std::uint64_t folded = 0;    ///< 1 for a folded entry. Before version 0.4, the time of its expiry
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(origin, sequence, folded_until);
+    archive(origin, sequence, folded);
   }
 };
 
@@ -164,6 +165,7 @@ struct layout {
   std::map<object_key, place> places;  ///< of all objects
   std::uint64_t next_number = 1;       ///< for a place
   std::size_t object_bytes = 0;        ///< in all places
+  std::uint64_t next_fold = 0;         ///< the number for the record of a fold
   std::size_t batch_bytes = 0;         ///< since the last checkpoint began
 };
 
@@ -182,6 +184,7 @@ struct content {
   std::map<object_key, bytes> ages;                        ///< of their tombstones; see `sweeper::saved`
   saved_contacts contacts;                                 ///< see `recorder::save`
   std::vector<std::pair<dot, bytes>> batches;              ///< in ascending order
+  std::vector<std::vector<version_vector::entry>> folds;   ///< their lists, the oldest first
   std::size_t damaged = 0;    ///< the number of damaged records; if it is not 0, `vector` is empty
   std::uint64_t missing = 0;  ///< the number of objects that are gone or lack a part
   bool unknown = false;       ///< true if nobody knows how many records are damaged

@@ -60,8 +60,16 @@ void retention::sweep_all(std::uint64_t agreed, instant now) {
 }
 
 void retention::sweep(const std::shared_ptr<object>& state, object_state& locked, instant now) {
-  const object_state::swept result = locked.sweep(expired(), now);
-  if (result.updated) with_.flushes.touched(state, now);
+  cutoffs limits = expired();
+  // An object that lacks updates may lack later counts under the id of a ticket.
+  const auto tickets =
+      with_.objects.is_current(state->key()) ? with_.tickets.ready() : std::vector<replica_id>();
+  limits.tickets = tickets;
+  const object_state::swept result = locked.sweep(limits, now);
+  if (result.updated) {
+    with_.flushes.touched(state, now);
+    with_.tickets.on_sweep();
+  }
   const auto at = with_.objects.locate(state->key());
   if (at == nullptr) return;  // a listener has erased the object
   at->second.wasted = result.wasted;
@@ -71,20 +79,23 @@ void retention::sweep(const std::shared_ptr<object>& state, object_state& locked
   if (with_.recorder) with_.recorder->copied();
 }
 
-void retention::forget(replica_id origin, instant now) {
-  causal_context of_origin;
-  of_origin.insert(origin, {1, std::numeric_limits<std::uint64_t>::max()});
-  std::vector<object_key> lacking;
-  for (const auto& [key, each] : with_.gaps.all()) {
-    if (each.batches.max(origin) != 0) lacking.push_back(key);
+void retention::end_gaps(const writer_test& gone, duration age, instant now) {
+  std::vector<std::pair<object_key, replica_id>> lost;
+  for (const auto& lacks : with_.gaps.all()) {
+    if (now - lacks.second.since < age) continue;
+    lacks.second.batches.for_each_replica([&](replica_id origin) {
+      if (gone(origin)) lost.emplace_back(lacks.first, origin);
+    });
   }
-  for (const object_key& key : lacking) {
+  for (const auto& [key, origin] : lost) {
     if (const object_table::entry* const slot = with_.objects.find(key); slot != nullptr && slot->state) {
       with_.events.add(event_kind::updates_lost, origin, key.name,
                        fmt::format("updates of node {} are lost: no remaining node has them", origin));
     } else {  // peers may have them, while this node has no room
       with_.gaps.doubt(key, with_.origins.all_batches(), with_.gaps.of(key).cause, now);
     }
+    causal_context of_origin;
+    of_origin.insert(origin, {1, std::numeric_limits<std::uint64_t>::max()});
     with_.gaps.close(key, of_origin);
   }
 }

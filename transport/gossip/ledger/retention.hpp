@@ -16,13 +16,14 @@
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/recorder.hpp"
+#include "transport/gossip/ledger/ticket_pool.hpp"
 #include "transport/gossip/ledger/ttl_timer.hpp"
 #include "transport/gossip/ledger/unbatched_changes.hpp"
 
 namespace hearsay::gossip {
 
-/// Removes what time has made useless: entries whose TTL is over, tombstones, and forgotten origins. It owns
-/// the key for the hashes of states.
+/// Removes what time has made useless: entries whose TTL is over, tombstones, and gaps that nobody can fill.
+/// It owns the key for the hashes of states.
 ///
 /// > Each node does this at its own time, so hashes leave out what any node may have removed.
 /// > docs/internals/absence.md says why this is safe.
@@ -39,6 +40,7 @@ class retention {
     unbatched_changes& unbatched;
     ttl_timer& ttls;
     flush_queue& flushes;
+    ticket_pool& tickets;
   };
 
   explicit retention(const needs& with) : with_(with), key_(std::as_bytes(std::span(with.options.cluster))) {}
@@ -59,17 +61,11 @@ class retention {
   void sweep_all(std::uint64_t agreed, instant now);
   /// Removes the tombstones of an open object that are due.
   void sweep(const std::shared_ptr<object>& state, object_state& locked, instant now);
-  /// See `origins::fold`.
-  void fold(timestamp horizon, instant now) {
-    with_.origins.fold(
-        horizon, [&](replica_id origin) { forget(origin, now); }, now);
-  }
+  /// Ends the gaps that have lacked batches of `gone` origins for the time `age`. For an open object, the
+  /// event `updates_lost` reports that.
+  void end_gaps(const writer_test& gone, duration age, instant now);
 
  private:
-  /// Forgets an origin. If objects lack batches of it, these are lost, and the event `updates_lost` reports
-  /// it.
-  void forget(replica_id origin, instant now);
-
   const needs with_;
   summary_key key_;
 };

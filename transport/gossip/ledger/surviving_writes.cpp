@@ -17,6 +17,11 @@ std::optional<own_updates> surviving_writes::outliving(const object_key& key, co
   // This process may have removed some writes of earlier ones.
   if (!own.whole_state && repeat_offline(key, era)) own.imported = true;
   if (!own.whole_state && of.opened <= era_start(era)) return std::nullopt;
+  // The next holder may have continued the sums, and would send other totals under the same author.
+  if (written && with_.tickets.has_handed_on_own()) {
+    report_lost(key, era, "the node had already handed its writer id on");
+    return std::nullopt;
+  }
   if (own.whole_state) {
     for (const set_aside_delta& each : of.waiting.all())
       std::ranges::copy(each.parts.encoded, std::back_inserter(own.deltas));
@@ -24,15 +29,17 @@ std::optional<own_updates> surviving_writes::outliving(const object_key& key, co
                  with_.logged.parts_of(key, written ? written.mapped().batches : causal_context())) {
     own.deltas = std::move(*logged);
   } else {
-    const std::string why =
-        "it was made before this node learned of an earlier erasure, and had left the log by then (option "
-        "log_bytes)";
-    with_.events.add(event_kind::updates_lost, {}, key.name, "an update of this node is lost: " + why);
-    with_.own.note_unsent({key.name, 0, era}, why);
+    report_lost(key, era, "it had left the log by then (option log_bytes)");
   }
   if (own.imported) with_.written.objects[next].imported = true;
   repeat(next, of.state ? std::vector<bytes>() : own.deltas);  // an open object sends its writes itself
   return of.state ? std::optional(std::move(own)) : std::nullopt;
+}
+
+void surviving_writes::report_lost(const object_key& key, std::uint64_t era, const std::string& reason) {
+  const std::string why = "it was made before this node learned of an earlier erasure, and " + reason;
+  with_.events.add(event_kind::updates_lost, {}, key.name, "an update of this node is lost: " + why);
+  with_.own.note_unsent({key.name, 0, era}, why);
 }
 
 bool surviving_writes::needs_eras(instant now) {

@@ -17,6 +17,7 @@
 #include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/recorder.hpp"
+#include "transport/gossip/ledger/ticket_pool.hpp"
 #include "transport/gossip/ledger/write_notes.hpp"
 
 namespace hearsay::gossip {
@@ -38,6 +39,7 @@ class surviving_writes {
     const write_notes& notes;
     own_batches& own;
     const log_reader& logged;
+    const ticket_pool& tickets;
   };
 
   explicit surviving_writes(const needs& with) : with_(with) {}
@@ -58,6 +60,7 @@ class surviving_writes {
   void forget(const std::string& name) { offline_.forget(name); }
 
  private:
+  void report_lost(const object_key& key, std::uint64_t era, const std::string& reason);
   void repeat(const object_key& key, std::vector<bytes> deltas);
   bool repeat_offline(const object_key& key, std::uint64_t era);
 

@@ -3,6 +3,7 @@
 #include <cassert>
 #include <exception>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include <hearsay/crdt/errors.hpp>
@@ -20,7 +21,7 @@ void add_sums_of(const any_value& state, cursor& at, strips all, std::vector<str
 }  // namespace
 
 object_state::object_state(any_value* state, const any_value::traits& type)
-    : state_(*state), receipts_(type.sums) {}
+    : state_(*state), receipts_(type.sums), authors_(type.continuable) {}
 object_state::~object_state() = default;
 
 void object_state::gather() {
@@ -254,8 +255,10 @@ object_state::merged object_state::expire(std::uint64_t wall) {
 
 void object_state::expire_entries(std::uint64_t wall) {
   assert(arriving_.empty() && "nobody may see half a delta");
-  if (state_.next_deadline().passed(wall))
+  if (state_.next_deadline().passed(wall)) {
+    has_expired_ = true;
     change([&](any_value& ended) { expired_.expire(state_, wall, ended); });
+  }
   listeners_.complete();
   if (const auto failure = listeners_.take_failure()) outcome_.failure = describe(failure);
 }
@@ -296,14 +299,55 @@ object_state::swept object_state::sweep(const cutoffs& expired, instant now) {
   if (sweeper_.due(expired, now)) {
     cutoffs own = expired;
     own.writer = authors_.of(expired.writer);
+    std::set<replica_id> mine{own.writer};
+    for (const replica_id each : expired.tickets) mine.insert(authors_.of_ticket(each));
+    const auto is_final = [&](replica_id by) { return mine.contains(by) || receipts_.finished(by); };
     result.updated = update_itself(
-        [&](any_value& removed) { result.aged = sweeper_.sweep(state_, receipts_, own, now, removed); });
+        [&](any_value& removed) { result.aged = sweeper_.sweep(state_, is_final, own, now, removed); });
     listeners_.complete();
     const std::size_t kept = sweeper_.kept_bytes(), waste = kept + receipts_.scattered_bytes();
     wasted_ = waste > much_waste && waste + kept > state_.memory() ? waste : 0;
   }
   result.wasted = wasted_;
   return result;
+}
+
+void object_state::hurry_sweep() {
+  if (state_.type().sums && !(authors_.used().empty() && authors_.continued().empty())) sweeper_.hurry();
+}
+
+bool object_state::resume(std::uint64_t name, std::span<const writer_trace> traces) {
+  for (const writer_trace& each : traces) {
+    if (each.object != name) continue;
+    // A copy from a peer lacks the dots of the entries that have just ended there; see `expired_entries`.
+    if (state_.last_dots(each.author).value_or(0) < each.dots) return false;
+    if (each.stamped != timestamp()) receipts_.resume(each.author, each.stamped);
+  }
+  return true;
+}
+
+bool object_state::leave_traces(std::uint64_t name, bool own, std::vector<writer_trace>& traces) const {
+  for (const replica_id author : own ? authors_.used() : authors_.continued()) {
+    writer_trace trace{name, author};
+    const auto same = [&](const writer_trace& each) { return each.object == name && each.author == author; };
+    if (const auto before = std::ranges::find_if(traces, same); before != traces.end()) {
+      trace = *before;
+      traces.erase(before);
+    }
+    // A stale sum of a product would let new dots of one field hide the missing ones of another.
+    if (trace.dots != 0 || has_expired_ || state_.next_deadline() != deadline()) {
+      const auto dots = state_.last_dots(author);
+      if (!dots) return false;
+      trace.dots = *dots;
+    }
+    trace.stamped = receipts_.resumable(author, trace.stamped);
+    if (trace.dots != 0 || trace.stamped != timestamp()) traces.push_back(trace);
+  }
+  return !receipts_.wrote_ahead();  // the next holder could make the same stamp
+}
+
+bool object_state::is_blank() {
+  return empty() && !has_pending() && listeners_.empty() && receipts_.all().empty() && expired_.until() == 0;
 }
 
 }  // namespace hearsay::gossip

@@ -35,13 +35,13 @@ void receipts::add(const causal_context& more) {
 }
 
 const causal_context& receipts::all() {
-  if (reached_ > first_) all_.insert(writer_, {first_ + 1, reached_});
+  if (reached_ > first_) all_.insert(author_, {first_ + 1, reached_});
   if (deltas_ != 0) all_.insert(numbers_of(author_), {1, deltas_});
   return all_;
 }
 
 bool receipts::contains(stamp written) const {
-  const bool own = written.by == writer_ && first_ < written.time.value && written.time.value <= reached_;
+  const bool own = written.by == author_ && first_ < written.time.value && written.time.value <= reached_;
   return own || all_.contains(event_of(written));
 }
 
@@ -60,6 +60,7 @@ void receipts::clear() {
   losers_.clear();
   // An import can bring back entries of the earlier era, so the next receipt must not reach back to them.
   begun_ = false;
+  resumed_ = {};
   first_ = issued_ = reached_ = deltas_ = 0;
 }
 
@@ -94,7 +95,14 @@ void receipts::begin(replica& writer) {
   // first field.
   const timestamp wall = timestamp::from_milliseconds(std::max<std::uint64_t>(writer.time().wall(), 1) - 1);
   first_ = issued_ = reached_ = std::max(writer.time().last(), wall).value;
+  // So all processes with one ticket share an interval.
+  if (resumed_.by == author_) first_ = issued_ = reached_ = std::exchange(resumed_, {}).time.value;
   deltas_ = all_.max(numbers_of(author_));
+}
+
+timestamp receipts::resumable(replica_id author, timestamp before) const {
+  if (author != author_ || !begun_) return {};
+  return reached_ > first_ ? timestamp{reached_} : before;
 }
 
 void receipts::observe(const rival_writes& pair, replica& writer) {
@@ -102,7 +110,8 @@ void receipts::observe(const rival_writes& pair, replica& writer) {
   if (writer.id() == writer_) reached_ = std::max(reached_, writer.time().last().value);
   if (pair.mine && pair.mine->live) lost(pair.mine->written);
   const auto [time, by] = pair.theirs.written;
-  const bool covered = by == writer_ && issued_ < time.value && time.value <= reached_;
+  wrote_ahead_ |= by == author_ && time.value > reached_;
+  const bool covered = by == author_ && issued_ < time.value && time.value <= reached_;
   if (pair.theirs.live && !covered) foreign_.push_back(pair.theirs.written);
 }
 
@@ -121,7 +130,7 @@ receipts::stamped_write receipts::rename(const rival_writes& pair) const {
 
 causal_context receipts::issue() {
   causal_context made;
-  if (reached_ > issued_) made.insert(writer_, {issued_ + 1, reached_});
+  if (reached_ > issued_) made.insert(author_, {issued_ + 1, reached_});
   issued_ = reached_;
   if (sums_ && writer_ != replica_id{} && deltas_ != last_number)
     made.insert({numbers_of(author_), ++deltas_});
@@ -132,6 +141,15 @@ causal_context receipts::finish(replica_id writer) {
   if (!sums_ || writer != writer_ || deltas_ == last_number) return {};
   causal_context made = issue();
   made.insert(numbers_of(author_), {std::exchange(deltas_, last_number), last_number});
+  return made;
+}
+
+causal_context receipts::finish_author(replica_id author) {
+  if (author == author_ && begun_) return finish(writer_);
+  causal_context made;
+  const std::uint64_t last = all().max(numbers_of(author));
+  if (last != 0 && last != last_number) made.insert(numbers_of(author), {last + 1, last_number});
+  add(made);
   return made;
 }
 

@@ -39,11 +39,11 @@ bool sweeper::ages_due(const cutoffs& expired) const {
   return since >= static_cast<std::uint64_t>(pause.count());
 }
 
-bool sweeper::sweep(any_value& state, const receipts& known, const cutoffs& expired, instant now,
-                    any_value& removed) {
+bool sweeper::sweep(any_value& state, const std::function<bool(replica_id)>& is_final, const cutoffs& expired,
+                    instant now, any_value& removed) {
   next_sweep_ = now + own_pause(std::chrono::hours(1), expired);
   const auto walk = [&](collection how) {
-    how.finished = [&](replica_id by) { return by == expired.writer || known.finished(by); };
+    how.finished = is_final;
     const value_ptr delta = state.blank();
     state.collect(how, *delta);
     removed.merge(*delta);

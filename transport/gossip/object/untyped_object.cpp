@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <cassert>
+#include <iterator>
 #include <utility>
 
 #include <hearsay/gossip/detail/object/untyped_object.hpp>
@@ -100,7 +102,7 @@ pending_updates object::take_pending() {
 
 void object::erase(std::uint64_t era, std::optional<own_updates> own) {
   key_.era = era;
-  order([this, own = std::move(own)] {
+  order([this, era, own = std::move(own)] {
     gather();
     const value_ptr kept = state_.blank();
     if (own) {
@@ -114,14 +116,18 @@ void object::erase(std::uint64_t era, std::optional<own_updates> own) {
       const value_ptr all = state_.blank();
       all->move_from(*kept);
       kept->assign(*state_.blank());
-      for (const replica_id author : authors_.used()) {
+      inherited_.subtract_from(*all);
+      std::vector<replica_id> writers = authors_.used();
+      std::ranges::copy(authors_.continued(), std::back_inserter(writers));
+      for (const replica_id author : writers) {
         const value_ptr events = all->copy();
         events->keep_written_by(author);
         kept->merge(*events);
       }
     }
     pending_ = {};
-    authors_.begin_era(own.has_value());
+    inherited_ = {};
+    authors_.begin_era(era, own.has_value());
     restart(*kept);
     add_all_to_pending();
   });
@@ -135,16 +141,36 @@ bool object::retire(replica_id writer, replica_id heir) {
   if (const any_value::traits facts = state_.type(); !facts.sums && !facts.rights) return false;
   order([this, writer, heir] {
     gather();
-    replica itself(writer), last(itself, authors_.use(writer));
+    replica itself(writer), last(itself, authors_.use(itself));
     if (heir != replica_id{})
       update_itself([&](any_value& delta) { state_.transfer_all(last, heir, delta); });
     listeners_.complete();
-    const causal_context receipt = receipts_.finish(writer);
-    if (receipt.empty()) return;
-    pending_.receipt.merge(receipt);
-    pending_.add(*state_.blank());  // a receipt travels with a delta
+    // The next holder of a ticket continues its sums.
+    if (std::ranges::count(authors_.continued(), receipts_.author()) == 0)
+      add_last_receipt(receipts_.finish(writer));
   });
   return true;
+}
+
+bool object::retire_ticket(replica_id ticket) {
+  if (!state_.type().sums) return false;
+  order([this, ticket] {
+    gather();
+    add_last_receipt(receipts_.finish_author(authors_.of_ticket(ticket)));
+  });
+  return true;
+}
+
+void object::note_inherited(replica_id author) {
+  // An outer update may have lent a value of the state to the program.
+  const value_ptr copy = updating_ != 0 ? state_.copy() : nullptr;
+  inherited_.note(copy ? *copy : state_, author);
+}
+
+void object::add_last_receipt(const causal_context& receipt) {
+  if (receipt.empty()) return;
+  pending_.receipt.merge(receipt);
+  pending_.add(*state_.blank());  // a receipt travels with a delta
 }
 
 void object::order(std::function<void()> work) {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,12 @@ class contacts {
   void lost(const std::string& name, const std::string& endpoint);
   /// Notes that a node with this name, or at this endpoint, is there. O(lost peers).
   void found(const std::string& name, const std::string& endpoint);
+
+  /// Forgets the lost members for which `has_left` returns true.
+  void forget(const std::function<bool(const saved_contacts::lost_peer&)>& has_left) {
+    if (std::erase_if(all_.lost, [&](const auto& each) { return !each.name.empty() && has_left(each); }) != 0)
+      save();
+  }
 
   /// The lost peers.
   const std::vector<saved_contacts::lost_peer>& all_lost() const { return all_.lost; }

@@ -29,6 +29,13 @@ class outbox {
   void send(const std::string& endpoint, const Body& body) {
     send(endpoint, Body::id, wire::encode(body));
   }
+
+  /// The same for a message whose checksum is still to be set.
+  template <class Body>
+  void send_checked(const std::string& endpoint, Body body) {
+    body.check = checksum(wire::encode(body));
+    send(endpoint, body);
+  }
   /// Queues a hello, with the abilities of an engine.
   void send(const std::string& endpoint, hello body) {
     body.abilities |= hello::of_engine;

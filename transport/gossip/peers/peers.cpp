@@ -11,6 +11,7 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr std::size_t most_neighbours = 24;  // less than the connections that a transport keeps open
+constexpr std::size_t probed_at_once = 16;   // of the peers in a full table
 constexpr unsigned neighbour_decks = 8;      // for which a neighbour stays, on average
 constexpr duration max_delay = std::chrono::milliseconds(400);  // of other frames by data
 constexpr duration burst = std::chrono::milliseconds(50);  // how far a peer may be ahead of its answer rate
@@ -50,21 +51,41 @@ void peer_table::forget(replica_id id) {
   one_way_.erase(id);
 }
 
+// A peer that is replaced although it lives loses nothing, since it says hello again.
+bool peer_table::make_room(instant now) {
+  if (ordinary() < options_.max_peers) return true;
+  const auto seems_gone = [&](const peer& each) {
+    return each.closed || each.unanswered > 1 || each.last_heard + max_silence() <= now;
+  };
+  std::vector<peer*> all;
+  for (auto& [endpoint, each] : by_endpoint_) {
+    if (!each.seed && !each.member) all.push_back(&each);
+  }
+  std::ranges::stable_sort(all, {}, &peer::last_heard);
+  if (const auto gone = std::ranges::find_if(all, [&](const peer* each) { return seems_gone(*each); });
+      gone != all.end()) {
+    drop(std::string((*gone)->endpoint));
+    return true;
+  }
+  // The new peer repeats its hello. By then, these have shown whether they are alive.
+  all.resize(std::min(all.size(), probed_at_once));
+  for (peer* const each : all) {
+    if (each->unanswered == 0) schedule_hello(*each, now);
+  }
+  return false;
+}
+
+void peer_table::on_ended(peer& remote, instant now) {
+  if (!remote.seed) return drop(std::string(remote.endpoint));
+  remote.closed = true;
+  schedule_hello(remote, now);
+}
+
 peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant now, bool& fresh) {
   fresh = false;
   auto at = by_endpoint_.find(endpoint);
   if (at == by_endpoint_.end()) {
-    if (by_endpoint_.size() - members_ >= options_.max_peers) {
-      auto stalest = by_endpoint_.end();
-      for (auto each = by_endpoint_.begin(); each != by_endpoint_.end(); ++each) {
-        if (each->second.seed || each->second.member || each->second.last_heard + max_silence() > now)
-          continue;
-        if (stalest == by_endpoint_.end() || each->second.last_heard < stalest->second.last_heard)
-          stalest = each;
-      }
-      if (stalest == by_endpoint_.end()) return nullptr;
-      drop(stalest->first);
-    }
+    if (!make_room(now)) return nullptr;
     at = by_endpoint_.emplace(endpoint, peer{.endpoint = endpoint, .id = {}}).first;
   }
   peer& remote = at->second;
@@ -79,8 +100,10 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.shortest_trip = duration::max();
     remote.sent = {};
     remote.answers_inquiries.reset();
+    remote.handles_churn.reset();
+    remote.joining = true;
     remote.agreed = remote.clock = remote.strays = 0;
-    remote.demoted_until = {};
+    remote.demoted_until = remote.next_offer = {};
     by_id_[id] = &remote;
     deck_.clear();
   }

@@ -40,7 +40,8 @@ std::size_t batch_sender::room_for(const demand& demand) const {
 bool batch_sender::add_run(exchange& body, const peer& to, const demand& demand, version_vector::entry has,
                            std::size_t& left) {
   const auto [origin, known] = has;
-  if (known < with_.log.floor(origin)) return false;
+  if (with_.folds.send_list(to, origin)) return true;
+  if (known < with_.log.floor(origin) || with_.log.last(origin) <= known) return false;
   origin_run run{origin, known + 1, {}};
   if (const bytes* const first = with_.log.find(origin, run.first)) {
     // A large batch travels beside the exchange, so that it holds up no other origin.
@@ -60,7 +61,7 @@ bool batch_sender::add_run(exchange& body, const peer& to, const demand& demand,
     left -= std::min(size, left);
     run.batches.push_back(*next);
   }
-  assert((run.batches.empty() || known + run.batches.size() <= with_.versions.at(origin)) &&
+  assert((run.batches.empty() || known + run.batches.size() <= with_.origins.reached(origin)) &&
          "a peer never gets a batch that the disk has not confirmed");
   if (run.batches.empty()) return true;
   if (origin == with_.identity.id()) own_sent_ = {origin, std::max(own_sent(), known + run.batches.size())};

@@ -14,6 +14,7 @@
 
 #include "transport/gossip/peers/fragments.hpp"
 #include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/rounds/fold_gossip.hpp"
 
 namespace hearsay::gossip {
 
@@ -28,10 +29,12 @@ class batch_sender {
     counters& stats;
     const gossip::identity& identity;
     const batch_log& log;
+    const gossip::origins& origins;
     const version_vector& versions;
     peer_table& peers;
     outbox& out;
     gossip::fragments& fragments;
+    fold_gossip& folds;
   };
 
   explicit batch_sender(const needs& with) : with_(with) {}
@@ -40,8 +43,8 @@ class batch_sender {
   bool takes_more(const peer& to, const std::vector<version_vector::entry>& theirs, instant now) const;
   /// The bytes for batches in the answer to a demand.
   std::size_t room_for(const demand& demand) const;
-  /// Adds the batches that follow those which a peer has, and reduces `left`. Returns false if the peer
-  /// cannot get them, and so has to compare its objects.
+  /// Adds the batches that follow those which a peer has, and reduces `left`. For a fold, it sends the list.
+  /// Returns false if the peer cannot get them, and so has to compare its objects.
   bool add_run(exchange& body, const peer& to, const demand& demand, version_vector::entry has,
                std::size_t& left);
   /// Sends an exchange.

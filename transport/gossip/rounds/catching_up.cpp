@@ -4,6 +4,16 @@
 #include <algorithm>
 
 namespace hearsay::gossip {
+namespace {
+
+std::uint64_t sum_of_folds(std::span<const version_vector::entry> vector) {
+  std::uint64_t sum = 0;
+  for (const auto& [origin, sequence] : vector)
+    sum += sequence == version_vector::fold_sequence ? origin.value : 0;
+  return sum;
+}
+
+}  // namespace
 
 // If the first peer is gone, some of its batches may be nowhere. The next peer then takes its place.
 bool catching_up::needs_vector(instant now) const {
@@ -12,9 +22,17 @@ bool catching_up::needs_vector(instant now) const {
   return first == nullptr || first->closed || now - first->last_heard > with_.options.hello_after;
 }
 
+const peer* catching_up::has_new_goal() const {
+  const std::uint64_t own = done_ ? 0 : sum_of_folds(with_.origins.offered());
+  return own != 0 && own != folds_ ? with_.peers.find(first_peer_) : nullptr;
+}
+
 void catching_up::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
   // The first peer may have folded an entry of the goal since.
-  if (!needs_vector(from.last_heard) && (from.id != first_peer_ || !theirs.empty())) return;
+  const std::uint64_t folds = sum_of_folds(theirs);
+  const bool folded = !done_ && from.id == first_peer_ && (theirs.empty() || (folds != 0 && folds != folds_));
+  if (!needs_vector(from.last_heard) && !folded) return;
+  folds_ = folds;
   first_peer_ = from.id;
   goal_.assign(theirs.begin(), theirs.end());
   check();

@@ -33,6 +33,8 @@ class catching_up {
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
   /// True if the node has to ask for a vector. A peer with the same one answers no digest.
   bool needs_vector(instant now) const;
+  /// The first peer, if this node has to ask it for its vector again, since folds have replaced some entries.
+  const peer* has_new_goal() const;
   /// Looks whether the node has caught up.
   void check();
   /// The result of the last `check`.
@@ -42,6 +44,7 @@ class catching_up {
   const needs with_;
   replica_id first_peer_{};
   std::vector<version_vector::entry> goal_;  // what it had, and this node still lacks
+  std::uint64_t folds_ = 0;                  // the sum of the origins of its folds
   bool done_ = false;
 };
 

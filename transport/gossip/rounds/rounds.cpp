@@ -33,9 +33,10 @@ constexpr std::uint8_t answered(std::uint8_t wishes) {
 
 }  // namespace
 
-rounds::rounds(const needs& with, vector_observer shown, instant now)
+rounds::rounds(const needs& with, vector_observer shown, writer_test forgotten, instant now)
     : with_(with),
       shown_(std::move(shown)),
+      forgotten_(std::move(forgotten)),
       interval_(with_.options.round_min),
       next_round_(now),
       next_clock_(now + clock_pause) {}
@@ -160,6 +161,7 @@ void rounds::end_contact(instant now) {
   if (const peer* const silent = with_.peers.find(contact_->peer);
       silent != nullptr && with_.catching_up.needs_vector(now))
     ask_vector(*silent, now);
+  if (const peer* const first = with_.catching_up.has_new_goal()) ask_vector(*first, now);
   with_.search.on_silence(contact_->fresh, now);
   contact_.reset();
   if (may_retry()) try_another();
@@ -207,6 +209,7 @@ void rounds::ask_vector(const peer& to, instant now) {
 void rounds::on_digest(peer& from, const digest& body, instant now) {
   if (body.hash == with_.versions.hash()) {
     ++with_.stats.equal_digests;
+    from.joining = false;
     shown_(from, {});
     from.agreed = spread_hash_ = body.hash;
     if (body.states) with_.audit.check(from, *body.states, now);
@@ -230,10 +233,9 @@ void rounds::send_vector(const peer& to, std::uint8_t wishes, instant now) {
     if (wanted != 0)
       with_.out.send(to.endpoint, full_vector{wanted, std::move(entries), peer_table::demand_for(to, now)});
   };
-  const auto claimed = with_.versions.entries();
   const bool ahead = with_.origins.beyond_vector();
   if (ahead) tell(wishes & batches, with_.origins.received());
-  tell(ahead ? wishes & ~batches : wishes, {claimed.begin(), claimed.end()});
+  tell(ahead ? wishes & ~batches : wishes, with_.origins.offered());
 }
 
 void rounds::on_vector(peer& from, full_vector body, instant now) {
@@ -252,35 +254,68 @@ void rounds::on_vector(peer& from, full_vector body, instant now) {
   if (respond(from, theirs, body.wishes, body.demand, false, now) && !same) with_.audit.compare(from, now);
 }
 
+// An older member drops the origins that no member remembers. A new one requests them, or compares its
+// objects.
+bool rounds::may_have_dropped(const peer& remote, replica_id origin) const {
+  return remote.handles_churn == false && forgotten_(origin);
+}
+
+void rounds::add_batches(exchange& body, peer& to, const std::vector<version_vector::entry>& theirs,
+                         const demand& demand, instant now) {
+  if (with_.newcomers.needs_objects(to, theirs)) return with_.comparison.offer_to(to, now);
+  // A fold that this node lacks probably explains why the peer lists some origins no more. If not, the peer
+  // requests them.
+  const bool folds_first = std::ranges::any_of(theirs, [this](const version_vector::entry& each) {
+    return each.sequence == version_vector::fold_sequence && with_.origins.reached(each.origin) == 0;
+  });
+  const bool has_folds = std::ranges::none_of(theirs, [this](const version_vector::entry& each) {
+    return each.sequence == 0 && with_.versions.at(each.origin) == version_vector::fold_sequence;
+  });
+  std::size_t left = with_.sender.room_for(demand);
+  folds::list resumed;
+  bool behind_log = false, may_be_older = false;
+  for (auto [origin, known] : theirs) {
+    const version_vector::entry own{origin, with_.versions.at(origin)};
+    if (own.sequence <= known) continue;
+    if (known == 0 && origin != with_.identity.id()) {
+      if (may_have_dropped(to, origin) || (folds_first && !own.is_fold())) continue;
+      may_be_older |= !to.handles_churn && forgotten_(origin);
+    }
+    // The peer has the earlier batches of an origin that has returned from a fold, but may not know it.
+    if (const std::uint64_t base = with_.origins.resumed(origin);
+        known == 0 && base != 0 && base < own.sequence && has_folds && !with_.folds.is_held(now))
+      resumed.push_back({origin, known = base});
+    behind_log |= !with_.sender.add_run(body, to, demand, {origin, known}, left);
+  }
+  if (may_be_older) with_.out.send(to.endpoint, hello{with_.options.endpoint, false});
+  if (!resumed.empty()) with_.folds.send_cover(to, std::move(resumed));
+  if (behind_log) with_.comparison.offer_to(to, now);
+}
+
 // Sends what the peer lacks, and requests what this node lacks. Returns true if there is neither: the vectors
-// differ only in origins that one of the nodes has folded.
+// differ only in origins that an older member has dropped.
 bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                      const demand& demand, bool ranked, instant now) {
   if (ranked || has(wishes, wish::request)) shown_(to, theirs);  // else see `send_vector`
-  const bool may_send = has(wishes, wish::batches) && with_.sender.takes_more(to, theirs, now);
   exchange body;
   body.answers = demand.time;
   std::vector<version_vector::entry> lacking;
-  std::size_t left = with_.sender.room_for(demand);
-  bool behind_log = false, equal = true;
+  bool equal = to.handles_churn == false;
   for (const auto& [origin, known] : theirs) {
     if (known > with_.origins.reached(origin)) with_.origins.unfold(origin, now);
     if (ranked || has(wishes, wish::request))
       with_.trains.merged_by_peer(origin, known);  // else see `send_vector`
-    const std::uint64_t own = with_.versions.at(origin);
-    equal &=
-        own > known ? known == 0 && with_.origins.foldable(origin) : with_.origins.merged(origin) >= known;
-    if (own > known && may_send) {
-      if (known == 0 && with_.origins.foldable(origin))
-        continue;  // the peer has folded the entry; a new node compares its objects
-      behind_log |= !with_.sender.add_run(body, to, demand, {origin, known}, left);
-    } else if (known > own && origin == with_.identity.id()) {
+    equal &= with_.versions.at(origin) > known ? known == 0 && may_have_dropped(to, origin)
+                                               : with_.origins.merged(origin) >= known;
+    if (known > with_.origins.reached(origin) && origin == with_.identity.id()) {
       id_witnesses_.insert(to.id);
     } else if (known > with_.origins.received(origin) && has(wishes, wish::request)) {
       lacking.push_back({origin, known});
     }
   }
-  if (behind_log) with_.comparison.offer_to(to, now);
+  if (has(wishes, wish::batches) && with_.sender.takes_more(to, theirs, now))
+    add_batches(body, to, theirs, demand, now);
+  if (!ranked) with_.folds.on_vector(to, theirs, now);
   // Do not request the same batches twice. This node's own digest will bring them, if there is one. But a
   // whole version vector is itself the answer to a digest, even if it is late.
   if (ranked && expects_answer(now)) {
@@ -291,6 +326,14 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
   if (!body.runs.empty() || !body.request.entries.empty() || !body.missing.empty())
     with_.sender.send(to, body, now);
   return equal;
+}
+
+void rounds::on_fold(peer& from, fold body, instant now) {
+  for (const version_vector::entry& each : body.by) with_.requests.end(each.origin);
+  std::vector<version_vector::entry> lacking = with_.folds.on_fold(from, std::move(body), now);
+  exchange request;
+  with_.requests.add(request, lacking, false, from, now);
+  if (!request.missing.empty()) with_.sender.send(from, request, now);
 }
 
 void rounds::on_announced(peer& from, const fragment& announced, instant now) {
@@ -321,8 +364,10 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   // The peer probably has more than such an answer. Updates would queue up there until the next round.
   const bool full = size >= peer_table::demand_for(from, now).bytes() / 2;
   with_.peers.on_answer(from, body.answers, size, now);
-  std::vector<version_vector::entry> lacking;
+  std::vector<version_vector::entry> lacking, sent;
+  bool usable = false;
   for (origin_run& run : body.runs) {
+    sent.push_back({run.origin, run.first});
     if (run.origin == with_.identity.id()) continue;
     if (run.origin == replica_id{}) {
       with_.events.add(event_kind::refused, from.id, {},
@@ -334,6 +379,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
       outcome = with_.batches.add(run.origin, sequence++, std::move(each), from.id, now);
       if (outcome != batch_intake::outcome::added && outcome != batch_intake::outcome::known) break;
     }
+    usable |= outcome != batch_intake::outcome::gap;
     const std::uint64_t received = with_.origins.received(run.origin);
     const bool in_train = received != with_.origins.merged(run.origin);
     const bool more = (full || in_train) && outcome == batch_intake::outcome::added;
@@ -345,7 +391,9 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   // The peer sends nothing more for this request. It has had no room for the other origins, or lacks them.
   const auto unserved = with_.requests.end_answered(from.id, body.answers);
   if (full) lacking.insert(lacking.end(), unserved.begin(), unserved.end());
-  if (!body.runs.empty()) with_.comparison.on_batches(now);
+  if (usable) with_.comparison.on_batches(now);
+  // This node may never see the vector of a peer that only dials out.
+  with_.folds.on_vector(from, sent, now);
   from.agreed = with_.versions.hash();  // most likely, once the peer has the answer
   exchange answer;
   answer.answers = body.demand.time;
@@ -365,10 +413,12 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
       wanted.push_back({origin, vector_sketch::resolve(told, own)});
     }
   }
-  const bool may_send = with_.sender.takes_more(from, wanted, now);
+  const bool copies = !wanted.empty() && with_.newcomers.needs_objects(from, wanted);
+  if (copies) with_.comparison.offer_to(from, now);
+  const bool may_send = !copies && with_.sender.takes_more(from, wanted, now);
   bool has_all = !wanted.empty();  // then an empty answer ends the wait of the peer
   for (const auto& [origin, known] : wanted) {
-    if (with_.versions.at(origin) <= known) continue;
+    if (with_.origins.reached(origin) <= known) continue;
     has_all = false;
     if (!may_send) continue;
     if (!with_.sender.add_run(answer, from, body.demand, {origin, known}, left))

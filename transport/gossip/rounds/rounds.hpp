@@ -27,6 +27,8 @@
 #include "transport/gossip/rounds/batch_sender.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
 #include "transport/gossip/rounds/digests.hpp"
+#include "transport/gossip/rounds/fold_gossip.hpp"
+#include "transport/gossip/rounds/newcomers.hpp"
 #include "transport/gossip/rounds/peer_search.hpp"
 
 namespace hearsay::gossip {
@@ -60,13 +62,15 @@ class rounds {
     gossip::digests& digests;
     batch_sender& sender;
     batch_requests& requests;
+    fold_gossip& folds;
+    const gossip::newcomers& newcomers;
   };
 
   /// Receives the entries in which the version vector of a peer may differ from this node's.
   using vector_observer = std::function<void(const peer& of, std::span<const version_vector::entry> entries)>;
 
-  /// Begins with a round at the time `now`.
-  rounds(const needs& with, vector_observer shown, instant now);
+  /// Begins with a round at the time `now`. `forgotten(origin)` is true if no member remembers that origin.
+  rounds(const needs& with, vector_observer shown, writer_test forgotten, instant now);
 
   /// Answers a digest.
   void on_digest(peer& from, const digest& body, instant now);
@@ -75,6 +79,9 @@ class rounds {
   /// Adds the batches of an exchange and sends those that it requests. Throws `decode_error` if the request
   /// is malformed.
   void on_exchange(peer& from, exchange body, instant now);
+
+  /// Takes a fold, and requests the batches that it needs. Throws `decode_error`.
+  void on_fold(peer& from, fold body, instant now);
 
   /// Pulls a large batch that a peer has announced, if it is the next one of its origin. Throws
   /// `decode_error`.
@@ -131,10 +138,14 @@ class rounds {
   bool compared(instant now) const;
   bool respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                const demand& demand, bool ranked, instant now);
+  void add_batches(exchange& body, peer& to, const std::vector<version_vector::entry>& theirs,
+                   const demand& demand, instant now);
+  bool may_have_dropped(const peer& remote, replica_id origin) const;
   void send_vector(const peer& to, std::uint8_t wishes, instant now);
 
   const needs with_;
   vector_observer shown_;
+  writer_test forgotten_;
 
   duration interval_;
   unsigned quick_contacts_ = 0;  // contacts until the interval grows

@@ -19,7 +19,7 @@ class identity {
 
   /// The replica of this node. Its id is the origin of the node's batches.
   replica& self() const { return *self_.load(); }
-  /// The replica for the program's updates. It is `self()` until `replace_writer`.
+  /// The replica for the program's updates. It is `self()` until `write_as` or `replace_writer`.
   replica& writer() const { return *writer_.load(); }
   /// The id of `self()`.
   replica_id id() const { return self().id(); }
@@ -30,6 +30,8 @@ class identity {
 
   /// Continues as another replica.
   void replace(replica fresh) { self_ = writer_ = &replicas_.emplace_back(std::move(fresh)); }
+  /// Gives the program's updates another `replica::author`.
+  void write_as(replica_id author) { writer_ = &replicas_.emplace_back(self(), author); }
   /// Gives only the program's updates another id.
   void replace_writer(replica_id next) { writer_ = &replicas_.emplace_back(next, time().successor()); }
 

@@ -20,10 +20,17 @@ namespace hearsay::gossip {
 /// changes the hash in O(1). The *rank* of an origin is its index in the ascending order of ids.
 class version_vector {
  public:
+  /// The sequence in the entry of a fold. No origin makes so many batches.
+  static constexpr std::uint64_t fold_sequence = std::uint64_t{1} << 55;
+
   /// The entry of one origin.
   struct entry {
     replica_id origin;           ///< the node that made the batches
     std::uint64_t sequence = 0;  ///< the sequence up to which every batch has been processed
+
+    /// True if the entry stands for those of other origins; see `gossip::fold`. Members before version 0.4
+    /// fold into the origin 0.
+    bool is_fold() const { return sequence == fold_sequence || origin == replica_id{}; }
 
     /// Compares both fields.
     bool operator==(const entry&) const = default;
@@ -47,6 +54,9 @@ class version_vector {
 
   /// All entries in ascending order of origins. None has sequence 0.
   std::span<const entry> entries() const { return entries_; }
+  /// The entries that are folds. O(origins).
+  std::vector<entry> folds() const;
+
   /// The hash of all entries.
   std::uint64_t hash() const { return hash_; }
   /// A 16-bit hash of the set of origins. If it is equal on two nodes, a rank means the same origin on both.

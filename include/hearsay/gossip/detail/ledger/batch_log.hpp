@@ -36,6 +36,12 @@ class batch_log {
   /// The log has every known batch of `origin` with a sequence above this one. O(log origins).
   std::uint64_t floor(replica_id origin) const;
 
+  /// The last sequence of `origin` that the log has or has had, or 0. O(log origins).
+  std::uint64_t last(replica_id origin) const;
+
+  /// The size of the batches of `origin`, without `overhead`. O(log origins).
+  std::size_t bytes_of(replica_id origin) const;
+
   /// Drops all batches of `origin`. The next one must have the number `sequence` + 1.
   void skip_to(replica_id origin, std::uint64_t sequence);
 

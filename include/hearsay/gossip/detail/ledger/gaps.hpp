@@ -65,6 +65,10 @@ class gaps {
   void add(const object_key& key, dot batch, gap_cause why, instant now);
   /// Notes that an object has these batches.
   void close(const object_key& key, const causal_context& batches);
+  /// Makes each object that lacks some of the batches `from` lack all of `to`.
+  void inherit(const causal_context& from, const causal_context& to, instant now);
+  /// Forgets these batches, because the version vector has dropped their entries. Call `inherit` before.
+  void drop(const causal_context& batches);
   /// Notes that a peer has sent all it has of an object.
   void compared(const object_key& key);
   /// Sets `gap::doubt`.

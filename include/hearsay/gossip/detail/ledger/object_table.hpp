@@ -41,10 +41,10 @@ class object_table {
         0;                   ///< when the program opened the object, by the wall clock in milliseconds; or 0
     bool announced = false;  ///< true if this node has sent the name of the type to its peers
     std::vector<expiry_note> expired{};  ///< from the storage, until the program opens the object
-    bytes ages{};                      ///< likewise; see `sweeper::saved`
-    std::size_t wasted = 0;            ///< see `object_state::swept`
-    std::uint64_t generation = 0;      ///< of an erased name: see `authors::unused`
-    bool merging = false;              ///< true while the object has parts that it has not merged yet
+    bytes ages{};                        ///< likewise; see `sweeper::saved`
+    std::size_t wasted = 0;              ///< see `object_state::swept`
+    std::uint64_t generation = 0;        ///< of an erased name: see `authors::unused`
+    bool merging = false;                ///< true while the object has parts that it has not merged yet
   };
   /// The objects in order.
   using map = std::map<object_key, entry>;
@@ -77,6 +77,9 @@ class object_table {
   /// The number of objects.
   std::size_t size() const { return objects_.size() - erased_names_; }
 
+  /// The number of erased names.
+  std::size_t erased_names() const { return erased_names_; }
+
   /// Adds a new object. It may be one of those for which there was no room, so it inherits their gap.
   row* make(const object_key& key, instant now);
   /// Adds an entry as it is: an erased name, or an object from the storage. It must have no deltas. If the
@@ -101,6 +104,9 @@ class object_table {
   const gossip::gaps& gaps() const { return gaps_; }
   /// The gaps of the incomplete objects.
   const std::map<object_key, gap>& incomplete() const { return gaps_.all(); }
+  /// True if an object has merged all batches in the version vector.
+  bool is_current(const object_key& key) const;
+
   /// The batches that a peer lacks after it has copied this object from here; see `gaps::encode`.
   causal_context missing(const object_key& key) const;
 

@@ -11,6 +11,7 @@
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/detail/collection.hpp>
+#include <hearsay/crdt/detail/continuing.hpp>
 #include <hearsay/crdt/detail/merge_and_tell.hpp>
 #include <hearsay/crdt/detail/restamping.hpp>
 #include <hearsay/crdt/detail/slice.hpp>
@@ -40,6 +41,7 @@ class any_value {
     bool restampable;  ///< see `detail::restampable`
     bool sums;         ///< see `detail::contains_sums`
     bool rights;       ///< see `holds_rights`
+    bool continuable;  ///< see `detail::continuable`
   };
 
   virtual ~any_value() = default;
@@ -98,6 +100,8 @@ class any_value {
   /// The size in memory. O(state).
   virtual std::size_t memory() const = 0;
 
+  virtual std::optional<std::uint64_t> last_dots(replica_id writer) const = 0;
+  virtual void for_each_total(replica_id writer, hearsay::detail::total_visitor visit) = 0;
   /// Keeps only the events of one writer.
   virtual void keep_written_by(replica_id writer) = 0;
   virtual void forget_tombstones(timestamp before) = 0;
@@ -113,8 +117,12 @@ class value_of final : public any_value {
  public:
   static constexpr bool has_ttls = requires(T & x) { x.expire(std::uint64_t{0}); };
   static constexpr bool sliced = hearsay::detail::sliceable<T>;
-  static constexpr traits facts{has_ttls, keeps_tombstones<T>, hearsay::detail::restampable<T>,
-                                hearsay::detail::contains_sums<T>, holds_rights<T>};
+  static constexpr traits facts{has_ttls,
+                                keeps_tombstones<T>,
+                                hearsay::detail::restampable<T>,
+                                hearsay::detail::contains_sums<T>,
+                                holds_rights<T>,
+                                hearsay::detail::continuable<T>};
 
   /// Moves a `T` into a value of this type.
   [[gnu::noinline]] static void set(any_value& to, T&& from) { typed(to) = std::move(from); }
@@ -187,6 +195,13 @@ class value_of final : public any_value {
   }
   std::size_t memory() const override { return metrics_of(value).bytes; }
 
+  std::optional<std::uint64_t> last_dots(replica_id writer) const override {
+    return hearsay::detail::last_dots(value, writer);
+  }
+  void for_each_total([[maybe_unused]] replica_id writer,
+                      [[maybe_unused]] hearsay::detail::total_visitor visit) override {
+    if constexpr (facts.continuable) value.for_each_total(writer, visit);
+  }
   void keep_written_by(replica_id writer) override { set(*this, hearsay::written_by(value, writer)); }
   void forget_tombstones(timestamp before) override { hearsay::forget_tombstones(value, before); }
   void collect(hearsay::detail::collection& how, any_value& result) override {

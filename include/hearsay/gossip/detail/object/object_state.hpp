@@ -7,6 +7,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include <hearsay/gossip/detail/object/pending_updates.hpp>
 #include <hearsay/gossip/detail/object/receipts.hpp>
 #include <hearsay/gossip/detail/object/sweeper.hpp>
+#include <hearsay/gossip/object_key.hpp>
 
 namespace hearsay::gossip {
 
@@ -63,6 +65,9 @@ class object_state {
   const causal_context& all_receipts() { return receipts_.all(); }
   /// True if merging the delta would change nothing. O(state).
   bool knows(const any_value& delta) const;
+  /// The size of the state in memory. O(state).
+  std::size_t memory() const { return state_.memory(); }
+
   /// True if the state is bottom.
   bool empty() const;
   /// True if the state contains updates that wait for a flush.
@@ -115,6 +120,25 @@ class object_state {
 
   /// Removes the tombstones that are due; see `sweeper`. O(state) if there are tombstones.
   swept sweep(const cutoffs& expired, instant now);
+  /// Makes the next call of `sweep` look for erased sums, if this node has written to the object.
+  void hurry_sweep();
+
+  /// @name Writer ids that pass from one process to the next; see `ticket`
+  /// `name` is `writer_trace::object`.
+  /// @{
+
+  /// Prepares updates under a ticket with these traces. Returns false if the state lacks dots that they name.
+  bool resume(std::uint64_t name, std::span<const writer_trace> traces);
+
+  /// Brings the traces up to date with the updates of this node. `own` is true if the ticket is the node's
+  /// own id. Returns false if nobody may continue the writer.
+  bool leave_traces(std::uint64_t name, bool own, std::vector<writer_trace>& traces) const;
+
+  /// @}
+
+  /// True if the object has nothing that a new one lacks: no content, receipt, update or listener.
+  bool is_blank();
+
   /// The ages of the tombstones, for the storage.
   const bytes& ages() const { return sweeper_.saved(); }
   /// Takes them over from the storage, before the first call of `sweep`.
@@ -180,6 +204,7 @@ class object_state {
   std::size_t spent_ = 0;   // bytes that were merged beyond the last budget
   state_hash hash_;         // of the state, or of an earlier one
   expired_entries expired_;
+  bool has_expired_ = false;  // some entry has ended here
   sweeper sweeper_;
   duration keep_removals_{0};
   std::size_t wasted_ = 0;  // see `swept`

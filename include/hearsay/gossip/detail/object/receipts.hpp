@@ -19,8 +19,8 @@ namespace hearsay::gossip {
 /// A writer sends a *receipt* with each delta, and an object adds it after it has merged the whole delta. A
 /// receipt is a set of dots with two meanings:
 ///
-/// - Under the writer's id: "this delta has all my lww_map entries with these times". An entry whose stamp is
-///   here, and that would still win, has lost to a tombstone that is gone.
+/// - Under the writer's author: "this delta has all my lww_map entries with these times". An entry whose
+///   stamp is here, and that would still win, has lost to a tombstone that is gone.
 /// - Under the complement of its author: "this is my delta with this number", for a type with sums. The last
 ///   receipt of a writer has all remaining numbers. So an object with all numbers has the writer's final
 ///   sums. A hash of these sums would take a walk over all of them, and would change when an entry ends.
@@ -60,8 +60,21 @@ class receipts {
 
   /// True if `begin` was called for this writer last.
   bool writes_as(const replica& writer) const { return writer.author() == author_ && begun_; }
+  /// The author of the last call of `begin`.
+  replica_id author() const { return author_; }
+
   /// Begins the receipts of a writer, before its first update. Those of the one before must have been issued.
   void begin(replica& writer);
+  /// Lets the first receipt of an author begin where the last one of an earlier process has ended.
+  void resume(replica_id author, timestamp after) { resumed_ = {after, author}; }
+
+  /// The time after which the next process with this author can resume: `before` if this one has written no
+  /// entry, and 0 if the time is unknown.
+  timestamp resumable(replica_id author, timestamp before) const;
+
+  /// True if this node has written a stamp in the future, which its clock does not show.
+  bool wrote_ahead() const { return wrote_ahead_; }
+
   /// Notes an entry that an update writes.
   void observe(const rival_writes& pair, replica& writer);
   /// True if `observe` has seen an entry that the next receipt cannot cover: one from another map or writer,
@@ -76,6 +89,9 @@ class receipts {
   causal_context issue();
   /// The same for the last delta of this writer. Empty if another one has written last, or there are no sums.
   causal_context finish(replica_id writer);
+
+  /// The same for an author of which the object has all deltas, and under which nobody will write again.
+  causal_context finish_author(replica_id author);
   /// @}
 
  private:
@@ -87,8 +103,10 @@ class receipts {
   std::vector<stamp> losers_;   // since the last `add`
   std::vector<stamp> foreign_;  // since the last `take_foreign`
 
-  replica_id writer_{};  // of stamps
-  replica_id author_{};  // of sums
+  replica_id writer_{};
+  replica_id author_{};  // of stamps and sums
+  stamp resumed_{};      // see `resume`
+  bool wrote_ahead_ = false;
   bool begun_ = false;
   // Three readings of the writer's clock: before its first update, for the last receipt, and at its last
   // entry.

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -25,6 +26,7 @@ struct cutoffs {
   duration keep{0};                                            ///< see `options::keep_removals`
   std::uint64_t wall = 0;                                      ///< the time in milliseconds
   replica_id writer{};                                         ///< the id under which the node writes
+  std::span<const replica_id> tickets{};  ///< further ids under which no other node can write
 };
 
 /// Tombstones of an lww_map before this time have expired at `wall`. It rises in steps, so that two nodes

@@ -3,11 +3,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 
 #include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/gossip/detail/object/any_value.hpp>
-#include <hearsay/gossip/detail/object/receipts.hpp>
+#include <hearsay/gossip/detail/object/state_hash.hpp>
 
 namespace hearsay::gossip {
 
@@ -22,9 +23,12 @@ class sweeper {
   /// True if `sweep` has something to do.
   bool due(const cutoffs& expired, instant now) const { return now >= next_sweep_ || ages_due(expired); }
   /// Removes tombstones from a state, and merges the delta into `removed`. Returns true if `saved()` has
-  /// changed. O(state).
-  bool sweep(any_value& state, const receipts& known, const cutoffs& expired, instant now,
-             any_value& removed);
+  /// changed. `is_final(author)` is true if that author adds nothing unnoticed to its sums. O(state).
+  bool sweep(any_value& state, const std::function<bool(replica_id)>& is_final, const cutoffs& expired,
+             instant now, any_value& removed);
+  /// Makes a sweep due.
+  void hurry() { next_sweep_ = instant::min(); }
+
   /// About how much memory the tombstones took after the last sweep.
   std::size_t kept_bytes() const { return kept_bytes_; }
 

@@ -16,6 +16,7 @@
 
 #include <hearsay/crdt/detail/sendable.hpp>
 #include <hearsay/crdt/replica.hpp>
+#include <hearsay/gossip/detail/object/inherited_totals.hpp>
 #include <hearsay/gossip/detail/object/object_state.hpp>
 #include <hearsay/gossip/object_key.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -92,6 +93,9 @@ class object : protected object_state {
   const std::string& type_name() const { return type_name_; }
   /// True if entries of this type can have deadlines.
   bool has_ttls() const { return has_ttls_; }
+  /// See `holds_rights`.
+  bool has_rights() const { return state_.type().rights; }
+
   /// The ids under which this node writes to the object.
   gossip::authors& authors() { return authors_; }
   /// Takes over the options of a node, before the program gets the object.
@@ -125,6 +129,10 @@ class object : protected object_state {
   /// Transfers the rights of a writer to `heir`, unless that is 0, and issues the writer's last receipt. The
   /// writer must never update the object again. Returns false if the type has neither rights nor sums.
   bool retire(replica_id writer, replica_id heir);
+
+  /// Issues the last receipt of a `ticket`, which nobody will use again. The object must have all updates of
+  /// its holders. Returns false if the type has no sums.
+  bool retire_ticket(replica_id ticket);
   /// @}
 
   /// @name Functions of the type, which need no lock
@@ -176,6 +184,13 @@ class object : protected object_state {
   void begin_use() {
     if (holders_ == 1 && (ordered_ || !arriving_.empty())) catch_up();
   }
+  /// Returns the author for an update of a node's replica; see `authors::use`.
+  replica_id use_author(const replica& writer) {
+    const std::size_t before = authors_.continued().size();
+    const replica_id author = authors_.use(writer);
+    if (authors_.continued().size() != before) note_inherited(author);
+    return author;
+  }
   /// Begins the receipts of another writer, before its first update.
   void begin_writer(replica& writer);
   /// Encodes the delta if it is `full`, and wakes the listeners. Sets `failure` if it is null and a listener
@@ -194,12 +209,15 @@ class object : protected object_state {
   pending_updates take_pending();
 
   void catch_up();
+  void note_inherited(replica_id author);
+  void add_last_receipt(const causal_context& receipt);
   void order(std::function<void()> work);
   void with_orders(hearsay::detail::function_ref<void()> use);
 
   std::string type_name_;
   bool has_ttls_;
   wire::limits wire_ = wire::limits::none();  // see `options::wire`
+  inherited_totals inherited_;
   tied_objects ties_;
   std::atomic<bool> tied_ = false;  // `ties_` is not empty
   std::atomic<bool> flush_waits_ = false;

@@ -50,8 +50,10 @@ struct peer {
   std::uint64_t clock = 0;   ///< a time in milliseconds that its clock and this node's had both passed
   std::uint64_t strays = 0;  ///< see `fetch::checked`
   std::uint64_t pushed = 0;  ///< the hash of the version vector in the last digest of `pushes`
-  std::optional<bool> takes_fragments{};  ///< from its last hello; a member may have sent none yet
+  std::optional<bool> takes_fragments{};    ///< from its last hello; a member may have sent none yet
   std::optional<bool> answers_inquiries{};  ///< likewise
+  std::optional<bool> handles_churn{};      ///< likewise
+  bool joining = true;                      ///< see `newcomers`
   std::string failure{};  ///< why the transport has failed to connect to it since its last frame
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
@@ -76,7 +78,7 @@ class peer_table {
   /// Notes that a peer has answered, which may be a seed whose node has another endpoint.
   void on_reached(peer& remote, instant now);
   /// Notes that a hello came from the peer `id`, which is now at `endpoint`. Returns null if the table is
-  /// full and no peer in it has been silent for long. `fresh` becomes true if the peer is new, or is a new
+  /// full and all peers in it seem to be alive. `fresh` becomes true if the peer is new, or is a new
   /// process at a known endpoint.
   peer* on_hello(replica_id id, const std::string& endpoint, instant now, bool& fresh);
   /// Notes that a frame came from the peer `id`, and returns the peer. Returns null if it has not said hello.
@@ -91,6 +93,9 @@ class peer_table {
   const std::set<replica_id>& one_way() const { return one_way_; }
   /// Removes the peer at this endpoint.
   void drop(const std::string& endpoint);
+  /// Removes a peer whose process has ended. A seed stays in the table and gets hellos again.
+  void on_ended(peer& remote, instant now);
+
   /// Marks the peer `id` at `endpoint` as a member. Does not add a peer if there are `most` members already.
   void link(replica_id id, const std::string& endpoint, std::size_t most, instant now);
   /// Removes a member. A seed stays in the table and gets hellos again.
@@ -149,6 +154,12 @@ class peer_table {
 
   /// All peers by endpoint.
   const std::map<std::string, peer>& all() const { return by_endpoint_; }
+  /// The number of peers that count against `options::max_peers`.
+  std::size_t ordinary() const { return by_endpoint_.size() - members_; }
+
+  /// The number of the others.
+  std::size_t members() const { return members_; }
+
   /// The number of peers that have said hello.
   std::size_t known() const { return by_id_.size(); }
 
@@ -157,6 +168,7 @@ class peer_table {
   void detach(peer& remote, instant now);
 
   void forget(replica_id id);
+  bool make_room(instant now);
 
   // Chooses the neighbours among the `fit` peers, and fills the deck.
   void shuffle(generator& random, const std::function<bool(const peer*)>& fit);
