@@ -107,9 +107,13 @@ hearsay_status hearsay_node_open(const char* options, hearsay_node** node);
 /** Hands the last updates over to other members, tells them that this node leaves, and stops it. Returns
  *  HEARSAY_TIMEOUT if no member has confirmed these updates; the node has stopped then, too. */
 hearsay_status hearsay_node_leave(hearsay_node* node);
+/** Removes the dead member with this name on all nodes, so that majorities no longer count it. Returns
+ *  HEARSAY_INVALID if it is unknown or alive. */
+hearsay_status hearsay_node_forget(hearsay_node* node, const char* name);
 /** Stops the node, and ends all waits for it. Its objects can still be read, but no longer changed. */
 void hearsay_node_stop(hearsay_node* node);
-/** Stops the node and frees the handle. Does nothing for null. */
+/** Stops the node and frees the handle. A running node without data_dir also tells the other members that it
+ *  has left. Does nothing for null. */
 void hearsay_node_close(hearsay_node* node);
 
 /** Describes the node as JSON. The topics are "self", "members", "objects", "health", "stats" and "worker".

@@ -3,7 +3,6 @@
 
 #include <hearsay.h>
 
-#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -22,7 +21,6 @@ struct hearsay_node {
   std::unique_ptr<hearsay::node> node;
 
   std::mutex mutex;  ///< for the members below
-  std::map<std::pair<hearsay::kind, std::string>, hearsay::any_object> opened;
   std::unique_ptr<hearsay::settings::cluster_keys> keys;
   std::shared_ptr<hearsay::c::item_queue> log;  ///< until a watch takes it
 };

@@ -30,12 +30,10 @@ node& running(hearsay_node* handle) {
   return *handle->node;
 }
 
-// A stopped node would keep a write to itself. Each write checks the state under the lock of its object, so
-// none succeeds after this has had all locks.
-void end_writes(hearsay_node& handle) {
-  handle.state->begin_to_stop();
+// Before the node stops.
+void release_keys(hearsay_node& handle) {
   const std::lock_guard lock(handle.mutex);
-  for (auto& [name, object] : handle.opened) object.is_bottom();
+  handle.keys.reset();
 }
 
 // For a wait that has ended without its result.
@@ -135,7 +133,7 @@ hearsay_status hearsay_node_open(const char* options, hearsay_node** node) {
 hearsay_status hearsay_node_leave(hearsay_node* node) {
   return guarded([&] {
     hearsay::node& leaving = running(node);
-    hearsay::c::end_writes(*node);
+    node->state->end_writes();
     const std::unique_ptr<hearsay_node, void (*)(hearsay_node*)> stops(node, hearsay_node_stop);
     // A node that none of its seeds has answered takes itself for the last member, who needs no confirmation.
     if (leaving.leave() && (node->seeds.empty() || leaving.known_members().size() > 1))
@@ -144,13 +142,14 @@ hearsay_status hearsay_node_leave(hearsay_node* node) {
   });
 }
 
+hearsay_status hearsay_node_forget(hearsay_node* node, const char* name) {
+  return guarded([&] { running(node).forget(required(name, "name")); });
+}
+
 void hearsay_node_stop(hearsay_node* node) {
   if (node == nullptr || node->state->inherited()) return;
-  hearsay::c::end_writes(*node);
-  {
-    const std::lock_guard lock(node->mutex);
-    node->keys.reset();
-  }
+  node->state->end_writes();
+  hearsay::c::release_keys(*node);
   node->node->stop();
   node->state->end_queues();
 }
@@ -158,7 +157,10 @@ void hearsay_node_stop(hearsay_node* node) {
 void hearsay_node_close(hearsay_node* node) {
   // In a child process, the threads that a destructor would wait for do not exist.
   if (node == nullptr || node->state->inherited()) return;
-  hearsay_node_stop(node);
+  node->state->end_writes();
+  hearsay::c::release_keys(*node);
+  node->node.reset();  // unlike `stop`, the destructor leaves
+  node->state->end_queues();
   delete node;
 }
 

@@ -20,9 +20,27 @@ constexpr std::array event_names{
     "storage_failed",   "storage_recovered", "storage_damaged", "storage_old",  "member_joined",
     "member_suspected", "member_cleared",    "member_changed",  "member_died",  "member_left",
     "member_refused",   "other_version",     "clock_corrected", "clock_behind", "update_split",
-    "partial_copy"};
+    "partial_copy",     "nearly_full"};
 
 }  // namespace
+
+void node_state::add_object(const any_object& handle) {
+  const std::lock_guard lock(objects_mutex_);
+  objects_.insert(&handle);
+}
+
+void node_state::remove_object(const any_object& handle) noexcept {
+  const std::lock_guard lock(objects_mutex_);
+  objects_.erase(&handle);
+}
+
+// A stopped node would keep a write to itself. Each write checks the state under the lock of its object, so
+// none succeeds after this has had all locks.
+void node_state::end_writes() {
+  stopping_ = true;
+  const std::lock_guard lock(objects_mutex_);
+  for (const any_object* each : objects_) each->is_bottom();
+}
 
 void node_state::end_queues() noexcept {
   const std::lock_guard lock(mutex_);

@@ -4,8 +4,10 @@
 #include <atomic>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <vector>
 
+#include <hearsay/dynamic.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/node/detail/fork.hpp>
 
@@ -28,8 +30,12 @@ class node_state {
     if (stopping_) refuse_stopped();
   }
 
-  /// Makes `require_running` throw.
-  void begin_to_stop() noexcept { stopping_ = true; }
+  /// Notes a handle of the program, until `remove_object`.
+  void add_object(const any_object& handle);
+  void remove_object(const any_object& handle) noexcept;
+
+  /// Makes `require_running` throw, and waits for the writes that have passed it.
+  void end_writes();
   /// Ends all queues, also those that are made later.
   void end_queues() noexcept;
 
@@ -51,6 +57,8 @@ class node_state {
   std::mutex mutex_;
   std::vector<reader> readers_;
   bool ended_ = false;
+  std::mutex objects_mutex_;  // a write can publish an event while `end_writes` waits for it
+  std::set<const any_object*> objects_;
 };
 
 }  // namespace hearsay::c

@@ -161,15 +161,17 @@ hearsay_status hearsay_open(hearsay_node* node, hearsay_kind kind, const char* n
     if (kind < 1 || std::cmp_greater(kind, hearsay::all_kinds.size()))
       throw std::invalid_argument(fmt::format("there is no kind with the number {}", kind));
     const hearsay::kind type = hearsay::all_kinds[static_cast<std::size_t>(kind - 1)];
-    const hearsay::any_object opened(*node->node, type, required(name, "name"));
-    const std::lock_guard lock(node->mutex);
-    node->opened.try_emplace({type, name}, opened);
-    *object = new hearsay_object{node->state, opened};
+    auto opened = std::make_unique<hearsay_object>(
+        hearsay_object{node->state, hearsay::any_object(*node->node, type, required(name, "name"))});
+    node->state->add_object(opened->object);
+    *object = opened.release();
   });
 }
 
 void hearsay_close(hearsay_object* object) {
-  if (object != nullptr && !object->state->inherited()) delete object;
+  if (object == nullptr || object->state->inherited()) return;
+  object->state->remove_object(object->object);
+  delete object;
 }
 
 hearsay_status hearsay_to_json(hearsay_object* object, char** json) {

@@ -14,6 +14,7 @@ from ._counters import Counter, Counters
 from ._document import Document, Tree
 from ._maps import ExpiringMap, Map
 from ._merged import Merged
+from ._object_cache import ObjectCache
 from ._running import Options
 from ._set import Set
 from ._shared import Shared
@@ -83,11 +84,12 @@ class Node:
                  name: str | None = None, data_dir: Path | None = None, tags: Mapping[str, str] | None = None,
                  catch_up: Seconds | None = None, advertise: str | None = None, cluster: str | None = None,
                  secret_file: Path | None = None, key_dir: Path | None = None, allow_insecure_network: bool = False,
-                 keep_writer: bool = False, keep_removals_days: int | None = None) -> None:
+                 keep_writer: bool = False, keep_removals_days: int | None = None, no_writer_reuse: bool = False) -> None:
         paths = {"data_dir": data_dir, "secret_file": secret_file, "key_dir": key_dir}
         options: Options = {"seeds": [seeds] if isinstance(seeds, str) else list(seeds), "secret": secret, "listen": listen, "name": name,
                             "tags": tags and dict(tags), "advertise": advertise, "cluster": cluster, "keep_writer": keep_writer,
                             "allow_insecure_network": allow_insecure_network, "keep_removals_days": keep_removals_days,
+                            "no_writer_reuse": no_writer_reuse,
                             **{option: os.fspath(path) for option, path in paths.items() if path is not None}}
         self._attach(_processes.Link({option: value for option, value in options.items() if value is not None}))
         self._link.open(None if catch_up is None else timeout_ms(catch_up))
@@ -128,7 +130,7 @@ class Node:
 
     def merged(self, name: str, merge: Callable[[T, T], T], empty: Callable[[], Any]) -> Merged[T]:
         """A JSON value with a merge function of your own. It is the set of this name for other languages."""
-        made: Merged[T] = self._objects.setdefault((Merged, name, 0), Merged(self, name, merge, empty))
+        made: Merged[T] = self._objects.keep((Merged, name, 0), Merged(self, name, merge, empty))
         made._merge, made._empty = merge, empty
         return self._opened(made)
 
@@ -144,7 +146,7 @@ class Node:
 
     @property
     def id(self) -> str:
-        """The id under which this process writes."""
+        """The id of this process among the members."""
         return str(self._info("self")["id"])
 
     @property
@@ -168,6 +170,10 @@ class Node:
     def set_tags(self, tags: Mapping[str, str]) -> None:
         """Replaces the tags that the other members see."""
         self._call(_native.node_set_tags, json.dumps(dict(tags)))
+
+    def forget(self, name: str) -> None:
+        """Removes a dead member on all nodes, so that majorities no longer count it. Raises ValueError for any other name."""
+        self._call(_native.node_forget, name)
 
     def add_peer(self, endpoint: str) -> None:
         """Contacts another node as if it were a seed."""
@@ -241,19 +247,19 @@ class Node:
 
     def _attach(self, link: _processes.Link) -> None:
         self._link = link
-        self._objects: dict[tuple[type, str, int], Any] = {}
+        self._objects = ObjectCache()
         link.owner = self
 
     def _enter_child(self) -> None:
-        for each in self._objects.values():
-            each._enter_child()
+        self._objects.enter_child()
 
     def _object(self, kind: type[S], name: str, ttl: int = 0) -> S:
-        if (kind, name, ttl) not in self._objects:
+        found = self._objects.find((kind, name, ttl))
+        if found is None:
             made = kind(self, name)
             made.__dict__["_ttl"] = ttl
-            self._objects.setdefault((kind, name, ttl), self._opened(made))
-        return cast(S, self._objects[kind, name, ttl])
+            found = self._objects.keep((kind, name, ttl), self._opened(made))
+        return cast(S, found)
 
     def _opened(self, shared: S) -> S:
         if self._link.is_running:
