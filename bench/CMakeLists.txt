@@ -36,6 +36,10 @@ add_executable(bench_absence absence.cpp)
 hearsay_program(bench_absence)
 target_link_libraries(bench_absence PRIVATE hearsay::sim)
 
+add_executable(bench_short_lives short_lives.cpp)
+hearsay_program(bench_short_lives)
+target_link_libraries(bench_short_lives PRIVATE hearsay::sim)
+
 add_executable(bench_leaves leaves.cpp)
 hearsay_program(bench_leaves)
 target_link_libraries(bench_leaves PRIVATE hearsay::sim)
@@ -115,6 +119,10 @@ if(HEARSAY_WITH_NODE)
     hearsay_program(bench_c)
     target_link_libraries(bench_c PRIVATE hearsay::node hearsay::c)
   endif()
+
+  add_executable(bench_processes processes.cpp)
+  hearsay_program(bench_processes)
+  target_link_libraries(bench_processes PRIVATE hearsay::node)
 
   # For bench/redis/run only.
   add_executable(bench_redis EXCLUDE_FROM_ALL redis/main.cpp)
