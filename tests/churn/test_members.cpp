@@ -36,7 +36,7 @@ TEST_CASE("the smaller side of a partition stays a minority, however many jobs c
         hearsay::membership::tag_map{{"rack", "8"}});
 }
 
-TEST_CASE("a minority does not prune the list, since it does not know who has joined the others") {
+TEST_CASE("a minority does not prune the list, since the other side may have new members") {
   site all(true);
   all.run_for(6min);
   for (int i = 0; i < 2; ++i) all.add(gossip::options());
