@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <future>
 #include <optional>
 
@@ -123,7 +124,8 @@ TEST_CASE("every node refuses a revoked key, on open connections, too", "[joinin
       return one->node.stats().transport.untrusted > 0;
     }));
   }
-  const auto before = all.first.count.value();
+  // The revocation reaches the two at different times, and each passes on what it has accepted until then.
+  const auto before = std::max(all.first.count.value(), second->count.value());
   third->count.update(plus(1));
   second->count.update(plus(1000));
   CHECK(receives(all.first, before + 1000));
