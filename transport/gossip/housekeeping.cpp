@@ -12,7 +12,7 @@ constexpr duration sweep_pause = std::chrono::minutes(1);  // without members, w
 }  // namespace
 
 instant housekeeping::next() const {
-  const bool many_members = with_.group && with_.group->known().all().size() > group::least_pruned;
+  const bool many_members = with_.group && with_.group->known().all().size() > pruning::least_ended;
   if (with_.policy.is_crowded() && with_.versions.hash() != looked_at_)
     return std::min(next_, looked_ + look_pause() / 16);
   return with_.policy.is_large() || many_members ? std::min(next_, looked_ + look_pause()) : next_;

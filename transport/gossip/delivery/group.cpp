@@ -14,8 +14,7 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration introduction = std::chrono::seconds(2);
-constexpr std::int64_t vanishing_timeouts = 20;                  // in units of probe_timeout; see `vanished_`
-constexpr duration established_after = std::chrono::minutes(5);  // see `may_prune`
+constexpr std::int64_t vanishing_timeouts = 20;  // in units of probe_timeout; see `vanished_`
 constexpr auto first_watch = static_cast<std::uint8_t>(kind::ping);
 static_assert(first_watch + membership::kinds == static_cast<std::size_t>(kind::fragment));
 
@@ -196,64 +195,16 @@ void group::forget(const std::string& name, instant now) {
   update([&](auto& list, replica& me) { return list.declare_left(me, who, last); }, now);
 }
 
-bool group::is_established(const membership::member& which) const {
-  return which.profile.since <= ago(established_after);
-}
-
-// The horizon also passes members that this node has never heard of, and a majority may have admitted some.
-// Short-lived processes do not count: neither do the live ones make a majority, nor do the dead ones suggest
-// a partition.
-bool group::may_prune() const {
-  std::size_t alive = 0, dead = 0;
-  for (const auto& [name, each] : known().by_name()) {
-    const auto& [who, entry] = *each;
-    if (entry.status == membership::status::left || entry.is_leaf()) continue;
-    alive += entry.here() && is_established(entry) ? 1 : 0;
-    dead += !entry.here() && !brief_.contains(who) ? 1 : 0;
-  }
-  return dead == 0 || alive > dead;
-}
-
-// Each step costs as much as the members that stay, so it waits for half as many processes that have ended.
 void group::prune(bool alone, instant now) {
-  const auto& all = known().all();
-  const auto ended = std::ranges::count_if(all, [](const auto& each) { return !each.second.here(); });
-  if (std::cmp_less(ended, least_pruned) || detector_.leaving() || !may_prune()) return;
-  const auto named = known().by_name();
-  std::vector<timestamp> useless;  // the last stamps of the processes that have left or were replaced
-  for (const auto& each : all) {
-    const membership::member& entry = each.second;
-    const auto first = named.find(entry.profile.name);
-    if (entry.status == membership::status::left ||
-        (!entry.here() && (first == named.end() || first->second != &each)))
-      useless.push_back(std::max(entry.incarnation, entry.profile_time));
-  }
-  const std::size_t enough = std::max(least_pruned, (all.size() - useless.size()) / 2);
-  if (useless.size() < enough) return;
-  std::ranges::sort(useless);
+  const auto useless = pruning_.due(known(), ago(pruning::established_after));
+  if (!useless || detector_.leaving()) return;
   const membership::member* const self = known().find(with_.identity.id());
-  if (self != nullptr && std::min(self->incarnation, self->profile_time) <= useless[useless.size() - enough])
+  if (self != nullptr && std::min(self->incarnation, self->profile_time) <= useless->renew)
     update([&](auto& list, replica& me) { return list.announce(me, profile()); }, now);
   // The announcement of a new member must have time to arrive, or the horizon would pass it.
-  const timestamp before = alone ? useless.back() : ago(4 * own_.probe_timeout);
-  if (std::min(before, known().below_live()) >= useless[enough - 1])
+  const timestamp before = alone ? useless->last : ago(4 * own_.probe_timeout);
+  if (std::min(before, known().below_live()) >= useless->enough)
     update([&](auto& list, replica& me) { return list.prune(me, before, ago(own_.forget_after)); }, now);
-}
-
-// A node that prunes the list renews the members that it believes dead, also those that have left meanwhile.
-void group::keep_departures(const std::vector<replica_id>& changed, bool pruned, instant now) {
-  for (const replica_id who : changed) {
-    const membership::member* const member = known().find(who);
-    if (member != nullptr && member->status == membership::status::dead && left_.contains(who) &&
-        member->profile.tags.contains(membership::last_seen_tag))
-      update([who](auto& list, replica& me) { return list.declare_left(me, who, {}); }, now);
-    has_left(who) ? void(left_.insert(who)) : void(left_.erase(who));
-    if (member != nullptr && member->here()) brief_.erase(who);
-    if (member != nullptr && !member->here() && !is_established(*member)) brief_.insert(who);
-  }
-  if (!pruned) return;
-  for (std::set<replica_id>* const ids : {&left_, &brief_})
-    std::erase_if(*ids, [this](replica_id who) { return known().find(who) == nullptr; });
 }
 
 // Nothing has to look for a member that has left. Only such a member leaves the list before its time.
@@ -348,7 +299,12 @@ void group::run_intents(instant now) {
     for (const replica_id who : changed) detector_.observe(known(), who, now);
     const std::vector<membership::intent> wanted = detector_.take(now);
     for (const membership::intent& each : wanted) carry_out(each, now);
-    keep_departures(changed, pruned, now);
+    for (const replica_id who : changed) {
+      if (pruning_.is_revived(known(), who))
+        update([who](auto& list, replica& me) { return list.declare_left(me, who, {}); }, now);
+      pruning_.observe(known(), who, ago(pruning::established_after));
+    }
+    if (pruned) pruning_.sweep(known());
     drop_departed(changed, pruned, now);
     if (wanted.empty() && changed_.empty()) return;
   }

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,6 +19,7 @@
 #include <hearsay/wire/frame.hpp>
 
 #include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/delivery/pruning.hpp"
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
@@ -80,9 +80,6 @@ class group {
   /// See `engine::forget`.
   void forget(const std::string& name, instant now);
 
-  /// The list keeps fewer processes that have ended until `forget_after` has passed.
-  static constexpr std::size_t least_pruned = 32;
-
   /// Removes the processes that have left or were replaced, if there are many. `alone` is true if this node
   /// expects no peer. O(n log n).
   void prune(bool alone, instant now);
@@ -135,9 +132,6 @@ class group {
   void report(const membership::intent& wanted, instant now);
   timestamp ago(duration time) const;
   bool has_left(replica_id who) const;
-  bool is_established(const membership::member& which) const;
-  bool may_prune() const;
-  void keep_departures(const std::vector<replica_id>& changed, bool pruned, instant now);
   void drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now);
   void carry_out(const membership::intent& wanted, instant now);
 
@@ -151,10 +145,9 @@ class group {
   // Members that the horizon has passed, because the node that raised it did not know them. They count as
   // voters until this time, by which they have announced themselves again.
   std::map<std::string, instant> vanished_;
-  std::set<replica_id> brief_;  // listed members that have died before they were established
-  std::set<replica_id> left_;   // listed members that have left
-  timestamp horizon_;           // of the members, at the last `run_intents`
-  timestamp since_;             // when this process first announced itself
+  pruning pruning_;
+  timestamp horizon_;  // of the members, at the last `run_intents`
+  timestamp since_;    // when this process first announced itself
 };
 
 }  // namespace hearsay::gossip
