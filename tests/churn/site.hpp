@@ -25,8 +25,8 @@ class site : public sim::cluster {
  public:
   static constexpr std::size_t servers = 3, job = servers;
 
-  explicit site(bool with_names, gossip::options limits = {})
-      : cluster(1), named(with_names), options(std::move(limits)) {
+  explicit site(bool with_names, gossip::options limits = {}, std::uint64_t seed = 1)
+      : cluster(seed), named(with_names), options(std::move(limits)) {
     use_disks(1ms);
     options.seeds = {name(0), name(1), name(2)};
     for (std::size_t i = 0; i < servers; ++i) add(options_for(name(i))), hits(i);
@@ -69,10 +69,10 @@ class site : public sim::cluster {
   }
 
   /// Ends a process in good order, as the destructor of a node does.
-  void end(std::size_t i) {
+  void end(std::size_t i, gossip::duration limit = 10s) {
     (*this)[i].retire(now());
     (*this)[i].stop(std::nullopt, now(), i == job);
-    REQUIRE(run_until(now() + 10s, [&] { return (*this)[i].stopped(); }));
+    REQUIRE(run_until(now() + limit, [&] { return (*this)[i].stopped(); }));
     crash(i);
   }
 

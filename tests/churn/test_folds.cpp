@@ -140,6 +140,49 @@ TEST_CASE("a node does not confirm a fold whose updates it has refused") {
   CHECK(all.run_until(all.now() + 20s, [&] { return copies->enough; }));
 }
 
+/// Gives node 0 a message in the name of node 1.
+template <class Message>
+void relay(site& all, const Message& body) {
+  const auto frame =
+      hearsay::wire::seal(static_cast<std::uint8_t>(Message::id), hearsay::wire::cluster_tag("hearsay"),
+                          all[1].self().id(), hearsay::wire::encode(body));
+  REQUIRE(all[0].receive(frame, all.now()) == hearsay::wire::fault::none);
+}
+
+TEST_CASE("a node folds idle origins that it has never met once there are 1,024") {
+  site all(false);
+  const std::uint64_t origins = GENERATE(1'023U, 1'024U);
+  gossip::exchange batches;
+  for (std::uint64_t id = 1; id <= origins; ++id) {
+    const hearsay::dot name{hearsay::replica_id{id}, 1};
+    batches.runs.push_back({name.by, 1, {gossip::encode_batch({}, name)}});
+  }
+  relay(all, batches);
+  all.run_for(9min);
+  CHECK(all[0].versions().entries().size() == origins);
+  all.run_for(3min);
+  CHECK(all[0].versions().entries().size() == (origins == 1'023 ? origins : 1));
+}
+
+TEST_CASE("the folds that wait for their batches list about as many entries as a vector holds") {
+  gossip::options small;
+  small.max_origins = 100;
+  site all(false, small);
+  std::uint64_t id = 0;
+  const auto is_taken = [&] {
+    gossip::fold body;
+    for (int i = 0; i < 30; ++i) body.entries.push_back({hearsay::replica_id{++id}, 1});
+    body.by = {gossip::fold_name(body.entries)};
+    body.check = gossip::checksum(hearsay::wire::encode(body));
+    while (all[0].poll()) continue;
+    relay(all, body);
+    return all[0].poll().has_value();  // the request for the batches
+  };
+  for (int i = 0; i < 10; ++i) CHECK(is_taken() == (i < 4));
+  all.run_for(1min);
+  CHECK(is_taken());
+}
+
 /// Engines in a row. The first one seems to be of version 0.3: its hellos and those to it lack the ability
 /// `handles_churn`, and the frames of that ability do not reach it.
 class row_with_older_node {
