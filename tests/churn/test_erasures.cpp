@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <hearsay/document.hpp>
+#include <hearsay/gossip/message.hpp>
 
 #include "tests/churn/site.hpp"
 
@@ -229,6 +230,85 @@ TEST_CASE("a process that has handed its writer id on repeats no counts, and rep
   all.run_for(1min);
   CHECK(all.value(2) == 1);
   CHECK(all.events(site::job, gossip::event_kind::updates_lost) == 1);
+}
+
+/// A job has counted 100, and node 2 has erased that while it was cut off.
+struct site_with_erasure : site {
+  site_with_erasure() : site(false) {
+    start_job();
+    add(100);
+    end(job);
+    run_for(1s);
+    cut({2});
+    (*this)[2].erase("hits", now());
+    run_for(1s);
+  }
+  void add(int amount) {
+    update<counters>(job, "hits", [&](auto& all, auto& me) { all.increment(me, "a", amount); });
+  }
+};
+
+TEST_CASE("inherited counts stay erased beside an import or the offline writes of an earlier process") {
+  site_with_erasure all;
+  SECTION("an import") {
+    all.start_job();
+    all.add(10);
+    replica other(hearsay::replica_id{77});
+    const auto delta = hearsay::wire::encode(counters().increment(other, "z"));
+    all[site::job].import({all.hits(site::job)->key(), hearsay::type_name<counters>(), delta}, all.now());
+  }
+  SECTION("offline writes") {
+    all.cut({site::job});
+    all.cut(2, 0), all.cut(2, 1);
+    all.restart(site::job, all.options);
+    all.count(site::job, "z");
+    all.run_for(1s);
+    all.cut({2});
+    all.restart_with_data(site::job, all.options);
+    all.run_for(2s);
+    all.add(10);
+  }
+  REQUIRE(all[site::job].stats().tickets_used == 1);
+  all.run_for(1s);
+  all.heal();
+  all.run_for(1min);
+  for (std::size_t i = 0; i <= site::job; ++i) CHECK((all.value(i, "a") == 10 && all.value(i, "z") == 1));
+  CHECK(all.settles());
+}
+
+TEST_CASE("a process that has sent whole objects under a new id brings back no inherited writes") {
+  site_with_erasure all;
+  all.start_job();
+  all.count(site::job, "z");
+  all.run_for(1s);
+  all[site::job].renew_identity(all.now());
+  all.run_for(1s);
+  all.heal();
+  CHECK(all.settles());
+  CHECK(all.hits(2)->read([](const counters& hits) { return hits.is_bottom(); }));
+  CHECK(all.events(site::job, gossip::event_kind::updates_lost) == 1);
+}
+
+TEST_CASE("a job that only writes and ends learns of an erasure from older peers") {
+  gossip::options small;
+  small.log_bytes = 4096;
+  site all(false, small);
+  all.count(0);
+  all[0].erase("hits", all.now());
+  for (int i = 0; i < 400; ++i, all.run_for(5ms))
+    all.update<hearsay::g_counter>(0, "other", [](auto& runs, auto& me) { runs.increment(me); });
+  all.on_frame = [](std::size_t, std::size_t to, const hearsay::bytes& data) {
+    const std::uint32_t cluster = hearsay::wire::cluster_tag("hearsay");
+    const auto frame = hearsay::wire::open(data, cluster).first;
+    if (to != site::job || gossip::kind{frame.kind} != gossip::kind::hello) return;
+    auto body = gossip::read<gossip::hello>(frame.body, {});
+    body.abilities &= ~(gossip::hello::handles_churn | gossip::hello::answers_inquiries);
+    const_cast<hearsay::bytes&>(data) =
+        hearsay::wire::seal(frame.kind, cluster, frame.sender, hearsay::wire::encode(body));
+  };
+  all.run_jobs(1, false);
+  all.run_for(5s);
+  CHECK(all.value(0) == 1);
 }
 
 TEST_CASE("a new node reports no erasure of a name that it has never had") {

@@ -118,6 +118,19 @@ TEST_CASE("the last node has lost no updates if it has only kept the ids of othe
   CHECK(all[0].close(all.now()).empty());
 }
 
+TEST_CASE("a job has lost no updates if no peer takes its id") {
+  gossip::options refusing;
+  refusing.reuse_writers = false;
+  site all(GENERATE(false, true), refusing);
+  all.options.reuse_writers = true;
+  gossip::engine& job = all.start_job();
+  all.count(site::job);
+  job.retire(all.now());
+  job.stop(std::nullopt, all.now(), true);
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return job.stopped(); }));
+  CHECK(job.close(all.now()).empty());
+}
+
 TEST_CASE("an id is not handed on after writes with TTLs to more objects than a ticket can name") {
   site all(false);
   const int objects = GENERATE(64, 65);

@@ -52,6 +52,7 @@ void id_changes::renew(instant now) {
   with_.notes.set_offline_since(0);  // whole states must not outlive an erasure
   rename(now);
   for (const std::shared_ptr<object>& each : with_.objects.opened()) {
+    if (with_.succession.has_used_ticket()) with_.notes.note_inherited(each->key());
     each->resend();
     with_.flushes.touched(each, now);
   }

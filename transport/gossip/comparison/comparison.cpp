@@ -57,7 +57,9 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
   }
   const auto ahead = [&](const auto& each) { return each.sequence > with_.origins.reached(each.origin); };
   const bool audit = std::ranges::equal(body.vector, with_.versions.entries());
-  if (audit ? follows_audit(from, now) : !stays_behind_ && std::ranges::any_of(body.vector, ahead))
+  // An older peer confirms updates, and tells of erasures, only to a node that has caught up.
+  const bool follows = !stays_behind_ || from.answers_inquiries == false;
+  if (audit ? follows_audit(from, now) : follows && std::ranges::any_of(body.vector, ahead))
     begin_all(from, !audit, now);
 }
 

@@ -35,7 +35,10 @@ delivery::last_wait delivery::begin_last(duration patience, duration limit, inst
 // Returns false while the updates are in no batch yet.
 bool delivery::take_mark(wait& of) {
   // Peers drop the batches from before an erasure. The writes that outlive it are in later ones.
-  if (std::exchange(of.repeats, with_.written.repeats) != with_.written.repeats) {
+  const bool repeated = std::exchange(of.repeats, with_.written.repeats) != with_.written.repeats;
+  // If no peer has taken its tickets, a process writes their last receipts after its last updates.
+  const bool bequeathed = std::exchange(of.bequeathing, with_.succession.is_ending()) && !of.bequeathing;
+  if (repeated || (bequeathed && of.own && of.own->writes != with_.written.number)) {
     of.own.reset();
     of.touches = with_.flushes.touches();
   }

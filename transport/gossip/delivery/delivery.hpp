@@ -114,6 +114,7 @@ class delivery {
     std::uint64_t touches = 0;  // see `flush_queue::has_flushed`
     std::uint64_t repeats = 0;  // see `own_writes`
     std::optional<mark> own{};  // nothing until the updates are in batches
+    bool bequeathing = false;   // `succession::is_ending` at the last look
   };
   struct sync_wait : wait {
     std::size_t copies = 0;

@@ -33,8 +33,10 @@ void direct_writes::take_over(std::vector<object_delta> parts, instant now, bool
   if (!with_.deltas.apply(std::move(deltas.front()), batch, delta_intake::source::own, now).news && !needed)
     return;
   with_.own.seal(std::move(parts), now);
-  if (const auto written = with_.written.objects.find(key); written != with_.written.objects.end())
+  if (const auto written = with_.written.objects.find(key); written != with_.written.objects.end()) {
+    written->second.imports.insert(batch.by, {batch.counter, with_.own.sealed()});
     written->second.imported = true;
+  }
 }
 
 bool direct_writes::enter_era(const object_key& key, replica_id by, instant now) {

@@ -22,7 +22,9 @@ struct own_writes {
   struct to_object {
     std::uint64_t last = 1;    ///< the `number` after the latest one
     causal_context batches{};  ///< from the first one to the latest one; empty for those of earlier processes
+    causal_context imports{};  ///< those of them that have `own_updates::imports`
     bool imported = false;     ///< see `own_updates`
+    bool has_inherited = false;  ///< true if they contain the events of the earlier holders of a ticket
   };
 
   std::map<object_key, to_object> objects;  ///< in their current eras

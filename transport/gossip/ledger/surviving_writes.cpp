@@ -22,18 +22,30 @@ std::optional<own_updates> surviving_writes::outliving(const object_key& key, co
     report_lost(key, era, "the node had already handed its writer id on");
     return std::nullopt;
   }
+  const own_writes::to_object mine = written ? written.mapped() : own_writes::to_object();
+  if (mine.has_inherited) {
+    report_lost(key, era, "the node has sent it again with the writes of earlier holders of its writer id");
+    return std::nullopt;
+  }
   if (own.whole_state) {
     for (const set_aside_delta& each : of.waiting.all())
       std::ranges::copy(each.parts.encoded, std::back_inserter(own.deltas));
-  } else if (auto logged =
-                 with_.logged.parts_of(key, written ? written.mapped().batches : causal_context())) {
-    own.deltas = std::move(*logged);
+  } else if (auto updates = with_.logged.parts_of(key, mine.batches.minus(mine.imports)),
+             imports = with_.logged.parts_of(key, mine.imports);
+             updates && imports) {
+    own.deltas = std::move(*updates);
+    own.imports = std::move(*imports);
   } else {
     report_lost(key, era, "it had left the log by then (option log_bytes)");
   }
   if (own.imported) with_.written.objects[next].imported = true;
-  repeat(next, of.state ? std::vector<bytes>() : own.deltas);  // an open object sends its writes itself
-  return of.state ? std::optional(std::move(own)) : std::nullopt;
+  if (of.state) {
+    repeat(next, {});  // an open object sends its writes itself
+    return own;
+  }
+  std::ranges::move(own.imports, std::back_inserter(own.deltas));
+  repeat(next, std::move(own.deltas));
+  return std::nullopt;
 }
 
 void surviving_writes::report_lost(const object_key& key, std::uint64_t era, const std::string& reason) {

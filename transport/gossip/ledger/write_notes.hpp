@@ -36,6 +36,10 @@ class write_notes {
     ++with_.written.repeats;
     repeat_touches_ = with_.flushes.touches();
   }
+  /// Notes that the next batch of an object also has the events of the earlier holders of a ticket.
+  void note_inherited(const object_key& key) {
+    if (!key.name.starts_with(reserved_names)) with_.written.objects[key].has_inherited = true;
+  }
   /// Sets the start of this process by the wall clock. With 0, the process leaves no `offline_writes`.
   void set_offline_since(std::uint64_t wall) { offline_since_ = wall; }
 

@@ -23,6 +23,8 @@ void inherited_totals::subtract_from(any_value& deltas) const {
       if (found != totals.end() && found->name == name) amount -= std::min(amount, found->amount);
     });
   }
+  // A sum may have become a tombstone, which the indexes of its containers do not know.
+  if (!by_author_.empty()) deltas.decode(deltas.encode(wire::limits::none()), wire::limits::none());
 }
 
 }  // namespace hearsay::gossip

@@ -110,13 +110,13 @@ void object::erase(std::uint64_t era, std::optional<own_updates> own) {
       for (const bytes& each : own->deltas) kept->merge(*state_.parse(each, most_));
       pending_.merge_into(*kept);
     }
+    if (own && !own->whole_state) inherited_.subtract_from(*kept);
     if (own && !own->whole_state && !own->imported) {
       // An import can bring back the events of other writers, and nodes before version 0.4 use their dots
       // again. Removals of their old events would hit those.
       const value_ptr all = state_.blank();
       all->move_from(*kept);
       kept->assign(*state_.blank());
-      inherited_.subtract_from(*all);
       std::vector<replica_id> writers = authors_.used();
       std::ranges::copy(authors_.continued(), std::back_inserter(writers));
       for (const replica_id author : writers) {
@@ -124,6 +124,9 @@ void object::erase(std::uint64_t era, std::optional<own_updates> own) {
         events->keep_written_by(author);
         kept->merge(*events);
       }
+    }
+    if (own) {
+      for (const bytes& each : own->imports) kept->merge(*state_.parse(each, most_));
     }
     pending_ = {};
     inherited_ = {};

@@ -15,8 +15,7 @@ class inherited_totals {
  public:
   /// Notes the totals of an author, before its first update. Does not change the state. O(state).
   void note(any_value& state, replica_id author);
-  /// Subtracts them from the join of this node's deltas. The result is only good for `keep_written_by`, which
-  /// builds the indexes of containers anew.
+  /// Subtracts them from the join of this node's deltas. O(deltas).
   void subtract_from(any_value& deltas) const;
 
  private:

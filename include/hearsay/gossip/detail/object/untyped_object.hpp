@@ -25,9 +25,10 @@ namespace hearsay::gossip {
 
 /// What a node has written to an object that it opened after an erasure, before it learned of the erasure.
 struct own_updates {
-  std::vector<bytes> deltas;  ///< the encoded deltas that it has flushed
-  bool whole_state = false;   ///< true if the state contains nothing else, so that `deltas` are not needed
-  bool imported = false;      ///< true if the deltas contain events of other writers
+  std::vector<bytes> deltas;     ///< the encoded deltas that it has flushed
+  std::vector<bytes> imports{};  ///< those that it has taken over from an export or an earlier process
+  bool whole_state = false;      ///< true if the state contains nothing else, so that `deltas` are not needed
+  bool imported = false;         ///< true if events of other writers outlive the erasure, too
 };
 
 /// A replicated object, without its type and its mutex, which `replicated` adds. It decides whose turn
