@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include <hearsay/gossip/message.hpp>
+
 #include "tests/churn/site.hpp"
 
 namespace churn::objects_test {
@@ -130,6 +132,24 @@ TEST_CASE("a node warns once when a table is three quarters full, and again afte
     write(all.add(small), "set", std::string(5'500, 'x'));
     CHECK(warnings("set_aside_bytes") == 1);
   }
+}
+
+TEST_CASE("a new process ignores the answers to an earlier one at its endpoint") {
+  site all(false);
+  all.run_jobs(70);  // after a fold, new nodes copy the objects
+  std::vector<hearsay::bytes> answers;
+  all.on_frame = [&](std::size_t, std::size_t to, const hearsay::bytes& data) {
+    const auto frame = hearsay::wire::open(data, hearsay::wire::cluster_tag("hearsay")).first;
+    if (to == site::job && gossip::kind{frame.kind} == gossip::kind::chunk) answers.push_back(data);
+  };
+  all.run_jobs(1);
+  REQUIRE_FALSE(answers.empty());
+  all.on_frame = {};
+  gossip::engine& job = all.start_job(false);
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return job.transferring(); }));
+  for (const hearsay::bytes& each : answers) job.receive(each, all.now());
+  CHECK(job.transferring());
+  CHECK(job.versions().entries().empty());
 }
 
 TEST_CASE("a job that only writes and ends does not begin to copy the objects") {

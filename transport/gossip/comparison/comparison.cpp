@@ -213,7 +213,8 @@ void comparison::ask(instant now) {
     my.retry = now + object::step_pause;
     return;
   }
-  body.number = ++number_;
+  // An answer to an earlier process at this endpoint may still arrive, and must not have this number.
+  body.number = ++questions_ + static_cast<std::uint32_t>(with_.identity.id().value);
   body.receipts = body.others.has_value();
   if (my.kind == scope::check || my.kind == scope::reverse) body.checked = to->strays + 1;
   if (body.claims && my.first) body.strays = my.first->strays + 1;

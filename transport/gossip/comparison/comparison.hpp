@@ -175,7 +175,7 @@ class comparison {
   std::optional<run> run_;
   std::map<replica_id, offer> merges_;   // requests of peers; at most one for each peer
   std::set<replica_id> reverse_checks_;  // peers that have asked for one; at most one entry for each peer
-  std::uint32_t number_ = 0;             // of the last question
+  std::uint32_t questions_ = 0;          // so far
   std::size_t incomplete_ = 0;           // number of incomplete objects at the last tick
   duration repair_pause_{0};
   instant repair_at_{0};
