@@ -71,7 +71,7 @@ class site : public sim::cluster {
   /// Ends a process in good order, as the destructor of a node does.
   void end(std::size_t i, gossip::duration limit = 10s) {
     (*this)[i].retire(now());
-    (*this)[i].stop(std::nullopt, now(), i == job);
+    (*this)[i].stop(std::nullopt, now(), i >= job);
     REQUIRE(run_until(now() + limit, [&] { return (*this)[i].stopped(); }));
     crash(i);
   }

@@ -76,6 +76,25 @@ TEST_CASE("a server that stops hands its spare ids on") {
   CHECK(all.totals().tickets_used >= 11);
 }
 
+TEST_CASE("the children of jobs continue ids, although they know only their parent") {
+  site all(GENERATE(false, true));
+  const std::size_t child = all.size();
+  all.add(gossip::options());
+  for (int i = 0; i < 8; ++i, all.run_for(100ms)) {
+    all.start_job();
+    all.count(site::job);
+    gossip::options own = all.options_for(fmt::format("child {}", i));
+    own.seeds = {site::name(site::job)};
+    gossip::engine& node = all.restart_without_disk(child, own);
+    REQUIRE(all.run_until(all.now() + 10s, [&] { return node.caught_up(); }));
+    all.count(child);
+    all.end(child);
+    all.end(site::job);
+  }
+  CHECK(all.value(0) == 16);
+  CHECK(all.writers(0) == 2);
+}
+
 TEST_CASE("an update that runs while its process retires reaches the next holder of the id") {
   site all(false);
   gossip::engine& job = all.start_job();

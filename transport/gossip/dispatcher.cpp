@@ -125,7 +125,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::bequest:
       return with_.tickets.on_bequest(*from, now);
     case kind::claim:
-      return with_.tickets.on_claim(*from, body(claim()));
+      return with_.tickets.on_claim(*from, body(claim()), now);
     // These need no known peer, and were handled above. Without a default, the compiler names a missing kind.
     case kind::hello:
     case kind::inquiry:

@@ -10,6 +10,7 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr unsigned frames_per_partner = 3;
+constexpr std::size_t most_fetched = 8;                                 // at once; a crash would lose them
 constexpr duration least_partner_wait = std::chrono::milliseconds(50);  // for the answer to each of them
 constexpr duration claim_life = std::chrono::seconds(10);               // after its peer has left the table
 
@@ -86,12 +87,28 @@ void ticket_exchange::send_grant(const peer& to, grant& made) {
   with_.out.send_checked(to.endpoint, made);
 }
 
-void ticket_exchange::on_claim(const peer& from, const claim& body) {
+// A child process knows only its parent, which would leave more tickets with its own peer after each run.
+// Returns true if the asker should wait for the answer of that peer.
+bool ticket_exchange::fetch_spares(const peer& asker, std::uint64_t number, instant now) {
+  const peer* const source = with_.peers.find(source_.peer);
+  const auto& own = with_.pool.own();
+  if (ending_ || !own || !own->lacking.empty() || source == nullptr || source == &asker || source->closed)
+    return false;
+  std::erase_if(fetches_, [this](const auto& each) { return with_.peers.find(each.first) == nullptr; });
+  auto& [last, count] = fetches_[asker.id];
+  count = std::exchange(last, number) == number ? count + 1 : 1;
+  if (count >= frames_per_partner) return false;
+  send_claim(*source, std::min(most_fetched, with_.pool.room()), now);
+  return true;
+}
+
+void ticket_exchange::on_claim(const peer& from, const claim& body, instant now) {
   if (body.most == 0) return answered_by(from.id);
   std::erase_if(grants_, [this](const auto& each) { return with_.peers.find(each.first) == nullptr; });
   if (const auto last = grants_.find(from.id); last != grants_.end() && last->second.number == body.number)
     return send_grant(from, last->second);
-  if (!with_.pool.is_flushed()) return;  // the peer asks again
+  if (!with_.pool.is_flushed() || (!with_.pool.has_spare() && fetch_spares(from, body.number, now)))
+    return;  // the peer asks again
 
   grant made{.number = body.number};
   while (made.tickets.size() < body.most) {

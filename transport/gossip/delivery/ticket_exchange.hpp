@@ -65,7 +65,7 @@ class ticket_exchange {
   void on_bequest(const peer& from, instant now);
 
   /// Grants tickets.
-  void on_claim(const peer& from, const claim& body);
+  void on_claim(const peer& from, const claim& body, instant now);
 
   /// Takes tickets. The sender may have left the table of peers. Throws `decode_error`.
   void on_grant(replica_id sender, grant body, instant now);
@@ -87,6 +87,7 @@ class ticket_exchange {
   void send_claim(const peer& to, std::size_t most, instant now);
   void send_grant(const peer& to, grant& made);
   void answered_by(replica_id peer);
+  bool fetch_spares(const peer& asker, std::uint64_t number, instant now);
 
   const needs with_;
   talk talk_;
@@ -98,6 +99,8 @@ class ticket_exchange {
   } source_;
   std::map<replica_id, open_claim> claims_;  // at most one for each peer
   std::map<replica_id, grant> grants_;       // the last one to each peer, in case it was lost
+  std::map<replica_id, std::pair<std::uint64_t, unsigned>>
+      fetches_;  // how many each peer's last claim has caused
   std::set<replica_id> granted_;
 };
 
