@@ -175,6 +175,7 @@ void comparison::catch_up(instant now) {
   }
   if (std::exchange(my.behind, behind) > behind) my.give_up = now + last_wait;  // a long train takes its time
   const bool settled = my.last->strays == my.first->strays;
+  if (all_here) with_.copies.on_last_batches();
   if (my.give_up <= now && !all_here) return cut_off(now);
   if (my.give_up <= now)
     std::ranges::for_each(with_.copies.waiting(),

@@ -125,8 +125,10 @@ void copies::tick(instant now) {
     // update.
     const claims& needed = waits_for->needed;
     if (waits_for != met && waits_for != unmet)
-      (std::ranges::all_of(needed.vector, here) && std::ranges::all_of(needed.later, here) ? met : unmet) =
-          waits_for;
+      (has_last_batches_ ||
+               (std::ranges::all_of(needed.vector, here) && std::ranges::all_of(needed.later, here))
+           ? met
+           : unmet) = waits_for;
     if (waits_for != met || with_.postponed.waits_for_program(key)) continue;
     add_missed(key, waits_for->source.meanwhile);
     if (!hand_over(key, &waits_for->source, now)) continue;
@@ -209,6 +211,7 @@ void copies::clear(bool finished) {
   complete_.clear();
   due_.clear();
   refused_.clear();
+  has_last_batches_ = false;
   size_ = 0;
   next_ = instant::max();
 }

@@ -61,6 +61,9 @@ class copies {
   /// The complete objects take their parts as soon as this node has the batches in `after`. `before` are the
   /// peer's claims before its first answer. See `chunk::calm` for `calm`.
   void on_claims(replica_id peer, const claims& before, const claims& after, std::uint64_t calm, instant now);
+  /// Notes that this node has all batches of the peer's last claims. These stand for all earlier claims,
+  /// whose entries may never arrive if the peer has folded them since.
+  void on_last_batches() { has_last_batches_ = true; }
 
   /// Decodes some parts, and hands over those that have waited long enough.
   void tick(instant now);
@@ -121,6 +124,7 @@ class copies {
   std::set<object_key> complete_;
   std::map<object_key, std::shared_ptr<const condition>> due_;
   std::map<object_key, gap_cause> refused_;
+  bool has_last_batches_ = false;
   instant next_ = instant::max();
   unsigned drops_ = 0;
 };
