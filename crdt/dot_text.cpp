@@ -181,17 +181,22 @@ bool dot_text::same(const leaf& a, const leaf& b) {
 }
 
 dot_text::leaf dot_text::insert(replica_id by, interval run, const leaf& from) {
+  const auto renamed = [&](text_link link) {
+    if (from.names != nullptr) link.parent = (*from.names)(link.parent);
+    return link;
+  };
   if (!empty()) tree();  // which can fail, and then there is nothing to undo
   try {
-    from.in->for_each_piece(by, run, [&](const text_piece& piece, interval part) {
-      add({by, part.lo}, part.hi - part.lo + 1, piece.characters(part), piece.link(part.lo), piece.age);
+    from.in->for_each_piece(from.by, run, [&](const text_piece& piece, interval part) {
+      add({by, part.lo}, part.hi - part.lo + 1, piece.characters(part), renamed(piece.link(part.lo)),
+          piece.age);
       return true;
     });
   } catch (...) {
     erase(by, run, from);
     throw;
   }
-  return {this, by, run, from.link};
+  return {this, by, run, renamed(from.link)};
 }
 
 void dot_text::erase(replica_id by, interval run, const leaf&) {

@@ -3,6 +3,7 @@
 
 #include <stdexcept>
 
+#include <hearsay/crdt/detail/derived_writers.hpp>
 #include <hearsay/crdt/detail/nested_change.hpp>
 
 namespace hearsay::detail {
@@ -20,6 +21,20 @@ const causal_context& nested_change::follow(const causal_context& own) noexcept 
     if (each->from_ == &own) return follow(*each->to_);
   }
   return own;
+}
+
+nesting nested_change::nesting_of(const causal_context& borrowed) {
+  using enum nesting::state;
+  const nested_change* each = lender_of(borrowed);
+  if (each == nullptr) return {borrowed.body_ && borrowed.body_->copied ? unknown : outermost};
+  nesting found{named};
+  for (; each != nullptr; each = lender_of(*each->from_)) {
+    const auto hash = each->name != nullptr ? each->name->hash() : std::nullopt;
+    found.hash = stable_hash(hash.value_or(0), found.hash);
+    if (found.is != is_new && (!hash || each->copied_)) found.is = unknown;
+    if (each->name != nullptr && each->name->is_new) found.is = is_new;
+  }
+  return found;
 }
 
 // The outermost container is not enough: its index gets the dots of a change only at the end.

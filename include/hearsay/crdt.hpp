@@ -36,6 +36,7 @@
 #include <hearsay/crdt/product.hpp>
 #include <hearsay/crdt/range.hpp>
 #include <hearsay/crdt/record.hpp>
+#include <hearsay/crdt/repair.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/resettable_counter.hpp>
 #include <hearsay/crdt/rw_set.hpp>

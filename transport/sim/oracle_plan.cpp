@@ -64,6 +64,7 @@ plan::plan(std::mt19937_64& random, const oracle_options& allowed, const std::ve
   for (std::size_t i = 0; i < nodes; ++i) options.seeds.push_back(cluster::name(i));
   options.fanout = static_cast<unsigned>(1 + below(2));
   options.hello_max = 2s;
+  options.repair_merges = false;  // the judge accepts only what updates have written
   options.round_max = one_of<duration>(random, {1s, 3s});
   options.audit_interval = one_of<duration>(random, {1s, 5s});
   options.checkpoint_bytes = one_of<std::size_t>(random, {500 + below(2'000), 500 + below(20'000), 4 << 20});

@@ -24,6 +24,7 @@
 #include <hearsay/crdt/detail/causal_access.hpp>
 #include <hearsay/crdt/detail/collection.hpp>
 #include <hearsay/crdt/detail/deadlines.hpp>
+#include <hearsay/crdt/detail/derived_writers.hpp>
 #include <hearsay/crdt/detail/dot_store.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/function_ref.hpp>
@@ -463,7 +464,27 @@ class causal : public detail::assignable<Self>, public Contents {
     for_each_leaf(among, [&](replica_id by, interval run, const auto&) { return to.insert(by, run), true; });
   }
 
+  // Two documents can have the same derived writer. As values of one container, they must not.
+  void nest_writers([[maybe_unused]] Self& other) const {
+    if constexpr (detail::weakening<store>) {
+      if (!detail::has_unnested_writers(other.context_)) return;
+      const detail::nesting where = detail::nested_change::nesting_of(context_);
+      const bool unknown = where.is == detail::nesting::state::unknown;
+      const detail::renaming names{detail::renaming::scope::nesting,
+                                   unknown ? replica_id::random().value : where.hash};
+      Self renamed;
+      detail::copy_renamed(other.store_, other.context_, names, renamed.store_);
+      detail::add_renamed(other.context_, other.context_, names, renamed.context_);
+      other = std::move(renamed);
+    }
+  }
+
   [[gnu::noinline]] Self absorb_nested(const Self& other) {
+    if (detail::weakening<store> && detail::has_unnested_writers(other.context_)) {
+      Self renamed = other;
+      nest_writers(renamed);
+      return absorb_nested(renamed);
+    }
     causal_context mine, theirs, changes;
     add_alive(other.context_, mine);
     other.add_alive(other.context_, theirs);
@@ -552,6 +573,11 @@ class causal : public detail::assignable<Self>, public Contents {
               store_.for_each(by, within, [&](interval run, const auto& leaf) { return f(by, run, leaf); });
     });
     return go_on;
+  }
+  // See `detail::journal_of`.
+  template <std::same_as<Self> T>
+  friend void adapt_assigned(T& assigned, const T& nested_value) {
+    static_cast<const causal&>(nested_value).nest_writers(assigned);
   }
   // See `detail::merge_and_tell`. A type with its own `absorb` relies on being asked.
   template <std::same_as<Self> T>

@@ -73,6 +73,8 @@ class causal_context {
   bool empty() const noexcept { return first().empty(); }
   /// The number of replicas. O(1).
   std::size_t replicas() const noexcept { return first().size(); }
+  /// The number of those with a lower id. O(log n).
+  std::size_t replicas_below(replica_id bound) const noexcept { return find(bound); }
   /// The number of intervals. O(1).
   std::size_t intervals() const noexcept { return replicas() + (body_ ? body_->rest.size() : 0); }
 
@@ -238,8 +240,8 @@ class causal_context {
     body(const body&);
     ~body();
 
-    entries first;         // the first interval of each replica, by ascending id
-    later_intervals rest;  // all other intervals, from the first dot to the last counter
+    entries first;           // the first interval of each replica, by ascending id
+    later_intervals rest;    // all other intervals, from the first dot to the last counter
     std::uint64_t dots = 0;  // see `fingerprint`
     std::shared_ptr<const detail::value_copy> copied;  // here, so that it takes no room in each nested value
   };

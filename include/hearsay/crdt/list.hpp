@@ -263,7 +263,7 @@ class list : public causal<list<T>, list_contents<T>> {
     const dot id{by.author(), this->context_.next(by.author())};
     auto delta = insert_item(by, position, nothing());
     try {
-      delta.merge(edit(by, id, f));
+      delta.merge(edit(by, id, f, true));
       if (!this->position(id)) std::rethrow_exception(detail::incomplete_record());
     } catch (...) {
       if constexpr (detail::has_required<T>) {
@@ -432,12 +432,13 @@ class list : public causal<list<T>, list_contents<T>> {
   }
 
   template <class F>
-  list edit(replica& by, dot id, F& f) {
+  list edit(replica& by, dot id, F& f, bool is_new = false) {
+    const auto name = [id] { return std::optional(detail::stable_hash(id)); };
     const auto most = detail::journal::limits_of(this).within(2, sizeof(dot));
     list delta;
     std::exception_ptr failure;
     this->store_.edit(id, delta.context_, delta.store_, [&](element& at, element& news) {
-      failure = detail::causal_access::change(at.second, *this, news.second, f, most);
+      failure = detail::causal_access::change(at.second, *this, news.second, f, most, {name, is_new});
       delta.context_ = std::move(detail::causal_access::context(news.second));
       if (delta.context_.empty()) return;
       at.writes().write(this->context_, by.author(), at.joined(), delta.context_, news.writes());

@@ -137,8 +137,8 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
     if constexpr (detail::has_required<V>) {  // a new record must not inherit the remains of an erased one
       if (!this->contains(key)) return put(by, std::move(key), f);
     }
-    return edit(std::move(key), [&](V& value, V& news, const auto& most) {
-      return detail::causal_access::change(value, *this, news, f, most);
+    return edit(std::move(key), [&](V& value, V& news, const auto& most, const auto& name) {
+      return detail::causal_access::change(value, *this, news, f, most, name);
     });
   }
 
@@ -147,7 +147,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// those of `update`, but if it throws, the old value stays.
   template <class F>
   or_map put(replica&, K key, F&& f) {
-    return edit(std::move(key), [&](V& value, V& news, const auto& most) {
+    return edit(std::move(key), [&](V& value, V& news, const auto& most, const auto& name) {
       V old = value, erased;
       if constexpr (detail::lasts<V>) {
         store_of(value).cancel(context_of(erased), store_of(erased));
@@ -157,7 +157,7 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
       }
       std::exception_ptr failure;
       try {
-        failure = detail::causal_access::change(value, *this, news, f, most, true);
+        failure = detail::causal_access::change(value, *this, news, f, most, name, true);
       } catch (...) {
         value = std::move(old);
         throw;
@@ -222,22 +222,29 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   }
 
  private:
-  // Changes the value under a key by `change(value, news, limits)`, which sets `news` to the delta of the
-  // value and returns the exception that ended it.
+  // Changes the value under a key by `change(value, news, limits, name)`, which sets `news` to the delta of
+  // the value and returns the exception that ended it.
   template <class Change>
   or_map edit(K key, const Change& change) {
     this->require_context();
     const auto mine = detail::journal::limits_of(this);
     const auto most = mine.within(1, mine.check(3, key));
     or_map delta;
+    const auto name = [&] { return hash_of(delta.store_[0].key); };
     std::exception_ptr failure;
     this->store_.edit(std::move(key), delta.context_, delta.store_, [&](V& value, V& news) {
-      failure = change(value, news, most);
+      failure = change(value, news, most, detail::value_name{name});
       delta.context_ = std::move(context_of(news));
     });
     detail::report_in_place(*this, delta);
     if (failure) std::rethrow_exception(failure);
     return delta;
+  }
+
+  static std::optional<std::uint64_t> hash_of([[maybe_unused]] const K& key) {
+    if constexpr (std::same_as<K, std::string> || std::same_as<K, dot>) return detail::stable_hash(key);
+    if constexpr (std::integral<K> || std::is_enum_v<K>) return static_cast<std::uint64_t>(key);
+    return std::nullopt;
   }
 
   static causal_context& context_of(V& value) { return detail::causal_access::context(value); }

@@ -29,7 +29,9 @@ void edit_field(T& all, Change& change, T& delta, const auto& begin) {
   const auto failure = causal_access::store(all).template edit<I>([&](auto& field) {
     [[maybe_unused]] const auto scope = begin(field);
     return causal_access::store(delta).template edit<I>([&](auto& news) {
-      auto ended = causal_access::change(field, all, news, change, journal::limits_of(&all).within(1, 0));
+      const auto name = [] { return std::optional<std::uint64_t>(I); };
+      auto ended =
+          causal_access::change(field, all, news, change, journal::limits_of(&all).within(1, 0), {name});
       causal_access::context(delta) = std::move(causal_access::context(news));
       return ended;
     });

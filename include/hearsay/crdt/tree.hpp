@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <exception>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,8 +21,10 @@
 #include <hearsay/crdt/detail/stores/dot_pair.hpp>
 #include <hearsay/crdt/detail/stores/dot_values.hpp>
 #include <hearsay/crdt/detail/stores/tree_order.hpp>
+#include <hearsay/crdt/detail/tree_rescue.hpp>
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/optional_copy.hpp>
+#include <hearsay/crdt/repair.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/report.hpp>
 #include <hearsay/crdt/type_name.hpp>
@@ -203,9 +206,9 @@ class tree_contents {
 /// anything.
 ///
 /// `T` is a causal type, such as a `record` or a `document`. The tree keeps no log: its state is an or_map
-/// with one edge for each item. Mutators return the delta. They throw std::out_of_range for an item or a
-/// position that is not there, and std::length_error if the item would be more than 1000 levels deep. Nothing
-/// has changed then. They take O(log n + d) at depth d.
+/// with up to two edges for each item. Mutators return the delta. They throw std::out_of_range for an item or
+/// a position that is not there, and std::length_error if the item would be more than 1000 levels deep.
+/// Nothing has changed then. They take O(log n + d) at depth d.
 template <class T>
 class tree : public causal<tree<T>, tree_contents<T>> {
   using cell = detail::tree_cell<T>;
@@ -230,7 +233,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     auto [place, shifts] = find_place(by, parent, first, all, position);
     tree delta = write(by, id, {.parent = parent, .place = std::move(place), .written = by.time().now()});
     try {
-      detail::causal_access::join(delta, edit(id, f));
+      detail::causal_access::join(delta, edit(id, f, true));
       if (this->find(id) == detail::no_slot) std::rethrow_exception(detail::incomplete_record());
     } catch (...) {
       destroy({id});
@@ -274,7 +277,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
                             by.time().now(floor)};
     tree pinned = pin(by);
     if (!shifts.empty()) shift(by, shifts, pinned);
-    tree delta = write(by, item, std::move(moved));
+    tree delta = write(by, item, std::move(moved), true);
     if (!pinned.is_bottom()) detail::causal_access::join(delta, pinned);
     return delta;
   }
@@ -283,8 +286,8 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   tree erase(replica& by, dot item) { return move(by, item, tree_trash); }
 
   /// Destroys all items in the trash, and the `orphans` whose parent was destroyed. Nothing of them remains.
-  /// If another replica takes one of them out meanwhile, it stays without the content that this replica has
-  /// seen. A record with `required` members does not stay. O(n), plus O(log n) for each destroyed item.
+  /// If another replica takes one of them out meanwhile, a node or `merge_and_repair` brings back its content
+  /// and the items below it. O(n), plus O(log n) for each destroyed item.
   tree empty_trash(replica& by) {
     this->require_context();
     std::vector<dot> gone;
@@ -305,7 +308,63 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     return delta;
   }
 
+  /// @name See hearsay::detail::repairing
+  /// @{
+  /// Whether a part removes any leaf.
+  bool may_need_rescue(const tree& part) const {
+    return !detail::tree_rescue(*this, part).touched([](const auto&) { return true; }).empty();
+  }
+  /// Copies the destroyed items that another replica has moved to safety.
+  tree rescue(const tree& delta) const {
+    tree answer;
+    detail::tree_rescue<tree> finder(*this, delta);
+    [[maybe_unused]] const std::set<dot> done = finder.answer(tree_trash, answer);
+    if constexpr (detail::repairing<T>) {
+      for (const dot item : finder.touched([&](const auto& leaf) { return !done.contains(leaf.at->key); })) {
+        const detail::slot_number theirs = delta.store_.find(item);
+        const detail::store_of<T> none;
+        add_answer(
+            item,
+            content(item).rescue(this->context_, theirs != detail::no_slot ? delta.content(item) : none,
+                                 delta.context_),
+            answer);
+      }
+    }
+    return answer;
+  }
+  /// Resolves the conflicts within items.
+  tree resolve([[maybe_unused]] const causal_context& arrived) const {
+    tree answer;
+    if constexpr (detail::repairing<T>) {
+      arrived.for_each_interval([&](replica_id by, interval within) {
+        this->store_.for_each(by, within, [&](interval, const auto& leaf) {
+          if (const auto* const inner = std::get_if<1>(&leaf.inner))
+            content(leaf.at->key).resolve(*inner, answer.context_);
+          return true;
+        });
+      });
+    }
+    return answer;
+  }
+  /// @}
+
  private:
+  const auto& content(dot item) const {
+    return detail::causal_access::store(this->store_[this->store_.find(item)].cell.second);
+  }
+
+  static void add_answer(dot item, auto made, tree& to) {
+    if (made.context.empty()) return;
+    tree one;
+    one.context_ = std::move(made.context);
+    tree ignored;
+    one.store_.edit(item, one.context_, ignored.store_, [&](cell& at, cell& news) {
+      detail::causal_access::store(at.second) = detail::causal_access::store(news.second) =
+          std::move(made.store);
+    });
+    detail::causal_access::join(to, one);
+  }
+
   void require_room(dot item, dot parent) const {
     this->require_context();
     if (parent != tree_root && parent != tree_trash) this->require(parent);
@@ -374,24 +433,38 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     return delta;
   }
 
-  tree write(replica& by, dot item, detail::tree_edge edge) {
+  // With `moves`, the oldest edge stays; see `detail::oldest_edge`. It must lose against the new one.
+  tree write(replica& by, dot item, detail::tree_edge edge, bool moves = false) {
     detail::journal::require_sendable<4>(this, edge);
     tree delta;
     this->store_.edit(item, delta.context_, delta.store_, [&](cell& at, cell& news) {
-      at.first.write(this->context_, by.author(), std::move(edge), delta.context_, news.first);
+      const dot oldest = moves ? detail::oldest_edge(at.first) : dot();
+      const dot fresh{by.author(), this->context_.next(by.author())};
+      detail::dot_values<detail::tree_edge> next;
+      at.first.for_each([&](dot which, const detail::tree_edge& each) {
+        const bool stays =
+            which == oldest && each.written < edge.written && !detail::is_shift(each.place, which);
+        stays ? void(next.insert(which, each)) : delta.context_.insert(which);
+      });
+      next.insert(fresh, edge);
+      news.first.insert(fresh, std::move(edge));
+      delta.context_.insert(fresh);
+      this->context_.insert(fresh);
+      at.first = std::move(next);
     });
     detail::report_in_place(*this, delta);
     return delta;
   }
 
   template <class F>
-  tree edit(dot item, F& f) {
+  tree edit(dot item, F& f, bool is_new = false) {
+    const auto name = [item] { return std::optional(detail::stable_hash(item)); };
     this->require_context();
     const auto most = detail::journal::limits_of(this).within(2, sizeof(dot));
     tree delta;
     std::exception_ptr failure;
     this->store_.edit(item, delta.context_, delta.store_, [&](cell& at, cell& news) {
-      failure = detail::causal_access::change(at.second, *this, news.second, f, most);
+      failure = detail::causal_access::change(at.second, *this, news.second, f, most, {name, is_new});
       delta.context_ = std::move(detail::causal_access::context(news.second));
     });
     detail::report_in_place(*this, delta);

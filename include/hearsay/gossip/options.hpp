@@ -182,6 +182,9 @@ struct options {
   /// grow with each process. Turn it off on all nodes if you ever start a copy of the memory of a running
   /// process, such as a snapshot of a virtual machine. See docs/operating/short-lived.md.
   bool reuse_writers = true;
+  /// Lets the node write what a merge has damaged in a document or a tree; see `merge_and_repair`. Without
+  /// that, a state is exactly the join of the program's updates.
+  bool repair_merges = true;
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/crdt/detail/derived_writers.hpp>
 #include <hearsay/crdt/report.hpp>
 #include <hearsay/laws/law.hpp>
 
@@ -97,12 +98,15 @@ void delta_order(trial<T>& t) {
 
 /// No dot is issued twice. A mutation issues the dots that its delta contains and its writer had not seen. A
 /// delta may contain seen dots only to remove their items. If such a dot changes nothing, it was issued
-/// again.
+/// again. The first content of a document is exempt, because equal content has equal dots.
 template <has_context T>
 void unique_dots(trial<T>& t) {
   causal_context issued;
   for (const auto& made : t.past.operations()) {
-    const auto fresh = made.delta.context().minus(made.before.context());
+    causal_context fresh;
+    made.delta.context().minus(made.before.context()).for_each_interval([&](replica_id by, interval dots) {
+      if (hearsay::detail::derivation_of(by) == hearsay::detail::derivation::none) fresh.insert(by, dots);
+    });
     const auto again = fresh.intersection(issued);
     if (!again.empty()) {
       t.fail("no dot is issued twice", fmt::format("step {} issues {}", made.step, again),

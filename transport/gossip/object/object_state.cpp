@@ -73,17 +73,43 @@ object_state::merged object_state::merge(decoded_parts parts, std::uint64_t wall
                                          const causal_context& receipt) {
   copy_noted();  // now, because a reader may merge the parts, at the same time as a flush
   if (parts.empty() && !receipt.empty()) parts.emplace_back();
-  for (auto& each : parts) arriving_.push_back({std::move(each), !receipt.empty()});
+  for (auto& each : parts)
+    arriving_.push_back(
+        {std::move(each), !receipt.empty(), {}, &each == &parts.front(), &each == &parts.back()});
   if (!receipt.empty()) arriving_.back().receipt = receipt;
   wall_ = wall;
   merge_arriving(budget);
   // Only now, on the engine's thread: a reader that has merged the parts does not keep a flush out.
-  if (erased_again_ && arriving_.empty()) {
-    pending_.add(*erased_again_);
-    erased_again_.reset();
+  if (answers_ && arriving_.empty()) {
+    pending_.add(*answers_);
+    answers_.reset();
     outcome_.updated = true;
   }
   return take_outcome();
+}
+
+void object_state::answer_with(const any_value& delta) {
+  answers_ ? answers_->merge(delta) : void(answers_ = delta.copy());
+}
+
+// The other parts of the delta are at the front of `arriving_`.
+value_ptr object_state::find_rescue(const arriving_part& first) const {
+  if (first.is_last) return state_.rescue(*first.part);
+  const auto end = std::next(std::ranges::find_if(arriving_, &arriving_part::is_last));
+  const auto gives_cause = [this](const arriving_part& each) { return state_.may_need_rescue(*each.part); };
+  if (!gives_cause(first) && std::none_of(arriving_.begin(), end, gives_cause)) return nullptr;
+  const value_ptr whole = first.part->copy();
+  for (auto each = arriving_.begin(); each != end; ++each) whole->merge(*each->part);
+  return state_.rescue(*whole);
+}
+
+// A part may have only some of the events that belong together, so nothing is judged before the last one.
+void object_state::repair() {
+  const auto carry_out = [this](const value_ptr& answer) {
+    if (answer) answer_with(*answer), merge_part(*answer, false);
+  };
+  carry_out(std::exchange(rescued_, nullptr));
+  carry_out(state_.resolve(std::exchange(unresolved_, {})));
 }
 
 // An entry that was erased before never reaches the state. Its tombstone does, and goes to all peers.
@@ -94,7 +120,7 @@ void object_state::merge_part(any_value& part, bool with_receipt) {
       });
   if (tombstones) {
     part.merge(*tombstones);
-    erased_again_ ? erased_again_->merge(*tombstones) : void(erased_again_ = tombstones->copy());
+    answer_with(*tombstones);
   }
   expired_.on_delta(part);
   if (!listeners_.empty()) return change([&](any_value& changes) { state_.absorb(part, changes); });
@@ -114,8 +140,11 @@ void object_state::merge_arriving(std::size_t budget) {
     arriving_.pop_front();
     try {
       if (next.part) {
+        if (repairs_ && next.is_first) rescued_ = find_rescue(next), unresolved_ = {};
+        if (cursor all; repairs_) next.part->add_events(all, unresolved_);
         spent_ += next.part->size;
         merge_part(*next.part, next.with_receipt);
+        if (repairs_ && next.is_last) repair();
       }
       if (!next.receipt.empty() || arriving_.empty()) receipts_.add(next.receipt);
     } catch (const collision_error& error) {
@@ -167,7 +196,7 @@ void object_state::restart(any_value& fresh) {
   expired_ = {};
   receipts_.clear();
   sweeper_ = {};
-  erased_again_.reset();
+  answers_.reset();
   outcome_.changed = true;
   if (!before->is_bottom() || !state_.is_bottom()) listeners_.restart(state_.address(), before->address());
 }

@@ -7,6 +7,26 @@
 #include <hearsay/gossip/detail/object/untyped_object.hpp>
 
 namespace hearsay::gossip {
+namespace {
+
+void add_derived_writers(const any_value& of, bool rescuing, std::vector<replica_id>& to) {
+  using hearsay::detail::derivation;
+  causal_context events;
+  for (cursor at; (of.type().sums || of.type().repairs) && !at.end;) of.add_events(at, events);
+  events.for_each_replica([&](replica_id by) {
+    const derivation found = hearsay::detail::derivation_of(by);
+    if (found != derivation::none && (found == derivation::rescue) == rescuing) to.push_back(by);
+  });
+}
+
+void keep_written_by(any_value& value, const std::vector<replica_id>& writers) {
+  const value_ptr all = value.blank(), events = value.blank();
+  all->move_from(value);
+  value.assign(*events);
+  for (const replica_id each : writers) all->written_by(each, *events), value.merge(*events);
+}
+
+}  // namespace
 
 object::object(std::string name, const std::string& type, const any_value::traits& facts,
                const wire::limits& most, any_value* state)
@@ -26,6 +46,7 @@ void object::adopt(const options& sizes) {
   part_bytes_ = sizes.flush_bytes;
   update_bytes_ = sizes.update_bytes;
   wire_ = sizes.wire;
+  repairs_ = sizes.repair_merges && state_.type().repairs;
   keep_removals_for(sizes.keep_removals);
 }
 
@@ -110,20 +131,17 @@ void object::erase(std::uint64_t era, std::optional<own_updates> own) {
       for (const bytes& each : own->deltas) kept->merge(*state_.parse(each, most_));
       pending_.merge_into(*kept);
     }
-    if (own && !own->whole_state) inherited_.subtract_from(*kept);
-    if (own && !own->whole_state && !own->imported) {
-      // An import can bring back the events of other writers, and nodes before version 0.4 use their dots
-      // again. Removals of their old events would hit those.
-      const value_ptr all = state_.blank();
-      all->move_from(*kept);
-      kept->assign(*state_.blank());
+    if (own && !own->whole_state) {
+      const value_ptr rescued = repairs_ ? state_.rescue_from_erasure(*kept) : nullptr;
       std::vector<replica_id> writers = authors_.used();
       std::ranges::copy(authors_.continued(), std::back_inserter(writers));
-      for (const replica_id author : writers) {
-        const value_ptr events = all->copy();
-        events->keep_written_by(author);
-        kept->merge(*events);
-      }
+      // The rescues that merges have caused concern the content that is erased now.
+      add_derived_writers(*kept, false, writers);
+      inherited_.subtract_from(*kept);
+      if (rescued) add_derived_writers(*rescued, true, writers), kept->merge(*rescued);
+      // An import can bring back the events of other writers, and nodes before version 0.4 use their dots
+      // again. Removals of their old events would hit those.
+      if (!own->imported) keep_written_by(*kept, writers);
     }
     if (own) {
       for (const bytes& each : own->imports) kept->merge(*state_.parse(each, most_));

@@ -38,10 +38,11 @@ struct causal_access {
   /// has changed, and returns the exception that ended `f`. `most` are the limits of `inner`.
   template <class T, class Container, class F>
   static std::exception_ptr change(T& inner, Container& outer, T& delta, F& f, const component_limits& most,
-                                   bool replaces = false) {
+                                   const value_name& name, bool replaces = false) {
     detail::require_change<T, F>();
     nested_change loan(outer, context(outer), context(inner), add_alive<Container>);
     loan.replaces = replaces;
+    loan.name = &name;
     std::optional<T> changes;
     auto failure = journal_of<T>(inner, changes, false, most, nullptr, &context(inner)).run(f);
     if (changes) delta = std::move(*changes);

@@ -331,6 +331,9 @@ class journal_of final : journal {
     T assigned = std::exchange(state_, *before_);
     std::optional<T> delta;
     try {
+      if constexpr (requires { adapt_assigned(assigned, state_); }) {
+        if (borrowed_ != nullptr) adapt_assigned(assigned, state_);
+      }
       delta.emplace(absorb(state_, assigned));
     } catch (const collision_error&) {
       delta.reset();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstdint>
 #include <exception>
 #include <functional>
 #include <memory>
@@ -9,6 +10,7 @@
 #include <utility>
 
 #include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/crdt/detail/function_ref.hpp>
 #include <hearsay/crdt/detail/process.hpp>
 
 namespace hearsay::detail {
@@ -20,6 +22,21 @@ struct value_copy {
   std::optional<causal_context> base;
   /// Returns the value that was copied, in the container of a change. Empty if that is unknown.
   std::function<const void*(const nested_change&)> find{};
+};
+
+/// Tells the values of one container apart, in the same way on every replica.
+struct value_name {
+  /// Returns a `stable_hash`, or nothing if the key has none.
+  function_ref<std::optional<std::uint64_t>()> hash;
+  bool is_new = false;  ///< the value has just been made, so that no other replica can write to it
+};
+
+/// Where a value is within all containers that lend it their context.
+struct nesting {
+  enum class state : std::uint8_t { outermost, named, is_new, unknown };
+
+  state is = state::outermost;
+  std::uint64_t hash = 0;  ///< of all names
 };
 
 /// Exists while a function of the program changes a value or a field of a *container*. The container is half
@@ -90,6 +107,8 @@ class nested_change {
     while (each != nullptr && each->to_ != &borrowed) each = each->outer_;
     return each;
   }
+  /// Where the value with this context is. A `value_copy` does not know that.
+  static nesting nesting_of(const causal_context& borrowed);
   /// Where the context of a container is now.
   static const causal_context& follow(const causal_context& own) noexcept;
   /// The dots of `among` that are alive in the container, or in one around it.
@@ -112,7 +131,8 @@ class nested_change {
     if (of.body_ && of.body_->copied && of.body_->copied->base) forget_base(of);
   }
 
-  bool replaces = false;  ///< the container has erased the old value
+  bool replaces = false;             ///< the container has erased the old value
+  const value_name* name = nullptr;  ///< of the value
 
  private:
   template <class T>

@@ -18,6 +18,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/boxed.hpp>
+#include <hearsay/crdt/detail/derived_writers.hpp>
 #include <hearsay/crdt/detail/encoded_size.hpp>
 #include <hearsay/crdt/detail/sequence.hpp>
 #include <hearsay/crdt/detail/stores/run_table.hpp>
@@ -51,7 +52,8 @@ class dot_text {
     const dot_text* in;
     replica_id by;
     interval run;
-    text_link link;  // of the first one
+    text_link link;                   // of the first one
+    const renaming* names = nullptr;  // see `rename`
   };
   using index = run_table<slot_number>;
 

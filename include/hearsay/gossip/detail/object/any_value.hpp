@@ -15,6 +15,7 @@
 #include <hearsay/crdt/detail/merge_and_tell.hpp>
 #include <hearsay/crdt/detail/restamping.hpp>
 #include <hearsay/crdt/detail/slice.hpp>
+#include <hearsay/crdt/repair.hpp>
 #include <hearsay/crdt/strips.hpp>
 #include <hearsay/gossip/detail/object/state_hash.hpp>
 #include <hearsay/wire/codec.hpp>
@@ -42,6 +43,7 @@ class any_value {
     bool sums;         ///< see `detail::contains_sums`
     bool rights;       ///< see `holds_rights`
     bool continuable;  ///< see `detail::continuable`
+    bool repairs;      ///< see `detail::repairing`
   };
 
   virtual ~any_value() = default;
@@ -102,13 +104,21 @@ class any_value {
 
   virtual std::optional<std::uint64_t> last_dots(replica_id writer) const = 0;
   virtual void for_each_total(replica_id writer, hearsay::detail::total_visitor visit) = 0;
-  /// Keeps only the events of one writer.
-  virtual void keep_written_by(replica_id writer) = 0;
+  virtual void written_by(replica_id writer, any_value& result) const = 0;
   virtual void forget_tombstones(timestamp before) = 0;
   virtual void collect(hearsay::detail::collection& how, any_value& result) = 0;
   /// Returns the result of `detail::restamped`, or null if that is bottom.
   virtual value_ptr restamped(const any_value& delta, hearsay::detail::restamp_rule rule) const = 0;
   virtual void transfer_all(replica& by, replica_id to, any_value& result) = 0;
+
+  /// @name See `detail::repairing`. The results are null if they are bottom.
+  /// @{
+  virtual bool may_need_rescue(const any_value& part) const = 0;
+  virtual value_ptr rescue(const any_value& delta) const = 0;
+  virtual value_ptr resolve(const causal_context& arrived) const = 0;
+  /// The answer to a delta that removes all events but those of `kept`.
+  virtual value_ptr rescue_from_erasure(const any_value& kept) const = 0;
+  /// @}
 };
 
 /// A value of type `T` behind that interface.
@@ -122,7 +132,8 @@ class value_of final : public any_value {
                                 hearsay::detail::restampable<T>,
                                 hearsay::detail::contains_sums<T>,
                                 holds_rights<T>,
-                                hearsay::detail::continuable<T>};
+                                hearsay::detail::continuable<T>,
+                                hearsay::detail::repairing<T>};
 
   /// Moves a `T` into a value of this type.
   [[gnu::noinline]] static void set(any_value& to, T&& from) { typed(to) = std::move(from); }
@@ -202,20 +213,16 @@ class value_of final : public any_value {
                       [[maybe_unused]] hearsay::detail::total_visitor visit) override {
     if constexpr (facts.continuable) value.for_each_total(writer, visit);
   }
-  void keep_written_by(replica_id writer) override { set(*this, hearsay::written_by(value, writer)); }
+  void written_by(replica_id writer, any_value& result) const override {
+    set(result, hearsay::written_by(value, writer));
+  }
   void forget_tombstones(timestamp before) override { hearsay::forget_tombstones(value, before); }
   void collect(hearsay::detail::collection& how, any_value& result) override {
     set(result, hearsay::detail::collect(value, how));
   }
   value_ptr restamped([[maybe_unused]] const any_value& delta,
                       [[maybe_unused]] hearsay::detail::restamp_rule rule) const override {
-    if constexpr (facts.restampable) {
-      if (T found = value.restamped(typed(delta), rule, 0); !found.is_bottom()) {
-        value_ptr made = blank();
-        set(*made, std::move(found));
-        return made;
-      }
-    }
+    if constexpr (facts.restampable) return unless_bottom(value.restamped(typed(delta), rule, 0));
     return nullptr;
   }
   void transfer_all([[maybe_unused]] replica& by, [[maybe_unused]] replica_id to,
@@ -223,9 +230,36 @@ class value_of final : public any_value {
     if constexpr (facts.rights) set(result, value.transfer_all(by, to));
   }
 
+  bool may_need_rescue([[maybe_unused]] const any_value& part) const override {
+    if constexpr (facts.repairs) return value.may_need_rescue(typed(part));
+    return false;
+  }
+  value_ptr rescue([[maybe_unused]] const any_value& delta) const override {
+    if constexpr (facts.repairs) return unless_bottom(value.rescue(typed(delta)));
+    return nullptr;
+  }
+  value_ptr resolve([[maybe_unused]] const causal_context& arrived) const override {
+    if constexpr (facts.repairs) return unless_bottom(value.resolve(arrived));
+    return nullptr;
+  }
+  value_ptr rescue_from_erasure([[maybe_unused]] const any_value& kept) const override {
+    if constexpr (facts.repairs) {
+      T removal;
+      hearsay::detail::causal_access::context(removal) = value.context().minus(typed(kept).context());
+      return unless_bottom(value.rescue(removal));
+    }
+    return nullptr;
+  }
+
   T value{};
 
  private:
+  value_ptr unless_bottom(T&& found) const {
+    if (hearsay::is_bottom(found)) return nullptr;
+    value_ptr made = blank();
+    set(*made, std::move(found));
+    return made;
+  }
   static T& typed(any_value& any) { return static_cast<value_of&>(any).value; }
   static const T& typed(const any_value& any) { return static_cast<const value_of&>(any).value; }
 };

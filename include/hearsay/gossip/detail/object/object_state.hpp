@@ -31,7 +31,7 @@ class object_state {
   /// Describes how merges have changed the state since the object last returned a `merged`.
   struct merged {
     bool changed = false;     ///< true if the state has changed, or probably will
-    bool updated = false;     ///< true if the object has erased entries again, so that it needs a flush
+    bool updated = false;     ///< true if the object has answered with a write, so that it needs a flush
     bool unfinished = false;  ///< true if parts are left for further calls of `merge`
     std::string failure;      ///< the message of an exception that a listener threw
     std::string collision;    ///< why a delta was not fully merged: two replicas use the same id
@@ -183,20 +183,25 @@ class object_state {
   pending_updates pending_;
   causal_context noted_;  // the dots of recent updates whose deltas were not copied; see `slice`
   struct arriving_part {
-    std::shared_ptr<any_value> part;  // null if a delta has only a receipt
-    bool with_receipt = false;        // true if its delta has one
-    causal_context receipt{};         // in the last part of that delta
+    std::shared_ptr<any_value> part;         // null if a delta has only a receipt
+    bool with_receipt = false;               // true if its delta has one
+    causal_context receipt{};                // in the last part of that delta
+    bool is_first = false, is_last = false;  // of its delta
   };
   std::list<arriving_part> arriving_;  // parts of deltas that are not merged yet
   merged outcome_;                     // since the engine last asked
   inboxes listeners_;
   receipts receipts_;
   gossip::authors authors_;
+  bool repairs_ = false;  // see `options::repair_merges`
 
  private:
   // Calls `make(changes)`, which changes the state for another node or for a deadline.
   void change(hearsay::detail::function_ref<void(any_value&)> make);
   void merge_part(any_value& part, bool with_receipt);
+  value_ptr find_rescue(const arriving_part& first) const;
+  void repair();
+  void answer_with(const any_value& delta);
   void expire_entries(std::uint64_t wall);
   merged take_outcome();
 
@@ -207,8 +212,10 @@ class object_state {
   bool has_expired_ = false;  // some entry has ended here
   sweeper sweeper_;
   duration keep_removals_{0};
-  std::size_t wasted_ = 0;  // see `swept`
-  value_ptr erased_again_;  // tombstones that are not pending yet, or null
+  std::size_t wasted_ = 0;     // see `swept`
+  value_ptr answers_;          // what merges have made this node write, until it is pending; or null
+  value_ptr rescued_;          // the answer to the delta that is being merged, or null
+  causal_context unresolved_;  // the events of its parts so far
 };
 
 }  // namespace hearsay::gossip

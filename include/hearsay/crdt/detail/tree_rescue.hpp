@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <vector>
+
+#include <hearsay/crdt/causal_context.hpp>
+#include <hearsay/crdt/detail/causal_access.hpp>
+#include <hearsay/crdt/detail/derived_writers.hpp>
+#include <hearsay/crdt/detail/places.hpp>
+#include <hearsay/crdt/detail/stores/tree_order.hpp>
+
+namespace hearsay::detail {
+
+/// The edge of an item that all its moves leave in place, so that a replica can tell when `empty_trash` has
+/// destroyed the item.
+dot oldest_edge(const auto& edges) {
+  dot oldest;
+  timestamp written;
+  edges.for_each([&](dot which, const tree_edge& each) {
+    if (oldest.counter == 0 || each.written < written) oldest = which, written = each.written;
+  });
+  return oldest;
+}
+
+/// Finds the answer of a tree to a delta that destroys items; see `repairing`.
+///
+/// An item that still has an edge gets a copy of its content and of the destroyed items below it. That edge
+/// may only seem to be concurrent, because its removal has not arrived yet. So the copies go with it.
+template <class Tree>
+class tree_rescue {
+ public:
+  tree_rescue(const Tree& state, const Tree& delta) : state_(state), delta_(delta) {}
+
+  /// The items of which the delta removes a leaf that `matches`.
+  std::set<dot> touched(const auto& matches) const {
+    std::set<dot> items;
+    delta_.context().for_each_interval([&](replica_id by, interval within) {
+      store(state_).for_each(by, within, [&](interval run, const auto& leaf) {
+        if (matches(leaf) && removes({by, run.lo})) items.insert(leaf.at->key);
+        return true;
+      });
+    });
+    return items;
+  }
+
+  /// `trash` is the parent of erased items. Returns the items that the answer covers.
+  std::set<dot> answer(dot trash, Tree& to) {
+    const std::set<dot> items = touched([](const auto& leaf) { return leaf.inner.index() == 0; });
+    for (const dot item : items) {
+      const fate its = fate_of(item);
+      if (!its.destroyed || its.survivor == nullptr || !loses_content(item) ||
+          state_.is_within(its.survivor->parent, trash))
+        continue;
+      for_each_below(item, [&](dot each) {
+        const fate own = fate_of(each);
+        return (each == item || (own.destroyed && own.survivor == nullptr)) &&
+               (copy(each, each != item, to), true);
+      });
+    }
+    if (count_derived(state_.context(), derivation::rescue, true) == 0) return done_;
+    for (const dot item : items) {
+      if (const fate its = fate_of(item); !its.destroyed || its.survivor != nullptr) continue;
+      for_each_below(item, [&](dot each) { return drop_copies(each, to); });
+    }
+    return done_;
+  }
+
+ private:
+  struct fate {
+    bool destroyed = false;
+    const tree_edge* survivor = nullptr;  // the latest edge that stays
+  };
+
+  static const auto& store(const Tree& of) { return causal_access::store(of); }
+  const auto& cell(dot item) const { return store(state_)[store(state_).find(item)].cell; }
+  static bool is_copy(replica_id by) { return derivation_of(by) == derivation::rescue; }
+
+  bool removes(dot event) const {
+    return delta_.context().contains(event) &&
+           store(delta_).for_each(event.by, {event.counter, event.counter},
+                                  [](interval, const auto&) { return false; });
+  }
+
+  fate fate_of(dot item) const {
+    fate found{removes(oldest_edge(cell(item).first))};
+    cell(item).first.for_each([&](dot which, const tree_edge& each) {
+      if (!removes(which) && !is_shift(each.place, which) &&
+          (found.survivor == nullptr || found.survivor->written <= each.written))
+        found.survivor = &each;
+    });
+    // A move can replace all edges, too.
+    if (const slot_number theirs = store(delta_).find(item); theirs != no_slot) {
+      store(delta_)[theirs].cell.first.for_each([&](dot which, const tree_edge&) {
+        found.destroyed = found.destroyed && (is_copy(which.by) || state_.context().contains(which));
+      });
+    }
+    return found;
+  }
+
+  // False for such a move whose edge a later one has already replaced here.
+  bool loses_content(dot item) const {
+    const auto& content = causal_access::store(cell(item).second);
+    bool loses = content.empty() || store(delta_).find(item) == no_slot;
+    content.for_each_dot([&](replica_id by, interval run) { loses = loses || removes({by, run.lo}); });
+    return loses;
+  }
+
+  // Leaves out what is below an item for which `take` returns false.
+  void for_each_below(dot top, const auto& take) {
+    for (std::vector<dot> left{top}; !left.empty();) {
+      const dot item = left.back();
+      left.pop_back();
+      if (done_.contains(item) || !take(item)) continue;
+      done_.insert(item);
+      std::ranges::copy(state_.children(item), std::back_inserter(left));
+    }
+  }
+
+  void copy(dot item, bool with_edges, Tree& to) const {
+    causal_context dots;
+    const auto add = [&](replica_id by, interval run) { dots.insert(by, run); };
+    with_edges ? cell(item).for_each_dot(add) : causal_access::store(cell(item).second).for_each_dot(add);
+    const renaming names{renaming::scope::rescue, stable_hash(oldest_edge(cell(item).first))};
+    copy_renamed(store(state_), dots, names, causal_access::store(to));
+    add_renamed(state_.context(), dots, names, causal_access::context(to));
+    dots.insert(oldest_edge(cell(item).first));  // so that a replica which has more of the item answers, too
+    causal_access::context(to).merge(dots);
+  }
+
+  // Returns false if somebody has put the item where it is.
+  bool drop_copies(dot item, Tree& to) const {
+    bool stays = false;
+    cell(item).first.for_each(
+        [&](dot which, const tree_edge&) { stays = stays || !(is_copy(which.by) || removes(which)); });
+    if (stays) return false;
+    cell(item).for_each_dot([&](replica_id by, interval run) {
+      if (is_copy(by) && !removes({by, run.lo})) causal_access::context(to).insert(by, run);
+    });
+    return true;
+  }
+
+  const Tree& state_;
+  const Tree& delta_;
+  std::set<dot> done_;
+};
+
+}  // namespace hearsay::detail
