@@ -60,7 +60,7 @@ endif()
 # Each label is a stage of scripts/test.
 hearsay_add_tests(quick types golden unit/crdt unit/document unit/wire unit/gossip unit/membership unit/node unit/dynamic programs/agent
                   project/layers project/readme)
-hearsay_add_tests(library laws broken traces sim confirmations churn fuzz process netns bindings/c)
+hearsay_add_tests(library laws broken traces sim confirmations churn saving fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web programs/kinds
                   bindings/python)
 hearsay_add_tests(project harness released platforms project/consumer project/manual project/headers project/must_not_compile)

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/document/detail/element_ids.hpp>
 #include <hearsay/document/document.hpp>
 
 #include "values.hpp"
@@ -30,6 +31,7 @@ short_string content_at(const path_store& store, slot_number x, json_kind kind) 
   if (kind >= json_kind::list) return {};
   if (kind != json_kind::scalar) return shortened(json_of(store, x, kind, false).dump());
   const json_item* const found = store.scalar(x);
+  if (found != nullptr && found->announced() != 0) return shortened(json_of(store, x, *found, false).dump());
   return shortened(found != nullptr ? found->bytes() : json_item(json_item::null, 0).bytes());
 }
 
@@ -39,7 +41,7 @@ json_kind kind_if_shown(const path_store& store, slot_number x) {
 
 class patch_writer {
  public:
-  explicit patch_writer(const path_store& store) : store_(store) {
+  patch_writer(const path_store& store, bool with_ids) : store_(store), with_ids_(with_ids) {
     note(before_, store.root(), shown_kind(store, store.root()));
   }
 
@@ -101,12 +103,19 @@ class patch_writer {
     return made;
   }
 
+  void say_value(const char* operation, const json_path& path, slot_number x) {
+    auto& made = say(operation, path);
+    made.emplace("value", json_of(store_, x));
+    if (!with_ids_ || x == no_slot) return;
+    if (store_[x].is_element) made.emplace("id", fmt::format("{}", store_[x].step().id()));
+    if (auto ids = ids_within(store_, x); !ids.is_null()) made.emplace("ids", std::move(ids));
+  }
+
   void compare(const picture& was, slot_number x, json_kind kind, const json_path& path) {
     if (kind == json_kind::absent) {
       if (was.kind != json_kind::absent) say("remove", path);
     } else if (kind != was.kind || content_at(store_, x, kind) != was.content) {
-      say(was.kind == json_kind::absent ? "add" : "replace", path)
-          .emplace("value", json_of(store_, x, kind, false));
+      say_value(was.kind == json_kind::absent ? "add" : "replace", path, x);
     } else if (kind == json_kind::list) {
       compare_elements(was, x, path);
     } else {
@@ -164,30 +173,38 @@ class patch_writer {
       }
       placed_gaps.push_back(each.position - placed_gaps.size());
       const std::size_t to = each.position + count_below(waiting_gaps, placed_gaps.back());
-      if (!from) say("add", path / to).emplace("value", json_of(store_, each.now));
+      if (!from) say_value("add", path / to, each.now);
       if (from && *from != to) say("move", path / to).emplace("from", (path / *from).str());
     }
   }
 
   const path_store& store_;
+  bool with_ids_;
   picture before_;
   nlohmann::json::array_t patch_;
 };
 
-}  // namespace
-}  // namespace detail
-
-nlohmann::json document::apply(const document& delta) {
-  detail::patch_writer writer(store_);
-  writer.note_all(delta.store_);
-  delta.context_.for_each_interval([&](replica_id by, interval seen) {  // what it may remove
-    store_.for_each(by, seen, [&](interval, const detail::path_store::leaf& each) {
-      return writer.note_path(each.at), true;
-    });
+nlohmann::json merge_as_patch(document& state, const document& delta, bool with_ids) {
+  const path_store& store = causal_access::store(state);
+  patch_writer writer(store, with_ids);
+  writer.note_all(causal_access::store(delta));
+  delta.context().for_each_interval([&](replica_id by, interval seen) {  // what it may remove
+    store.for_each(by, seen,
+                   [&](interval, const path_store::leaf& each) { return writer.note_path(each.at), true; });
   });
-  merge(delta);
+  state.merge(delta);
   return writer.finish();
 }
+
+}  // namespace
+
+nlohmann::json apply_with_ids(document& state, const document& delta) {
+  return merge_as_patch(state, delta, true);
+}
+
+}  // namespace detail
+
+nlohmann::json document::apply(const document& delta) { return detail::merge_as_patch(*this, delta, false); }
 
 nlohmann::json document::whole_patch() const {
   json operation{{"op", "replace"}, {"path", ""}};

@@ -41,6 +41,19 @@ json read_value(const detail::path_store& store, const json_path& path, bool typ
   return std::move(*found);
 }
 
+void add_remnants(const detail::path_store& store, detail::slot_number x, const json_path& path,
+                  std::vector<json_path>& found) {
+  const json_kind kind = store.kind_of(x);
+  if (kind == json_kind::map && !store.is_marked(x, kind)) return found.push_back(path);
+  for (auto each = store[x].first; kind >= json_kind::list && each != detail::no_slot;
+       each = store[each].next) {
+    const detail::path_step step = store[each].step();
+    if (store[each].shown && store[each].first != detail::no_slot &&
+        step.is_element == (kind == json_kind::list))
+      add_remnants(store, each, step.is_element ? path / step.id() : path / step.name, found);
+  }
+}
+
 }  // namespace
 
 json document_contents::get(const json_path& path) const { return read_value(store_, path, false); }
@@ -91,14 +104,38 @@ std::vector<json> document_contents::conflicts(const json_path& path) const {
       lost.push_back(detail::json_of(store_, x, which, false));
   };
   add(json_kind::list, here.elements != 0);
-  add(json_kind::text, here.more && here.more->text.size() != 0);
+  add(json_kind::text, here.more && here.more->text.size() != 0 && !store_.has_long_strings(x));
   add(json_kind::counter, here.more && here.more->sums.live());
   const detail::json_item* const winner = shown == json_kind::scalar ? store_.scalar(x) : nullptr;
   here.items.for_each([&](dot, const detail::json_item& each) {
-    if (each.is_scalar() && (winner == nullptr || each.bytes() != winner->bytes()))
-      lost.push_back(detail::json_of(each, false));
+    const bool differs = each.announced() != 0 ? &each != winner && store_.has_long_strings(x)
+                                               : winner == nullptr || each.bytes() != winner->bytes();
+    if (each.is_scalar() && differs) lost.push_back(detail::json_of(store_, x, each, false));
   });
   return lost;
+}
+
+std::vector<json_path> document_contents::remnants(const json_path& path) const {
+  std::vector<json_path> found;
+  if (const detail::slot_number x = detail::route(path).require(store_); x != detail::no_slot)
+    add_remnants(store_, x, stable(path), found);
+  std::ranges::sort(found, {}, &json_path::str);
+  return found;
+}
+
+std::size_t document_contents::index(const json_path& element) const {
+  const detail::slot_number x = detail::route(element).require(store_);
+  if (x != detail::no_slot && store_[x].is_element) return store_.position(x);
+  throw std::invalid_argument(
+      fmt::format("document: {} is no element of a list, and so has no index", detail::quoted(element)));
+}
+
+std::vector<dot> document_contents::ids(const json_path& list) const {
+  const detail::slot_number x = detail::route(list).require(store_, json_kind::list);
+  std::vector<dot> all;
+  for (auto each = store_[x].front; all.size() < store_[x].elements; each = store_.next_element(each))
+    all.push_back(store_[each].step().id());
+  return all;
 }
 
 json_path document_contents::stable(const json_path& path) const {

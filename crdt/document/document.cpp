@@ -2,68 +2,98 @@
 #include <stdexcept>
 #include <utility>
 
+#include <hearsay/document/detail/transaction.hpp>
 #include <hearsay/document/document.hpp>
 
 #include "change.hpp"
 
 namespace hearsay {
 
-document document::commit(document&& delta) {
-  detail::journal::require_mergeable(*this, delta);
-  try {
-    if (is_bottom()) {  // `join` would assign the state, and an update would then compare it with a copy
-      causal_context context = delta.context_;
-      store_ = delta.store_;
-      context_ = std::move(context);
-    } else {
-      detail::causal_access::join(*this, delta);
-    }
-  } catch (...) {
-    report(*this, restrict(delta.context_));  // what has been merged before memory ran out
-    throw;
-  }
-  detail::report_in_place(*this, delta);
-  return std::move(delta);
+namespace {
+
+using detail::document_change;
+using detail::route;
+using detail::transaction;
+using mode = detail::assignment::mode;
+
+// Builds a delta by `describe(document_change&)`, and merges it.
+document change(document& state, replica& by, timestamp written, const auto& describe) {
+  document delta;
+  document_change draft(state, by, written, delta);
+  describe(draft);
+  transaction::commit(state, delta);
+  return delta;
 }
 
+document write(document& state, replica& by, const json_path& path, const nlohmann::json* before,
+               const nlohmann::json& value, mode how) {
+  return change(state, by, transaction::stamp(state, by),
+                [&](document_change& to) { to.write(route(path), before, value, how); });
+}
+
+}  // namespace
+
 document document::set(replica& by, const json_path& path, const json& value) {
-  document delta;
-  detail::document_change(*this, by, by.time().now(), delta).set(detail::route(path), value);
-  return commit(std::move(delta));
+  return write(*this, by, path, nullptr, value, mode::set);
+}
+
+document document::set(replica& by, const json_path& path, const json& before, const json& value) {
+  return write(*this, by, path, &before, value, mode::set);
+}
+
+document document::assign(replica& by, const json_path& path, const json& value) {
+  return write(*this, by, path, nullptr, value, mode::assign);
+}
+
+document document::assign(replica& by, const json_path& path, const json& before, const json& value) {
+  return write(*this, by, path, &before, value, mode::assign);
 }
 
 document document::set_default(replica& by, const json_path& path, const json& value) {
-  document delta;
-  detail::document_change(*this, by, {}, delta).set_default(detail::route(path), value);
-  return commit(std::move(delta));
+  return change(*this, by, {}, [&](document_change& to) { to.set_default(route(path), value); });
 }
 
 document document::insert(replica& by, const json_path& path, const json& value) {
-  document delta;
-  detail::document_change(*this, by, by.time().now(), delta).insert(detail::route(path), value);
-  return commit(std::move(delta));
+  return change(*this, by, transaction::stamp(*this, by),
+                [&](document_change& to) { to.insert(route(path), value); });
 }
 
 document document::erase(replica& by, const json_path& path) {
-  document delta;
-  detail::document_change(*this, by, {}, delta).erase(detail::route(path));
-  return commit(std::move(delta));
+  return change(*this, by, {}, [&](document_change& to) { to.erase(route(path)); });
 }
 
 document document::move(replica& by, const json_path& element, std::size_t to) {
-  document delta;
-  detail::document_change(*this, by, {}, delta).move(detail::route(element), to);
-  return commit(std::move(delta));
+  return change(*this, by, {}, [&](document_change& draft) { draft.move(route(element), to); });
+}
+
+document document::reorder(replica& by, const json_path& list, const std::vector<std::size_t>& order) {
+  return change(*this, by, {}, [&](document_change& to) { to.reorder(route(list), order); });
 }
 
 document document::increment(replica& by, const json_path& path, std::int64_t amount) {
-  document delta;
-  detail::document_change(*this, by, {}, delta).increment(detail::route(path), amount);
-  return commit(std::move(delta));
+  return change(*this, by, {}, [&](document_change& to) { to.increment(route(path), amount); });
 }
 
 document document::patch(replica& by, const json& operations) {
-  return commit(detail::delta_of_patch(*this, by, operations));
+  return transaction::run(*this, by, [&] { detail::carry_out_patch(*this, by, operations); });
+}
+
+document document::rescue(const document& delta) const {
+  auto [store, context] = store_.rescue(context_, delta.store_, delta.context_);
+  document answer;
+  answer.store_ = std::move(store);
+  answer.context_ = std::move(context);
+  return answer;
+}
+
+document document::resolve(const causal_context& arrived) const {
+  document answer;
+  arrived.for_each_interval([&](replica_id by, interval within) {
+    store_.for_each(by, within, [&](interval, const detail::path_store::leaf& each) {
+      return store_.resolve(each, answer.context_), true;
+    });
+  });
+  return answer;
 }
 
 // A text finds the place of new characters while it changes, so this cannot build its delta first.
@@ -81,14 +111,20 @@ document document::splice(replica& by, const json_path& path, std::size_t positi
     throw std::invalid_argument("document: a text has to be valid UTF-8");
   document delta, marker;
   if (count == 0 && characters.empty()) return delta;
-  if (count != 0) detail::document_change(*this, by, {}, marker).keep(x);
-  if (!marker.is_bottom()) marker = commit(std::move(marker));
+  if (count != 0 && !store_.is_marked(x, json_kind::text))
+    marker = change(*this, by, {}, [x](document_change& to) { to.keep(x); });
   const detail::slot_number text = marker.is_bottom() ? x : wanted.require(store_);  // a merge can renumber
+  if (transaction::is_open(*this)) {
+    causal_context dots = store_.dots_of(text, detail::path_store::kinds::only(json_kind::text));
+    const std::uint64_t next = context_.next(by.author());
+    dots.insert(by.author(), {next, next + characters.size()});
+    transaction::prepare(*this, dots);
+  }
   detail::dot_text typed;
   store_.splice(text, context_, by.author(), position, count, characters, delta.context_, typed);
   delta.store_.put(delta.store_.reach(store_, text), typed);
   detail::journal::limits_of(this).count(characters.size());
-  detail::report_in_place(*this, delta);
+  transaction::report(*this, delta);
   detail::causal_access::join(delta, marker);
   return delta;
 }

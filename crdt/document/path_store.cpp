@@ -17,7 +17,7 @@ std::uint64_t code_of(slot_number parent, std::string_view name) {
   return fingerprint(name) + parent * std::uint64_t{0x9e37'79b9'7f4a'7c15};
 }
 
-std::uint64_t dots_of(const node& of) noexcept {
+std::uint64_t count_dots(const node& of) noexcept {
   return of.items.dots() + (of.birth.empty() ? 0 : 1) +
          (of.more ? of.more->text.dots() + of.more->sums.dots() : 0);
 }
@@ -74,10 +74,10 @@ json_kind path_store::kind_of(slot_number x) const noexcept {
   if (here.keys != 0) return json_kind::map;
   // Tombstones and erased sums do not count. Otherwise a letter that is typed and taken back would revive a
   // text.
-  json_kind best = here.elements != 0                         ? json_kind::list
-                   : here.more && here.more->text.size() != 0 ? json_kind::text
-                   : here.more && here.more->sums.live()      ? json_kind::counter
-                                                              : json_kind::absent;
+  json_kind best = here.elements != 0                                                 ? json_kind::list
+                   : here.more && here.more->text.size() != 0 && !has_long_strings(x) ? json_kind::text
+                   : here.more && here.more->sums.live()                              ? json_kind::counter
+                                                                                      : json_kind::absent;
   here.items.for_each([&](dot, const json_item& each) {
     if (each.is_scalar()) best = std::max(best, json_kind::scalar);
     if (each.what() == json_item::marker) best = std::max(best, static_cast<json_kind>(each.number()));
@@ -91,6 +91,33 @@ bool path_store::is_marked(slot_number x, json_kind kind) const noexcept {
     found = found || (each.what() == json_item::marker && static_cast<json_kind>(each.number()) == kind);
   });
   return found;
+}
+
+path_store::markers path_store::markers_of(slot_number x, json_kind kind) const {
+  markers found;
+  boost::container::small_vector<dot, 4> all;
+  (*this)[x].items.for_each([&](dot which, const json_item& each) {
+    if (each.what() == json_item::marker && static_cast<json_kind>(each.number()) == kind)
+      all.push_back(which);
+  });
+  for (auto each = all.rbegin(); each != all.rend(); ++each) {  // a claim can follow its base at once
+    if (each + 1 == all.rend() || each[1] != dot{each->by, each->counter - 1}) {
+      found.bases.insert(found.bases.begin(), *each);
+    } else {
+      found.claims.insert(found.claims.begin(), {each[1], each[0]});
+      ++each;
+    }
+  }
+  return found;
+}
+
+bool path_store::has_long_strings(slot_number x) const noexcept {
+  const node& here = (*this)[x];
+  if (!here.more) return false;
+  std::uint64_t announced = 0;
+  here.items.for_each([&](dot, const json_item& each) { announced += each.announced(); });
+  // A node before version 0.4 can edit such a string, which makes it a text.
+  return announced != 0 && announced == here.more->text.size() && !is_marked(x, json_kind::text);
 }
 
 const json_item* path_store::scalar(slot_number x) const noexcept {
@@ -199,8 +226,18 @@ slot_number path_store::reach(slot_number parent, path_step step) {
   return x;
 }
 
-slot_number path_store::reach(const path_store& other, slot_number x) {
-  return x == 0 ? reach_root() : reach(reach(other, other[x].parent), other[x].step());
+slot_number path_store::reach(const path_store& other, slot_number x, const renaming* names,
+                              slot_number top) {
+  if (x == 0) return reach_root();
+  if (x == top) names = nullptr;
+  const slot_number parent = reach(other, other[x].parent, names, top);
+  if (names == nullptr || !other[x].is_element) return reach(parent, other[x].step());
+  const dot id = (*names)(other[x].step().id());
+  return reach(parent, path_step::of(id));
+}
+
+slot_number path_store::find(const path_store& other, slot_number x) const {
+  return x == 0 ? root() : find(find(other, other[x].parent), other[x].step());
 }
 
 void path_store::drop(slot_number x) noexcept {
@@ -253,7 +290,7 @@ void path_store::settle(slot_number x) noexcept {
 template <class Change>
 void path_store::edit(slot_number x, const Change& change) {
   node& here = at(x);
-  const std::uint64_t before = dots_of(here);
+  const std::uint64_t before = count_dots(here);
   if (const slot_number last = std::exchange(body_->edited, x); last != no_slot && last != x)
     body_->several = true;
   try {
@@ -262,7 +299,7 @@ void path_store::edit(slot_number x, const Change& change) {
     settle(x);
     throw;
   }
-  body_->dots += dots_of(here) - before;
+  body_->dots += count_dots(here) - before;
   settle(x);
 }
 

@@ -136,11 +136,12 @@ json_path route::path(std::size_t steps) const {
   json_path made;
   for (std::size_t i = 0; i < std::min(steps, tokens.size()); ++i) {
     const token& each = tokens[i];
-    made = each.is_id() ? json_path(fmt::format("{}/~@{}", made.str(), each.id))
-                        : std::move(made) / view_of(each.text);
+    made = each.is_id() ? made / each.id : std::move(made) / view_of(each.text);
   }
   return made;
 }
+
+std::string quoted(const json_path& path) { return in_quotes(path.str()); }
 
 std::string route::quoted(std::size_t steps) const {
   return in_quotes(path(std::min(steps, most_steps + 1)).str());

@@ -56,4 +56,7 @@ class route {
   boost::container::small_vector<token, 8> tokens;
 };
 
+/// A path in quotes, shortened for a message.
+std::string quoted(const json_path& path);
+
 }  // namespace hearsay::detail

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <charconv>
 #include <cmath>
 #include <cstring>
 #include <limits>
@@ -33,12 +34,10 @@ bool is_atom(std::string_view text) {
   return read.is_structured() && nests_within(read, most_steps);
 }
 
-void require_string(std::string_view text, std::string_view what) {
-  if (text.size() > most_scalar_bytes) {
+void require_string(std::string_view text, std::string_view what, std::size_t most = most_scalar_bytes) {
+  if (text.size() > most)
     throw std::length_error(
-        fmt::format("document: {} has {} bytes, but can have only {}; a text can be longer", what,
-                    text.size(), most_scalar_bytes));
-  }
+        fmt::format("document: {} has {} bytes, but can have only {}", what, text.size(), most));
   if (!count_characters(text))
     throw std::invalid_argument(fmt::format("document: {} is not valid UTF-8", what));
 }
@@ -52,6 +51,17 @@ void require_plain(const json& value, std::size_t depth) {
     if (value.is_object()) require_string(each.key(), "a key");
     require_plain(*each, depth + 1);
   }
+}
+
+std::string long_string(const path_store::node& of, const json_item& heading) {
+  std::string all;
+  of.items.for_each([&](dot which, const json_item& each) {
+    if (&each != &heading || !of.more) return;
+    of.more->text.for_each_piece(
+        which.by, {which.counter + 1, which.counter + heading.announced()},
+        [&](const text_piece& piece, interval part) { return all += piece.characters(part), true; });
+  });
+  return all;
 }
 
 json counter_of(const path_store::node& of, bool typed) {
@@ -80,6 +90,18 @@ json_item::json_item(tag what, std::uint64_t number, std::string_view text, time
   const std::size_t size = has_number(what) ? head.size() : 1;
   bytes_.resize(size + text.size(), boost::container::default_init);
   std::ranges::copy(text, std::copy_n(head.data(), size, bytes_.data()));
+}
+
+// No other atom begins with a space.
+json_item json_item::heading(std::uint64_t characters, timestamp written) {
+  return {atom, 0, fmt::format(" [{}]", characters), written};
+}
+
+std::uint64_t json_item::announced() const noexcept {
+  std::uint32_t characters = 0;
+  if (what() == atom && text().starts_with(" ["))
+    std::from_chars(text().data() + 2, text().data() + text().size(), characters);
+  return characters;
 }
 
 bool json_item::is_valid() const {
@@ -112,12 +134,29 @@ json_kind kind_for(const json& value) {
   return kind;
 }
 
+bool is_wrapped(const json& value, json_kind kind) {
+  return value.is_binary() && value.get_binary().subtype() == subtypes + static_cast<std::uint64_t>(kind) &&
+         (kind != json_kind::counter || content_of(value).size() == sizeof(std::int64_t));
+}
+
 std::string_view characters_in(const json& text) { return content_of(text); }
 
 std::int64_t amount_in(const json& counter) {
   std::int64_t amount = 0;
   std::memcpy(&amount, content_of(counter).data(), sizeof amount);
   return amount;
+}
+
+bool is_long_string(const json& value) {
+  if (!value.is_string() || value.get_ref<const std::string&>().size() <= most_scalar_bytes) return false;
+  require_string(value.get_ref<const std::string&>(), "a string", most_string_bytes);
+  return true;
+}
+
+json unwrapped(const json& binary) {
+  if (is_wrapped(binary, json_kind::counter)) return amount_in(binary);
+  return is_wrapped(binary, json_kind::scalar) ? json::parse(content_of(binary), nullptr, false)
+                                               : json(content_of(binary));
 }
 
 json_item item_for(const json& scalar, timestamp written) {
@@ -150,7 +189,8 @@ json_item item_for(const json& scalar, timestamp written) {
   }
 }
 
-json json_of(const json_item& scalar, bool typed) {
+json json_of(const path_store& store, slot_number x, const json_item& scalar, bool typed) {
+  if (scalar.announced() != 0) return long_string(store[x], scalar);
   switch (scalar.what()) {
     case json_item::no:
     case json_item::yes:
@@ -194,7 +234,7 @@ json json_of(const path_store& store, slot_number x, json_kind kind, bool typed)
     return all;
   }
   const json_item* const found = store.scalar(x);
-  return found != nullptr ? json_of(*found, typed) : json();
+  return found != nullptr ? json_of(store, x, *found, typed) : json();
 }
 
 json_kind shown_kind(const path_store& store, slot_number x) noexcept {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
+#include <hearsay/crdt/repair.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/type_name.hpp>
 #include <hearsay/document/detail/path_store.hpp>
@@ -51,6 +52,14 @@ class document_contents {
   /// The values that were written to a path concurrently with the one that shows, and have lost. The next
   /// `set` or `erase` removes them. Throws like `get`.
   std::vector<json> conflicts(const json_path& path) const;
+  /// The stable paths of the *remnants* at or below a path. A remnant is a map that somebody has erased while
+  /// somebody else wrote to it, so it has only the keys of that write. Throws like `get`. O(n).
+  std::vector<json_path> remnants(const json_path& path = {}) const;
+  /// The index of an element, whose path may have ids. Throws like `get`, and std::invalid_argument for a
+  /// key.
+  std::size_t index(const json_path& element) const;
+  /// The ids of the elements of a list, for `json_path`. Throws like `size`.
+  std::vector<dot> ids(const json_path& list) const;
   /// The path with the id of each element instead of its index. It leads to the same value on every replica,
   /// whatever is inserted, moved or erased around it. Throws like `get`.
   json_path stable(const json_path& path) const;
@@ -59,6 +68,8 @@ class document_contents {
   fmt::appender print(fmt::appender out) const;
 
  protected:
+  friend detail::causal_access;
+
   detail::path_store store_;
 };
 
@@ -77,24 +88,38 @@ class document_contents {
 /// keeps no history, and is a causal type: it can be a value of an or_map, a list or a tree, or a field of a
 /// record.
 ///
-/// **Limits.** A path has at most 128 steps and 16 KiB. A string or an atom has at most 64 KiB; a text can be
-/// longer.
+/// **Limits.** A path has at most 128 steps and 16 KiB. A string has at most 8 MiB, and an atom 64 KiB; a
+/// text can be longer.
 ///
 /// **Errors.** Mutators return the delta. They throw std::out_of_range if a path leads nowhere,
 /// std::length_error beyond a limit, and std::invalid_argument for a value of the wrong kind, NaN, infinity
-/// or a string that is not UTF-8. Nothing has changed then. After std::bad_alloc, a part of the change may be
-/// there.
+/// or a string that is not UTF-8. Nothing has changed then. After std::bad_alloc, a part of a small change
+/// may be there.
 class document : public causal<document, document_contents> {
  public:
   /// See hearsay::reports_changes.
   using reports_changes = document;
 
   /// Replaces the value at a path, or adds a key. Missing parents become maps. The last step "-" appends to a
-  /// list, and creates it if it is missing. Takes time proportional to the old and the new value.
+  /// list, and creates it if it is missing.
+  ///
+  /// The elements, texts and counters that are in both values stay, with what others do to them meanwhile.
+  /// All scalars outside of lists are written again, so that of two concurrent values one wins as a whole. A
+  /// plain value replaces a text or a counter only at `path` itself. Takes time proportional to the old and
+  /// the new value.
   document set(replica& by, const json_path& path, const json& value);
+  /// The same for a program that has read the value `before`, or null if there was none. What others have
+  /// added to its maps, lists, texts and counters since then stays.
+  document set(replica& by, const json_path& path, const json& before, const json& value);
+  /// Like `set`, but writes only what differs, and every text, counter and atom keeps its kind. Use it to
+  /// save the whole state of a program.
+  document assign(replica& by, const json_path& path, const json& value);
+  /// Makes the changes that lead from `before` to `value`. So a copy that was read earlier undoes nothing
+  /// that has arrived since. Does nothing if the path has the id of an element that is gone.
+  document assign(replica& by, const json_path& path, const json& before, const json& value);
   /// Sets a value only if nothing is at the path, and so that every other write to it wins, also an earlier
-  /// one that has not arrived yet. The value cannot have a list, a text or a counter with content, since
-  /// every replica would add that.
+  /// one that has not arrived yet. Equal defaults count once. Within an or_map whose keys are no strings or
+  /// numbers, the value cannot have a list, a text or a counter with content.
   document set_default(replica& by, const json_path& path, const json& value);
   /// Inserts an element into a list. The last step of the path is its index, or "-" for the end.
   document insert(replica& by, const json_path& path, const json& value);
@@ -102,6 +127,9 @@ class document : public causal<document, document_contents> {
   document erase(replica& by, const json_path& path);
   /// Moves an element within its list, where it then has the index `to`. Concurrent changes of it stay.
   document move(replica& by, const json_path& element, std::size_t to);
+  /// Moves as few elements as possible, so that the one with the index `order[i]` gets the index i. Throws
+  /// std::invalid_argument unless `order` has each index once.
+  document reorder(replica& by, const json_path& list, const std::vector<std::size_t>& order);
   /// Replaces `count` characters of a text, from a position on. Positions count Unicode code points.
   document splice(replica& by, const json_path& path, std::size_t position, std::size_t count,
                   std::string_view characters);
@@ -111,8 +139,7 @@ class document : public causal<document, document_contents> {
   document increment(replica& by, const json_path& path, std::int64_t amount = 1);
   /// Applies a JSON Patch (RFC 6902): all of it, or nothing. A `test` that fails throws
   /// std::invalid_argument. A `move` within one list is that of `move`; any other one erases the value and
-  /// writes a copy. Several operations also take time proportional to the smallest container that holds all
-  /// their paths.
+  /// writes a copy.
   document patch(replica& by, const json& operations);
 
   /// Merges a delta, and returns the JSON Patch from the old value to the new one. It has the operations
@@ -122,8 +149,15 @@ class document : public causal<document, document_contents> {
   /// The JSON Patch that replaces any value by this one.
   json whole_patch() const;
 
- private:
-  document commit(document&& delta);
+  /// @name See hearsay::detail::repairing
+  /// @{
+  /// Whether a part concerns a marker.
+  bool may_need_rescue(const document& part) const { return store_.may_need_rescue(part.context_); }
+  /// Copies the lists, texts and counters that a `set` has kept, and a concurrent erase destroys.
+  document rescue(const document& delta) const;
+  /// Removes the defaults and the long strings that have lost.
+  document resolve(const causal_context& arrived) const;
+  /// @}
 };
 
 template <>

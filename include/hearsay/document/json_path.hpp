@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <cstddef>
 #include <string>
 #include <string_view>
 #include <utility>
+
+#include <hearsay/crdt/dot.hpp>
 
 namespace hearsay {
 
@@ -41,6 +44,8 @@ class json_path {
   friend json_path operator/(json_path path, std::size_t index) {
     return std::move(path /= std::to_string(index));
   }
+  /// The same for the element with this id.
+  friend json_path operator/(const json_path& path, dot id) { return fmt::format("{}/~@{}", path.text_, id); }
   /// The same for an `int`, so that 0 is not taken for a null pointer.
   friend json_path operator/(json_path path, int index) { return std::move(path /= std::to_string(index)); }
 

@@ -10,27 +10,11 @@
 #include "tests/catch.hpp"
 #include "tests/memory.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
+#include "tests/unit/document/document_test.hpp"
 
 namespace document_test {
 
 using namespace hearsay;
-using nlohmann::json;
-
-json parsed(const char* text) { return json::parse(text); }
-
-/// Two replicas that begin with the same value.
-struct two {
-  replica alice = crdt_test::replica_with_id(1), bob = crdt_test::replica_with_id(2);
-  document a, b;
-
-  explicit two(const json& start = json::object()) { b.merge(a.set(alice, "", start)); }
-  json met() {
-    a.merge(b), b.merge(a);
-    REQUIRE(a == b);
-    REQUIRE(a.get() == b.get());
-    return a.get();
-  }
-};
 
 TEST_CASE("document: every JSON value comes back as it was written") {
   const char* const text = GENERATE("null", "[]", "1", "1.0", "-0.0", "-9223372036854775808",
@@ -61,7 +45,8 @@ TEST_CASE("document: concurrent changes follow the rules") {
             {"l", {{{"n", 1}}, {{"n", 2}}}},
             {"s", as_text("hi")},
             {"c", as_counter(5)}});
-  auto& [alice, bob, a, b] = both;
+  auto &alice = both.alice, &bob = both.bob;
+  auto &a = both.a, &b = both.b;
   SECTION("two maps that are created at once keep both contents") {
     a.set(alice, "/new/in", {{"logo", 1}}), b.set(bob, "/new/in", {{"colour", 2}});
     CHECK(both.met()["new"] == parsed(R"({"in": {"logo": 1, "colour": 2}})"));
@@ -125,7 +110,8 @@ TEST_CASE("document: a change that is refused changes nothing") {
   for (int i = 0; i < 128; ++i) deep = json::array({std::move(deep)});
   CHECK_NOTHROW(wire::decode<document>(wire::encode(document().set(me, "", deep))));
   CHECK_THROWS_AS(x.set(me, "/n", deep), std::length_error);
-  CHECK_THROWS_AS(x.set(me, "/n", {1, std::string(65'537, 'x')}), std::length_error);
+  CHECK_THROWS_AS(x.set(me, "/n", {1, std::string((8 << 20) + 1, 'x')}), std::length_error);
+  CHECK_THROWS_AS(x.set(me, "/n", as_atom({std::string(65'537, 'x')})), std::length_error);
   CHECK_THROWS_AS(x.set(me, json_path() / std::string(16'385, 'k'), 1), std::length_error);
   CHECK_THROWS_AS(x.set(me, "/n", {1, std::nan("")}), std::invalid_argument);
   CHECK_THROWS_AS(as_atom({std::nan("")}), std::invalid_argument);
@@ -143,7 +129,9 @@ TEST_CASE("document: a change that is refused changes nothing") {
   CHECK_THROWS_AS(x.splice(me, "/n", 0, 0, "a"), std::invalid_argument);
   CHECK_THROWS_AS(x.increment(me, "/n"), std::invalid_argument);
   CHECK_THROWS_AS(x.increment(me, "/c", std::numeric_limits<std::int64_t>::max()), std::overflow_error);
-  CHECK_THROWS_AS(x.set_default(me, "/d", {{"l", {1}}}), std::invalid_argument);
+  CHECK_THROWS_AS(x.reorder(me, "/l", {1}), std::invalid_argument);
+  CHECK_THROWS_WITH(x.set(me, "/n", {{"cells", {0, {{"png", std::nan("")}}}}}),
+                    Catch::Contains("/n/cells/1/png"));
   CHECK(x == both.b);
 }
 

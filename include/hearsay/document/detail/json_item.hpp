@@ -27,7 +27,8 @@ inline std::string_view view_of(const short_string& text) noexcept { return {tex
 inline short_string shortened(std::string_view text) { return {text.data(), text.size()}; }
 
 /// The limits of a document.
-inline constexpr std::size_t most_steps = 128, most_path_bytes = 16 * 1024, most_scalar_bytes = 64 * 1024;
+inline constexpr std::size_t most_steps = 128, most_path_bytes = 16 * 1024, most_scalar_bytes = 64 * 1024,
+                             most_string_bytes = 8 * 1024 * 1024;
 
 /// Whether a value has at most so many levels. Parsing a deeper one needs no stack, but copying it does.
 bool nests_within(const nlohmann::json& value, std::size_t levels);
@@ -66,6 +67,12 @@ class json_item {
   std::string_view bytes() const noexcept { return view_of(bytes_); }
   /// Zero unless this is a scalar.
   timestamp written() const noexcept { return written_; }
+
+  /// The item for a string that is too long for one. Its characters are a text with the next dots. To
+  /// versions before 0.4, the item is an atom that loses against this text.
+  static json_item heading(std::uint64_t characters, timestamp written);
+  /// The number of characters that a `heading` announces, or else 0.
+  std::uint64_t announced() const noexcept;
 
   using own_equality = void;
   friend bool operator==(const json_item&, const json_item&) = default;

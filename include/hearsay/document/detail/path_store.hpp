@@ -16,6 +16,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 #include <hearsay/crdt/detail/boxed.hpp>
+#include <hearsay/crdt/detail/derived_writers.hpp>
 #include <hearsay/crdt/detail/function_ref.hpp>
 #include <hearsay/crdt/detail/key_index.hpp>
 #include <hearsay/crdt/detail/order_tree.hpp>
@@ -80,7 +81,23 @@ class path_store {
     const path_store* in = nullptr;
     slot_number at = no_slot;
     content inner{};
+    const renaming* names = nullptr;  ///< see `rename`
   };
+  /// Some of the kinds.
+  struct kinds {
+    unsigned bits = ~0U;
+
+    static kinds only(json_kind one) noexcept { return {1U << static_cast<unsigned>(one)}; }
+    static kinds but(json_kind one) noexcept { return {~only(one).bits}; }
+    bool has(json_kind one) const noexcept { return (bits & only(one).bits) != 0; }
+  };
+  /// The markers of one kind at a node. Two with consecutive dots are a *claim*: a `set` has kept the
+  /// content. Any other one is a *base*, which has made the container.
+  struct markers {
+    boost::container::small_vector<dot, 2> bases{}, claims{};  ///< both dots of each claim
+  };
+  /// The store and the context of a delta.
+  struct repair;
   using index = run_table<slot_number>;
 
   /// @name Reading. `no_slot` stands for a node that is not there.
@@ -93,6 +110,9 @@ class path_store {
   json_kind kind_of(slot_number x) const noexcept;
   /// Whether a node has the marker of this kind.
   bool is_marked(slot_number x, json_kind kind) const noexcept;
+  markers markers_of(slot_number x, json_kind kind) const;
+  /// Whether the characters at a node are just those that its headings announce, and so are no text.
+  bool has_long_strings(slot_number x) const noexcept;
   /// The latest scalar, or null.
   const json_item* scalar(slot_number x) const noexcept;
   /// The move that counts for an element, or null.
@@ -110,8 +130,11 @@ class path_store {
   /// @{
   slot_number reach_root();
   slot_number reach(slot_number parent, path_step step);
-  /// The node with the same path as one of another store.
-  slot_number reach(const path_store& other, slot_number x);
+  /// The node with the same path as one of another store. Below its node `top`, elements get new `names`.
+  slot_number reach(const path_store& other, slot_number x, const renaming* names = nullptr,
+                    slot_number top = 0);
+  /// The same if it is there, or else `no_slot`.
+  slot_number find(const path_store& other, slot_number x) const;
   /// Adds a leaf with new dots. Strong exception guarantee.
   leaf put(slot_number x, replica_id by, interval run, const content& what);
   /// Adds all characters and tombstones of a text.
@@ -123,9 +146,21 @@ class path_store {
   /// Adds to a delta the removal of all that is at and below a node, except for the place of that node.
   /// `element` removes that, too. Sums stay and note what was erased of them, unless their element goes.
   void describe_removal(slot_number x, bool element, causal_context& seen, path_store& delta) const;
+  /// The same for what a node holds of some kinds.
+  void describe_removal(slot_number x, kinds which, causal_context& seen, path_store& delta) const;
+  /// The dots of that, with those of all sums.
+  causal_context dots_of(slot_number x, kinds which) const;
   /// See dot_text::replace.
   void splice(slot_number x, causal_context& context, replica_id by, std::size_t position, std::size_t count,
               std::string_view text, causal_context& seen, dot_text& delta);
+
+  /// @name See `repairing`. `seen` are the contexts of the stores.
+  /// @{
+  bool may_need_rescue(const causal_context& removed) const;
+  repair rescue(const causal_context& seen, const path_store& delta, const causal_context& delta_seen) const;
+  /// Adds to `removed` the dots that have lost at the node of a new leaf.
+  void resolve(const leaf& arrived, causal_context& removed) const;
+  /// @}
 
   /// @name See `dot_store`
   /// @{
@@ -141,8 +176,10 @@ class path_store {
   static bool same(const leaf& a, const leaf& b);
   timestamp newest() const noexcept;
 
-  leaf insert(replica_id by, interval run, const leaf& from) {
-    return put(reach(*from.in, from.at), by, run, from.inner);
+  leaf insert(replica_id by, interval run, const leaf& from, slot_number top = 0) {
+    content what = from.inner;
+    if (from.names != nullptr) rename(what, *from.names);
+    return put(reach(*from.in, from.at, from.names, top), by, run, what);
   }
   void erase(replica_id by, interval run, const leaf& at);
   void weaken(replica_id by, interval run, const leaf& mine, const leaf& theirs, causal_context* changes);
@@ -297,9 +334,15 @@ class path_store {
   void keep_indexes(const Update& update) noexcept;
   void make_indexes() noexcept;
   std::optional<std::pair<interval, leaf>> first_leaf(slot_number x, replica_id by, interval within) const;
-  void remove(slot_number x, bool with_place, bool with_sums, causal_context& seen, path_store& delta) const;
+  void remove(slot_number x, kinds which, bool with_place, bool with_sums, causal_context& seen,
+              path_store& delta) const;
 
   boxed<body> body_;  // unless there are no leaves
+};
+
+struct path_store::repair {
+  path_store store{};
+  causal_context context{};
 };
 
 }  // namespace hearsay::detail

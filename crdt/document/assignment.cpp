@@ -1,0 +1,313 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "assignment.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <numeric>
+#include <optional>
+#include <span>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "list_plan.hpp"
+#include "matching.hpp"
+#include "text_edits.hpp"
+#include "values.hpp"
+
+namespace hearsay::detail {
+namespace {
+
+using nlohmann::json;
+using kinds = path_store::kinds;
+
+// What the program has read of a key or an element that it did not know.
+const json& unseen() {
+  static const json none(json::value_t::discarded);
+  return none;
+}
+
+std::optional<std::string_view> characters_of(const json& value) {
+  if (value.is_string()) return value.get_ref<const std::string&>();
+  return is_wrapped(value, json_kind::text) ? std::optional(characters_in(value)) : std::nullopt;
+}
+
+std::optional<std::int64_t> amount_of(const json& value) {
+  if (is_wrapped(value, json_kind::counter)) return amount_in(value);
+  const bool fits =
+      value.is_number_integer() && !(value.is_number_unsigned() && value.get<std::int64_t>() < 0);
+  return fits ? std::optional(value.get<std::int64_t>()) : std::nullopt;
+}
+
+std::string text_at(const path_store& store, slot_number x) {
+  return store[x].more ? store[x].more->text.substr(0, store[x].more->text.size()) : std::string();
+}
+
+std::span<const json> elements_in(const json& value) {
+  return value.is_array() ? std::span(value.get_ref<const json::array_t&>()) : std::span<const json>();
+}
+
+// Matches the equal elements at both ends by `equal(i, j)`, and only the others by their values, which
+// `between(from, to)` returns.
+std::vector<std::size_t> match_ends(std::size_t count, std::span<const json> to, const auto& equal,
+                                    const auto& between) {
+  std::size_t front = 0, back = 0;
+  const std::size_t most = std::min(count, to.size());
+  while (front < most && equal(front, front)) ++front;
+  while (front + back < most && equal(count - 1 - back, to.size() - 1 - back)) ++back;
+  std::vector<std::size_t> found(to.size(), unmatched);
+  for (std::size_t j = 0; j < front; ++j) found[j] = j;
+  for (std::size_t j = 1; j <= back; ++j) found[to.size() - j] = count - j;
+  if (front + back == most) return found;
+  const std::vector<std::size_t> middle =
+      match(between(front, count - back), to.subspan(front, to.size() - back - front));
+  for (std::size_t j = 0; j < middle.size(); ++j)
+    found[front + j] = middle[j] == unmatched ? unmatched : front + middle[j];
+  return found;
+}
+
+}  // namespace
+
+// Whether writing the value would change neither the value of the node nor a kind.
+bool assignment::holds(slot_number x, const json& value) const {
+  const path_store::node& here = state_[x];
+  const json_kind kind = shown_kind(state_, x);
+  if (kind == json_kind::text) return characters_of(value) == text_at(state_, x);
+  if (kind == json_kind::counter)
+    return amount_of(value) && *amount_of(value) == (here.more ? here.more->sums.sum() : 0);
+  if (kind == json_kind::scalar) {
+    const json_item* const item = state_.scalar(x);
+    if (item != nullptr && item->what() == json_item::string)
+      return value.is_string() && item->text() == value.get_ref<const std::string&>();
+    return is_same(json_of(state_, x, kind, !assigns_ || value.is_binary()), value);
+  }
+  if (kind == json_kind::list) {
+    slot_number each = here.front;
+    return value.is_array() && value.size() == here.elements &&
+           std::ranges::all_of(value, [&](const json& element) {
+             return holds(std::exchange(each, state_.next_element(each)), element);
+           });
+  }
+  if (!value.is_object() || value.size() != here.keys) return false;
+  for (auto each = here.first; each != no_slot; each = state_[each].next) {
+    if (!state_[each].shown || state_[each].is_element) continue;
+    const auto found = value.find(view_of(state_[each].name));
+    if (found == value.end() || !holds(each, *found)) return false;
+  }
+  return true;
+}
+
+void assignment::write_target(const target& to, const json* before, const json& value) {
+  const json_kind kind = state_.kind_of(to.old);
+  const bool resets = kind == json_kind::counter || (kind == json_kind::text && !is_wrapped(value, kind));
+  resets && !assigns_ ? replace(to, value) : write(to, before, value, !assigns_);
+}
+
+void assignment::write(const target& to, const json* before, const json& value, bool again) {
+  if (!again && before != nullptr && is_same(*before, value)) return;
+  const json_kind kind = state_.kind_of(to.old);
+  if (kind == json_kind::absent) return first_.create(to, value);
+  if (kind == json_kind::scalar) return write_scalar(to, value, again);
+  if (kind == json_kind::map && value.is_object()) {
+    write_map(to, before, value, again);
+  } else if (kind == json_kind::list && value.is_array()) {
+    write_list(to, before, value, again);
+  } else if (kind == json_kind::text && characters_of(value)) {
+    write_text(to, before, value, again);
+  } else if (kind == json_kind::counter && amount_of(value)) {
+    write_counter(to, before, value, again);
+  } else {
+    return replace(to, value);
+  }
+  if (again) draft_.remove(to.old, kinds::but(kind));  // the conflicts
+}
+
+void assignment::replace(const target& to, const json& value) {
+  draft_.remove(to.old);
+  first_.create(to, value,
+                value.is_primitive() && !value.is_binary() ? causal_context() : state_.dots_of(to.old, {}));
+}
+
+void assignment::write_scalar(const target& to, const json& value, bool again) {
+  if (!again && holds(to.old, value)) return;
+  const json_item& old = *state_.scalar(to.old);
+  // After a `set`, the program may insert into the array.
+  if (!assigns_ || !value.is_structured() || old.what() != json_item::atom || old.announced() != 0)
+    return replace(to, value);
+  json atom;
+  try {
+    item_for(atom = as_atom(value), {});
+  } catch (const std::logic_error&) {
+    return replace(to, value);  // it is too large, or has a text or a counter
+  }
+  replace(to, atom);
+}
+
+void assignment::write_map(const target& to, const json* before, const json& value, bool again) {
+  const auto was_read = [&](std::string_view key) {
+    return before == nullptr || (before->is_object() && before->contains(key));
+  };
+  bool erases = false;
+  for (auto each = state_[to.old].first; each != no_slot; each = state_[each].next) {
+    const std::string_view key = view_of(state_[each].name);
+    if (state_[each].is_element || !(state_[each].shown || again) || value.contains(key) || !was_read(key))
+      continue;
+    draft_.erase(each);
+    erases = true;
+  }
+  if (again) {
+    draft_.remove_markers(to.old);
+    draft_.mark(to, json_kind::map);
+  } else if (erases) {
+    draft_.keep(to);
+  }
+  for (auto each = value.begin(); each != value.end(); ++each) {
+    const json* const read = before == nullptr      ? nullptr
+                             : was_read(each.key()) ? &(*before)[each.key()]
+                                                    : &unseen();
+    write(draft_.child(to, {false, each.key()}), read, *each, again);
+  }
+}
+
+// A concurrent erase of the container leaves the claim, and so a replica can rescue the content.
+void assignment::claim(const target& to, json_kind kind) {
+  const path_store::markers old = state_.markers_of(to.old, kind);
+  if (old.bases.empty() && old.claims.empty()) return draft_.mark(to, kind);
+  // After a rescue, one marker of the claim becomes the base.
+  for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) draft_.remove(old.claims[i]);
+  draft_.mark(to, kind);
+  draft_.mark(to, kind);
+}
+
+void assignment::write_list(const target& to, const json* before, const json& value, bool again) {
+  const std::vector<slot_number> now = elements_of(state_, to.old);
+  for (auto each = state_[to.old].first; again && each != no_slot; each = state_[each].next) {
+    // What others have written to an erased element. One whose birth has not arrived yet is hidden, too.
+    if (state_[each].is_element && !state_[each].shown &&
+        draft_.state_context().contains(state_[each].step().id()))
+      draft_.erase(each);
+  }
+  if (now.empty() && (before == nullptr || elements_in(*before).empty())) {
+    if (!again && value.empty()) return;
+    draft_.remove_markers(to.old);
+    return first_.create(to, value);
+  }
+  if (again) claim(to, json_kind::list);
+  if (!again && value.size() < std::max(now.size(), before != nullptr ? before->size() : 0)) draft_.keep(to);
+  if (!write_numbers(to, now, before, value, again)) write_elements(to, now, before, value);
+}
+
+// A point or a colour keeps its elements, whose values get one timestamp.
+bool assignment::write_numbers(const target& to, const std::vector<slot_number>& now, const json* before,
+                               const json& value, bool again) {
+  const auto is_number = [this](slot_number x) {
+    const json_item* const item = state_.kind_of(x) == json_kind::scalar ? state_.scalar(x) : nullptr;
+    return item != nullptr && item->what() >= json_item::integer && item->what() <= json_item::real;
+  };
+  if (value.size() != now.size() ||
+      (before != nullptr && before->is_array() && before->size() != now.size()) ||
+      !is_list_of_numbers(value) || !std::ranges::all_of(now, is_number))
+    return false;
+  if (!again && holds(to.old, value)) return true;
+  for (std::size_t i = 0; i < now.size(); ++i) replace(draft_.child(to, now[i], i), value[i]);
+  return true;
+}
+
+// The index in `now` of each value.
+std::vector<std::size_t> assignment::find(const std::vector<slot_number>& now, const json& values) const {
+  const std::span<const json> all = elements_in(values);
+  const auto between = [&](std::size_t from, std::size_t to) {
+    json::array_t read;
+    for (; from < to; ++from) read.push_back(json_of(state_, now[from]));
+    return read;
+  };
+  return match_ends(
+      now.size(), all, [&](std::size_t i, std::size_t j) { return holds(now[i], all[j]); }, between);
+}
+
+void assignment::write_elements(const target& to, const std::vector<slot_number>& now, const json* before,
+                                const json& value) {
+  const std::span<const json> wanted = elements_in(value),
+                              read = elements_in(before != nullptr ? *before : unseen());
+  // For each element that the program wants, its index in what it has read. For each of those, its index now.
+  std::vector<std::size_t> source, current(now.size());
+  if (before == nullptr) {
+    source = find(now, value);
+    std::iota(current.begin(), current.end(), std::size_t{0});
+  } else {
+    source = match_ends(
+        read.size(), wanted, [&](std::size_t i, std::size_t j) { return is_same(read[i], wanted[j]); },
+        [&](std::size_t from, std::size_t end) { return read.subspan(from, end - from); });
+    current = find(now, *before);
+  }
+  list_plan plan(now, current);
+  const std::vector<std::size_t> twins =
+      before != nullptr ? plan.find_twins(state_, source, wanted) : std::vector<std::size_t>();
+  const std::vector<bool> in_order = longest_ascent(source);
+  for (std::size_t j = 0; j < wanted.size(); ++j) {
+    const bool was_read = source[j] != unmatched;
+    const std::size_t at = was_read ? current[source[j]] : twins.empty() ? unmatched : twins[j];
+    if (at == unmatched) {
+      if (!was_read) plan.insert(wanted[j]);  // or else somebody has erased it
+      continue;
+    }
+    in_order[j] || !was_read ? plan.pass(at) : plan.move(at);
+    const json* const earlier = before == nullptr ? nullptr : was_read ? &read[source[j]] : &unseen();
+    if (earlier != nullptr || !holds(now[at], wanted[j]))
+      write(draft_.child(to, now[at], j), earlier, wanted[j], false);
+  }
+  plan.finish(draft_, to);
+}
+
+void assignment::write_text(const target& to, const json* before, const json& value, bool again) {
+  const path_store::node& here = state_[to.old];
+  const std::string now = text_at(state_, to.old);
+  const std::string_view wanted = characters_of(value).value_or("");
+  const auto read = before != nullptr ? characters_of(*before) : std::nullopt;
+  if (!count_characters(wanted)) return draft_.fill(to, as_text(wanted));  // throws
+  if ((!here.more || here.more->text.empty()) && read.value_or("").empty()) {
+    if (!again && wanted.empty()) return;
+    draft_.remove_markers(to.old);
+    return first_.create(to, as_text(wanted));
+  }
+  const std::vector<text_edit> edits = text_edits(read && count_characters(*read) ? *read : now, wanted, now);
+  if (again) claim(to, json_kind::text);
+  if (edits.empty()) return;
+  if (!again) draft_.keep(to);
+  dot_text copy = here.more ? here.more->text : dot_text();
+  const auto length = [](std::string_view text) {
+    return static_cast<std::size_t>(count_characters(text).value_or(0));
+  };
+  std::size_t position = 0, passed = 0;
+  for (const text_edit& each : edits) {
+    position += length(std::string_view(now).substr(passed, each.from - passed));
+    draft_.splice(to, copy, position, length(std::string_view(now).substr(each.from, each.to - each.from)),
+                  each.inserted);
+    position += length(each.inserted);
+    passed = each.to;
+  }
+}
+
+// What two replicas write at once counts twice. So this writes as little as possible: from 100 to 101 it adds
+// 1, and from 100 to 0 it erases the sums.
+void assignment::write_counter(const target& to, const json* before, const json& value, bool again) {
+  using total = dot_sums::total;
+  const total now = state_[to.old].more ? state_[to.old].more->sums.sum() : 0,
+              wanted = amount_of(value).value_or(0);
+  const auto read = before != nullptr ? amount_of(*before) : std::nullopt;
+  const total step = wanted - (read ? total(*read) : now), result = now + step;
+  const auto size = [](total amount) { return amount < 0 ? total(0) - amount : amount; };
+  const auto fits = [&](total amount) {
+    return size(amount) <= total(std::numeric_limits<std::int64_t>::max());
+  };
+  if (again) claim(to, json_kind::counter);
+  if (step == 0) return;
+  if (size(step) <= size(wanted) && fits(step) && fits(result))
+    return draft_.count(to, static_cast<std::int64_t>(step), false);
+  if (!again) draft_.keep(to);
+  draft_.erase_sums(to);
+  draft_.count(to, static_cast<std::int64_t>(fits(result) ? result : wanted), true);
+}
+
+}  // namespace hearsay::detail

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "draft.hpp"
+
+#include <fmt/format.h>
+
+#include <stdexcept>
+
+#include "route.hpp"
+#include "values.hpp"
+
+namespace hearsay::detail {
+namespace {
+
+std::uint64_t with_step(std::uint64_t hash, path_step step) {
+  return step.is_element ? stable_hash(step.id(), hash) : stable_hash(step.name, hash + 1);
+}
+
+std::uint64_t hash_in(const path_store& store, slot_number x) {
+  return x == store.root() ? 0 : with_step(hash_in(store, store[x].parent), store[x].step());
+}
+
+json_path path_in(const path_store& store, slot_number x) {
+  if (x == store.root()) return {};
+  const json_path above = path_in(store, store[x].parent);
+  return store[x].is_element ? above / store.position(x) : above / store[x].step().name;
+}
+
+}  // namespace
+
+draft::draft(const document& state, replica& by, timestamp written, document& delta)
+    : state_(causal_access::store(state)),
+      context_(state.context()),
+      by_(by),
+      pen_{by.author(), written},
+      delta_(causal_access::store(delta)),
+      seen_(causal_access::context(delta)) {
+  if (const std::uint64_t last = context_.max(by.author()); last != 0) pen_.used.insert({by.author(), last});
+}
+
+// Adds the path to the errors of a value.
+template <class Use>
+auto draft::naming(const target& path, const Use& use) const {
+  const auto text = [&](const std::exception& error) {
+    return fmt::format("{}, at {}", error.what(), quoted(path_of(path)));
+  };
+  try {
+    return use();
+  } catch (const std::length_error& error) {
+    throw std::length_error(text(error));
+  } catch (const std::invalid_argument& error) {
+    throw std::invalid_argument(text(error));
+  }
+}
+
+json_path draft::path_of(const target& of) const {
+  if (of.parent == nullptr) return path_in(state_, of.old);
+  return of.step.is_element ? path_of(*of.parent) / of.index : path_of(*of.parent) / of.step.name;
+}
+
+std::uint64_t draft::hash_of(const target& of) const {
+  return of.parent == nullptr ? hash_in(state_, of.old) : with_step(hash_of(*of.parent), of.step);
+}
+
+draft::target draft::at(slot_number old) const {
+  target made{old};
+  for (auto x = old; x != state_.root(); x = state_[x].parent)
+    ++made.steps, made.bytes += state_[x].name.size();
+  return made;
+}
+
+draft::target draft::child(const target& parent, path_step step, std::size_t index) const {
+  naming(parent, [&] {
+    if (parent.steps == most_steps)
+      throw std::length_error(fmt::format("document: a value can lie at most {} levels deep", most_steps));
+    if (step.name.size() > most_path_bytes - parent.bytes) {
+      throw std::length_error(fmt::format("document: the keys of a path have {} bytes, but can have only {}",
+                                          parent.bytes + step.name.size(), most_path_bytes));
+    }
+    if (!step.is_element && !count_characters(step.name))
+      throw std::invalid_argument("document: a key is not valid UTF-8");
+  });
+  return {state_.find(parent.old, step),  &parent, step, index, parent.steps + 1,
+          parent.bytes + step.name.size()};
+}
+
+draft::target draft::child(const target& parent, slot_number old, std::size_t index) const {
+  return {old, &parent, state_[old].step(), index, parent.steps + 1, parent.bytes + state_[old].name.size()};
+}
+
+slot_number draft::reach(const target& to) {
+  if (to.at != no_slot) return to.at;
+  if (to.parent != nullptr) return to.at = delta_.reach(reach(*to.parent), to.step);
+  return to.at = to.old == state_.root() ? delta_.reach_root() : delta_.reach(state_, to.old);
+}
+
+void draft::add(const target& to, const path_store::content& what) {
+  const dot fresh = next_dot();
+  pen_.used.insert(fresh);
+  seen_.insert(fresh);
+  delta_.put(reach(to), fresh.by, {fresh.counter, fresh.counter}, what);
+}
+
+void draft::mark(const target& to, json_kind kind) {
+  const json_item marker(json_item::marker, static_cast<std::uint64_t>(kind));
+  add(to, &marker);
+}
+
+void draft::remove_markers(slot_number x) {
+  state_[x].items.for_each([&](dot which, const json_item& each) {
+    if (each.what() == json_item::marker) seen_.insert(which);
+  });
+}
+
+void draft::keep(const target& container) {
+  const json_kind kind = state_.kind_of(container.old);
+  if (!state_.is_marked(container.old, kind)) mark(container, kind);
+}
+
+// The writer continues its old sum, so that a counter which is set again and again does not grow.
+void draft::count(const target& to, std::int64_t amount, bool anew) {
+  if (amount == 0) return;
+  dot_sums none, erased, news;
+  const dot_sums* sums = to.old != no_slot && state_[to.old].more ? &state_[to.old].more->sums : &none;
+  if (causal_context ignored; anew) sums = &(none = *sums), none.cancel(ignored, erased);
+  replica writer(by_, pen_.author);
+  const auto bits = static_cast<std::uint64_t>(amount);
+  const auto [which, next] = sums->counted(pen_.used, writer, amount < 0 ? 0 - bits : bits, amount < 0, {});
+  pen_.used.insert(which);
+  seen_.insert(which);
+  news.insert(which, next);
+  delta_.put(reach(to), news);
+}
+
+void draft::erase_sums(const target& of) {
+  if (!state_[of.old].more || !state_[of.old].more->sums.live()) return;
+  dot_sums erased;
+  dot_sums(state_[of.old].more->sums).cancel(seen_, erased);
+  delta_.put(reach(of), erased);
+}
+
+void draft::splice(const target& to, dot_text& text, std::size_t position, std::size_t count,
+                   std::string_view characters) {
+  if (count == 0 && characters.empty()) return;
+  dot_text typed;
+  naming(to, [&] { text.replace(pen_.used, pen_.author, position, count, characters, seen_, typed); });
+  delta_.put(reach(to), typed);
+}
+
+void draft::move(const target& element, std::uint64_t more_moves, const std::string& place) {
+  const json_item* last = nullptr;
+  if (element.old != no_slot) {
+    state_[element.old].items.for_each([&](dot which, const json_item& each) {
+      if (each.what() == json_item::move) seen_.insert(which);
+    });
+    last = state_.last_move(element.old);
+  }
+  const json_item moved(json_item::move, (last != nullptr ? last->number() : 0) + more_moves, place);
+  add(element, &moved);
+}
+
+void draft::add_element(const target& list, const std::string& place, const nlohmann::json& value,
+                        std::size_t index) {
+  const dot id = next_dot();
+  const target element = child(list, path_step::of(id), index);
+  add_birth(element, place);
+  fill(element, value);
+}
+
+void draft::fill(const target& to, const nlohmann::json& value) {
+  const json_kind kind = naming(to, [&] { return kind_for(value); });
+  if (naming(to, [&] { return is_long_string(value); })) {
+    const auto& characters = value.get_ref<const std::string&>();
+    const json_item item = json_item::heading(count_characters(characters).value_or(0), pen_.written);
+    dot_text none;
+    add(to, &item);
+    return splice(to, none, 0, 0, characters);
+  }
+  if (kind == json_kind::scalar) {
+    const json_item item = naming(to, [&] { return item_for(value, pen_.written); });
+    return add(to, &item);
+  }
+  // Also a container with content gets a marker. If only empty ones had it, `keep` would write one for each
+  // last key that is erased, and bring back a container that another replica has erased meanwhile.
+  mark(to, kind);
+  if (kind == json_kind::map) {
+    for (auto each = value.begin(); each != value.end(); ++each) fill(child(to, {false, each.key()}), *each);
+  } else if (kind == json_kind::list) {
+    std::string place;
+    for (std::size_t i = 0; i < value.size(); ++i)
+      add_element(to, place = place_after(place, next_dot()), value[i], i);
+  } else if (dot_text none; kind == json_kind::text) {
+    splice(to, none, 0, 0, characters_in(value));
+  } else {
+    count(to, amount_in(value), true);
+  }
+}
+
+}  // namespace hearsay::detail

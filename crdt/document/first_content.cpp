@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "first_content.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+#include "matching.hpp"
+#include "values.hpp"
+
+namespace hearsay::detail {
+namespace {
+
+using nlohmann::json;
+
+// It has to rise whenever `draft::fill` would make other leaves or places of a value.
+constexpr std::uint64_t version = 1;
+// How often the same default can be erased and set again, before it gets the dots of its replica.
+constexpr std::uint64_t most_repeats = 16;
+
+bool has_content(const json& value, std::size_t levels = most_steps) {
+  if (value.is_object())
+    return levels != 0 &&
+           std::ranges::any_of(value, [&](const json& each) { return has_content(each, levels - 1); });
+  if (!value.is_binary()) return value.is_array() && !value.empty();
+  return kind_for(value) != json_kind::scalar && value != as_text() && value != as_counter();
+}
+
+}  // namespace
+
+bool is_list_of_numbers(const json& value) {
+  return value.is_array() && !value.empty() && std::ranges::all_of(value, &json::is_number);
+}
+
+const nesting& first_content::where() {
+  if (!where_) where_ = nested_change::nesting_of(draft_.state_context());
+  return *where_;
+}
+
+bool first_content::has_room(derivation of) {
+  if (where().is > nesting::state::named) return false;
+  const std::size_t there =
+      count_derived(draft_.state_context(), of, where().is != nesting::state::outermost);
+  return there + added_ < std::max<std::uint64_t>(least_writers, draft_.dots() / 3 + 1);
+}
+
+std::optional<replica_id> first_content::writer_for(const draft::target& at, std::uint64_t content) {
+  const std::uint64_t hash = stable_hash(content, stable_hash(draft_.hash_of(at), where().hash + version));
+  const replica_id writer =
+      derived_writer(derivation::first_content, where().is == nesting::state::named, hash);
+  return is_unused(writer) ? std::optional(writer) : std::nullopt;
+}
+
+void first_content::write_as(replica_id writer, const draft::target& to, const json& value) {
+  draft::pen own = draft_.take_pen({writer, {}});
+  draft_.fill(to, value);
+  draft_.take_pen(std::move(own));
+  ++added_;
+}
+
+// The derived writer makes the elements, and the replica their values. So the later list wins as a whole.
+void first_content::write_numbers(replica_id writer, const draft::target& to, const json& numbers) {
+  draft::pen other = draft_.take_pen({writer, {}});
+  draft_.mark(to, json_kind::list);
+  std::string place;
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
+    const dot id = draft_.next_dot();
+    const draft::target element = draft_.child(to, path_step::of(id), i);
+    draft_.add_birth(element, place = place_after(place, id));
+    other = draft_.take_pen(std::move(other));
+    draft_.fill(element, numbers[i]);
+    other = draft_.take_pen(std::move(other));
+  }
+  draft_.take_pen(std::move(other));
+  ++added_;
+}
+
+void first_content::create(const draft::target& to, const json& value, const causal_context& replaced) {
+  if (value.is_object()) {
+    draft_.mark(to, json_kind::map);
+    for (auto each = value.begin(); each != value.end(); ++each)
+      create(draft_.child(to, {false, each.key()}), *each);
+    return;
+  }
+  // Two counts of the same amount are two events.
+  if (!(value.is_array() ? !value.empty() : is_wrapped(value, json_kind::text) && has_content(value)) ||
+      !has_room(derivation::first_content))
+    return draft_.fill(to, value);
+  const bool numbers = is_list_of_numbers(value);
+  std::uint64_t hash = numbers ? value.size() : content_hash(value, true);
+  replaced.for_each_interval([&](replica_id by, interval run) {
+    hash = stable_hash(run.hi, stable_hash({by, run.lo}, hash));
+  });
+  const auto writer = writer_for(to, hash);
+  if (!writer) return draft_.fill(to, value);
+  numbers ? write_numbers(*writer, to, value) : write_as(*writer, to, value);
+}
+
+bool first_content::create_in_place_of(slot_number element, const json& value) {
+  const path_store& state = draft_.state();
+  const slot_number list = state[element].parent;
+  const std::size_t index = state.position(element);
+  const std::string place(state.place(element));
+  const auto shares_place = [&](std::size_t other) {
+    return other < state[list].elements && state.place(state.element(list, other)) == place;
+  };
+  if (shares_place(index - 1) || shares_place(index + 1) || !has_room(derivation::first_content))
+    return false;
+  const auto writer = writer_for(draft_.at(element), stable_hash(place, content_hash(value, true)));
+  if (!writer) return false;
+  draft::pen own = draft_.take_pen({*writer, {}});
+  draft_.add_element(draft_.at(list), place, value, index);
+  draft_.take_pen(std::move(own));
+  return true;
+}
+
+void first_content::create_default(const draft::target& to, const json& value) {
+  const bool filled = has_content(value);
+  if (filled && where().is == nesting::state::unknown) {
+    throw std::invalid_argument(
+        "document: here, a default cannot have a list, a text or a counter with content, since each replica "
+        "would add it again. "
+        "Give the or_map strings or numbers as keys, and change the value itself in place of a copy");
+  }
+  const std::uint64_t hash =
+      stable_hash(content_hash(value, true), stable_hash(draft_.hash_of(to), where().hash + version));
+  for (std::uint64_t repeat = 0; where().is <= nesting::state::named && repeat < most_repeats; ++repeat) {
+    const replica_id writer = derived_writer(derivation::default_value, where().is == nesting::state::named,
+                                             stable_hash(repeat, hash));
+    if (!is_unused(writer)) continue;
+    if (has_room(derivation::default_value) || (filled && repeat == 0)) return write_as(writer, to, value);
+    break;
+  }
+  draft_.fill(to, value);
+}
+
+}  // namespace hearsay::detail

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <nlohmann/json.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <span>
+#include <vector>
+
+/// Finds the elements of one array in another version of it.
+namespace hearsay::detail {
+
+/// Stands for an element that the other array lacks.
+inline constexpr std::size_t unmatched = std::numeric_limits<std::size_t>::max();
+
+/// A `stable_hash`. Unless it is `typed`, texts, counters and atoms count as their plain values.
+std::uint64_t content_hash(const nlohmann::json& value, bool typed);
+/// Whether two values are written alike, so that 1 is not 1.0.
+bool is_same(const nlohmann::json& a, const nlohmann::json& b);
+/// Whether both are maps with the key "id", and it differs.
+bool have_other_ids(const nlohmann::json& a, const nlohmann::json& b);
+
+/// For each element of `to`, its index in `from`. Unless `guess` is true, only equal ids and equal values
+/// match. O(n) for n values.
+std::vector<std::size_t> match(std::span<const nlohmann::json> from, std::span<const nlohmann::json> to,
+                               bool guess = true);
+
+/// Marks the longest ascending series of the indexes that are not `unmatched`. O(n log n).
+std::vector<bool> longest_ascent(const std::vector<std::size_t>& indexes);
+
+}  // namespace hearsay::detail

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "text_edits.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <iterator>
+
+namespace hearsay::detail {
+namespace {
+
+// With more differing words, there is one edit for all of them.
+constexpr std::ptrdiff_t most_differences = 512;
+
+bool continues(std::string_view text, std::size_t at) {
+  return at < text.size() && (text[at] & 0xc0) == 0x80;
+}
+
+// Without the characters that stay at both ends.
+text_edit trimmed(std::string_view old, text_edit edit) {
+  std::string_view gone = old.substr(edit.from, edit.to - edit.from), &added = edit.inserted;
+  auto front = static_cast<std::size_t>(std::ranges::mismatch(gone, added).in1 - gone.begin());
+  while (front != 0 && (continues(gone, front) || continues(added, front))) --front;
+  gone.remove_prefix(front), added.remove_prefix(front);
+  auto back = static_cast<std::size_t>(
+      std::mismatch(gone.rbegin(), gone.rend(), added.rbegin(), added.rend()).first - gone.rbegin());
+  while (back != 0 && continues(gone, gone.size() - back)) --back;
+  return {edit.from + front, edit.to - back, added.substr(0, added.size() - back)};
+}
+
+// A word is a series of letters and digits, or any other single character, such as a Chinese one.
+std::vector<std::string_view> words_of(std::string_view text) {
+  const auto is_letter = [&](std::size_t at) {
+    const auto byte = static_cast<unsigned char>(text[at]);
+    return (byte >= '0' && byte <= '9') || ((byte | 0x20) >= 'a' && (byte | 0x20) <= 'z') ||
+           (byte >= 0xc3 && byte < 0xe2);
+  };
+  std::vector<std::string_view> all;
+  for (std::size_t from = 0, to = 1; from < text.size(); from = to++) {
+    while (continues(text, to) || (to < text.size() && is_letter(from) && is_letter(to))) ++to;
+    all.push_back(text.substr(from, to - from));
+  }
+  return all;
+}
+
+// The algorithm of E. Myers, "An O(ND) Difference Algorithm and Its Variations", 1986.
+std::vector<text_edit> difference(std::string_view old, std::string_view fresh) {
+  text_edit all = trimmed(old, {0, old.size(), fresh});
+  if (all.from == all.to || all.inserted.empty())
+    return all.from == all.to && all.inserted.empty() ? std::vector<text_edit>() : std::vector{all};
+  const auto a = words_of(old.substr(all.from, all.to - all.from)), b = words_of(all.inserted);
+  const auto n = std::ssize(a), m = std::ssize(b);
+  std::vector<std::vector<std::ptrdiff_t>> rounds;  // how far d differences lead in `a`, on each diagonal
+  const auto reach = [&](std::ptrdiff_t d, std::ptrdiff_t k) {
+    return rounds[static_cast<std::size_t>(d)][static_cast<std::size_t>((k + d) / 2)];
+  };
+  const auto inserts = [&](std::ptrdiff_t d, std::ptrdiff_t k) {
+    return k == -d || (k != d && reach(d - 1, k - 1) < reach(d - 1, k + 1));
+  };
+  std::ptrdiff_t d = 0, k = 0;
+  for (bool done = false; !done; ++d) {
+    if (d > most_differences) return {all};
+    rounds.emplace_back();
+    for (k = -d; k <= d; k += 2) {
+      std::ptrdiff_t x = d == 0 ? 0 : inserts(d, k) ? reach(d - 1, k + 1) : reach(d - 1, k - 1) + 1;
+      while (x < n && x - k < m && a.begin()[x] == b.begin()[x - k]) ++x;
+      rounds.back().push_back(x);
+      done = x == n && x - k == m;
+      if (done) break;
+    }
+  }
+  const auto in_old = [&](std::ptrdiff_t x) {
+    return x == n ? all.to : static_cast<std::size_t>(a.begin()[x].data() - old.data());
+  };
+  std::vector<text_edit> edits;
+  while (--d != 0) {
+    const bool insertion = inserts(d, k);
+    k += insertion ? 1 : -1;
+    const std::ptrdiff_t x = reach(d - 1, k);
+    const char* const first =
+        x - k == m ? all.inserted.data() + all.inserted.size() : b.begin()[x - k].data();
+    text_edit next{
+        in_old(x), in_old(insertion ? x : x + 1), {first, insertion ? b.begin()[x - k].size() : 0}};
+    if (!edits.empty() && edits.back().from == next.to) {
+      next = {
+          next.from, edits.back().to, {first, edits.back().inserted.data() + edits.back().inserted.size()}};
+      edits.pop_back();
+    }
+    edits.push_back(next);
+  }
+  std::ranges::reverse(edits);
+  return edits;
+}
+
+}  // namespace
+
+std::vector<text_edit> text_edits(std::string_view before, std::string_view after, std::string_view now) {
+  const std::vector<text_edit> theirs = difference(before, now);
+  std::vector<text_edit> edits;
+  auto next = theirs.begin();
+  std::size_t shift = 0;  // from `before` to `now`, behind the edits before `next`; it can wrap around
+  const auto pass = [&] { shift += next->inserted.size() - (next->to - next->from), ++next; };
+  for (const text_edit& mine : difference(before, after)) {
+    if (std::ranges::find(next, theirs.end(), mine) != theirs.end()) continue;
+    std::size_t at = mine.from;
+    while (next != theirs.end() && next->to <= at) pass();
+    // Removes the characters between their edits.
+    for (; next != theirs.end() && next->from < mine.to; pass()) {
+      if (at < next->from) edits.push_back({at + shift, next->from + shift, {}});
+      at = next->to;
+      if (at > mine.to) break;
+    }
+    if (at > mine.to) {  // their edit goes on, and may concern the next one, too
+      edits.push_back({next->from + shift, next->from + shift, mine.inserted});
+    } else {
+      edits.push_back({at + shift, mine.to + shift, mine.inserted});
+    }
+  }
+  return edits;
+}
+
+}  // namespace hearsay::detail

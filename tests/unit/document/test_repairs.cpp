@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <string>
+#include <vector>
+
+#include <hearsay/crdt.hpp>
+
+#include "tests/unit/document/document_test.hpp"
+
+namespace repairs_test {
+
+using namespace hearsay;
+using namespace document_test;
+
+TEST_CASE("document: every other write wins against a default") {
+  const std::vector<json> defaults{0, as_counter(3), as_text("Untitled"), {"welcome"}, {{"port", 3128}}},
+      values{42, nullptr, as_counter(7), as_text("Trip"), {"tea"}, json::array()};
+  for (const json& fallback : defaults) {
+    for (const json& value : values) {
+      two both;
+      both.a.set(both.alice, "/k", value);
+      const json wanted = both.a.get();
+      both.b.set_default(both.bob, "/k", fallback);
+      CAPTURE(both.b.get().dump());
+      CHECK(both.met() == wanted);
+    }
+  }
+  two both({{"proxy", nullptr}});
+  both.b = {};
+  both.b.set_default(both.bob, "/proxy/port", 1);
+  CHECK(both.met() == parsed(R"({"proxy": null})"));
+}
+
+TEST_CASE("document: a default counts once, stays erased, and keeps its edits") {
+  const json fallback = {{"l", {"a", "b"}}, {"t", as_text("Hi")}, {"c", as_counter(5)}, {"x", 1}};
+  two both;
+  both.a.set_default(both.alice, "/k", fallback);
+  both.a.erase(both.alice, "/k/l/0"), both.a.erase(both.alice, "/k/x"), both.a.increment(both.alice, "/k/c");
+  both.b.set_default(both.bob, "/k", fallback);
+  CHECK(both.met()["k"] == parsed(R"({"l": ["b"], "t": "Hi", "c": 6})"));
+  both.a.erase(both.alice, "/k"), both.a.set_default(both.alice, "/k", fallback);
+  CHECK(both.a.size("/k/l") == 2);
+
+  both.a.set(both.alice, "/e", 7);
+  both.b.set_default(both.bob, "/e", json::array()), both.b.insert(both.bob, "/e/-", "mine");
+  CHECK(both.met()["e"] == json{"mine"});
+}
+
+TEST_CASE("document: a value that is set stays whole against an erase") {
+  const json start = {{"l", {"a", {{"n", as_counter(1)}, {"in", {"b"}}}}},
+                      {"t", as_text("hi")},
+                      {"c", as_counter(5)},
+                      {"x", 1}};
+  two both({{"m", start}});
+  for (int round = 0; round < 3; ++round) {
+    json wanted = both.b.get("/m");
+    wanted["l"].push_back(round), wanted["t"] = wanted["t"].get<std::string>() + "!";
+    both.a.erase(both.alice, "/m"), both.b.set(both.bob, "/m", wanted);
+    CHECK(both.met()["m"] == wanted);
+    CHECK(both.a.remnants().empty());
+  }
+  both.a.erase(both.alice, "/m");
+  CHECK(both.met() == json::object());
+}
+
+TEST_CASE("document: the copies of two replicas count once, and bring back no element") {
+  two both({{"l", {"a", "b"}}});
+  both.b.set(both.bob, "/l", {"a", "b", "c"});
+  document third = both.b;
+  both.b.erase(both.bob, "/l/0");
+  const document erase = both.a.erase(both.alice, "/l"), by_third = merge_and_repair(third, erase);
+  merge_and_repair(both.b, GENERATE_COPY(erase, by_third));
+  merge_and_repair(both.b, by_third);
+  CHECK(both.met()["l"] == json{"b", "c"});
+}
+
+TEST_CASE("document: an erase that overtakes an earlier set stays an erase") {
+  two both({{"l", {"a"}}});
+  document late = both.a;
+  const document first = both.b.set(both.bob, "/l", {"a"});
+  both.a.merge(first), late.merge(first);
+  const document second = both.a.set(both.alice, "/l", {"a"});
+  CHECK_FALSE(merge_and_repair(late, both.a.erase(both.alice, "/l")).is_bottom());
+  merge_and_repair(late, second);
+  CHECK(late.get() == json::object());
+}
+
+TEST_CASE("document: remnants are the maps that an erase has left in part") {
+  two both({{"l", {{{"t", {{"title", "x"}}}}}}, {"whole", {{"a", 1}}}});
+  both.a.erase(both.alice, "/l/0/t"), both.b.set(both.bob, "/l/0/t/done", true);
+  both.meet();
+  CHECK(both.a.remnants() == std::vector{both.a.stable("/l/0/t")});
+}
+
+struct card {
+  text title;
+  or_counter votes;
+};
+
+template <class T>
+void check_rescue(const auto& fill) {
+  pair_of<tree<T>> both;
+  auto &alice = both.alice, &bob = both.bob;
+  auto &a = both.a, &b = both.b;
+  const auto add = [&](dot parent, const char* name) {
+    const dot id = a.next_id(alice);
+    a.push_back(alice, parent, [&](T& content) { fill(content, alice, name); });
+    return id;
+  };
+  const dot trip = add(tree_root, "trip"), passport = add(trip, "passport");
+  add(add(passport, "photos"), "old ones");
+  const int way = GENERATE(0, 1, 2);
+  if (way == 2) a.erase(alice, passport);
+  both.meet();
+  b.move(bob, passport, tree_root), b.erase(bob, trip);
+  b.update(bob, passport, [&](T& content) { fill(content, bob, "renewed"); });
+  const std::string wanted = fmt::format("{}", b);
+  if (way != 2) a.erase(alice, way == 0 ? trip : passport);
+  a.empty_trash(alice);
+  both.meet();
+  CHECK(fmt::format("{}", a) == wanted);
+  a.erase(alice, passport), a.empty_trash(alice);
+  both.meet();
+  CHECK(a.metrics().dots == 0);
+}
+
+TEST_CASE("tree: an item that was moved to safety keeps its content and its children") {
+  SECTION("documents") {
+    check_rescue<document>([](document& to, replica& me, const char* name) {
+      to.set(me, json_path() / name, {as_text(name), as_counter(2), {1, 2}});
+    });
+  }
+  SECTION("records") {
+    check_rescue<record<card>>([](record<card>& to, replica& me, const char* name) {
+      to.update(&card::title, [&](text& title) { title.insert(me, title.size() / 2, name); });
+      to.update(&card::votes, [&](or_counter& votes) { votes.increment(me); });
+    });
+  }
+}
+
+TEST_CASE("tree: an empty_trash that overtakes an earlier move leaves nothing") {
+  pair_of<tree<document>> both;
+  const auto name = [&](document& to) { to.set(both.alice, "/name", "x"); };
+  const dot item = both.a.next_id(both.alice);
+  both.a.push_back(both.alice, tree_root, name), both.a.push_back(both.alice, item, name);
+  both.a.move(both.bob, item, tree_root);
+  tree<document> late = both.a;
+  const auto erase = both.a.erase(both.bob, item);
+  CHECK_FALSE(merge_and_repair(late, both.a.empty_trash(both.alice)).is_bottom());
+  merge_and_repair(late, erase);
+  CHECK(late.metrics().dots == 0);
+}
+
+TEST_CASE("tree: the documents of items are repaired, too") {
+  pair_of<tree<document>> both;
+  const dot item = both.a.next_id(both.alice);
+  both.a.push_back(both.alice, tree_root, [&](document& to) { to.set(both.alice, "/l", {"a"}); });
+  both.meet();
+  both.a.update(both.alice, item,
+                [&](document& to) { to.erase(both.alice, "/l"), to.set(both.alice, "/k", 7); });
+  both.b.update(both.bob, item, [&](document& to) {
+    to.set(both.bob, "/l", {"a", "b"}), to.set_default(both.bob, "/k", {"d"});
+  });
+  both.meet();
+  CHECK(both.a.get(item)->get() == parsed(R"({"l": ["a", "b"], "k": 7})"));
+}
+
+}  // namespace repairs_test
