@@ -217,6 +217,9 @@ hearsay_status hearsay_query(hearsay_object* object, const char* question, char*
  *  A counter, a text and a tree have the one key "value". A document has a JSON Patch as "patch" in the place
  * of "values". Changes merge while they wait. */
 hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch);
+/** The same for a tree, with only the items that have changed. Their ids are the keys, and each value is like
+ *  {"parent": "root", "order": "80...", "value": {}}. Siblings ascend by their "order". */
+hearsay_status hearsay_watch_items(hearsay_object* tree, hearsay_watch** watch);
 /** Watches the events of a node from now on. Each item has "kind", "peer", "name" and "text". */
 hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch);
 /** Takes the log of a node with the option "log": "watch", from its start. Each item has "text", and "info"

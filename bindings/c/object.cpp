@@ -400,7 +400,11 @@ hearsay_status hearsay_apply(hearsay_object* object, const char* operation, char
     update<structured>(object, [&](auto& state, hearsay::replica& me) {
       with_paths([&] { result = hearsay::dynamic::carry_out(state, me, wanted); });
     });
-    if (outcome != nullptr) *outcome = text_of({{"existed", result.existed}, {"value", result.value}});
+    if (outcome == nullptr) return;
+    *outcome = !result.value.is_null()
+                   ? text_of({{"existed", result.existed}, {"value", std::move(result.value)}})
+                   : hearsay::c::copy_of(result.existed ? R"({"existed":true,"value":null})"
+                                                        : R"({"existed":false,"value":null})");
   });
 }
 

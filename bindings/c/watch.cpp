@@ -15,12 +15,14 @@ struct hearsay_watch {
     const std::lock_guard lock(subscribing);
     listening = {};
     items->restart();
-    listening = object->watch([to = items](const hearsay::c::json& news) { to->merge(news); });
+    const auto take = [to = items](const hearsay::c::json& news) { to->merge(news); };
+    listening = by_item ? object->watch_items(take) : object->watch(take);
   }
 
   std::shared_ptr<hearsay::c::node_state> state;
   std::shared_ptr<hearsay::c::item_queue> items;
   std::optional<hearsay::any_object> object{};
+  bool by_item = false;
   std::mutex subscribing{};
   hearsay::subscription listening{};
 };
@@ -30,15 +32,27 @@ using hearsay::c::guarded;
 using hearsay::c::required;
 using hearsay::c::reset;
 
-hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch) {
+namespace {
+
+hearsay_status watch_object(hearsay_object* object, bool by_item, hearsay_watch** watch) {
   reset(watch);
   return guarded([&] {
     required(watch, "watch");
     const auto& state = required(object, "object")->state;
-    std::unique_ptr<hearsay_watch> made(new hearsay_watch{state, state->new_queue(false), object->object});
+    std::unique_ptr<hearsay_watch> made(
+        new hearsay_watch{state, state->new_queue(false), object->object, by_item});
     made->subscribe();
     *watch = made.release();
   });
+}
+
+}  // namespace
+
+hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch) {
+  return watch_object(object, false, watch);
+}
+hearsay_status hearsay_watch_items(hearsay_object* tree, hearsay_watch** watch) {
+  return watch_object(tree, true, watch);
 }
 
 hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch) {

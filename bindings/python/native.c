@@ -479,6 +479,7 @@ JSON_FUNCTION(query)
     return handle_if(status, watch, watch_name);           \
   }
 WATCH_FUNCTION(watch_object, hearsay_object, "o")
+WATCH_FUNCTION(watch_items, hearsay_object, "o")
 WATCH_FUNCTION(watch_events, hearsay_node, "n")
 WATCH_FUNCTION(watch_log, hearsay_node, "n")
 
@@ -520,17 +521,17 @@ FUNCTION(divert_sigterm) {
   { #name, (PyCFunction)(void (*)(void))name, METH_FASTCALL, NULL }
 
 static PyMethodDef functions[] = {
-    ENTRY(version),         ENTRY(new_secret),     ENTRY(node_open),     ENTRY(node_leave),
-    ENTRY(node_stop),       ENTRY(node_info),      ENTRY(node_add_peer), ENTRY(node_set_tags),
-    ENTRY(node_forget),     ENTRY(node_erase),     ENTRY(node_export),   ENTRY(node_import),
-    ENTRY(node_set_online), ENTRY(node_sync),      ENTRY(node_catch_up), ENTRY(open_object),
-    ENTRY(counter_add),     ENTRY(counter_get),    ENTRY(counters_add),  ENTRY(counters_get),
-    ENTRY(set_add),         ENTRY(map_put),        ENTRY(map_get),       ENTRY(map_take),
-    ENTRY(write_all),       ENTRY(size),           ENTRY(contains),      ENTRY(remove_key),
-    ENTRY(clear),           ENTRY(entries),        ENTRY(counts),        ENTRY(text_get),
-    ENTRY(text_splice),     ENTRY(apply),          ENTRY(query),         ENTRY(watch_object),
-    ENTRY(watch_events),    ENTRY(watch_log),      ENTRY(watch_fd),      ENTRY(watch_next),
-    ENTRY(watch_stop),      ENTRY(divert_sigterm), {NULL, NULL, 0, NULL}};
+    ENTRY(version),         ENTRY(new_secret),   ENTRY(node_open),      ENTRY(node_leave),
+    ENTRY(node_stop),       ENTRY(node_info),    ENTRY(node_add_peer),  ENTRY(node_set_tags),
+    ENTRY(node_forget),     ENTRY(node_erase),   ENTRY(node_export),    ENTRY(node_import),
+    ENTRY(node_set_online), ENTRY(node_sync),    ENTRY(node_catch_up),  ENTRY(open_object),
+    ENTRY(counter_add),     ENTRY(counter_get),  ENTRY(counters_add),   ENTRY(counters_get),
+    ENTRY(set_add),         ENTRY(map_put),      ENTRY(map_get),        ENTRY(map_take),
+    ENTRY(write_all),       ENTRY(size),         ENTRY(contains),       ENTRY(remove_key),
+    ENTRY(clear),           ENTRY(entries),      ENTRY(counts),         ENTRY(text_get),
+    ENTRY(text_splice),     ENTRY(apply),        ENTRY(query),          ENTRY(watch_object),
+    ENTRY(watch_items),     ENTRY(watch_events), ENTRY(watch_log),      ENTRY(watch_fd),
+    ENTRY(watch_next),      ENTRY(watch_stop),   ENTRY(divert_sigterm), {NULL, NULL, 0, NULL}};
 
 static PyModuleDef definition = {PyModuleDef_HEAD_INIT, .m_name = "hearsay._native", .m_size = -1,
                                  .m_methods = functions};

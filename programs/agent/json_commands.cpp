@@ -86,6 +86,12 @@ class json_command {
     command_->add_option_function<std::string>(name, add, about)->required(required);
     return *this;
   }
+  /// Adds a flag that stands for a member.
+  json_command& with_flag(const char* name, const char* about, const char* member) {
+    command_->add_flag_callback(
+        name, [wanted = wanted_, member] { wanted->json += fmt::format(",{}", member); }, about);
+    return *this;
+  }
   json_command& with_value() {
     const auto value = [](const std::string& word) {
       return checked_json(word, "the value", R"(; write a string as '"text"')");
@@ -139,6 +145,8 @@ std::vector<CLI::App*> add_json_commands(CLI::App& app, request& wanted) {
       of_document("load", "Replace a JSON document, or a part of it, by the content of a file")
           .with("FILE", "value", file, from_file)
           .with("PATH", "path", "A JSON Pointer; default: the whole document", in_quotes, false)
+          .with_flag("--default", "Load it only if nothing is there, and let every other write win",
+                     R"("do":"set_default")")
           .does(R"("do":"set","path":"")"),
       of_document("patch", "Apply a JSON Patch to a document: all of it, or nothing")
           .with("FILE", "patch", file, from_file)

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -157,8 +158,24 @@ struct value_listener {
   news_listener listen;
 };
 
+template <class T>
+struct copy_listener {
+  std::function<void(typename gossip::copy_inbox<T>::news&)> listen;
+};
+
 }  // namespace
 }  // namespace dynamic
+
+template <>
+template <>
+subscription shared<document>::watch(dynamic::copy_listener<document> listen, watch_options) {
+  return subscribe(std::make_shared<gossip::copy_inbox<document>>(), std::move(listen.listen));
+}
+template <>
+template <>
+subscription shared<tree<document>>::watch(dynamic::copy_listener<tree<document>> listen, watch_options) {
+  return subscribe(std::make_shared<gossip::copy_inbox<tree<document>>>(), std::move(listen.listen));
+}
 
 // `on_change` has no first call, and the general `watch` refuses a counter and copies the state of a text.
 template <>
@@ -205,6 +222,12 @@ subscription watch_as_json(shared<T>& object, news_listener listen) {
 }
 
 }  // namespace
+
+subscription follow(shared<document>& object, std::function<void(document& changes, bool again)> listen) {
+  return object.watch(copy_listener<document>{
+      [listen = std::move(listen)](auto& news) { listen(news.changes, news.again); }});
+}
+
 }  // namespace dynamic
 
 node_options merge_all_kinds(node_options options) {
@@ -267,6 +290,17 @@ any_object::json any_object::query(const json& question) const {
 
 subscription any_object::watch(std::function<void(const json& news)> listen) {
   return std::visit([&](auto& object) { return dynamic::watch_as_json(object, std::move(listen)); }, handle_);
+}
+
+subscription any_object::watch_items(std::function<void(const json& news)> listen) {
+  const auto tell = [copy = std::make_shared<tree<document>>(), listen = std::move(listen)](auto& news) {
+    if (news.again) *copy = {};
+    json values = dynamic::merge_items(*copy, news.changes);
+    for (auto each = values.begin(); news.again && each != values.end();)
+      each = each->is_null() ? values.erase(each) : std::next(each);
+    listen(dynamic::news_json(news.again, std::move(values)));
+  };
+  return as<tree<document>>().watch(dynamic::copy_listener<tree<document>>{tell});
 }
 
 subscription any_object::on_change(std::function<void()> listen) {

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <limits>
 #include <stdexcept>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include <hearsay/dynamic/kind.hpp>
 
@@ -51,6 +52,7 @@ class operation_reader {
       refuse(name, fmt::format("a whole number from {} to {}", least, most));
     return found.get<std::int64_t>();
   }
+  std::size_t size(std::string_view name) { return static_cast<std::size_t>(number(name, 0)); }
   void require_no_others() const {
     for (auto each = given_.begin(); each != given_.end(); ++each) {
       if (std::ranges::find(asked_, each.key()) == asked_.end())
@@ -69,7 +71,7 @@ class operation_reader {
 
   kind kind_;
   const nlohmann::json& given_;
-  std::vector<std::string_view> asked_;
+  boost::container::small_vector<std::string_view, 8> asked_;
 };
 
 }  // namespace hearsay::dynamic

@@ -3,126 +3,17 @@
 
 #include <fmt/format.h>
 
-#include <limits>
 #include <optional>
-#include <stdexcept>
+#include <set>
 #include <string>
 
+#include "document_operations.hpp"
 #include "operation_reader.hpp"
 
 namespace hearsay::dynamic {
 namespace {
 
 using nlohmann::json;
-
-std::size_t size_in(operation_reader& in, std::string_view name) {
-  return static_cast<std::size_t>(in.number(name, 0));
-}
-
-// Reads "value", and wraps the parts that "as" names. Returns it, or a changed copy in `spare`.
-const json& value_in(operation_reader& in, json& spare) {
-  const json& plain = in.member("value");
-  if (!in.has("as")) return plain;
-  constexpr std::string_view expected =
-      R"(an object such as {"/title": "text"}, with "text", "counter" or "atom" for parts of the value)";
-  const json& kinds = in.member("as");
-  if (!kinds.is_object()) in.refuse("as", expected);
-  if (!detail::nests_within(plain, 2 * detail::most_steps))
-    throw std::length_error("document: the value is too deep");
-  spare = plain;
-  for (auto each = kinds.begin(); each != kinds.end(); ++each) {
-    json* part = nullptr;
-    try {
-      part = &spare.at(json::json_pointer(each.key()));
-    } catch (const json::exception&) {
-      in.refuse("as", expected);
-    }
-    if (*each == "text" && part->is_string()) {
-      *part = as_text(part->get_ref<const std::string&>());
-    } else if (*each == "counter" && part->is_number_integer() &&
-               (!part->is_number_unsigned() || part->get<std::int64_t>() >= 0)) {
-      *part = as_counter(part->get<std::int64_t>());
-    } else if (*each == "atom") {
-      *part = as_atom(*part);
-    } else {
-      throw std::invalid_argument(
-          fmt::format("document: {} cannot be written as {}", excerpt(*part), excerpt(*each)));
-    }
-  }
-  return spare;
-}
-
-any_object::outcome change_document(document& state, replica& me, operation_reader& in,
-                                    const std::string& what) {
-  any_object::outcome result{.existed = true};
-  if (what == "patch") {
-    const json& operations = in.member("patch");
-    in.require_no_others();
-    state.patch(me, operations);
-    return result;
-  }
-  if (what != "set" && what != "set_default" && what != "insert" && what != "erase" && what != "move" &&
-      what != "splice" && what != "add")
-    in.refuse("do", R"("set", "set_default", "insert", "erase", "move", "splice", "add" or "patch")");
-  const json_path path = in.string("path");
-  result.existed = state.contains(path);
-  if (what == "erase") {
-    in.require_no_others();
-    state.erase(me, path);
-  } else if (what == "move") {
-    const std::size_t to = size_in(in, "to");
-    in.require_no_others();
-    state.move(me, path, to);
-  } else if (what == "splice") {
-    const std::size_t at = in.has("at") ? size_in(in, "at") : state.size(path), count = size_in(in, "count");
-    const std::string& characters = in.string("text");
-    in.require_no_others();
-    state.splice(me, path, at, count, characters);
-  } else if (what == "add") {
-    const std::int64_t amount = in.number("by", std::numeric_limits<std::int64_t>::min());
-    in.require_no_others();
-    state.increment(me, path, amount);
-    result.value = state.find(path).value_or(amount);  // a path that ends with "-" has appended the counter
-  } else {
-    json spare;
-    const json& value = value_in(in, spare);
-    in.require_no_others();
-    what == "set"      ? state.set(me, path, value)
-    : what == "insert" ? state.insert(me, path, value)
-                       : state.set_default(me, path, value);
-  }
-  return result;
-}
-
-// Names the texts, counters and atoms in a value, as the member "as" of an operation does.
-void add_kinds(const document_contents& state, const std::string& base, const json_path& below,
-               const json& value, json& kinds) {
-  const json_kind found = state.kind(base + below.str());
-  if (found == json_kind::text || found == json_kind::counter) kinds[below.str()] = to_string(found);
-  if (found == json_kind::scalar && value.is_structured()) kinds[below.str()] = "atom";
-  if (found < json_kind::list) return;
-  for (const auto& each : value.items()) add_kinds(state, base, below / each.key(), each.value(), kinds);
-}
-
-json ask_document(const document_contents& state, operation_reader& in, const std::string& what) {
-  const json_path path = in.string("path");
-  in.require_no_others();
-  if (what == "value") return state.get(path);
-  if (what == "copy") {
-    json made{{"as", json::object()}, {"value", nullptr}};
-    add_kinds(state, path.str(), {}, made["value"] = state.get(path), made["as"]);
-    return made;
-  }
-  if (what == "size") return state.size(path);
-  if (what == "keys") return state.keys(path);
-  if (what == "conflicts") return state.conflicts(path);
-  if (what != "kind") in.refuse("ask", R"("value", "copy", "kind", "size", "keys" or "conflicts")");
-  const json_kind found = state.kind(path);
-  json made{{"kind", to_string(found)}};
-  if (found > json_kind::scalar) made["path"] = state.stable(path).str();
-  if (found != json_kind::absent && found < json_kind::list) made["value"] = state.get(path);
-  return made;
-}
 
 std::string id_text(dot id) {
   return id == tree_root ? "root" : id == tree_trash ? "trash" : fmt::format("{}", id);
@@ -141,6 +32,21 @@ dot id_in(operation_reader& in, std::string_view name) {
   return *id;
 }
 
+json item_json(const tree<document>& state, dot item) {
+  const document_contents* const content = state.get(item);
+  if (content == nullptr) return nullptr;
+  const auto& store = detail::causal_access::store(state);
+  const detail::slot_number slot = store.find(item);
+  std::string order;
+  for (const std::uint64_t digit :
+       detail::digits_of(store.order().place(slot, *store[slot].cell.edge().second)))
+    order += fmt::format("{:016x}", digit);
+  json made{{"parent", id_text(state.parent(item))},
+            {"order", fmt::format("{} {:016x}{:016x}", order, item.by.value, item.counter)}};
+  made["value"] = content->get();
+  return made;
+}
+
 }  // namespace
 
 any_object::outcome carry_out(document& state, replica& me, const json& operation) {
@@ -152,7 +58,7 @@ any_object::outcome carry_out(tree<document>& state, replica& me, const json& op
   operation_reader in(kind::tree, operation);
   const std::string& what = in.string("do");
   any_object::outcome result{.existed = true};
-  if (in.has("item") && (in.has("path") || in.has("patch"))) {
+  if (in.has("item") && (in.has("path") || in.has("patch") || in.has("operations"))) {
     state.update(me, id_in(in, "item"),
                  [&](document& content) { result = change_document(content, me, in, what); });
   } else if (what == "empty_trash") {
@@ -164,7 +70,7 @@ any_object::outcome carry_out(tree<document>& state, replica& me, const json& op
     state.erase(me, item);
   } else if (what == "move" || what == "insert") {
     const dot parent = id_in(in, "parent"), item = what == "move" ? id_in(in, "item") : state.next_id(me);
-    const auto position = in.has("at") ? std::optional(size_in(in, "at")) : std::nullopt;
+    const auto position = in.has("at") ? std::optional(in.size("at")) : std::nullopt;
     json spare;
     const json& value = what == "insert" ? value_in(in, spare) : spare;
     in.require_no_others();
@@ -200,6 +106,26 @@ json answer(const tree<document>& state, const json& question) {
     in.refuse("ask",
               R"("children", "items", "parent", "orphans", or a question of a document with a "path")");
   return id_text(state.parent(item));
+}
+
+json merge_items(tree<document>& copy, const tree<document>& changes) {
+  const auto& store = detail::causal_access::store(copy);
+  std::set<dot> touched;
+  const auto add_yielded = [&] {  // a move of another item can change their parents
+    for (const detail::slot_number each : store.order().yielded()) touched.insert(store[each].key);
+  };
+  const auto add_changed = [&] {
+    changes.context().for_each_interval([&](replica_id by, interval within) {
+      store.for_each(by, within,
+                     [&](interval, const auto& leaf) { return touched.insert(leaf.at->key), true; });
+    });
+  };
+  add_yielded(), add_changed();
+  copy.merge(changes);
+  add_yielded(), add_changed();
+  json values = json::object();
+  for (const dot each : touched) values[id_text(each)] = item_json(copy, each);
+  return values;
 }
 
 json items_below(const tree<document>& state, dot parent) {

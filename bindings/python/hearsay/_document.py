@@ -2,12 +2,16 @@
 """A JSON document, and a tree of them."""
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
+from . import _native
 from ._json_values import members_for
+from ._keyed import Change
 from ._parts import DocumentMap, Parent
 from ._place import Place
 from ._shared import Shared
+from ._streams import Listener, Stream
 
 if TYPE_CHECKING:
     from ._node import Node
@@ -35,7 +39,7 @@ class Document(Shared[Objects], DocumentMap):
     @root.setter
     def root(self, value: object) -> None:
         if value is not self:
-            self._replace(value) if self.root is self else self._write(self._holder, value)
+            self._replace(value) if self.root is self else self._write((self._holder, value))
 
     def copy(self) -> Any:
         return DocumentMap.copy(self)
@@ -65,7 +69,7 @@ class TreeItem:
 
     @value.setter
     def value(self, value: object) -> None:
-        self.tree._write(Place(self.tree, self.id), value)
+        self.tree._write((Place(self.tree, self.id), value))
 
     @property
     def parent(self) -> TreeItem:
@@ -140,6 +144,14 @@ class Tree(Shared[Objects], Parent):
     def copy(self) -> Objects:
         """The items below the root, each before its children, as dicts with "id", "parent" and "value"."""
         return list(self.root._place.ask("items"))
+
+    def item_changes(self) -> Stream[Change[dict[str, Any]]]:
+        """Like `changes`, but reports only the items that have changed, by id. Each has "parent", "value", and an "order" among its siblings."""
+        return self.node._link.running().stream(_native.watch_items(self._handle), Change._of)
+
+    def on_item_change(self, listener: Callable[[Change[dict[str, Any]]], object]) -> Listener:
+        """Calls a function with each item of `item_changes`, like `on_change`."""
+        return self.node._link.running().listen(self.item_changes(), listener)
 
     def _item(self, news: dict[str, Any]) -> Objects:
         return list(news["values"]["value"])

@@ -65,6 +65,17 @@ def members_for(value: object) -> dict[str, Any]:
     return {**members, "as": kinds} if kinds else members
 
 
+def assignment(before: object, value: object) -> dict[str, Any]:
+    """The members of an operation that leads from one value to another."""
+    read = members_for(before)
+    return {**members_for(value), "before": read["value"], **({"before_as": read["as"]} if "as" in read else {})}
+
+
+def is_scalar(value: object) -> bool:
+    """Whether JSON has this value as it is."""
+    return -2**63 <= value < 2**64 if type(value) is int else value is None or type(value) in (str, float, bool)
+
+
 def _refuse(*arguments: object, **keywords: object) -> NoReturn:
     raise TypeError("this is an atom of a document: assign a new one with as_atom()")
 

@@ -22,6 +22,12 @@ class Change(Generic[V]):
     complete: bool
     """If true, `updated` has all entries, and any other key is gone."""
 
+    @staticmethod
+    def _of(news: dict[str, Any]) -> Change[Any]:
+        values = news["values"].items()
+        return Change({key: value for key, value in values if value is not None},
+                      frozenset(key for key, value in values if value is None), news["all"])
+
     def apply(self, copy: dict[str, V]) -> None:
         """Brings a dict that has followed all earlier changes up to date."""
         if self.complete:
@@ -75,6 +81,4 @@ class Keyed(Shared[Change[V]], Mapping[str, V]):
         return isinstance(key, str) and _native.contains(self._handle, key)
 
     def _item(self, news: dict[str, Any]) -> Change[V]:
-        values = news["values"].items()
-        return Change({key: value for key, value in values if value is not None},
-                      frozenset(key for key, value in values if value is None), news["all"])
+        return Change._of(news)

@@ -7,12 +7,12 @@ import copy
 import operator
 import weakref
 from collections import UserDict, UserList
-from collections.abc import Iterable, Iterator, MutableMapping, MutableSequence
-from dataclasses import replace
+from collections.abc import Callable, Iterable, Iterator, MutableMapping, MutableSequence
 from typing import Any, SupportsIndex
 
-from ._json_values import as_counter, as_text, frozen, members_for, step
-from ._place import DocumentCounter, DocumentText, Place
+from ._draft import Draft, ids_in
+from ._json_values import assignment, frozen, is_scalar, members_for, step
+from ._place import DocumentCounter, DocumentText, Operation, Place, kinded
 
 _MISSING: Any = object()
 
@@ -33,12 +33,12 @@ class Parent:
     def __init__(self) -> None:
         self._live: weakref.WeakValueDictionary[tuple[object, ...], _Container] = weakref.WeakValueDictionary()
 
-    def _read(self, place: Place) -> Any:
-        found = place.ask("kind")
+    def _read(self, place: Place, found: Any = None) -> Any:
+        found = found or place.ask("kind")
         kind = found["kind"]
         if kind in ("absent", "scalar"):
             return frozen(found.get("value", _MISSING))
-        stable = replace(place, path=found["path"])
+        stable = place.at(found["path"])
         if kind in ("map", "list"):
             classes: dict[str, type[_Container]] = {"map": DocumentMap, "list": DocumentList}
             return self._live.setdefault((place.item, stable.path, kind), classes[kind](stable, self))
@@ -46,38 +46,35 @@ class Parent:
         value._origin = stable
         return value
 
-    def _write(self, place: Place, value: object) -> None:
-        found = place.ask("kind")
-        kind, stable = found["kind"], replace(place, path=found.get("path"))
-        if isinstance(value, _Container) and stable.is_same(value._holder):  # `parent[key] += more` has changed it in place
-            return
-        if isinstance(value, (DocumentText, DocumentCounter)) and stable.is_same(value._origin) and value._added is not None:
-            added, value._added = value._added, None
-            stable.do("add", by=added) if kind == "counter" else stable.do("splice", count=0, text=added)
-            return
-        # A scalar would lose against the text or the counter of which another node changes a part meanwhile.
-        if kind == "text" and isinstance(value, str):
-            value = as_text(str(value))
-        if kind == "counter" and isinstance(value, int) and not isinstance(value, bool):
-            value = as_counter(value)
-        members = members_for(value)
-        with self._leaving(self._live.get((place.item, stable.path, kind))):
-            place.do("set", **members)
+    def _parts_at(self, place: Place) -> list[_Container]:
+        return [part for kind in ("map", "list") if (part := self._live.get((place.item, place.path, kind))) is not None]
 
-    def _erase(self, place: Place) -> bool:
-        found = place.ask("kind")
-        with self._leaving(self._live.get((place.item, found.get("path"), found["kind"]))):
-            return bool(place.do("erase")["existed"])
+    def _write(self, *writes: tuple[Place, object], **members: object) -> None:
+        """Makes one update. `members` go into each "set"."""
+        operations: list[Operation] = []
+        leaving: list[_Container] = []
+        for place, value in writes:
+            if isinstance(value, _Container) and place.is_same(value._holder):  # `parent[key] += more` has changed it in place
+                continue
+            if isinstance(value, (DocumentText, DocumentCounter)) and place.is_same(value._origin) and value._added is not None:
+                added, value._added = value._added, None
+                operations.append(place.operation("add", by=added) if isinstance(value, int) else place.operation("splice", count=0, text=added))
+                continue
+            # A scalar would lose against the text or the counter of which another node changes a part meanwhile.
+            operations.append(place.operation("set", keep=True, **members_for(value), **members))
+            leaving += self._parts_at(place)
+        if operations:
+            with self._leaving(*leaving):
+                writes[0][0].carry_out(operations)
 
-    def _take(self, place: Place) -> Any:
-        value = place.kinded_copy()
-        self._erase(place)
-        return value
+    def _erase(self, place: Place, how: str = "erase") -> Any:
+        with self._leaving(*self._parts_at(place)):
+            return place.do(how)
 
     @contextlib.contextmanager
-    def _leaving(self, *parts: _Container | None) -> Iterator[None]:
+    def _leaving(self, *parts: _Container) -> Iterator[None]:
         """Unless the block fails, these parts and all within them keep what they held before it."""
-        leaving, contents = [each for each in parts if each is not None], []
+        leaving, contents = list(parts), []
         for each in leaving:
             leaving += each._live.values()
             with contextlib.suppress(LookupError):  # another node has erased it
@@ -102,6 +99,23 @@ class _Container(Parent):
     def copy(self) -> Any:
         """The content at one moment, as plain values."""
         return self._holder.ask("value")
+
+    def assign(self, value: object, before: object = _MISSING) -> None:
+        """Writes only what differs from the content. With the copy that you have read `before`, nothing is undone that has arrived since."""
+        members = members_for(value) if before is _MISSING else assignment(before, value)
+        self._holder.do("assign", **members)
+
+    @contextlib.contextmanager
+    def edit(self) -> Iterator[Any]:
+        """For `with`: returns a plain copy, whose changes become one update at the end of the block. After an exception, nothing changes."""
+        draft = Draft.of(self._holder)
+        yield draft.value
+        if operations := list(draft.operations()):
+            self._holder.carry_out(operations)
+
+    def remnants(self) -> list[DocumentMap]:
+        """The dicts within it that one node has erased, while another one wrote some of their keys."""
+        return [DocumentMap(self._holder.at(path), self) for path in self._holder.ask("remnants")]
 
     def _replace(self, value: object) -> None:
         members = members_for(value)
@@ -131,10 +145,13 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
         return found
 
     def __setitem__(self, key: str, value: object) -> None:
-        self._write(self._holder.below(step(key)), value)
+        if is_scalar(value) and not (self._live and self._parts_at(self._holder.below(step(key)))):
+            self._holder.set_scalar(step(key), value)
+        else:
+            self._write((self._holder.below(step(key)), value))
 
     def __delitem__(self, key: str) -> None:
-        if not self._erase(self._holder.below(step(key))):
+        if not self._erase(self._holder.below(step(key)))["existed"]:
             raise KeyError(key)
 
     def __iter__(self) -> Iterator[str]:
@@ -150,21 +167,25 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
         return self._entries().values()
 
     def setdefault(self, key: str, default: object = None) -> Any:
-        """Every other write to the key wins against the default, which cannot have lists, texts or counters with content."""
+        """Every other write to the key wins against the default, and equal defaults count once."""
         self._holder.below(step(key)).do("set_default", **members_for(default))
         return self[key]
 
     def pop(self, key: str, default: Any = _MISSING) -> Any:
-        try:
-            return self._take(self._holder.below(step(key)))
-        except LookupError:
-            if default is _MISSING:
-                raise KeyError(key) from None
-            return default
+        if (taken := self._erase(self._holder.below(step(key)), "take"))["existed"]:
+            return kinded(taken["value"])
+        if default is _MISSING:
+            raise KeyError(key)
+        return default
+
+    def update(self, other: Any = (), /, **more: Any) -> None:
+        if entries := dict(other, **more):
+            self._write(*((self._holder.below(step(key)), value) for key, value in entries.items()))
 
     def popitem(self) -> tuple[str, Any]:
         for key in self:
-            return key, self.pop(key)
+            with contextlib.suppress(KeyError):  # another node has been quicker
+                return key, self.pop(key)
         raise KeyError("the map is empty")
 
     def clear(self) -> None:
@@ -178,50 +199,123 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
 class DocumentList(_Container, MutableSequence[Any]):
     """A list within a document. It always shows the current content, and writes to the document."""
 
+    _appends = 0  # how often this process has appended
+    _shifts = 0  # how often it has given elements other indexes
+
     def __getitem__(self, index: Any) -> Any:
         if isinstance(index, slice):
-            return list(self)[index]
-        found = self._read(self._element(index))
-        if found is _MISSING:
-            raise IndexError(f"the list has no index {index}")
-        return found
+            return [value for place in self._places()[index] if (value := self._read(place)) is not _MISSING]
+        return self._read(self._holder, self._find(index))
+
+    def __iter__(self) -> Iterator[Any]:
+        """Yields each element once, whatever other nodes do. If the loop itself inserts or erases, it goes on as for a plain list."""
+        shifts, appends, done, index = self._shifts, -1, set[str | None](), 0
+        while appends != self._appends and shifts == self._shifts:
+            appends = self._appends
+            for place in self._places():
+                if shifts == self._shifts and place.path not in done and (value := self._read(place)) is not _MISSING:
+                    done.add(place.path)
+                    index += 1
+                    yield value
+        while shifts != self._shifts and (found := self._holder.ask("element", at=index))["kind"] != "absent":
+            index += 1
+            yield self._read(self._holder, found)
+
+    def __reversed__(self) -> Iterator[Any]:
+        return (value for place in reversed(self._places()) if (value := self._read(place)) is not _MISSING)
+
+    def index(self, value: Any, start: int = 0, stop: int | None = None) -> int:
+        elements: list[Any] = self.copy()
+        return elements.index(value, start, len(elements) if stop is None else stop)
 
     def __setitem__(self, index: Any, value: Any) -> None:
         if isinstance(index, slice):
             raise TypeError("a slice of a list in a document cannot be assigned: use del and insert")
-        self[index]  # raises IndexError
-        self._write(self._element(index), value)
+        found = self._find(index)
+        place, members = self._holder.at(found["path"]), {"path": f"{self._holder.path}/0", "seen": [found["path"].rpartition("~@")[2]]}
+        self._shifts += found["kind"] == "map"  # the element may get a successor
+        is_record = isinstance(value, (DocumentMap, _FORMER[dict])) and not place.is_same(getattr(value, "_holder", None))
+        if found["kind"] == "map" and is_record and "id" not in value:  # as in a swap: what others do to the old record must not land on this one
+            with self._leaving(*self._parts_at(place)):
+                place.carry_out([place.operation("insert", **members_for(value)), place.operation("erase")])
+        else:
+            self._write((place, value), **members)
 
     def __delitem__(self, index: Any) -> None:
-        for each in sorted(range(len(self))[index], reverse=True) if isinstance(index, slice) else [index]:
-            if not self._erase(self._element(each)):
-                raise IndexError(f"the list has no index {each}")
+        if not isinstance(index, slice):
+            self._take(index, "erase")
+        elif places := self._places()[index]:
+            self._shifts += 1
+            with self._leaving(*(part for each in places for part in self._parts_at(each))):
+                self._holder.carry_out([each.operation("erase") for each in places])
 
     def insert(self, index: SupportsIndex, value: object) -> None:
-        self._holder.below(f"/{slice(index, None).indices(len(self))[0]}").do("insert", **members_for(value))
+        number = operator.index(index)
+        found = self._holder.ask("element", at=max(min(number, 2**63 - 1), -2**63))
+        self._shifts += 1
+        if found["kind"] == "absent":
+            self._holder.below("/0" if number < 0 else "/-").do("insert", **members_for(value))
+        else:
+            at = number if number >= 0 else max(number + len(self), 0)  # in case that element is gone by then
+            self._holder.below(f"/{at}").do("insert", seen=[found["path"].rpartition("~@")[2]], **members_for(value))
 
     def append(self, value: object) -> None:
-        self._holder.below("/-").do("insert", **members_for(value))
+        self.extend([value])
 
     def extend(self, values: Iterable[object]) -> None:
-        for members in [members_for(each) for each in values]:
-            self._holder.below("/-").do("insert", **members)
+        end = self._holder.below("/-")
+        if operations := [end.operation("insert", **members_for(each)) for each in values]:
+            end.carry_out(operations)
+            self._appends += 1
 
     def pop(self, index: SupportsIndex = -1) -> Any:
-        self[index]  # raises IndexError
-        return self._take(self._element(index))
+        return kinded(self._take(index, "take"))
+
+    def remove(self, value: object) -> None:
+        for place in self._places():
+            with contextlib.suppress(LookupError):  # another node has erased it
+                if place.ask("value") == value and self._erase(place)["existed"]:
+                    self._shifts += 1
+                    return
+        raise ValueError(f"{value!r} is not in the list")
 
     def move(self, index: SupportsIndex, to: SupportsIndex) -> None:
         """Moves an element, which then has the index `to`. What others change in it meanwhile stays."""
-        self._element(index).do("move", to=range(len(self))[to])
+        self._holder.at(self._find(index)["path"]).do("move", to=range(len(self))[to])
+        self._shifts += 1
+
+    def sort(self, *, key: Callable[[Any], Any] | None = None, reverse: bool = False) -> None:
+        """Moves as few elements as possible. What others change in them meanwhile stays. `key` gets copies."""
+        found = self._holder.ask("draft")
+        values, ids = found["value"], ids_in(found["ids"])
+        self._reorder([ids[index][0] for index in sorted(range(len(ids)), key=lambda index: key(values[index]) if key else values[index], reverse=reverse)])
 
     def reverse(self) -> None:
-        for to in range(len(self) - 1):
-            self.move(-1, to)
+        self._reorder(self._holder.ask("ids")[::-1])
 
     def clear(self) -> None:
         self._replace([])
 
-    def _element(self, index: SupportsIndex) -> Place:
+    def _replace(self, value: object) -> None:
+        self._shifts += 1
+        super()._replace(value)
+
+    def _reorder(self, ids: list[str]) -> None:
+        self._shifts += 1
+        self._holder.do("reorder", ids=ids)
+
+    def _places(self) -> list[Place]:
+        return [self._holder.below(f"/~@{each}") for each in self._holder.ask("ids")]
+
+    def _find(self, index: SupportsIndex) -> Any:
         number = operator.index(index)
-        return self._holder.below(f"/{number + len(self) if number < 0 else number}")
+        found = self._holder.ask("element", at=number) if abs(number) < 2**63 else {"kind": "absent"}
+        if found["kind"] == "absent":
+            raise IndexError(f"the list has no index {number}")
+        return found
+
+    def _take(self, index: SupportsIndex, how: str) -> Any:
+        self._shifts += 1
+        while True:  # until no other node or thread has been quicker
+            if (taken := self._erase(self._holder.at(self._find(index)["path"]), how))["existed"]:
+                return taken["value"]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import operator
-from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, SupportsIndex
 
 from . import _native
@@ -13,44 +12,71 @@ from ._json_values import Typed, frozen, step
 if TYPE_CHECKING:
     from ._shared import Shared
 
+Operation = dict[str, Any]
 
-@dataclass(frozen=True, eq=False)
+_encode = json.JSONEncoder(allow_nan=False, ensure_ascii=False).encode
+_quote = json.encoder.encode_basestring
+
+
 class Place:
     """A path in a document, or in an item of a tree. It names elements by their ids."""
 
-    owner: Shared[Any]
-    item: str | None = None
-    path: str | None = ""
+    __slots__ = ("owner", "item", "path")
+
+    def __init__(self, owner: Shared[Any], item: str | None = None, path: str | None = "") -> None:
+        self.owner = owner
+        self.item = item
+        self.path = path
+
+    def at(self, path: str | None) -> Place:
+        return Place(self.owner, self.item, path)
 
     def below(self, steps: str) -> Place:
-        return replace(self, path=f"{self.path}{steps}")
+        return self.at(f"{self.path}{steps}")
 
     def do(self, what: str, **members: object) -> Any:
-        return json.loads(_native.apply(self.owner._handle, self._text({"do": what, **members})))
+        return self.carry_out([self.operation(what, **members)])
 
-    def ask(self, what: str) -> Any:
-        return json.loads(_native.query(self.owner._handle, self._text({"ask": what})))
+    def operation(self, what: str, **members: object) -> Operation:
+        return {"do": what, **members} if self.path is None else {"do": what, "path": self.path, **members}
+
+    def carry_out(self, operations: list[Operation]) -> Any:
+        """Makes one update of operations of this document or item: all of them, or none."""
+        whole = operations[0] if len(operations) == 1 else {"do": "all", "operations": operations}
+        return json.loads(_native.apply(self.owner._handle, self._text(whole)))
+
+    def set_scalar(self, steps: str, value: object) -> None:
+        """Does what `below(steps).do("set", keep=True, value=value)` does, in half the time."""
+        text = _quote(value) if type(value) is str else repr(value) if type(value) is int else _encode(value)
+        item = "" if self.item is None else f',"item":{_quote(self.item)}'
+        _native.apply(self.owner._handle, f'{{"do":"set","keep":true,"path":{_quote(f"{self.path}{steps}")},"value":{text}{item}}}')
+
+    def ask(self, what: str, **members: object) -> Any:
+        question = {"ask": what, **members} if self.path is None else {"ask": what, "path": self.path, **members}
+        return json.loads(_native.query(self.owner._handle, self._text(question)))
 
     def kinded_copy(self) -> Any:
-        """Plain dicts and lists, whose texts, counters and atoms keep their kinds when they are written again."""
-        found = self.ask("copy")
-
-        def kinded(value: Any, path: str) -> Any:
-            kind = found["as"].get(path)
-            if kind is not None:
-                return DocumentText(value) if kind == "text" else DocumentCounter(value) if kind == "counter" else frozen(value)
-            if isinstance(value, dict):
-                return {key: kinded(each, path + step(key)) for key, each in value.items()}
-            return [kinded(each, f"{path}/{index}") for index, each in enumerate(value)] if isinstance(value, list) else value
-
-        return kinded(found["value"], "")
+        return kinded(self.ask("copy"))
 
     def is_same(self, other: Place | None) -> bool:
         return other is not None and other.owner is self.owner and (other.item, other.path) == (self.item, self.path)
 
-    def _text(self, members: dict[str, object]) -> str:
-        where = {name: value for name, value in (("item", self.item), ("path", self.path)) if value is not None}
-        return json.dumps({**members, **where}, allow_nan=False, ensure_ascii=False)
+    def _text(self, members: Operation) -> str:
+        return _encode(members if self.item is None else {**members, "item": self.item})
+
+
+def kinded(found: dict[str, Any]) -> Any:
+    """Plain dicts and lists of a "value", whose texts, counters and atoms keep their kinds when they are written again."""
+
+    def convert(value: Any, path: str) -> Any:
+        kind = found["as"].get(path)
+        if kind is not None:
+            return DocumentText(value) if kind == "text" else DocumentCounter(value) if kind == "counter" else frozen(value)
+        if isinstance(value, dict):
+            return {key: convert(each, path + step(key)) for key, each in value.items()}
+        return [convert(each, f"{path}/{index}") for index, each in enumerate(value)] if isinstance(value, list) else value
+
+    return convert(found["value"], "")
 
 
 class _Read:

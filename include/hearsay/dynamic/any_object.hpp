@@ -122,6 +122,10 @@ class any_object {
   /// has a JSON Patch in the place of `values`; see `shared::on_patch`. The listener runs like one of
   /// `shared::watch`.
   [[nodiscard]] subscription watch(std::function<void(const json& news)> listen);
+  /// The same for a tree, with only the items that have changed. Their ids are the keys, and each value is
+  /// `{"parent", "order", "value"}`. Siblings ascend by the string "order". This includes the items in the
+  /// trash. The subscription keeps a copy of the tree. Throws `std::invalid_argument` for another kind.
+  [[nodiscard]] subscription watch_items(std::function<void(const json& news)> listen);
   /// Calls `listen()` after changes, those on this node included, and makes no JSON for that.
   [[nodiscard]] subscription on_change(std::function<void()> listen);
 

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
+import contextlib
 import json
 import random
 
@@ -22,15 +23,21 @@ def test_random_changes_do_what_they_do_to_plain_values(node):
         value = draw.choice(['1', '1.0', 'null', '"é/~"', '[]', '{}', '[1, [2], {"a": 3}]', '{"a/b": {"~": []}}'])
         key, index = repr(draw.choice(["a", "b/c", "~0", "", "0"])), draw.randrange(-3, 4)
         for_dicts = [f"x[{key}] = v", f"x[{key}] = v", f"del x[{key}]", f"r = x.pop({key}, 7)", f"r = {key} in x", "r = len(x)",
-                     f"r = x[{key}]; x[{key}] = v", f"x['a'], x[{key}] = x[{key}], x['a']", "r = dict(x); x.clear(); x.update(r)"]
+                     f"r = x[{key}]; x[{key}] = v", f"x['a'], x[{key}] = x[{key}], x['a']", "r = dict(x); x.clear(); x.update(r)",
+                     f"x.update({{{key}: v}}, b=2)"]
         for_lists = [f"x[{index}] = v", f"del x[{index}]", f"x.insert({index}, v)", "x.append(v)", "x += [v]", f"r = x.pop({index})",
-                     "x.reverse()", f"del x[{index}::2]", f"r = x[{index}:]", f"x[0], x[{index}] = x[{index}], x[0]"]
+                     "x.reverse()", f"del x[{index}::2]", f"r = x[{index}:]", f"x[0], x[{index}] = x[{index}], x[0]",
+                     "x.sort(key=lambda e: json.dumps(e, sort_keys=True), reverse=True)", "x.extend([v, 1.5])", "v in x and x.remove(v)",
+                     "r = list(reversed(x))", "for e in x:\n if len(x) < 5: x.append(7)", "for e in x:\n if e == v: x.remove(e)",
+                     "for i, e in enumerate(x): x[i] = [e] if e == v else e"]
         statement = draw.choice(for_dicts if isinstance(twin, dict) else for_lists)
         results = []
+        in_block = draw.random() < 0.3
         for each in (shared, twin):
-            names = {"x": each, "v": json.loads(value)}
+            names = {"json": json, "v": json.loads(value)}
             try:
-                exec(statement, names)
+                with each.edit() if in_block and each is shared else contextlib.nullcontext(each) as names["x"]:
+                    exec(statement, names)
                 results.append(names.get("r"))
             except LookupError as error:
                 results.append(type(error))
@@ -97,7 +104,7 @@ def test_what_would_lose_data_is_refused(node):
     endless = []
     endless.append(endless)
     for value, error in (({1: 2}, TypeError), ({1}, TypeError), (b"x", TypeError), (2**64, OverflowError), (float("nan"), ValueError),
-                         (endless, ValueError), ("\udcff", ValueError), ("x" * 70_000, ValueError), (hearsay.as_text(1), ValueError)):
+                         (endless, ValueError), ("\udcff", ValueError), ("x" * (9 << 20), ValueError), (hearsay.as_text(1), ValueError)):
         with pytest.raises(error):
             plan["l"] = [value]
     with pytest.raises(TypeError, match="atom"):
@@ -119,6 +126,85 @@ def test_a_slow_reader_gets_the_whole_value_instead_of_endless_patches(node):
             for each in changes.get(PATIENCE):
                 seen |= set(each["value"]) if each["path"] == "" else {each["path"][1:]}
     assert seen == set(plan)
+
+
+def test_a_method_that_raises_has_changed_nothing(node):
+    plan = node.document("plan")
+    plan.update(state="open", prices=[1])
+    for change in (lambda: plan.update(state="paid", total=float("nan")), lambda: plan.update({"state": "paid", "k" * 20_000: 1}),
+                   lambda: plan["prices"].extend([2, {"k" * 20_000: 1}])):
+        with pytest.raises(ValueError):
+            change()
+    with pytest.raises(KeyError), plan.edit() as draft:
+        draft["state"] = "paid"
+        del draft["none"]
+    assert plan == {"state": "open", "prices": [1]}
+
+
+def test_a_list_keeps_to_the_elements_that_it_has_seen(node):
+    plan = node.document("plan")
+    plan["l"] = ["a", "b", "c"]
+
+    def other(*patch):  # does not go through the live list
+        plan.patch(list(patch))
+
+    seen = []
+    for each in plan["l"]:
+        seen.append(each)
+        other({"op": "add", "path": "/l/0", "value": "new"})
+    assert seen == ["a", "b", "c"]
+
+    class Late(str):
+        def __eq__(self, element):
+            other({"op": "add", "path": "/l/0", "value": "new"})
+            return element == "b"
+
+    plan["l"].remove(Late())
+    plan["l"].sort(key=lambda each: other({"op": "add", "path": "/l/-", "value": "end"}) or each)
+    assert [each for each in plan["l"] if each not in ("new", "end")] == ["a", "c"] and plan["l"][-1] == "end"
+
+
+def test_a_block_is_one_update_of_the_elements_that_it_has_read(node):
+    plan = node.document("plan")
+    plan["l"] = [{"t": name, "done": False, "n": hearsay.as_counter(1)} for name in "abc"]
+    with plan.changes() as changes:
+        changes.get(PATIENCE)
+        with plan.edit() as draft:
+            draft["l"][0].update(t="renamed", n=draft["l"][0]["n"] + 1)
+            draft["l"][2]["done"] = True
+            draft["l"].reverse()
+            draft["title"] = "new"
+            plan.patch([{"op": "replace", "path": "/l/0/done", "value": True}, {"op": "remove", "path": "/l/2"}])
+            changes.get(PATIENCE)
+        assert {each["path"] for each in changes.get(PATIENCE)} >= {"/title", "/l/1/t", "/l/1/n"}
+    assert plan == {"l": [{"t": "b", "done": False, "n": 1}, {"t": "renamed", "done": True, "n": 2}], "title": "new"}
+
+
+def test_an_old_copy_undoes_nothing(node):
+    plan = node.document("plan")
+    plan.setdefault("state", {"l": ["a"], "title": hearsay.as_text("Buy milk"), "x": 1})
+    before = plan.copy()
+    plan["state"]["l"].append("b")
+    plan["state"].update(x=2, title="Get milk")
+    plan.assign({"state": {"l": ["first", "a"], "title": "Buy tea", "x": 1}}, before)
+    assert plan == {"state": {"l": ["first", "a", "b"], "title": "Get tea", "x": 2}}
+
+
+def test_a_listener_of_items_gets_only_those_that_have_changed(node):
+    tree = node.tree("folders")
+    items = [tree.root.add(number) for number in range(50)]
+    copy = {}
+    with tree.item_changes() as changes:
+        changes.get(PATIENCE).apply(copy)
+        items[7].move(tree.root, 0)
+        change = changes.get(PATIENCE)
+        assert (list(change.updated), change.complete) == ([items[7].id], False)
+        change.apply(copy)
+        assert sorted(copy, key=lambda id: copy[id]["order"]) == [each.id for each in tree.root.children]
+        items[3].erase()
+        assert changes.get(PATIENCE).updated[items[3].id]["parent"] == "trash"
+        tree.empty_trash()
+        assert changes.get(PATIENCE).removed == {items[3].id}
 
 
 def test_a_tree(node, peer):
