@@ -151,8 +151,8 @@ export interface Operation {
 }
 
 /**
- * Any JSON value. Paths are JSON Pointers, such as "/shop/price". `set`, and `delete` of a key, show at once. The other writes show when the
- * node has them. Their promises and refusals are those of `Keyed`.
+ * Any JSON value. Paths are JSON Pointers, such as "/shop/price". An index means the element that the page shows there, whatever
+ * others insert meanwhile. All writes but `add` show at once, and each happens once. Their promises and refusals are those of `Keyed`.
  */
 export interface JsonDocument<Value> extends Emits<{
   /** `patch` turns the value of the last event into the new one. While writes of this page wait, it replaces the whole value. */
@@ -162,7 +162,7 @@ export interface JsonDocument<Value> extends Emits<{
   readonly value: Value;
   /** The value at a path, or undefined. */
   get(path?: string): any;
-  /** Replaces a value, or adds a key. Missing parents become objects. */
+  /** Replaces a value, or adds a key. Missing parents become objects. What others have added, and this page has not seen, stays. */
   set(path: string, value: any): Promise<unknown>;
   /** Inserts an element. The path ends with its index, or with "-" for the end. */
   insert(path: string, value: any): Promise<unknown>;

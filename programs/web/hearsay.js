@@ -68,7 +68,7 @@ export class Node extends EventTarget {
     const { run, requests = [], texts = {} } = work.found ?? {};
     this.#run = run;
     for (const what of requests) {
-      const shown = ["set", "add"].includes(what.do) && what.kind in classes && what.kind !== "text";
+      const shown = what.kind === "document" || (["set", "add"].includes(what.do) && what.kind in classes && what.kind !== "text");
       (shown ? this.#object(what.kind, what.object).write(what) : this.ask(what)).catch(() => {});
     }
     for (const [name, saved] of Object.entries(texts)) this.#followed.set(name, this.#object("text", name, "", saved));
@@ -110,6 +110,9 @@ export class Node extends EventTarget {
   new_id() { return new_id(); }
 
   // For the objects:
+
+  /** The size of the largest request that the node takes. */
+  get body_bytes() { return this.#requests.body_bytes; }
 
   /** Reports that a write was refused. */
   refuse(reason, status) { this.#emit("refused", new Refused(reason, status)); }

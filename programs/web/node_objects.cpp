@@ -102,7 +102,7 @@ class shared_values : public written_values {
 
 std::shared_ptr<object> for_pages(hearsay::any_object of, std::size_t most) {
   if (of.type() == hearsay::kind::text) return std::make_shared<shared_text>(of.as<document>(), most);
-  if (of.type() == hearsay::kind::document) return std::make_shared<shared_document>(std::move(of));
+  if (of.type() == hearsay::kind::document) return std::make_shared<shared_document>(of);
   if (of.type() == hearsay::kind::tree)
     throw std::invalid_argument(
         fmt::format("'{}' is a tree, and pages cannot open trees; use a document", of.name()));

@@ -2,62 +2,96 @@
 #include "shared_document.hpp"
 
 #include <algorithm>
-#include <chrono>
-#include <string>
-#include <utility>
+
+#include <hearsay/document/detail/element_ids.hpp>
+#include <hearsay/document/detail/transaction.hpp>
+
+#include "transport/dynamic/structured.hpp"
 
 namespace web {
+namespace {
 
-shared_document::shared_document(hearsay::any_object of) : of_(std::move(of)) {
-  changes_ = of_.watch([this](const json& news) { take(news.at("patch")); });
+using hearsay::detail::transaction;
+
+// A write that must not be made twice leaves a dead dot of its page, which outlives a restart of the node.
+// Returns false if the document has that dot.
+bool add_receipt(hearsay::document& state, const json& once) {
+  const hearsay::replica_id page{
+      hearsay::detail::stable_hash(once.at("writer").get_ref<const std::string&>())};
+  const std::uint64_t number = exactly<std::uint32_t>(once.at("number"));
+  if (number <= state.context().max(page)) return false;
+  hearsay::document receipt;
+  hearsay::detail::causal_access::context(receipt).insert(page, {state.context().next(page), number});
+  transaction::commit(state, receipt);
+  return true;
 }
 
-void shared_document::take(const json& patch) {
-  {
-    const std::lock_guard lock(mutex_);
-    value_.patch_inplace(patch);
-    bytes_ += latest_.emplace_back(change{patch, patch.dump().size()}).bytes;
-    count();
-    for (; latest_.size() > most_patches || bytes_ > most_bytes; latest_.pop_front())
-      bytes_ -= latest_.front().bytes;
-  }
-  changed_.notify_all();
-  announce();
+}  // namespace
+
+shared_document::shared_document(const hearsay::any_object& of) : of_(of.as<hearsay::document>()) {
+  changes_ = hearsay::dynamic::follow(of_, [this](hearsay::document& changes, bool again) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (again) copy_ = std::move(changes);
+      json patch = again ? json() : hearsay::detail::apply_with_ids(copy_, changes);
+      if (patch.is_array() && patch.empty()) return;
+      add_version(std::move(patch), {});
+    }
+    announce();
+  });
+}
+
+void shared_document::add_version(json patch, std::string request) {
+  const std::size_t bytes = patch.is_null() ? most_bytes + 1 : patch.dump().size();
+  bytes_ += latest_.emplace_back(change{std::move(patch), bytes}).bytes;
+  count();
+  for (; latest_.size() > most_patches || bytes_ > most_bytes; latest_.pop_front())
+    bytes_ -= latest_.front().bytes;
+  if (!request.empty()) done_.emplace_back(version(), std::move(request));
+  if (done_.size() > most_patches) done_.pop_front();
 }
 
 json shared_document::since(std::uint64_t& seen) {
   const std::lock_guard lock(mutex_);
   if (seen == version()) return nullptr;
-  json news{{"patch", json::array()}};
+  json news{{"patch", json::array()}, {"done", json::array()}};
   json& patch = news["patch"];
   if (seen > version() || version() - seen > latest_.size()) {
-    patch.push_back({{"op", "replace"}, {"path", ""}, {"value", value_}});
+    patch = copy_.whole_patch();
+    if (json ids = hearsay::detail::ids_within(copy_, {}); !ids.is_null()) patch[0]["ids"] = std::move(ids);
   } else {
     news["from"] = seen;
     for (auto each = latest_.end() - static_cast<std::ptrdiff_t>(version() - seen); each != latest_.end();
          ++each)
       patch.insert(patch.end(), each->patch.begin(), each->patch.end());
   }
+  for (const auto& [at, request] : done_) {
+    if (at > seen) news["done"].push_back(request);
+  }
   seen = version();
   return news;
 }
 
 json shared_document::ask(page&, const json& request) {
+  constexpr std::size_t longest_id = 64;
   json operation = request;
-  for (const char* const of_request : {"page", "id", "object", "kind"}) operation.erase(of_request);
-  of_.apply(operation);
-  // The patch arrives on another thread. While others change the same value all the time, it may never be
-  // equal.
-  std::string path = operation.value("path", "");
-  if (operation.at("do") != "set" || path.ends_with("/-")) path.resize(path.empty() ? 0 : path.rfind('/'));
-  path.resize(std::min(path.find("/~@"), path.size()));  // plain JSON has no ids
-  const json::json_pointer pointer(path);
-  const auto has_arrived = [&] {
-    return (value_.contains(pointer) ? value_.at(pointer) : json()) == of_.at(path);
-  };
-  std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, std::chrono::seconds(1), has_arrived);
-  return {{"seen", version()}};
+  for (const char* const of_request : {"page", "id", "object", "kind", "once"}) operation.erase(of_request);
+  json answer;
+  {
+    // The listener waits, so the version that gets this change also names the request.
+    const std::lock_guard lock(mutex_);
+    hearsay::document delta;
+    of_.update([&](hearsay::document& state, hearsay::replica& me) {
+      delta = transaction::run(state, me, [&] {
+        if (!request.contains("once") || add_receipt(state, request["once"]))
+          hearsay::dynamic::carry_out(state, me, operation);
+      });
+    });
+    add_version(hearsay::detail::apply_with_ids(copy_, delta), request.value("id", "").substr(0, longest_id));
+    answer["seen"] = version();
+  }
+  announce();
+  return answer;
 }
 
 }  // namespace web

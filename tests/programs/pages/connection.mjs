@@ -56,6 +56,30 @@ const cases = {
     for (const each of [page, other]) await each.until('node.document("plan").value', { todos: ["c", "a", "d"], likes: 2 });
   },
 
+  async "the writes of a page mean the elements that it has shown, and each happens once"(context) {
+    const front = await gateway();
+    const page = await tab(front, context);
+    await other.evaluate('node.document("shop").set("/l", ["milk", "eggs", { n: 1 }, "rent"])');
+    await page.evaluate('(window.shop = node.document("shop")).ready()');
+    await page.until("shop.value.l?.length", 4);
+    front.takes = (asked, answer) => asked.url.endsWith("/ask") && answer.writeHead(502).end();
+    const shown = { l: ["rent", { n: 2 }, { n: 4 }], new: ["mine"] };
+    assert.deepEqual(await page.evaluate(`window.sent = []; window.plain = fetch;
+      window.fetch = (url, options) => (sent.push([url, options]), plain(url, options));
+      shop.delete("/l/0"), shop.delete("/l/0"), shop.set("/l/0/n", 2), shop.insert("/l/1", { n: 3 }), shop.set("/l/1/n", 4);
+      shop.patch([{ op: "move", from: "/l/2", path: "/l/0" }]), shop.set("/new", ["mine"]), shop.add("/likes"), shop.value`), shown);
+    await other.evaluate('Promise.all([node.document("shop").insert("/l/0", "tea"), node.document("shop").set("/new", ["theirs"])])');
+    front.takes = () => false;
+    const wanted = { l: ["tea", ...shown.l], new: ["mine", "theirs"], likes: 1 };
+    await page.until("node.saved");
+    await page.until("shop.value", wanted);
+    // The node does not know the requests of another page, as after a restart.
+    await page.evaluate(`(async () => { for (const [url, options] of sent.splice(0))
+      await plain(url, { ...options, signal: undefined, body: JSON.stringify({ ...JSON.parse(options.body), page: node.new_id() }) }); })()`);
+    await other.evaluate('node.document("shop").set("/last", 1)');
+    await other.until('node.document("shop").value', { ...wanted, last: 1 });
+  },
+
   async "eight tabs share one connection, which outlives the first and ends with the last"(context) {
     const front = await gateway();
     const tabs = [];
