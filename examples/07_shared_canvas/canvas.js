@@ -2,6 +2,7 @@
 import { connect } from "/hearsay.js";
 
 const colours = ["tomato", "gold", "seagreen", "royalblue", "orchid"];
+const tremor = 4;  // a click can move the pointer by fewer pixels
 const node = connect();
 const shapes = node.map("canvas");
 const canvas = /** @type {SVGSVGElement} */ (/** @type {unknown} */ (document.getElementById("canvas")));
@@ -66,7 +67,9 @@ canvas.addEventListener("pointerdown", (event) => {
 });
 canvas.addEventListener("pointermove", ({ offsetX, offsetY }) => {
   if (!dragged) return;
-  moved = true;
+  const { x, y } = shapes.get(dragged) ?? {};
+  moved ||= !(Math.hypot(offsetX + grip.x - x, offsetY + grip.y - y) < tremor);
+  if (!moved) return;
   circles.get(dragged)?.setAttribute("transform", `translate(${offsetX + grip.x} ${offsetY + grip.y})`);
 });
 canvas.addEventListener("pointerup", ({ offsetX, offsetY }) => {

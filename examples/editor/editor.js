@@ -10,7 +10,7 @@ import { $, make } from "./elements.js";
 import { Formats, style } from "./formats.js";
 import { lines, toggle_heading } from "./lines.js";
 
-const node = connect();
+const node = connect(".");  // beside this page, which a proxy may serve under any path
 const text = node.text("document");
 const name = /** @type {HTMLInputElement} */ ($("name"));
 

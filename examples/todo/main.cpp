@@ -106,6 +106,7 @@ class todo_list {
     } else if (command == "erase") {
       all.erase(me, item(words));
     } else if (command == "empty") {
+      for (const dot shown : all.orphans()) all.move(me, shown, hearsay::tree_root);  // or they would go, too
       all.empty_trash(me);
     } else {
       throw std::invalid_argument(fmt::format("The commands are:\n{}", help));
