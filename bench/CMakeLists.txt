@@ -18,6 +18,10 @@ if(TARGET hearsay_document)
   hearsay_program(bench_growth)
   set_target_properties(bench_growth PROPERTIES UNITY_BUILD ON) # so clang-tidy takes it for one program
   target_link_libraries(bench_growth PRIVATE hearsay::document)
+
+  add_executable(bench_assignments assignments.cpp)
+  hearsay_program(bench_assignments)
+  target_link_libraries(bench_assignments PRIVATE hearsay::document)
 endif()
 
 add_executable(bench_laws laws.cpp)
