@@ -50,7 +50,7 @@ bool has_unnested_writers(const causal_context& in) noexcept {
 
 replica_id renaming::operator()(replica_id writer) const noexcept {
   const std::uint64_t hash = stable_hash(writer.value, salt);
-  if (of == scope::rescue) return derived_writer(derivation::rescue, true, hash);
+  if (of != scope::nesting) return derived_writer(derivation::rescue, of == scope::nested_rescue, hash);
   const derivation own = derivation_of(writer);
   return own == derivation::none || (writer.value & nested_bit) != 0 ? writer
                                                                      : derived_writer(own, true, hash);

@@ -2,9 +2,11 @@
 #include "assignment.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <numeric>
 #include <optional>
+#include <set>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -40,12 +42,28 @@ std::optional<std::int64_t> amount_of(const json& value) {
   return fits ? std::optional(value.get<std::int64_t>()) : std::nullopt;
 }
 
+// The sums of a counter would overflow after a few such numbers.
+bool is_huge(const json& number) { return number.is_number() && std::abs(number.get<double>()) > 0x1p53; }
+
 std::string text_at(const path_store& store, slot_number x) {
   return store[x].more ? store[x].more->text.substr(0, store[x].more->text.size()) : std::string();
 }
 
 std::span<const json> elements_in(const json& value) {
   return value.is_array() ? std::span(value.get_ref<const json::array_t&>()) : std::span<const json>();
+}
+
+// How many elements of a list without equal ones another list has, too. It is 0 unless one has another index.
+std::size_t count_moved(const json& from, const json& to) {
+  const std::vector<std::size_t> found = match(elements_in(from), elements_in(to), false);
+  std::size_t common = 0;
+  bool moved = false;
+  for (std::size_t j = 0; j < found.size(); ++j)
+    common += found[j] != unmatched ? 1 : 0, moved |= found[j] != unmatched && found[j] != j;
+  std::set<std::uint64_t> different;
+  for (const json& each : moved ? elements_in(from) : std::span<const json>())
+    different.insert(content_hash(each, false));
+  return different.size() == from.size() ? common : 0;
 }
 
 // Matches the equal elements at both ends by `equal(i, j)`, and only the others by their values, which
@@ -107,7 +125,8 @@ void assignment::write_target(const target& to, const json* before, const json& 
 void assignment::write(const target& to, const json* before, const json& value, bool again) {
   if (!again && before != nullptr && is_same(*before, value)) return;
   const json_kind kind = state_.kind_of(to.old);
-  if (kind == json_kind::absent) return first_.create(to, value);
+  if (kind == json_kind::absent)
+    return again || before == nullptr ? first_.create(to, value) : write_erased(to, *before, value);
   if (kind == json_kind::scalar) return write_scalar(to, value, again);
   if (kind == json_kind::map && value.is_object()) {
     write_map(to, before, value, again);
@@ -115,12 +134,31 @@ void assignment::write(const target& to, const json* before, const json& value, 
     write_list(to, before, value, again);
   } else if (kind == json_kind::text && characters_of(value)) {
     write_text(to, before, value, again);
-  } else if (kind == json_kind::counter && amount_of(value)) {
+  } else if (kind == json_kind::counter && amount_of(value) && (assigns_ || !is_huge(value))) {
     write_counter(to, before, value, again);
   } else {
     return replace(to, value);
   }
   if (again) draft_.remove(to.old, kinds::but(kind));  // the conflicts
+}
+
+// The result is the same as if the erase had arrived after this change.
+void assignment::write_erased(const target& to, const json& before, const json& value) {
+  if (before.is_object() && value.is_object()) {
+    for (auto each = value.begin(); each != value.end(); ++each)
+      write(draft_.child(to, {false, each.key()}),
+            before.contains(each.key()) ? &before[each.key()] : &unseen(), *each, false);
+  } else if (before.is_array() && value.is_array() &&
+             !(before.size() == value.size() && is_list_of_numbers(value))) {
+    const std::vector<std::size_t> source = match(elements_in(before), elements_in(value));
+    std::string place;
+    for (std::size_t j = 0; j < source.size(); ++j) {
+      if (source[j] == unmatched)
+        draft_.add_element(to, place = place_after(place, draft_.next_dot()), value[j], j);
+    }
+  } else {
+    first_.create(to, value);
+  }
 }
 
 void assignment::replace(const target& to, const json& value) {
@@ -191,26 +229,40 @@ void assignment::write_list(const target& to, const json* before, const json& va
   if (now.empty() && (before == nullptr || elements_in(*before).empty())) {
     if (!again && value.empty()) return;
     draft_.remove_markers(to.old);
-    return first_.create(to, value);
+    return first_.fill_empty(to, value);
   }
   if (again) claim(to, json_kind::list);
   if (!again && value.size() < std::max(now.size(), before != nullptr ? before->size() : 0)) draft_.keep(to);
-  if (!write_numbers(to, now, before, value, again)) write_elements(to, now, before, value);
+  if (!write_in_place(to, now, before, value, again)) write_elements(to, now, before, value);
 }
 
-// A point or a colour keeps its elements, whose values get one timestamp.
-bool assignment::write_numbers(const target& to, const std::vector<slot_number>& now, const json* before,
-                               const json& value, bool again) {
-  const auto is_number = [this](slot_number x) {
-    const json_item* const item = state_.kind_of(x) == json_kind::scalar ? state_.scalar(x) : nullptr;
-    return item != nullptr && item->what() >= json_item::integer && item->what() <= json_item::real;
+// A point, a colour or a row of flags keeps its elements. The numbers get one timestamp, and each flag
+// counts.
+bool assignment::write_in_place(const target& to, const std::vector<slot_number>& now, const json* before,
+                                const json& value, bool again) {
+  const auto all_between = [&](json_item::tag least, json_item::tag most) {
+    return std::ranges::all_of(now, [&](slot_number x) {
+      const json_item* const item = state_.kind_of(x) == json_kind::scalar ? state_.scalar(x) : nullptr;
+      return item != nullptr && item->what() >= least && item->what() <= most;
+    });
   };
-  if (value.size() != now.size() ||
-      (before != nullptr && before->is_array() && before->size() != now.size()) ||
-      !is_list_of_numbers(value) || !std::ranges::all_of(now, is_number))
-    return false;
-  if (!again && holds(to.old, value)) return true;
-  for (std::size_t i = 0; i < now.size(); ++i) replace(draft_.child(to, now[i], i), value[i]);
+  const bool was_list = before != nullptr && before->is_array();
+  if (value.size() != now.size() || (was_list && before->size() != now.size())) return false;
+  if (std::ranges::all_of(value, &json::is_boolean) && all_between(json_item::no, json_item::yes)) {
+    for (std::size_t i = 0; i < now.size(); ++i)
+      write(draft_.child(to, now[i], i), was_list ? &(*before)[i] : nullptr, value[i], false);
+    return true;
+  }
+  if (!is_list_of_numbers(value) || !all_between(json_item::integer, json_item::real)) return false;
+  const json present = json_of(state_, to.old);
+  if (!again && is_same(present, value)) return true;
+  const bool outdated = !again && was_list && !is_same(present, *before);
+  if (count_moved(was_list ? *before : present, value) == value.size() && value.size() > 2)
+    return false;  // it is sorted
+  if (outdated && count_moved(*before, present) != 0) return false;
+  for (std::size_t i = 0; i < now.size(); ++i) {
+    if (!outdated || !is_same((*before)[i], value[i])) replace(draft_.child(to, now[i], i), value[i]);
+  }
   return true;
 }
 
@@ -269,7 +321,7 @@ void assignment::write_text(const target& to, const json* before, const json& va
   if ((!here.more || here.more->text.empty()) && read.value_or("").empty()) {
     if (!again && wanted.empty()) return;
     draft_.remove_markers(to.old);
-    return first_.create(to, as_text(wanted));
+    return first_.fill_empty(to, as_text(wanted));
   }
   const std::vector<text_edit> edits = text_edits(read && count_characters(*read) ? *read : now, wanted, now);
   if (again) claim(to, json_kind::text);

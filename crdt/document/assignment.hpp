@@ -33,12 +33,13 @@ class assignment {
 
   // With `again`, scalars are written even if they are equal, and the content that stays gets a claim.
   void write(const target& to, const json* before, const json& value, bool again);
+  void write_erased(const target& to, const json& before, const json& value);
   void replace(const target& to, const json& value);
   void write_scalar(const target& to, const json& value, bool again);
   void write_map(const target& to, const json* before, const json& value, bool again);
   void write_list(const target& to, const json* before, const json& value, bool again);
-  bool write_numbers(const target& to, const std::vector<slot_number>& now, const json* before,
-                     const json& value, bool again);
+  bool write_in_place(const target& to, const std::vector<slot_number>& now, const json* before,
+                      const json& value, bool again);
   void write_elements(const target& to, const std::vector<slot_number>& now, const json* before,
                       const json& value);
   void write_text(const target& to, const json* before, const json& value, bool again);

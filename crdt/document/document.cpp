@@ -89,8 +89,8 @@ document document::rescue(const document& delta) const {
 document document::resolve(const causal_context& arrived) const {
   document answer;
   arrived.for_each_interval([&](replica_id by, interval within) {
-    store_.for_each(by, within, [&](interval, const detail::path_store::leaf& each) {
-      return store_.resolve(each, answer.context_), true;
+    store_.for_each(by, within, [&](interval run, const detail::path_store::leaf& each) {
+      return store_.resolve({by, run.lo}, each, answer.context_), true;
     });
   });
   return answer;

@@ -11,14 +11,6 @@
 namespace hearsay::detail {
 namespace {
 
-std::uint64_t with_step(std::uint64_t hash, path_step step) {
-  return step.is_element ? stable_hash(step.id(), hash) : stable_hash(step.name, hash + 1);
-}
-
-std::uint64_t hash_in(const path_store& store, slot_number x) {
-  return x == store.root() ? 0 : with_step(hash_in(store, store[x].parent), store[x].step());
-}
-
 json_path path_in(const path_store& store, slot_number x) {
   if (x == store.root()) return {};
   const json_path above = path_in(store, store[x].parent);
@@ -58,7 +50,7 @@ json_path draft::path_of(const target& of) const {
 }
 
 std::uint64_t draft::hash_of(const target& of) const {
-  return of.parent == nullptr ? hash_in(state_, of.old) : with_step(hash_of(*of.parent), of.step);
+  return of.parent == nullptr ? state_.hash_of(of.old) : of.step.hash(hash_of(*of.parent));
 }
 
 draft::target draft::at(slot_number old) const {

@@ -27,6 +27,21 @@ bool has_content(const json& value, std::size_t levels = most_steps) {
   return kind_for(value) != json_kind::scalar && value != as_text() && value != as_counter();
 }
 
+// A counter is none: two counts of the same amount are two events.
+bool is_sequence(const json& value) {
+  return (value.is_array() || is_wrapped(value, json_kind::text)) && has_content(value);
+}
+
+// A value without its lists, texts and counters with content.
+json frame_of(const json& map) {
+  json frame = json::object();
+  for (auto each = map.begin(); each != map.end(); ++each) {
+    if (each->is_object() || !has_content(*each))
+      frame[each.key()] = each->is_object() ? frame_of(*each) : *each;
+  }
+  return frame;
+}
+
 }  // namespace
 
 bool is_list_of_numbers(const json& value) {
@@ -83,10 +98,7 @@ void first_content::create(const draft::target& to, const json& value, const cau
       create(draft_.child(to, {false, each.key()}), *each);
     return;
   }
-  // Two counts of the same amount are two events.
-  if (!(value.is_array() ? !value.empty() : is_wrapped(value, json_kind::text) && has_content(value)) ||
-      !has_room(derivation::first_content))
-    return draft_.fill(to, value);
+  if (!is_sequence(value) || !has_room(derivation::first_content)) return draft_.fill(to, value);
   const bool numbers = is_list_of_numbers(value);
   std::uint64_t hash = numbers ? value.size() : content_hash(value, true);
   replaced.for_each_interval([&](replica_id by, interval run) {
@@ -95,6 +107,13 @@ void first_content::create(const draft::target& to, const json& value, const cau
   const auto writer = writer_for(to, hash);
   if (!writer) return draft_.fill(to, value);
   numbers ? write_numbers(*writer, to, value) : write_as(*writer, to, value);
+}
+
+void first_content::fill_empty(const draft::target& to, const json& value) {
+  const auto writer = is_sequence(value) && has_room(derivation::first_content)
+                          ? writer_for(to, content_hash(value, true))
+                          : std::nullopt;
+  writer ? write_as(*writer, to, value) : draft_.fill(to, value);
 }
 
 bool first_content::create_in_place_of(slot_number element, const json& value) {
@@ -115,7 +134,22 @@ bool first_content::create_in_place_of(slot_number element, const json& value) {
   return true;
 }
 
+// Each content has a writer of its own, so it counts once even if another part of the default differs.
 void first_content::create_default(const draft::target& to, const json& value) {
+  if (!value.is_object() || !has_content(value) || !nests_within(value, most_steps))
+    return write_default(to, value);
+  write_default(to, frame_of(value));
+  const auto write_contents = [this](const auto& self, const draft::target& at, const json& map) -> void {
+    for (auto each = map.begin(); each != map.end(); ++each) {
+      if (!has_content(*each)) continue;
+      const draft::target child = draft_.child(at, {false, each.key()});
+      each->is_object() ? self(self, child, *each) : write_default(child, *each);
+    }
+  };
+  write_contents(write_contents, to, value);
+}
+
+void first_content::write_default(const draft::target& to, const json& value) {
   const bool filled = has_content(value);
   if (filled && where().is == nesting::state::unknown) {
     throw std::invalid_argument(

@@ -22,6 +22,8 @@ class first_content {
 
   /// Writes a value where none of its kind is. `replaced` are the dots that the change removes there.
   void create(const draft::target& to, const nlohmann::json& value, const causal_context& replaced = {});
+  /// The same for a list or a text that is there, and empty. Numbers that two replicas put into it all stay.
+  void fill_empty(const draft::target& to, const nlohmann::json& value);
   /// Writes an element with the place of another one, which the change erases. Returns false if the replica
   /// has to write it.
   bool create_in_place_of(slot_number element, const nlohmann::json& value);
@@ -33,6 +35,7 @@ class first_content {
   bool has_room(derivation of);
   bool is_unused(replica_id writer) const { return draft_.state_context().max(writer) == 0; }
   std::optional<replica_id> writer_for(const draft::target& at, std::uint64_t content);
+  void write_default(const draft::target& to, const nlohmann::json& value);
   void write_as(replica_id writer, const draft::target& to, const nlohmann::json& value);
   void write_numbers(replica_id writer, const draft::target& to, const nlohmann::json& numbers);
 

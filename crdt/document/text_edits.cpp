@@ -10,6 +10,7 @@ namespace {
 
 // With more differing words, there is one edit for all of them.
 constexpr std::ptrdiff_t most_differences = 512;
+constexpr std::size_t longest_word = 32;  // bytes; a longer one can be replaced in part
 
 bool continues(std::string_view text, std::size_t at) {
   return at < text.size() && (text[at] & 0xc0) == 0x80;
@@ -28,15 +29,34 @@ text_edit trimmed(std::string_view old, text_edit edit) {
 }
 
 // A word is a series of letters and digits, or any other single character, such as a Chinese one.
-std::vector<std::string_view> words_of(std::string_view text) {
-  const auto is_letter = [&](std::size_t at) {
-    const auto byte = static_cast<unsigned char>(text[at]);
+bool is_within_word(std::string_view text, std::size_t at) {
+  const auto is_letter = [&](std::size_t first) {
+    while (first != 0 && continues(text, first)) --first;
+    const auto byte = static_cast<unsigned char>(text[first]);
     return (byte >= '0' && byte <= '9') || ((byte | 0x20) >= 'a' && (byte | 0x20) <= 'z') ||
            (byte >= 0xc3 && byte < 0xe2);
   };
+  return at != 0 && at < text.size() && (continues(text, at) || (is_letter(at - 1) && is_letter(at)));
+}
+
+// Two changes of single letters would make a word that nobody wrote, such as 250 out of 200 and 150.
+text_edit widened(std::string_view old, std::string_view fresh, text_edit edit) {
+  const auto goes_on = [&](std::size_t in_old, std::size_t in_fresh, std::size_t letters) {
+    return continues(old, in_old) ||
+           (letters < longest_word && (is_within_word(old, in_old) || is_within_word(fresh, in_fresh)));
+  };
+  std::size_t from = edit.from, to = edit.to, end = from + edit.inserted.size();
+  while (goes_on(from, from, edit.from - from)) --from;
+  while (goes_on(to, end, to - edit.to)) ++to, ++end;
+  return {from, to, fresh.substr(from, end - from)};
+}
+
+bool only_adds_or_removes(const text_edit& edit) { return edit.from == edit.to || edit.inserted.empty(); }
+
+std::vector<std::string_view> words_of(std::string_view text) {
   std::vector<std::string_view> all;
   for (std::size_t from = 0, to = 1; from < text.size(); from = to++) {
-    while (continues(text, to) || (to < text.size() && is_letter(from) && is_letter(to))) ++to;
+    while (is_within_word(text, to)) ++to;
     all.push_back(text.substr(from, to - from));
   }
   return all;
@@ -45,8 +65,9 @@ std::vector<std::string_view> words_of(std::string_view text) {
 // The algorithm of E. Myers, "An O(ND) Difference Algorithm and Its Variations", 1986.
 std::vector<text_edit> difference(std::string_view old, std::string_view fresh) {
   text_edit all = trimmed(old, {0, old.size(), fresh});
-  if (all.from == all.to || all.inserted.empty())
-    return all.from == all.to && all.inserted.empty() ? std::vector<text_edit>() : std::vector{all};
+  if (old == fresh) return {};
+  if (only_adds_or_removes(all)) return {all};
+  all = widened(old, fresh, all);
   const auto a = words_of(old.substr(all.from, all.to - all.from)), b = words_of(all.inserted);
   const auto n = std::ssize(a), m = std::ssize(b);
   std::vector<std::vector<std::ptrdiff_t>> rounds;  // how far d differences lead in `a`, on each diagonal
@@ -88,6 +109,9 @@ std::vector<text_edit> difference(std::string_view old, std::string_view fresh) 
     edits.push_back(next);
   }
   std::ranges::reverse(edits);
+  for (text_edit& each : edits) {
+    if (const text_edit letters = trimmed(old, each); only_adds_or_removes(letters)) each = letters;
+  }
   return edits;
 }
 

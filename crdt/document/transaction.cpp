@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
+#include <cassert>
 #include <utility>
 #include <vector>
 
 #include <hearsay/document/detail/transaction.hpp>
+
+#include "change.hpp"
 
 namespace hearsay::detail {
 namespace {
@@ -99,6 +102,18 @@ void transaction::prepare(const document& state, const causal_context& dots) {
 void transaction::report(const document& state, const document& delta) {
   transaction* const open = of(state);
   open != nullptr ? causal_access::join(open->delta_, delta) : report_in_place(state, delta);
+}
+
+void transaction::begin(document& state, replica& by, const nlohmann::json& value) {
+  assert(state.is_bottom());
+  if (is_open(state) || nested_change::lender_of(state.context()) != nullptr)
+    return void(state.set(by, {}, value));
+  document delta;
+  document_change(state, by, by.time().now(), delta).write(route({}), nullptr, value, assignment::mode::set);
+  journal::require_mergeable(state, delta);
+  causal_access::store(state) = std::move(causal_access::store(delta));
+  causal_access::context(state) = std::move(causal_access::context(delta));
+  report_in_place(state, state);
 }
 
 void transaction::commit(document& state, const document& delta) {

@@ -21,6 +21,16 @@ namespace {
 
 using nlohmann::json;
 
+json wrapped(const json& value, const json& kind) {
+  if (kind == "text" && value.is_string()) return as_text(value.get_ref<const std::string&>());
+  if (kind == "counter" && value.is_number_integer() &&
+      (!value.is_number_unsigned() || value.get<std::int64_t>() >= 0))
+    return as_counter(value.get<std::int64_t>());
+  if (kind == "atom") return as_atom(value);
+  throw std::invalid_argument(
+      fmt::format("document: {} cannot be written as {}", excerpt(value), excerpt(kind)));
+}
+
 // Names the texts, counters and atoms in a value, as the member "as" of an operation does.
 void add_kinds(const document_contents& state, const std::string& base, const json_path& below,
                const json& value, json& kinds) {
@@ -137,13 +147,13 @@ void write(document& state, replica& me, operation_reader& in, const std::string
   if (what == "set" && in.has("keep") && in.member("keep") == true &&
       (value->is_string() || value->is_number_integer())) {
     const json_kind there = state.kind(path);
-    if (there == json_kind::text && value->is_string())
-      value = &(spare = as_text(value->get_ref<const std::string&>()));
-    if (there == json_kind::counter && value->is_number_integer() &&
-        *value <= std::numeric_limits<std::int64_t>::max())
-      value = &(spare = as_counter(value->get<std::int64_t>()));
+    if (there == json_kind::text && value->is_string()) value = &(spare = wrapped(*value, "text"));
+    if (there == json_kind::counter && value->is_number_integer())
+      value = &(spare = wrapped(*value, "counter"));
   }
   in.require_no_others();
+  if (assigns && before == nullptr && path == json_path() && state.is_bottom())
+    return detail::transaction::begin(state, me, *value);
   if (what == "set")
     return void(before != nullptr ? state.set(me, path, *before, *value) : state.set(me, path, *value));
   if (what == "assign")
@@ -170,17 +180,7 @@ const json& value_in(operation_reader& in, json& spare, const char* name, const 
     } catch (const json::exception&) {
       in.refuse(kinds_name, expected);
     }
-    if (*each == "text" && part->is_string()) {
-      *part = as_text(part->get_ref<const std::string&>());
-    } else if (*each == "counter" && part->is_number_integer() &&
-               (!part->is_number_unsigned() || part->get<std::int64_t>() >= 0)) {
-      *part = as_counter(part->get<std::int64_t>());
-    } else if (*each == "atom") {
-      *part = as_atom(*part);
-    } else {
-      throw std::invalid_argument(
-          fmt::format("document: {} cannot be written as {}", excerpt(*part), excerpt(*each)));
-    }
+    *part = wrapped(*part, *each);
   }
   return spare;
 }

@@ -35,7 +35,7 @@ class Draft:
         self._place = place
         self._before = value.copy()
         self._parts: dict[Any, Draft] = {}
-        names = [] if isinstance(value, dict) else ids_in(ids)
+        names = self._names = [] if isinstance(value, dict) else ids_in(ids)
         for key, each in _entries(value):
             if type(each) in (dict, list):
                 steps, inner = (step(key), (ids or {}).get(key)) if isinstance(value, dict) else (f"/~@{names[key][0]}", names[key][1])
@@ -49,23 +49,66 @@ class Draft:
         return Draft(place, kinded(found), found["ids"])
 
     def operations(self) -> Iterator[Operation]:
-        """The changes of the parts come first. Their elements are then equal to those of the copy."""
         members_for(self.value)  # refuses a value that contains itself
         return self._changes()
 
     def _changes(self) -> Iterator[Operation]:
+        return self._key_changes() if isinstance(self.value, dict) else self._element_changes()
+
+    def _key_changes(self) -> Iterator[Operation]:
         before, after = self._before, self.value
-        kept = {id(each) for _, each in _entries(after)}
         for key, part in self._parts.items():
-            if after.get(key) is part.value if isinstance(after, dict) else id(part.value) in kept:
+            if after.get(key) is part.value:
                 yield from part._changes()
             else:
                 before[key] = part._original()
-        if isinstance(after, dict):
-            keys = [key for key in {**before, **after} if key not in before or key not in after or _differ(before[key], after[key])]
-            before, after = ({key: each[key] for key in keys if key in each} for each in (before, after))
-        if len(before) != len(after) or (bool(after) if isinstance(after, dict) else any(map(_differ, before, after))):
-            yield self._place.operation("assign", **assignment(before, after))
+        if keys := [key for key in {**before, **after} if key not in before or key not in after or _differ(before[key], after[key])]:
+            yield self._place.operation("assign", **assignment(*({key: each[key] for key in keys if key in each} for each in (before, after))))
+
+    def _element_changes(self) -> Iterator[Operation]:
+        after, sources = self.value, self._sources()
+        kept = [each for each in sources if each is not None]
+        for index in kept:
+            if index in self._parts:
+                yield from self._parts[index]._changes()
+        gone = sorted(set(range(len(self._before))) - set(kept))
+        before = {index: self._parts[index]._original() if index in self._parts else self._before[index] for index in gone}
+        if len(after) == len(self._before) and all(each in (None, index) for index, each in enumerate(sources)):
+            if gone and all(type(each) in (int, float) for each in after + self._before):  # a point wins or loses as a whole
+                yield self._place.operation("assign", **assignment(self._before, after))
+                return
+            for index in [each for each in gone if not isinstance(before[each], dict) or not isinstance(after[each], dict)
+                          or before[each].get("id", 0) == after[each].get("id", 1)]:
+                sources[index] = index
+                yield self._element(index).operation("assign", **assignment(before.pop(index), after[index]))
+        yield from (self._element(index).operation("erase") for index in before)
+        if kept != sorted(kept):
+            yield self._place.operation("reorder", ids=[self._names[index][0] for index in kept])
+        waiting: list[int] = []
+        for index, source in enumerate([*sources, -1]):
+            if source is None:
+                waiting.append(index)
+                continue
+            for each in waiting:
+                where = {} if source == -1 else {"seen": [self._names[source][0]]}
+                yield self._place.below(f"/{each}" if where else "/-").operation("insert", **members_for(after[each]), **where)
+            waiting = []
+
+    def _sources(self) -> list[int | None]:
+        """For each element, its index when it was read. Of equal scalars, one that has kept its index comes first."""
+        def name(value: object) -> object:
+            return id(value) if type(value) in (dict, list) else repr(members_for(value))
+
+        old, new = [name(each) for each in self._before], [name(each) for each in self.value]
+        stayed = {index for index, each in enumerate(new) if len(old) == len(new) and old[index] == each}
+        left: dict[object, list[int]] = {}
+        for index in reversed(range(len(old))):
+            if index not in stayed:
+                left.setdefault(old[index], []).append(index)
+        return [index if index in stayed else left[each].pop() if left.get(each) else None for index, each in enumerate(new)]
+
+    def _element(self, index: int) -> Place:
+        return self._place.below(f"/~@{self._names[index][0]}")
 
     def _original(self) -> Any:
         for key, part in self._parts.items():

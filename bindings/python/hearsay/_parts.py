@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import itertools
 import operator
 import weakref
 from collections import UserDict, UserList
@@ -146,7 +147,7 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
 
     def __setitem__(self, key: str, value: object) -> None:
         if is_scalar(value) and not (self._live and self._parts_at(self._holder.below(step(key)))):
-            self._holder.set_scalar(step(key), value)
+            self._holder.write_scalar("set", step(key), value)
         else:
             self._write((self._holder.below(step(key)), value))
 
@@ -199,8 +200,7 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
 class DocumentList(_Container, MutableSequence[Any]):
     """A list within a document. It always shows the current content, and writes to the document."""
 
-    _appends = 0  # how often this process has appended
-    _shifts = 0  # how often it has given elements other indexes
+    _shifts = 0  # how often this process has given elements other indexes
 
     def __getitem__(self, index: Any) -> Any:
         if isinstance(index, slice):
@@ -209,20 +209,29 @@ class DocumentList(_Container, MutableSequence[Any]):
 
     def __iter__(self) -> Iterator[Any]:
         """Yields each element once, whatever other nodes do. If the loop itself inserts or erases, it goes on as for a plain list."""
-        shifts, appends, done, index = self._shifts, -1, set[str | None](), 0
-        while appends != self._appends and shifts == self._shifts:
-            appends = self._appends
-            for place in self._places():
-                if shifts == self._shifts and place.path not in done and (value := self._read(place)) is not _MISSING:
-                    done.add(place.path)
-                    index += 1
-                    yield value
-        while shifts != self._shifts and (found := self._holder.ask("element", at=index))["kind"] != "absent":
-            index += 1
-            yield self._read(self._holder, found)
+        places, done, index = iter(self._places()), set[str | None](), 0
+        shifts = self._shifts
+        while isinstance(self, DocumentList):
+            place = next(places, None) if shifts == self._shifts else None
+            found = self._holder.ask("element", at=index) if place is None else place.ask("kind")
+            if place is None and found["kind"] == "absent":
+                return
+            if found["kind"] != "absent":
+                path, index = found["path"] if place is None else place.path, index + 1
+                if shifts != self._shifts or path not in done:
+                    done.add(path)
+                    yield self._read(self._holder, found)
+        yield from itertools.islice(self.data, index, None)  # the loop has taken the list out of the document
 
     def __reversed__(self) -> Iterator[Any]:
-        return (value for place in reversed(self._places()) if (value := self._read(place)) is not _MISSING)
+        shifts = self._shifts
+        for index, place in reversed(list(enumerate(self._places()))):
+            if not isinstance(self, DocumentList) or shifts != self._shifts:
+                if index >= len(self):
+                    return
+                yield self[index]
+            elif (value := self._read(place)) is not _MISSING:
+                yield value
 
     def index(self, value: Any, start: int = 0, stop: int | None = None) -> int:
         elements: list[Any] = self.copy()
@@ -260,13 +269,12 @@ class DocumentList(_Container, MutableSequence[Any]):
             self._holder.below(f"/{at}").do("insert", seen=[found["path"].rpartition("~@")[2]], **members_for(value))
 
     def append(self, value: object) -> None:
-        self.extend([value])
+        self._holder.write_scalar("insert", "/-", value) if is_scalar(value) else self.extend([value])
 
     def extend(self, values: Iterable[object]) -> None:
         end = self._holder.below("/-")
         if operations := [end.operation("insert", **members_for(each)) for each in values]:
             end.carry_out(operations)
-            self._appends += 1
 
     def pop(self, index: SupportsIndex = -1) -> Any:
         return kinded(self._take(index, "take"))

@@ -45,11 +45,11 @@ class Place:
         whole = operations[0] if len(operations) == 1 else {"do": "all", "operations": operations}
         return json.loads(_native.apply(self.owner._handle, self._text(whole)))
 
-    def set_scalar(self, steps: str, value: object) -> None:
-        """Does what `below(steps).do("set", keep=True, value=value)` does, in half the time."""
+    def write_scalar(self, what: str, steps: str, value: object) -> None:
+        """A "set" that keeps kinds, or an "insert", in half the time of `below(steps).do`."""
         text = _quote(value) if type(value) is str else repr(value) if type(value) is int else _encode(value)
-        item = "" if self.item is None else f',"item":{_quote(self.item)}'
-        _native.apply(self.owner._handle, f'{{"do":"set","keep":true,"path":{_quote(f"{self.path}{steps}")},"value":{text}{item}}}')
+        more = (',"keep":true' if what == "set" else "") + ("" if self.item is None else f',"item":{_quote(self.item)}')
+        _native.apply(self.owner._handle, f'{{"do":"{what}","path":{_quote(f"{self.path}{steps}")},"value":{text}{more}}}')
 
     def ask(self, what: str, **members: object) -> Any:
         question = {"ask": what, **members} if self.path is None else {"ask": what, "path": self.path, **members}

@@ -318,7 +318,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   tree rescue(const tree& delta) const {
     tree answer;
     detail::tree_rescue<tree> finder(*this, delta);
-    [[maybe_unused]] const std::set<dot> done = finder.answer(tree_trash, answer);
+    [[maybe_unused]] const std::set<dot> done = finder.answer(answer);
     if constexpr (detail::repairing<T>) {
       for (const dot item : finder.touched([&](const auto& leaf) { return !done.contains(leaf.at->key); })) {
         const detail::slot_number theirs = delta.store_.find(item);
@@ -326,7 +326,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
         add_answer(
             item,
             content(item).rescue(this->context_, theirs != detail::no_slot ? delta.content(item) : none,
-                                 delta.context_),
+                                 delta.context_, detail::stable_hash(item)),
             answer);
       }
     }
@@ -337,9 +337,9 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     tree answer;
     if constexpr (detail::repairing<T>) {
       arrived.for_each_interval([&](replica_id by, interval within) {
-        this->store_.for_each(by, within, [&](interval, const auto& leaf) {
+        this->store_.for_each(by, within, [&](interval run, const auto& leaf) {
           if (const auto* const inner = std::get_if<1>(&leaf.inner))
-            content(leaf.at->key).resolve(*inner, answer.context_);
+            content(leaf.at->key).resolve({by, run.lo}, *inner, answer.context_);
           return true;
         });
       });

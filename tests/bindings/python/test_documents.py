@@ -180,6 +180,38 @@ def test_a_block_is_one_update_of_the_elements_that_it_has_read(node):
     assert plan == {"l": [{"t": "b", "done": False, "n": 1}, {"t": "renamed", "done": True, "n": 2}], "title": "new"}
 
 
+def test_a_block_erases_and_appends_by_ids(node):
+    plan = node.document("plan")
+    plan["l"] = [{"t": "x"}, {"t": "x"}, {"t": "y"}]
+    with plan.edit() as draft:
+        del draft["l"][2], draft["l"][0]
+        draft["l"].append("tea")
+        plan["l"][1]["note"], plan["l"][2]["t"] = "mine", "renamed"
+        plan["l"].append("tea")
+    assert plan["l"] == [{"t": "x", "note": "mine"}, "tea", "tea"]
+
+
+def test_a_loop_may_replace_its_list(node):
+    plan = node.document("plan")
+    for order, wanted in ((iter, [1, 2, 3]), (reversed, [3, 2, 1])):
+        plan["l"] = [1, 2, 3]
+        assert [plan.update(l=[7]) or each for each in order(plan["l"])] == wanted
+    plan["n"] = hearsay.as_counter()
+    with pytest.raises(ValueError):
+        plan["n"] = 2**63
+
+
+def test_a_block_moves_the_numbers_of_a_list(node):
+    plan = node.document("plan")
+    plan["ids"] = [1, 2, 3, 4]
+    with plan.edit() as draft:
+        draft["ids"].sort(reverse=True)
+        draft["ids"].append(draft["ids"].pop(0) + 1)
+        plan["ids"].remove(1)
+        plan["ids"].insert(0, 9)
+    assert plan["ids"] == [9, 3, 2, 5]
+
+
 def test_an_old_copy_undoes_nothing(node):
     plan = node.document("plan")
     plan.setdefault("state", {"l": ["a"], "title": hearsay.as_text("Buy milk"), "x": 1})

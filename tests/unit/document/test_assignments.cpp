@@ -21,6 +21,7 @@ TEST_CASE("document: what two replicas assign at once") {
   // The value of the key at first or null, the two new values, and the result.
   const json all = parsed(R"([
     [[{"id":1,"d":0},{"id":2,"d":0}], [{"id":1,"d":1},{"id":2,"d":0}], [{"id":2,"d":1},{"id":1,"d":0}], [{"id":2,"d":1},{"id":1,"d":1}]],
+    [[30,10,20], [10,20,30], [10,20], [10,20]],
     [["c","a","b"], ["a","b","c"], ["c","b"], ["b","c"]],
     [[{"t":"x","d":0},{"t":"y","d":0},{"t":"z","d":0}], [{"t":"y","d":0},{"t":"z","d":0},{"t":"x","d":1}],
      [{"t":"x","d":0},{"t":"y","d":1},{"t":"z","d":0}], [{"t":"y","d":1},{"t":"z","d":0},{"t":"x","d":1}]],
@@ -28,7 +29,7 @@ TEST_CASE("document: what two replicas assign at once") {
     [[[1,2],[3,4]], [[5,2],[3,4]], [[1,6],[3,7]], [[1,6],[3,7]]],
     [[0.5,0.5], [13.4,0.5], [0.5,48.9], [0.5,48.9]],
     [null, [1,2], [3,4], [3,4]],
-    [[], [1,2], [3,4], [3,4]],
+    [[false,false,false], [true,true,false], [false,true,true], [true,true,true]],
     [null, ["a",{"b":[1]}], ["a",{"b":[1]}], ["a",{"b":[1]}]],
     [[], ["a"], ["a"], ["a"]],
     [null, {"l":["a"],"x":1}, {"l":["a"],"y":2}, {"l":["a"],"x":1,"y":2}],
@@ -50,7 +51,10 @@ TEST_CASE("document: different first lists and appended elements all stay") {
   both.a.set(both.alice, "/n/-", 5), both.b.set(both.bob, "/n/-", 5);
   both.a.set(both.alice, "/c", as_counter(1)), both.b.set(both.bob, "/c", as_counter(1));
   both.a.set(both.alice, "/t", as_text("Hi")), both.b.set(both.bob, "/t", as_text("Hi"));
+  both.b.merge(both.a.set(both.alice, "/ids", json::array()));
+  both.a.assign(both.alice, "/ids", {7}), both.b.assign(both.bob, "/ids", {9});
   const json all = both.met();
+  CHECK(all["ids"].size() == 2);
   CHECK((all["l"].size() == 2 && all["n"] == json{5, 5} && all["c"] == 2 && all["t"] == "Hi"));
 }
 
@@ -105,6 +109,28 @@ TEST_CASE("document: an old copy undoes nothing") {
           R"({"l": ["new", {"t":"a","d":1}, {"t":"b","d":1}, "end"], "s": "1 2 3", "c": 16, "x": 2, "y": 0})"));
   x.set(both.alice, "/l", nullptr, {"end", "more"});
   CHECK(x.size("/l") == 5);
+}
+
+TEST_CASE("document: an old copy brings back nothing of a key that was erased") {
+  two both(parsed(R"({"l": [{"id":"a"}, {"id":"b"}], "m": {"a": 1, "b": 2}, "n": ["x"]})"));
+  const json before = both.a.get();
+  both.a.set(both.bob, "", json::object());
+  both.a.assign(both.alice, "", before,
+                parsed(R"({"l": [{"id":"a","t":1}, {"id":"b"}], "m": {"a": 3, "b": 2}, "n": ["x", "y"]})"));
+  CHECK(both.a.get() == parsed(R"({"m": {"a": 3}, "n": ["y"]})"));
+}
+
+TEST_CASE("document: an old copy of a list of numbers undoes nothing") {
+  two both({{"ids", {2, 3, 4}}, {"row", {0, 0, 7}}});
+  both.a.assign(both.alice, "", {{"ids", {1, 2, 3}}, {"row", {0, 0, 0}}},
+                {{"ids", {1, 2, 9}}, {"row", {5, 0, 0}}});
+  CHECK(both.a.get() == json{{"ids", {2, 9, 4}}, {"row", {5, 0, 7}}});
+}
+
+TEST_CASE("document: two changes of one word make no third word") {
+  two both({{"t", as_text("pay 100 now")}});
+  both.a.assign(both.alice, "/t", "pay 200 now"), both.b.assign(both.bob, "/t", "pay 150 now");
+  CHECK_THAT(both.met()["t"].get<std::string>(), Catch::Contains("200") && Catch::Contains("150"));
 }
 
 TEST_CASE("document: a record with another id is another element") {
@@ -233,6 +259,8 @@ TEST_CASE("document: a long string is a scalar, and one of two wins whole") {
   CHECK(both.a.conflicts("/s").empty());  // older nodes would show it
   both.a.erase(both.alice, "/s");
   CHECK(wire::encode(both.a).size() < 100);
+  both.a.set(both.alice, "/t", first), both.b.set(both.bob, "/t", as_text("hi"));
+  CHECK((both.met()["t"] == "hi"));
 }
 
 TEST_CASE("document: a large change that runs out of memory changes nothing") {

@@ -40,6 +40,10 @@ TEST_CASE("document: a default counts once, stays erased, and keeps its edits") 
   both.a.erase(both.alice, "/k"), both.a.set_default(both.alice, "/k", fallback);
   CHECK(both.a.size("/k/l") == 2);
 
+  both.a.set_default(both.alice, "/app", {{"version", 1}, {"l", {"w"}}}),
+      both.b.set_default(both.bob, "/app", {{"version", 2}, {"l", {"w"}}});
+  CHECK(both.met()["app"]["l"] == json{"w"});
+
   both.a.set(both.alice, "/e", 7);
   both.b.set_default(both.bob, "/e", json::array()), both.b.insert(both.bob, "/e/-", "mine");
   CHECK(both.met()["e"] == json{"mine"});
@@ -82,6 +86,31 @@ TEST_CASE("document: an erase that overtakes an earlier set stays an erase") {
   CHECK_FALSE(merge_and_repair(late, both.a.erase(both.alice, "/l")).is_bottom());
   merge_and_repair(late, second);
   CHECK(late.get() == json::object());
+}
+
+TEST_CASE("document: replicas that know different creations of a container make one copy") {
+  two both;
+  both.a.set(both.alice, "/m", {{"l", {"x"}}, {"c", as_counter(100)}});
+  document third = both.a;
+  both.b.set(both.bob, "/m", {{"l", {"y"}}, {"c", as_counter(1)}});
+  both.b.merge(both.a), third.merge(both.a.set(both.alice, "/m", both.a.get("/m")));
+  const document erase = both.b.erase(both.bob, "/m");
+  const document by_third = merge_and_repair(third, erase);
+  both.meet();
+  merge_and_repair(both.a, by_third);
+  CHECK(both.met()["m"] == json{{"l", {"x"}}, {"c", 100}});
+}
+
+TEST_CASE("document: an erase that has seen the set removes the copy, and no other element") {
+  two both({{"l", {"p"}}});
+  const document erase = both.a.erase(both.alice, "/l");
+  both.a.merge(both.b.set(both.bob, "/l", {"p", "q"}));
+  both.a.erase(both.alice, "/l");
+  both.b.insert(both.bob, "/l/-", "new");
+  const document copy = merge_and_repair(both.b, erase);
+  merge_and_repair(both.a, copy);
+  CHECK_FALSE(both.a.contains("/l"));
+  CHECK(both.met()["l"] == json{"new"});
 }
 
 TEST_CASE("document: remnants are the maps that an erase has left in part") {
@@ -148,6 +177,19 @@ TEST_CASE("tree: an empty_trash that overtakes an earlier move leaves nothing") 
   CHECK_FALSE(merge_and_repair(late, both.a.empty_trash(both.alice)).is_bottom());
   merge_and_repair(late, erase);
   CHECK(late.metrics().dots == 0);
+}
+
+TEST_CASE("tree: an item that two replicas erase keeps its content while one of them has it in the trash") {
+  pair_of<tree<document>> both;
+  const dot item = both.a.next_id(both.alice);
+  both.a.push_back(both.alice, tree_root, [&](document& to) { to.set(both.alice, "/l", {"p"}); });
+  both.meet();
+  tree<document> third = both.a;
+  third.merge(both.b.update(both.bob, item, [&](document& to) { to.set(both.bob, "/l", {"p"}); }));
+  both.b.erase(both.bob, item), both.a.erase(both.alice, item), both.a.empty_trash(both.alice);
+  CHECK(merge_and_repair(third, both.a).is_bottom());
+  both.meet();
+  CHECK(both.a.get(item)->get() == parsed(R"({"l": ["p"]})"));
 }
 
 TEST_CASE("tree: the documents of items are repaired, too") {

@@ -41,8 +41,9 @@ bool has_unnested_writers(const causal_context& in) noexcept;
 /// Gives events other writers. Their counters stay.
 struct renaming {
   enum class scope : std::uint8_t {
-    rescue,   ///< all writers become ones that rescue
-    nesting,  ///< derived writers become `nested` ones
+    rescue,         ///< all writers become ones that rescue a part of a document
+    nested_rescue,  ///< the same for an item of a tree
+    nesting,        ///< derived writers become `nested` ones
   };
 
   scope of;

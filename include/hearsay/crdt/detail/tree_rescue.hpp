@@ -46,24 +46,22 @@ class tree_rescue {
     return items;
   }
 
-  /// `trash` is the parent of erased items. Returns the items that the answer covers.
-  std::set<dot> answer(dot trash, Tree& to) {
+  /// Returns the items that the delta destroys.
+  std::set<dot> answer(Tree& to) {
     const std::set<dot> items = touched([](const auto& leaf) { return leaf.inner.index() == 0; });
     for (const dot item : items) {
       const fate its = fate_of(item);
-      if (!its.destroyed || its.survivor == nullptr || !loses_content(item) ||
-          state_.is_within(its.survivor->parent, trash))
-        continue;
+      if (!its.destroyed || !its.keeps_edge || !loses_content(item)) continue;
       for_each_below(item, [&](dot each) {
         const fate own = fate_of(each);
-        return (each == item || (own.destroyed && own.survivor == nullptr)) &&
-               (copy(each, each != item, to), true);
+        return (each == item || (own.destroyed && !own.keeps_edge)) && (copy(each, each != item, to), true);
       });
     }
-    if (count_derived(state_.context(), derivation::rescue, true) == 0) return done_;
+    const bool has_copies = count_derived(state_.context(), derivation::rescue, true) != 0;
     for (const dot item : items) {
-      if (const fate its = fate_of(item); !its.destroyed || its.survivor != nullptr) continue;
-      for_each_below(item, [&](dot each) { return drop_copies(each, to); });
+      if (const fate its = fate_of(item); !its.destroyed || its.keeps_edge) continue;
+      if (has_copies) for_each_below(item, [&](dot each) { return drop_copies(each, to); });
+      done_.insert(item);
     }
     return done_;
   }
@@ -71,7 +69,7 @@ class tree_rescue {
  private:
   struct fate {
     bool destroyed = false;
-    const tree_edge* survivor = nullptr;  // the latest edge that stays
+    bool keeps_edge = false;
   };
 
   static const auto& store(const Tree& of) { return causal_access::store(of); }
@@ -87,17 +85,25 @@ class tree_rescue {
   fate fate_of(dot item) const {
     fate found{removes(oldest_edge(cell(item).first))};
     cell(item).first.for_each([&](dot which, const tree_edge& each) {
-      if (!removes(which) && !is_shift(each.place, which) &&
-          (found.survivor == nullptr || found.survivor->written <= each.written))
-        found.survivor = &each;
+      found.keeps_edge = found.keeps_edge || (!removes(which) && !is_shift(each.place, which));
     });
-    // A move can replace all edges, too.
+    bool brings_edge = false;
     if (const slot_number theirs = store(delta_).find(item); theirs != no_slot) {
       store(delta_)[theirs].cell.first.for_each([&](dot which, const tree_edge&) {
-        found.destroyed = found.destroyed && (is_copy(which.by) || state_.context().contains(which));
+        brings_edge = brings_edge || !(is_copy(which.by) || state_.context().contains(which));
       });
     }
+    // The move of an older node replaces all edges, too, but it leaves the content.
+    if (brings_edge) return {found.destroyed && loses_first_content(item), true};
     return found;
+  }
+
+  bool loses_first_content(dot item) const {
+    bool any = false, all = true;
+    causal_access::store(cell(item).second).for_each_dot([&](replica_id by, interval run) {
+      if (by == item.by) any = true, all = all && removes({by, run.lo});
+    });
+    return any && all;
   }
 
   // False for such a move whose edge a later one has already replaced here.
@@ -123,7 +129,7 @@ class tree_rescue {
     causal_context dots;
     const auto add = [&](replica_id by, interval run) { dots.insert(by, run); };
     with_edges ? cell(item).for_each_dot(add) : causal_access::store(cell(item).second).for_each_dot(add);
-    const renaming names{renaming::scope::rescue, stable_hash(oldest_edge(cell(item).first))};
+    const renaming names{renaming::scope::nested_rescue, stable_hash(item)};
     copy_renamed(store(state_), dots, names, causal_access::store(to));
     add_renamed(state_.context(), dots, names, causal_access::context(to));
     dots.insert(oldest_edge(cell(item).first));  // so that a replica which has more of the item answers, too

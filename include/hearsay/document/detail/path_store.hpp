@@ -42,6 +42,10 @@ struct path_step {
     return {true, {reinterpret_cast<const char*>(&id), sizeof id}};
   }
   dot id() const noexcept;
+  /// The `stable_hash` of a path, from that of its parent.
+  std::uint64_t hash(std::uint64_t above) const noexcept {
+    return is_element ? stable_hash(id(), above) : stable_hash(name, above + 1);
+  }
 
   friend auto operator<=>(const path_step&, const path_step&) = default;
 };
@@ -106,6 +110,10 @@ class path_store {
   const node& operator[](slot_number x) const noexcept { return body_->nodes[x]; }
   /// A child, whether it shows or not. O(1).
   slot_number find(slot_number parent, path_step step) const;
+  /// See `path_step::hash`.
+  std::uint64_t hash_of(slot_number x) const noexcept {
+    return x == root() ? 0 : (*this)[x].step().hash(hash_of((*this)[x].parent));
+  }
   /// The highest kind that has a marker or content.
   json_kind kind_of(slot_number x) const noexcept;
   /// Whether a node has the marker of this kind.
@@ -154,12 +162,13 @@ class path_store {
   void splice(slot_number x, causal_context& context, replica_id by, std::size_t position, std::size_t count,
               std::string_view text, causal_context& seen, dot_text& delta);
 
-  /// @name See `repairing`. `seen` are the contexts of the stores.
+  /// @name See `repairing`. `seen` are the contexts of the stores, and `salt` names a nested one.
   /// @{
   bool may_need_rescue(const causal_context& removed) const;
-  repair rescue(const causal_context& seen, const path_store& delta, const causal_context& delta_seen) const;
+  repair rescue(const causal_context& seen, const path_store& delta, const causal_context& delta_seen,
+                std::uint64_t salt = 0) const;
   /// Adds to `removed` the dots that have lost at the node of a new leaf.
-  void resolve(const leaf& arrived, causal_context& removed) const;
+  void resolve(dot event, const leaf& arrived, causal_context& removed) const;
   /// @}
 
   /// @name See `dot_store`

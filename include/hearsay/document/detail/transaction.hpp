@@ -26,6 +26,9 @@ class transaction {
 
   /// Merges the delta of a mutator, and reports it. If memory runs out, a large one changes nothing.
   static void commit(document& state, const document& delta);
+  /// The same as `document::set` for the whole of a state that is bottom. It returns no delta, which halves
+  /// the memory at the peak.
+  static void begin(document& state, replica& by, const nlohmann::json& value);
 
  private:
   transaction(const document& state, timestamp written) : state_(state), written_(written) {}
