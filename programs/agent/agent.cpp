@@ -291,7 +291,7 @@ class agent {
   }
 
   void watch(const channel& client, const request& wanted, const std::function<bool(reply)>& answer) {
-    const data::watcher changes(data_, wanted.name);
+    data::watcher changes(data_, wanted.name);
     reply last = objects_for(wanted);
     if (last.found == objects{} && last.text.empty()) last.text = data_.other_types(wanted.name);
     while (answer(last)) {

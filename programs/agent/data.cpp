@@ -9,6 +9,10 @@
 #include <stdexcept>
 #include <utility>
 
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
+
 namespace program {
 namespace {
 
@@ -22,6 +26,17 @@ json with_lifetime(json operation, std::optional<std::int64_t> lifetime) {
   if (lifetime) operation["lifetime"] = *lifetime;
   return operation;
 }
+
+/// Returns to the system what a large JSON value and its delta have taken.
+struct freed_memory {
+  ~freed_memory() {
+#ifdef __GLIBC__
+    if (json_bytes > std::size_t{1} << 20) malloc_trim(0);
+#endif
+  }
+
+  std::size_t json_bytes;
+};
 
 /// Stores a value of `any_object` in the member of its kind.
 void fill(objects& found, hearsay::kind type, const json& value) {
@@ -51,13 +66,10 @@ void fill(objects& found, hearsay::kind type, const json& value) {
 hearsay::any_object data::open(kind type, const std::string& name) {
   const std::lock_guard lock(opening_);
   if (const auto found = open_.find(name); found != open_.end()) {
-    if (const auto known = found->second.find(type); known != found->second.end())
-      return known->second.object;
+    if (const auto known = found->second.find(type); known != found->second.end()) return known->second;
   }
   hearsay::any_object fresh(node_, type, name);
-  auto changes = fresh.on_change([this, name] { wake(name); });
-  open_[name].emplace(type, opened{fresh, std::move(changes)});
-  return fresh;
+  return open_[name].emplace(type, std::move(fresh)).first->second;
 }
 
 bool data::exists(kind type, const std::string& name) const {
@@ -122,6 +134,7 @@ reply data::write(const request& wanted) {
     if (!made.changed) made.result = result::missing;
     return made;
   }
+  const freed_memory afterwards{wanted.json.size()};
   const auto [type, change] = operation_of(wanted);
   const auto [existed, value] = open(type, wanted.name).apply(change);
   if (command == operation::incr || command == operation::count) {
@@ -197,7 +210,7 @@ std::string data::other_types(const std::string& name) {
   {  // A missing key should not cost a list of all objects.
     const std::lock_guard lock(opening_);
     const auto found = open_.find(name);
-    const auto written = [](const auto& each) { return !each.second.object.is_bottom(); };
+    const auto written = [](const auto& each) { return !each.second.is_bottom(); };
     if (found != open_.end() && std::ranges::any_of(found->second, written)) return {};
   }
   std::vector<std::string> types;
@@ -239,8 +252,27 @@ void data::dropped(const std::string& name) {
 }
 
 data::watcher::watcher(data& all, const std::string& name) : all_(all) {
-  const std::lock_guard lock(all_.watching_);
-  place_ = all_.watchers_.emplace(name, &event_);
+  {
+    const std::lock_guard lock(all_.watching_);
+    place_ = all_.watchers_.emplace(name, &event_);
+  }
+  subscribe();
+}
+
+void data::watcher::clear() {
+  event_.clear();
+  subscribe();
+}
+
+void data::watcher::subscribe() {
+  for (const kind each : hearsay::all_kinds) {
+    try {
+      if (!changes_.contains(each))
+        changes_.emplace(each, all_.open(each, place_->first).on_change([this] { event_.notify(); }));
+    } catch (const std::exception&) {
+      continue;  // `get` reports why the object cannot be opened
+    }
+  }
 }
 
 data::watcher::~watcher() {

@@ -63,20 +63,20 @@ class data {
 
     int get() const { return event_.get(); }
     /// Makes the descriptor unreadable until the next change.
-    void clear() const { event_.clear(); }
+    void clear();
 
    private:
+    void subscribe();
+
     data& all_;
     wakeup event_;
     std::multimap<std::string, const wakeup*>::iterator place_;
+    // An object with a listener copies each update, so only a watcher has them.
+    std::map<hearsay::kind, hearsay::subscription> changes_;
   };
 
  private:
   using kind = hearsay::kind;
-  struct opened {
-    hearsay::any_object object;
-    hearsay::subscription changes;
-  };
 
   hearsay::any_object open(kind type, const std::string& name);
   bool exists(kind type, const std::string& name) const;
@@ -97,7 +97,7 @@ class data {
   std::mutex watching_;
   std::multimap<std::string, const wakeup*> watchers_;
   std::mutex opening_;
-  std::map<std::string, std::map<kind, opened>> open_;
+  std::map<std::string, std::map<kind, hearsay::any_object>> open_;
 };
 
 }  // namespace program
