@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
@@ -59,6 +60,18 @@ void write_json(std::string& out, const json& value) {
   out += value.is_object() ? '}' : ']';
 }
 
+// Returns null after a fault.
+json parse(const char* text, std::string& fault) {
+  try {
+    return json::parse(text);
+  } catch (const json::parse_error& error) {
+    fault = fmt::format("there is a mistake at byte {}", error.byte);
+  } catch (const json::out_of_range&) {
+    fault = "a number is too large";
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 char* text_of(const json& value) {
@@ -69,16 +82,24 @@ char* text_of(const json& value) {
 
 json parse_object(const char* text, const char* name) {
   std::string fault;
-  try {
-    json parsed = json::parse(required(text, name));
-    if (parsed.is_object()) return parsed;
-    fault = fmt::format("they are a JSON {}", parsed.type_name());
-  } catch (const json::parse_error& error) {
-    fault = fmt::format("there is a mistake at byte {}", error.byte);
-  } catch (const json::out_of_range&) {
-    fault = "a number is too large";
-  }
+  json parsed = parse(required(text, name), fault);
+  if (parsed.is_object()) return parsed;
+  if (fault.empty()) fault = fmt::format("they are a JSON {}", parsed.type_name());
   throw std::invalid_argument(fmt::format("the {} have to be a JSON object, but {}", name, fault));
+}
+
+json parse_value(const char* text) {
+  // Most values are strings without escapes, for which the parser would take a fifth of the write.
+  const std::string_view all = required(text, "value");
+  const auto is_plain = [](char each) { return each >= ' ' && each <= '~' && each != '"' && each != '\\'; };
+  if (all.size() >= 2 && all.front() == '"' && all.back() == '"') {
+    if (const auto within = all.substr(1, all.size() - 2); std::ranges::all_of(within, is_plain))
+      return within;
+  }
+  std::string fault;
+  json parsed = parse(text, fault);
+  if (fault.empty()) return parsed;
+  throw std::invalid_argument("the value has to be JSON, but " + fault);
 }
 
 }  // namespace hearsay::c

@@ -16,5 +16,7 @@ char* text_of(const json& value);
 /// Throws `std::invalid_argument` unless the text is a JSON object. The message does not quote the text,
 /// which may have a secret.
 json parse_object(const char* text, const char* name);
+/// The same for any JSON value.
+json parse_value(const char* text);
 
 }  // namespace hearsay::c

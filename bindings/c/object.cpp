@@ -15,6 +15,7 @@
 #include "border.hpp"
 #include "handles.hpp"
 #include "transport/dynamic/carry_out.hpp"
+#include "transport/dynamic/document_operations.hpp"
 #include "transport/dynamic/structured.hpp"
 
 namespace hearsay::c {
@@ -84,6 +85,18 @@ void with_paths(const Work& work) {
   } catch (const std::out_of_range& error) {
     throw failure(HEARSAY_NOT_FOUND, error.what());
   }
+}
+
+/// Calls `write(state, me, path, value)` as one update of a document.
+template <class Write>
+hearsay_status write_at(hearsay_object* handle, const char* path, std::size_t path_size, const char* value,
+                        const Write& write) {
+  return guarded([&] {
+    const json_path at{std::string(bytes_of(path, path_size, "path"))};
+    const json parsed = parse_value(value);
+    update<one_of<document>>(
+        handle, [&](document& state, replica& me) { with_paths([&] { write(state, me, at, parsed); }); });
+  });
 }
 
 std::optional<std::chrono::milliseconds> lifetime_of(hearsay_object* handle, std::int64_t ttl_ms) {
@@ -406,6 +419,20 @@ hearsay_status hearsay_apply(hearsay_object* object, const char* operation, char
                    : hearsay::c::copy_of(result.existed ? R"({"existed":true,"value":null})"
                                                         : R"({"existed":false,"value":null})");
   });
+}
+
+hearsay_status hearsay_document_set(hearsay_object* document, const char* path, size_t path_size,
+                                    const char* value) {
+  return write_at(document, path, path_size, value, [](auto& state, auto& me, auto& at, const json& parsed) {
+    json spare;
+    state.set(me, at, hearsay::dynamic::keeping_kind(state, at, parsed, spare));
+  });
+}
+
+hearsay_status hearsay_document_insert(hearsay_object* document, const char* path, size_t path_size,
+                                       const char* value) {
+  return write_at(document, path, path_size, value,
+                  [](auto& state, auto& me, auto& at, const json& parsed) { state.insert(me, at, parsed); });
 }
 
 hearsay_status hearsay_query(hearsay_object* object, const char* question, char** answer) {

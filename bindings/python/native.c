@@ -467,6 +467,19 @@ FUNCTION(text_splice) {
 JSON_FUNCTION(apply)
 JSON_FUNCTION(query)
 
+#define DOCUMENT_FUNCTION(name)                                                     \
+  FUNCTION(name) {                                                                  \
+    STRING(path);                                                                   \
+    STRING(value);                                                                  \
+    hearsay_object* object;                                                         \
+    hearsay_status status;                                                          \
+    ARGUMENTS("osz", &object, &path, &value);                                       \
+    WITHOUT_GIL(status = hearsay_##name(object, path.data, path.size, value.data)); \
+    return none_if(status);                                                         \
+  }
+DOCUMENT_FUNCTION(document_set)
+DOCUMENT_FUNCTION(document_insert)
+
 /* Watches */
 
 #define WATCH_FUNCTION(name, type, format)                 \
@@ -521,17 +534,18 @@ FUNCTION(divert_sigterm) {
   { #name, (PyCFunction)(void (*)(void))name, METH_FASTCALL, NULL }
 
 static PyMethodDef functions[] = {
-    ENTRY(version),         ENTRY(new_secret),   ENTRY(node_open),      ENTRY(node_leave),
-    ENTRY(node_stop),       ENTRY(node_info),    ENTRY(node_add_peer),  ENTRY(node_set_tags),
-    ENTRY(node_forget),     ENTRY(node_erase),   ENTRY(node_export),    ENTRY(node_import),
-    ENTRY(node_set_online), ENTRY(node_sync),    ENTRY(node_catch_up),  ENTRY(open_object),
-    ENTRY(counter_add),     ENTRY(counter_get),  ENTRY(counters_add),   ENTRY(counters_get),
-    ENTRY(set_add),         ENTRY(map_put),      ENTRY(map_get),        ENTRY(map_take),
-    ENTRY(write_all),       ENTRY(size),         ENTRY(contains),       ENTRY(remove_key),
-    ENTRY(clear),           ENTRY(entries),      ENTRY(counts),         ENTRY(text_get),
-    ENTRY(text_splice),     ENTRY(apply),        ENTRY(query),          ENTRY(watch_object),
-    ENTRY(watch_items),     ENTRY(watch_events), ENTRY(watch_log),      ENTRY(watch_fd),
-    ENTRY(watch_next),      ENTRY(watch_stop),   ENTRY(divert_sigterm), {NULL, NULL, 0, NULL}};
+    ENTRY(version),         ENTRY(new_secret),    ENTRY(node_open),       ENTRY(node_leave),
+    ENTRY(node_stop),       ENTRY(node_info),     ENTRY(node_add_peer),   ENTRY(node_set_tags),
+    ENTRY(node_forget),     ENTRY(node_erase),    ENTRY(node_export),     ENTRY(node_import),
+    ENTRY(node_set_online), ENTRY(node_sync),     ENTRY(node_catch_up),   ENTRY(open_object),
+    ENTRY(counter_add),     ENTRY(counter_get),   ENTRY(counters_add),    ENTRY(counters_get),
+    ENTRY(set_add),         ENTRY(map_put),       ENTRY(map_get),         ENTRY(map_take),
+    ENTRY(write_all),       ENTRY(size),          ENTRY(contains),        ENTRY(remove_key),
+    ENTRY(clear),           ENTRY(entries),       ENTRY(counts),          ENTRY(text_get),
+    ENTRY(text_splice),     ENTRY(document_set),  ENTRY(document_insert), ENTRY(apply),
+    ENTRY(query),           ENTRY(watch_object),  ENTRY(watch_items),     ENTRY(watch_events),
+    ENTRY(watch_log),       ENTRY(watch_fd),      ENTRY(watch_next),      ENTRY(watch_stop),
+    ENTRY(divert_sigterm),  {NULL, NULL, 0, NULL}};
 
 static PyModuleDef definition = {PyModuleDef_HEAD_INIT, .m_name = "hearsay._native", .m_size = -1,
                                  .m_methods = functions};

@@ -79,10 +79,10 @@ document document::patch(replica& by, const json& operations) {
 }
 
 document document::rescue(const document& delta) const {
-  auto [store, context] = store_.rescue(context_, delta.store_, delta.context_);
+  detail::path_store::repair made = store_.rescue(context_, delta.store_, delta.context_);
   document answer;
-  answer.store_ = std::move(store);
-  answer.context_ = std::move(context);
+  answer.store_ = std::move(made.store);
+  answer.context_ = std::move(made.context);
   return answer;
 }
 

@@ -171,6 +171,10 @@ class caller {
                    (R"("do":"patch","patch":[{"op":"move","from":"/a/0")" + path + "}]").c_str()});
     const auto status =
         (asks ? hearsay_query : hearsay_apply)(object, maybe(('{' + members + '}').c_str()), maybe(&text_));
+    if (!asks) {
+      (is_tree ? hearsay_document_insert : hearsay_document_set)(object, maybe("/a"), HEARSAY_STRLEN,
+                                                                 maybe(text.c_str()));
+    }
     hearsay_close(object);
     return status;
   }

@@ -144,13 +144,8 @@ void write(document& state, replica& me, operation_reader& in, const std::string
   const bool assigns = what == "set" || what == "assign";
   const json* const before =
       assigns && in.has("before") ? &value_in(in, spare_before, "before", "before_as") : nullptr;
-  if (what == "set" && in.has("keep") && in.member("keep") == true &&
-      (value->is_string() || value->is_number_integer())) {
-    const json_kind there = state.kind(path);
-    if (there == json_kind::text && value->is_string()) value = &(spare = wrapped(*value, "text"));
-    if (there == json_kind::counter && value->is_number_integer())
-      value = &(spare = wrapped(*value, "counter"));
-  }
+  if (what == "set" && in.has("keep") && in.member("keep") == true)
+    value = &keeping_kind(state, path, *value, spare);
   in.require_no_others();
   if (assigns && before == nullptr && path == json_path() && state.is_bottom())
     return detail::transaction::begin(state, me, *value);
@@ -162,6 +157,12 @@ void write(document& state, replica& me, operation_reader& in, const std::string
 }
 
 }  // namespace
+
+const json& keeping_kind(const document& state, const json_path& path, const json& value, json& spare) {
+  if (!value.is_string() && !value.is_number_integer()) return value;
+  const json_kind kept = value.is_string() ? json_kind::text : json_kind::counter;
+  return state.kind(path) == kept ? spare = wrapped(value, to_string(kept)) : value;
+}
 
 const json& value_in(operation_reader& in, json& spare, const char* name, const char* kinds_name) {
   const json& plain = in.member(name);

@@ -11,8 +11,9 @@ from collections import UserDict, UserList
 from collections.abc import Callable, Iterable, Iterator, MutableMapping, MutableSequence
 from typing import Any, SupportsIndex
 
+from . import _native
 from ._draft import Draft, ids_in
-from ._json_values import assignment, frozen, is_scalar, members_for, step
+from ._json_values import assignment, frozen, members_for, step
 from ._place import DocumentCounter, DocumentText, Operation, Place, kinded
 
 _MISSING: Any = object()
@@ -146,10 +147,9 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
         return found
 
     def __setitem__(self, key: str, value: object) -> None:
-        if is_scalar(value) and not (self._live and self._parts_at(self._holder.below(step(key)))):
-            self._holder.write_scalar("set", step(key), value)
-        else:
-            self._write((self._holder.below(step(key)), value))
+        name = step(key)
+        if (self._live and self._parts_at(self._holder.below(name))) or not self._holder.write_scalar(_native.document_set, name, value):
+            self._write((self._holder.below(name), value))
 
     def __delitem__(self, key: str) -> None:
         if not self._erase(self._holder.below(step(key)))["existed"]:
@@ -269,7 +269,8 @@ class DocumentList(_Container, MutableSequence[Any]):
             self._holder.below(f"/{at}").do("insert", seen=[found["path"].rpartition("~@")[2]], **members_for(value))
 
     def append(self, value: object) -> None:
-        self._holder.write_scalar("insert", "/-", value) if is_scalar(value) else self.extend([value])
+        if not self._holder.write_scalar(_native.document_insert, "/-", value):
+            self.extend([value])
 
     def extend(self, values: Iterable[object]) -> None:
         end = self._holder.below("/-")

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import operator
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, SupportsIndex
 
 from . import _native
-from ._json_values import Typed, frozen, step
+from ._json_values import Typed, frozen, is_scalar, step
 
 if TYPE_CHECKING:
     from ._shared import Shared
@@ -45,11 +46,12 @@ class Place:
         whole = operations[0] if len(operations) == 1 else {"do": "all", "operations": operations}
         return json.loads(_native.apply(self.owner._handle, self._text(whole)))
 
-    def write_scalar(self, what: str, steps: str, value: object) -> None:
-        """A "set" that keeps kinds, or an "insert", in half the time of `below(steps).do`."""
-        text = _quote(value) if type(value) is str else repr(value) if type(value) is int else _encode(value)
-        more = (',"keep":true' if what == "set" else "") + ("" if self.item is None else f',"item":{_quote(self.item)}')
-        _native.apply(self.owner._handle, f'{{"do":"{what}","path":{_quote(f"{self.path}{steps}")},"value":{text}{more}}}')
+    def write_scalar(self, write: Callable[[Any, str, str], None], steps: str, value: object) -> bool:
+        """Takes the short way of `_native.document_set` or `document_insert`. Returns False if there is none for this value or place."""
+        if self.item is not None or not (type(value) is str or is_scalar(value)):
+            return False
+        write(self.owner._handle, f"{self.path}{steps}", _quote(value) if type(value) is str else repr(value) if type(value) is int else _encode(value))
+        return True
 
     def ask(self, what: str, **members: object) -> Any:
         question = {"ask": what, **members} if self.path is None else {"ask": what, "path": self.path, **members}

@@ -13,6 +13,7 @@
 #include <atomic>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <thread>
 
 #include "tests/catch.hpp"
@@ -196,6 +197,35 @@ TEST_CASE("a child process cannot use the handles of its parent, but learns how 
   ::waitpid(child, &status, 0);
   CHECK(status == 0);
   CHECK(readable(watching));
+}
+
+TEST_CASE("a document takes any JSON at a path, and refuses all else") {
+  const auto node = start();
+  const auto plan = open(node, HEARSAY_DOCUMENT);
+  const auto set = [&](std::string_view path, const char* value) {
+    return hearsay_document_set(plan.get(), path.data(), path.size(), value);
+  };
+  const auto ask = [&](const char* what, const char* path) {
+    char* text = nullptr;
+    REQUIRE(hearsay_query(plan.get(), json{{"ask", what}, {"path", path}}.dump().c_str(), &text) ==
+            HEARSAY_OK);
+    return json::parse(taken(text));
+  };
+  for (const char* each : {R"("plain")", R"("")", R"("a\"b\u00e9")", "\"\xc3\xa9\"", " 1.5", "null", "[1]"}) {
+    REQUIRE(set("/v", each) == HEARSAY_OK);
+    CHECK(ask("value", "/v") == json::parse(each));
+  }
+  for (const char* each : {"", "\"", R"("a"b")", R"("a\")", "\"\n\"", "\"\xff\"", "1e999", "word"})
+    CHECK(set("/v", each) == HEARSAY_INVALID);
+  CHECK(set("/v", nullptr) == HEARSAY_INVALID);
+  CHECK(hearsay_document_insert(plan.get(), "/v/0", HEARSAY_STRLEN, "0") == HEARSAY_OK);
+  CHECK(hearsay_document_insert(plan.get(), "/v/3", HEARSAY_STRLEN, "0") == HEARSAY_NOT_FOUND);
+  CHECK(ask("value", "/v") == json{0, 1});
+
+  hearsay_apply(plan.get(), R"({"do": "set", "path": "/t", "value": "a", "as": {"": "text"}})", nullptr);
+  CHECK(set("/t", R"("b")") == HEARSAY_OK);
+  CHECK(ask("kind", "/t")["kind"] == "text");
+  CHECK(hearsay_document_set(open(node, HEARSAY_TREE).get(), "", 0, "1") == HEARSAY_WRONG_KIND);
 }
 
 TEST_CASE("the example shows what another node writes, and hands its lines over") {
