@@ -80,7 +80,8 @@ void clear_values(const writer& by, entry& now) {
 template <class Fields>
 void edit_count(const writer& by, Fields& now, Fields& news, const auto& how) {
   edit<count_field>(now, news, [&](hearsay::or_counter& count, hearsay::or_counter& added) {
-    const std::exception_ptr failure = access::change(count, by.context, added, how, {});
+    const auto name = [] { return std::optional<std::uint64_t>(count_field); };
+    const std::exception_ptr failure = access::change(count, by.context, added, how, {}, {name});
     by.seen.merge(std::exchange(access::context(added), {}));
     if (failure) std::rethrow_exception(failure);
   });
