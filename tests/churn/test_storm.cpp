@@ -236,6 +236,10 @@ class storm {
 // In this one, a peer folds entries between two answers of a comparison.
 TEST_CASE("a copy does not wait for entries that its peer has folded") { CHECK_NOTHROW(storm(5902).run()); }
 
+TEST_CASE("a write follows those of the process before it, even if its clock is behind an erasure") {
+  CHECK_NOTHROW(storm(19584).run());
+}
+
 TEST_CASE("while processes come and go, no dot is used twice, and no write is lost or comes back") {
   constexpr std::size_t most_failures = 10;
   std::uint64_t storms = 0, failures = 0, folds = 0, tickets = 0;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <map>
@@ -69,7 +70,7 @@ class witness {
     if (to == map) node.update(open<map>(node, now), put, now);
     if (to == leases) node.update(open<leases>(node, now), lease, now);
     eras_[{to, next}] = era;
-    writes_[{to, next}] = {node.self().id(), opened(node, to), era};
+    writes_[{to, next}] = writer_of(node, to, era);
   }
 
   /// Removes one in `keys` of the tokens that a node shows of an object.
@@ -136,7 +137,8 @@ class witness {
       if (gone_.contains(each)) fail(each, "is back");
       const writer& by = writes_.at(each);
       if (node.objects().era(names.at(each.first)) > by.era &&
-          by.opened <= gossip::era_start(*erasures_.at(each.first).upper_bound(by.era)))
+          std::max(by.opened, by.own_since) <=
+              gossip::era_start(*erasures_.at(each.first).upper_bound(by.era)))
         fail(each, "has outlived a later erasure");
     }
     before.insert(shown_.begin(), shown_.end());
@@ -162,14 +164,17 @@ class witness {
   struct writer {
     hearsay::replica_id node;
     std::uint64_t opened = 0;  // when it opened the object, by its clock
-    std::uint64_t era = 0;     // of the object at the write
+    std::uint64_t own_since =
+        0;                  // when an earlier process with its disk did, whose clock may have been ahead
+    std::uint64_t era = 0;  // of the object at the write
   };
 
-  static std::uint64_t opened(const gossip::engine& node, object which) {
+  static writer writer_of(const gossip::engine& node, object which, std::uint64_t era) {
     for (const auto& [key, entry] : node.objects().all()) {
-      if (key.name == names.at(which) && entry.state) return entry.opened;
+      if (key.name == names.at(which) && entry.state)
+        return {node.self().id(), entry.opened, entry.own_since, era};
     }
-    return 0;
+    return {node.self().id(), 0, 0, era};
   }
 
   template <object Which>
