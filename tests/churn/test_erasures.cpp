@@ -250,14 +250,15 @@ struct site_with_erasure : site {
 
 TEST_CASE("inherited counts stay erased beside an import or the offline writes of an earlier process") {
   site_with_erasure all;
-  SECTION("an import") {
+  const bool imports = GENERATE(true, false);
+  CAPTURE(imports);
+  if (imports) {
     all.start_job();
     all.add(10);
     replica other(hearsay::replica_id{77});
     const auto delta = hearsay::wire::encode(counters().increment(other, "z"));
     all[site::job].import({all.hits(site::job)->key(), hearsay::type_name<counters>(), delta}, all.now());
-  }
-  SECTION("offline writes") {
+  } else {
     all.cut({site::job});
     all.cut(2, 0), all.cut(2, 1);
     all.restart(site::job, all.options);
