@@ -5,8 +5,7 @@
 
 #include <hearsay/document/detail/element_ids.hpp>
 #include <hearsay/document/detail/transaction.hpp>
-
-#include "transport/dynamic/structured.hpp"
+#include <hearsay/dynamic/detail/document_access.hpp>
 
 namespace web {
 namespace {
