@@ -32,7 +32,8 @@ def until_reported(node: hearsay.Node, items: int, by_item: bool) -> float:
     tree = node.tree(f"tree {items} {by_item}")
     last = [tree.root.add({"title": f"item {each}"}) for each in range(items)][-1]
     times = []
-    with tree.item_changes() if by_item else tree.changes() as changes:
+    changes: Any = tree.item_changes() if by_item else tree.changes()
+    with changes:
         changes.get()
         for each in range(41):
             begin = time.perf_counter()
@@ -47,13 +48,16 @@ def main() -> None:
     with hearsay.Node() as node:
         plan, theirs = node.document("plan"), pycrdt.Doc()
         plan.update(map={}, list=[])
-        for work, both in ((write, (plan["map"], theirs.get("map", type=pycrdt.Map))), (append, (plan["list"], theirs.get("list", type=pycrdt.Array)))):
+        maps = plan["map"], theirs.get("map", type=pycrdt.Map)
+        lists = plan["list"], theirs.get("list", type=pycrdt.Array)
+        for work, both in ((write, maps), (append, lists)):
             rounds = [[microseconds(work, each) for each in both] for _ in range(11)]
             own, other = (statistics.median(each[side] for each in rounds) for side in (0, 1))
             print(f"| {work.__name__} | {own:.1f} us | {other:.1f} us | {own / other:.2f} |")
         for by_item in (False, True):
             few, many = (until_reported(node, items, by_item) for items in (1000, 10_000))
-            print(f"{'item_changes' if by_item else 'changes'} of a tree: {few:.0f} us with 1,000 items, and {many / few:.2f} times that with 10,000")
+            name = "item_changes" if by_item else "changes"
+            print(f"{name} of a tree: {few:.0f} us with 1,000 items, and {many / few:.2f} times that with 10,000")
 
 
 main()

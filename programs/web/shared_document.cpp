@@ -31,8 +31,12 @@ shared_document::shared_document(const hearsay::any_object& of) : of_(of.as<hear
   changes_ = hearsay::dynamic::follow(of_, [this](hearsay::document& changes, bool again) {
     {
       const std::lock_guard lock(mutex_);
-      if (again) copy_ = std::move(changes);
-      json patch = again ? json() : hearsay::detail::apply_with_ids(copy_, changes);
+      json patch;
+      if (again) {
+        copy_ = std::move(changes);
+      } else {
+        patch = hearsay::detail::apply_with_ids(copy_, changes);
+      }
       if (patch.is_array() && patch.empty()) return;
       add_version(std::move(patch), {});
     }

@@ -146,7 +146,10 @@ class Tree(Shared[Objects], Parent):
         return list(self.root._place.ask("items"))
 
     def item_changes(self) -> Stream[Change[dict[str, Any]]]:
-        """Like `changes`, but reports only the items that have changed, by id. Each has "parent", "value", and an "order" among its siblings."""
+        """Like `changes`, but reports only the items that have changed, by id.
+
+        Each has "parent", "value", and an "order" among its siblings.
+        """
         return self.node._link.running().stream(_native.watch_items(self._handle), Change._of)
 
     def on_item_change(self, listener: Callable[[Change[dict[str, Any]]], object]) -> Listener:

@@ -63,7 +63,8 @@ class Draft:
             else:
                 before[key] = part._original()
         if keys := [key for key in {**before, **after} if key not in before or key not in after or _differ(before[key], after[key])]:
-            yield self._place.operation("assign", **assignment(*({key: each[key] for key in keys if key in each} for each in (before, after))))
+            old, new = ({key: each[key] for key in keys if key in each} for each in (before, after))
+            yield self._place.operation("assign", **assignment(old, new))
 
     def _element_changes(self) -> Iterator[Operation]:
         after, sources = self.value, self._sources()

@@ -60,7 +60,8 @@ class Parent:
                 continue
             if isinstance(value, (DocumentText, DocumentCounter)) and place.is_same(value._origin) and value._added is not None:
                 added, value._added = value._added, None
-                operations.append(place.operation("add", by=added) if isinstance(value, int) else place.operation("splice", count=0, text=added))
+                counts = isinstance(value, int)
+                operations.append(place.operation("add", by=added) if counts else place.operation("splice", count=0, text=added))
                 continue
             # A scalar would lose against the text or the counter of which another node changes a part meanwhile.
             operations.append(place.operation("set", keep=True, **members_for(value), **members))
@@ -103,13 +104,13 @@ class _Container(Parent):
         return self._holder.ask("value")
 
     def assign(self, value: object, before: object = _MISSING) -> None:
-        """Writes only what differs from the content. With the copy that you have read `before`, nothing is undone that has arrived since."""
+        """Writes only what differs from the content. With the copy that you have read `before`, later changes of others stay."""
         members = members_for(value) if before is _MISSING else assignment(before, value)
         self._holder.do("assign", **members)
 
     @contextlib.contextmanager
     def edit(self) -> Iterator[Any]:
-        """For `with`: returns a plain copy, whose changes become one update at the end of the block. After an exception, nothing changes."""
+        """For `with`: returns a plain copy, whose changes become one update at the end. After an exception, nothing changes."""
         draft = Draft.of(self._holder)
         yield draft.value
         if operations := list(draft.operations()):
@@ -244,7 +245,8 @@ class DocumentList(_Container, MutableSequence[Any]):
         place, members = self._holder.at(found["path"]), {"path": f"{self._holder.path}/0", "seen": [found["path"].rpartition("~@")[2]]}
         self._shifts += found["kind"] == "map"  # the element may get a successor
         is_record = isinstance(value, (DocumentMap, _FORMER[dict])) and not place.is_same(getattr(value, "_holder", None))
-        if found["kind"] == "map" and is_record and "id" not in value:  # as in a swap: what others do to the old record must not land on this one
+        # As in a swap: what others do to the old record must not land on this one.
+        if found["kind"] == "map" and is_record and "id" not in value:
             with self._leaving(*self._parts_at(place)):
                 place.carry_out([place.operation("insert", **members_for(value)), place.operation("erase")])
         else:
@@ -297,7 +299,8 @@ class DocumentList(_Container, MutableSequence[Any]):
         """Moves as few elements as possible. What others change in them meanwhile stays. `key` gets copies."""
         found = self._holder.ask("draft")
         values, ids = found["value"], ids_in(found["ids"])
-        self._reorder([ids[index][0] for index in sorted(range(len(ids)), key=lambda index: key(values[index]) if key else values[index], reverse=reverse)])
+        ranks = [key(each) for each in values] if key else values
+        self._reorder([ids[index][0] for index in sorted(range(len(ids)), key=ranks.__getitem__, reverse=reverse)])
 
     def reverse(self) -> None:
         self._reorder(self._holder.ask("ids")[::-1])

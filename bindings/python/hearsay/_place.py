@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 Operation = dict[str, Any]
 
 _encode = json.JSONEncoder(allow_nan=False, ensure_ascii=False).encode
-_quote = json.encoder.encode_basestring
+_quote: Callable[[str], str] = json.encoder.encode_basestring  # type: ignore[attr-defined]
 
 
 class Place:
@@ -50,11 +50,12 @@ class Place:
         """Takes the short way of `_native.document_set` or `document_insert`. Returns False if there is none for this value or place."""
         if self.item is not None or not (type(value) is str or is_scalar(value)):
             return False
-        write(self.owner._handle, f"{self.path}{steps}", _quote(value) if type(value) is str else repr(value) if type(value) is int else _encode(value))
+        text = _quote(value) if type(value) is str else repr(value) if type(value) is int else _encode(value)
+        write(self.owner._handle, f"{self.path}{steps}", text)
         return True
 
     def ask(self, what: str, **members: object) -> Any:
-        question = {"ask": what, **members} if self.path is None else {"ask": what, "path": self.path, **members}
+        question: Operation = {"ask": what, **members} if self.path is None else {"ask": what, "path": self.path, **members}
         return json.loads(_native.query(self.owner._handle, self._text(question)))
 
     def kinded_copy(self) -> Any:
