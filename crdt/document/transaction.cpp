@@ -131,7 +131,7 @@ void transaction::commit(document& state, const document& delta) {
       causal_access::join(state, delta);
     }
   } catch (...) {
-    // What has been merged before memory ran out.
+    // The state keeps the part that it merged before memory ran out, so peers have to get that part, too.
     if (!is_open(state)) report_in_place(state, causal_access::restrict(state, delta.context()));
     throw;
   }
