@@ -73,6 +73,7 @@ void runner::start() {
     out_->close({});
     throw;
   }
+  if (disk_) saver_.take_found();  // the first read has to show what an earlier process has confirmed
 }
 
 void runner::stop(bool for_good) noexcept {

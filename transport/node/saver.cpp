@@ -16,7 +16,6 @@ namespace hearsay::transport {
 
 void saver::start() {
   taker_ = out_.add_listener({}, [this] { take_found(); });
-  if (!disk_->found().empty()) taker_->post();
 }
 
 void saver::tick() {
@@ -55,8 +54,8 @@ std::optional<std::uint64_t> saver::flush(instant end) {
   return disk_ ? disk_->written() : 0;
 }
 
-// Merges what had to make room for the file that the disk uses now.
 void saver::take_found() {
+  const std::lock_guard alone(taking_);
   for (const std::string& file : disk_->found()) {
     try {
       for (auto& parts : by_object(read_rest(file), options_.update_bytes))

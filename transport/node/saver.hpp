@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 
@@ -27,8 +28,10 @@ class saver {
   saver(guarded_engine& engine, const gossip::options& options, database* disk, mailbox& mail, publisher& out)
       : engine_(engine), options_(options), disk_(disk), mail_(mail), out_(out) {}
 
-  /// Begins to merge found files. Requires a disk.
+  /// Creates the callback. Requires a disk.
   void start();
+  /// Merges the files that had to make room for the one that the disk uses now. Not for the node's thread.
+  void take_found();
   /// Looks for such files again if the disk has lost its own. For the node's thread.
   void tick();
 
@@ -42,7 +45,6 @@ class saver {
 
  private:
   std::optional<std::uint64_t> flush(instant end);
-  void take_found();
 
   guarded_engine& engine_;
   const gossip::options& options_;
@@ -50,6 +52,7 @@ class saver {
   mailbox& mail_;
   publisher& out_;
   shared_runs save_{[this] { disk_->sync(*flush(instant::max())); }};
+  std::mutex taking_;
   std::shared_ptr<detail::callback> taker_;  // calls `take_found`
   std::uint64_t losses_ = 0;                 // of the disk, when it was called last
 };

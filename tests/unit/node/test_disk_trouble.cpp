@@ -166,13 +166,26 @@ TEST_CASE("a node whose file is damaged anywhere can save again", "[data_dir]") 
     } catch (const hearsay::gossip::storage_error&) {  // it has noticed the damage
       node.sync();
     }
-    CHECK(count(node) == before + 100);
+    CHECK(count(node) >= before + 100);  // a repair can find words that an earlier one has missed
+    CHECK(count(node) <= 100 * (round + 1));
     node.stop();
     const auto page = random() % (fs::file_size(file) / 4096);
     std::fstream(file, std::ios::in | std::ios::out | std::ios::binary)
             .seekp(static_cast<std::streamoff>(4096 * page))
         << std::string(4096, '\0');
   }
+}
+
+TEST_CASE("the first read shows a file that the last process had set aside", "[data_dir]") {
+  home here;
+  {
+    hearsay::node node(here.options());
+    for (int i = 0; i < 300; ++i) add(node, std::to_string(i));
+  }
+  // A process leaves this name if its last write meets a damaged page.
+  fs::rename(here.path / "data" / "state.sqlite", here.path / "data" / "state.sqlite.found1");
+  hearsay::node node(here.options());
+  CHECK(count(node) == 300);
 }
 
 TEST_CASE("all records outside a damaged page survive", "[data_dir]") {
