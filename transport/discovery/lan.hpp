@@ -54,7 +54,7 @@ class lan {
   const parsed_endpoint listen_;
   const security* const keys_;
   const beacon own_;
-  const multicast_socket socket_{group, port};
+  multicast_socket socket_{group, port};
   std::minstd_rand random_{static_cast<std::minstd_rand::result_type>(replica_id::random().value)};
   std::map<std::string, sighting> found_;  // by endpoint
   std::optional<instant> sent_;

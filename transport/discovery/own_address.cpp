@@ -84,9 +84,12 @@ bool own_address::choose_local() {
   };
   std::string found = first_source(seeds_.addresses());
   settled_ = !found.empty();
-  if (found.empty() && !local_.empty() && is_local_address(local_)) return false;
+  const bool exists = !local_.empty() && is_local_address(local_);
+  if (found.empty() && exists && !guessed_) return false;
   if (found.empty()) found = first_source({"203.0.113.1", "[2001:db8:ffff::1]"});  // by the default routes
-  if (found.empty()) {
+  guessed_ = found.empty();
+  if (guessed_ && exists) return false;
+  if (guessed_) {
     const std::vector<std::string> all = local_addresses();
     const auto first = std::ranges::find_if(
         all, [this](const std::string& each) { return fits(each) && is_local_address(each); });

@@ -60,6 +60,7 @@ class own_address {
   const bool always_hidden_;
   std::string local_;     // the address of this machine that its connections use; empty without a network
   bool settled_ = false;  // `local_` comes from the route to a seed
+  bool guessed_ = false;  // it comes from no route at all, and may be that of a bridge for containers
   std::string resolved_;  // the address of `name_` in the endpoint
   std::string endpoint_;
   instant next_{0};

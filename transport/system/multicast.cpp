@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <stdexcept>
@@ -32,13 +33,20 @@ multicast_socket::multicast_socket(std::string group, std::uint16_t port)
   }
 }
 
-bool multicast_socket::send(const std::string& from, std::span<const std::byte> data) const {
+bool multicast_socket::send(const std::string& from, std::span<const std::byte> data) {
   ip_mreq membership{};
   if (inet_pton(AF_INET, group_.c_str(), &membership.imr_multiaddr) != 1 ||
       inet_pton(AF_INET, from.c_str(), &membership.imr_interface) != 1)
     return false;
-  // Fails if the socket is a member already. The interface may be new since the last call.
-  ::setsockopt(socket_.get(), IPPROTO_IP, IP_ADD_MEMBERSHIP, &membership, sizeof membership);
+  // The interface may be new since the last call.
+  const auto joins = [&](int socket) {
+    return ::setsockopt(socket, IPPROTO_IP, IP_ADD_MEMBERSHIP, &membership, sizeof membership) == 0 ||
+           errno != ENOBUFS;
+  };
+  // Linux lets a socket join on 20 interfaces, but delivers to the bound socket whichever one has joined.
+  if (!joins(socket_.get()) && std::ranges::none_of(helpers_, joins, &detail::descriptor::get) &&
+      helpers_.size() < most_helpers)
+    joins(helpers_.emplace_back(udp_socket(AF_INET)).get());
   // Without a chosen interface, sending fails on a network that has no router. The default TTL is 1.
   socket_address to = socket_address::of(group_, port_).value();
   return ::setsockopt(socket_.get(), IPPROTO_IP, IP_MULTICAST_IF, &membership.imr_interface,

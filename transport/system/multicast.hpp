@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
 
@@ -23,7 +24,7 @@ class multicast_socket {
 
   /// Joins the group on the interface with this address, and sends a datagram there. Returns false if the
   /// system refuses to send it.
-  bool send(const std::string& from, std::span<const std::byte> data) const;
+  bool send(const std::string& from, std::span<const std::byte> data);
 
   struct datagram {
     std::string from;  ///< the source address
@@ -40,6 +41,8 @@ class multicast_socket {
   const std::uint16_t port_;
   const detail::descriptor socket_;
   const std::shared_ptr<void> only_here_;  // no child process keeps the socket
+  static constexpr std::size_t most_helpers = 50;
+  std::vector<detail::descriptor> helpers_;  // only join the group
 };
 
 }  // namespace hearsay::transport
