@@ -136,7 +136,8 @@ std::string key_pair::secret() const { return transport::to_base64(seed_); }
 key_pair key_pair::load(const std::string& path) {
   const private_file content(path);
   try {
-    return key_pair(content.text().substr(0, text_size));
+    const std::string_view text = content.text();
+    return key_pair(text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size()), text_size));
   } catch (const std::invalid_argument& error) {
     throw std::runtime_error(fmt::format("{}: {}", path, error.what()));
   }
