@@ -364,8 +364,13 @@ duration detector::retry_pause(instant now) const {
 void detector::greet_dead(const members& all, std::size_t most) {
   if (leaving()) return;
   std::vector<std::string> dead;
+  const auto latest = all.by_name();
   for (const auto& [who, seen] : seen_) {
     const member* entry = all.find(who);
+    // A later process may have another address or key. Nobody is at the old one then.
+    if (const auto named = entry ? latest.find(entry->profile.name) : latest.end();
+        named != latest.end() && named->second->second.status != status::dead)
+      continue;
     if (entry && entry->status == status::dead && entry->profile_time.value != 0 && !entry->is_leaf() &&
         disputes_.at(entry->profile.endpoint).empty())
       dead.push_back(entry->profile.endpoint);
