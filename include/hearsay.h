@@ -116,8 +116,8 @@ void hearsay_node_stop(hearsay_node* node);
  *  has left. Does nothing for null. */
 void hearsay_node_close(hearsay_node* node);
 
-/** Describes the node as JSON. The topics are "self", "members", "objects", "health", "stats" and "worker".
- */
+/** Describes the node as JSON. The topics are "self", "members", "objects", "health", "status", "stats" and
+ *  "worker". For "status", it waits up to 250 ms for other members; see docs/operating/monitoring.md. */
 hearsay_status hearsay_node_info(hearsay_node* node, const char* topic, char** json);
 /** Contacts another node as if it were a seed. */
 hearsay_status hearsay_node_add_peer(hearsay_node* node, const char* endpoint);
@@ -136,6 +136,9 @@ hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64
 hearsay_status hearsay_node_export(hearsay_node* node, const char* file);
 /** Merges the objects of such a file. */
 hearsay_status hearsay_node_import(hearsay_node* node, const char* file);
+/** Puts the objects with this name back as they are in such a file, on all nodes. Null stands for all names
+ *  in the file. */
+hearsay_status hearsay_node_restore(hearsay_node* node, const char* file, const char* name);
 
 /* Objects of every kind */
 

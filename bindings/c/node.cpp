@@ -6,7 +6,11 @@
 #include <array>
 #include <memory>
 #include <stdexcept>
+#include <string>
 #include <string_view>
+#include <vector>
+
+#include <hearsay/dynamic/status.hpp>
 
 #include "border.hpp"
 #include "handles.hpp"
@@ -95,9 +99,10 @@ json info_json(const hearsay_node& handle, std::string_view topic) {
   if (topic == "members") return members_json(of);
   if (topic == "objects") return objects_json(of);
   if (topic == "health") return health_json(of);
+  if (topic == "status") return status_json(of.status());
   if (topic == "stats") return stats_json(of);
   throw std::invalid_argument(fmt::format(
-      "there is no topic '{:.60}'; the topics are: self members objects health stats worker", topic));
+      "there is no topic '{:.60}'; the topics are: self members objects health status stats worker", topic));
 }
 
 }  // namespace
@@ -212,4 +217,11 @@ hearsay_status hearsay_node_export(hearsay_node* node, const char* file) {
 
 hearsay_status hearsay_node_import(hearsay_node* node, const char* file) {
   return guarded([&] { running(node).import_from(required(file, "file")); });
+}
+
+hearsay_status hearsay_node_restore(hearsay_node* node, const char* file, const char* name) {
+  return guarded([&] {
+    running(node).restore_from(required(file, "file"),
+                               name == nullptr ? std::vector<std::string>() : std::vector<std::string>{name});
+  });
 }

@@ -217,6 +217,16 @@ NODE_FUNCTION_OF_STRING(node_forget)
 NODE_FUNCTION_OF_STRING(node_export)
 NODE_FUNCTION_OF_STRING(node_import)
 
+FUNCTION(node_restore) {
+  STRING(file);
+  STRING(name);
+  hearsay_node* node;
+  hearsay_status status;
+  ARGUMENTS(count == 2 ? "nz" : "nzz", &node, &file, &name);
+  WITHOUT_GIL(status = hearsay_node_restore(node, file.data, name.data));
+  return none_if(status);
+}
+
 FUNCTION(node_set_online) {
   hearsay_node* node;
   int64_t online;
@@ -534,18 +544,18 @@ FUNCTION(divert_sigterm) {
   { #name, (PyCFunction)(void (*)(void))name, METH_FASTCALL, NULL }
 
 static PyMethodDef functions[] = {
-    ENTRY(version),         ENTRY(new_secret),    ENTRY(node_open),       ENTRY(node_leave),
-    ENTRY(node_stop),       ENTRY(node_info),     ENTRY(node_add_peer),   ENTRY(node_set_tags),
-    ENTRY(node_forget),     ENTRY(node_erase),    ENTRY(node_export),     ENTRY(node_import),
-    ENTRY(node_set_online), ENTRY(node_sync),     ENTRY(node_catch_up),   ENTRY(open_object),
-    ENTRY(counter_add),     ENTRY(counter_get),   ENTRY(counters_add),    ENTRY(counters_get),
-    ENTRY(set_add),         ENTRY(map_put),       ENTRY(map_get),         ENTRY(map_take),
-    ENTRY(write_all),       ENTRY(size),          ENTRY(contains),        ENTRY(remove_key),
-    ENTRY(clear),           ENTRY(entries),       ENTRY(counts),          ENTRY(text_get),
-    ENTRY(text_splice),     ENTRY(document_set),  ENTRY(document_insert), ENTRY(apply),
-    ENTRY(query),           ENTRY(watch_object),  ENTRY(watch_items),     ENTRY(watch_events),
-    ENTRY(watch_log),       ENTRY(watch_fd),      ENTRY(watch_next),      ENTRY(watch_stop),
-    ENTRY(divert_sigterm),  {NULL, NULL, 0, NULL}};
+    ENTRY(version),      ENTRY(new_secret),      ENTRY(node_open),     ENTRY(node_leave),
+    ENTRY(node_stop),    ENTRY(node_info),       ENTRY(node_add_peer), ENTRY(node_set_tags),
+    ENTRY(node_forget),  ENTRY(node_erase),      ENTRY(node_export),   ENTRY(node_import),
+    ENTRY(node_restore), ENTRY(node_set_online), ENTRY(node_sync),     ENTRY(node_catch_up),
+    ENTRY(open_object),  ENTRY(counter_add),     ENTRY(counter_get),   ENTRY(counters_add),
+    ENTRY(counters_get), ENTRY(set_add),         ENTRY(map_put),       ENTRY(map_get),
+    ENTRY(map_take),     ENTRY(write_all),       ENTRY(size),          ENTRY(contains),
+    ENTRY(remove_key),   ENTRY(clear),           ENTRY(entries),       ENTRY(counts),
+    ENTRY(text_get),     ENTRY(text_splice),     ENTRY(document_set),  ENTRY(document_insert),
+    ENTRY(apply),        ENTRY(query),           ENTRY(watch_object),  ENTRY(watch_items),
+    ENTRY(watch_events), ENTRY(watch_log),       ENTRY(watch_fd),      ENTRY(watch_next),
+    ENTRY(watch_stop),   ENTRY(divert_sigterm),  {NULL, NULL, 0, NULL}};
 
 static PyModuleDef definition = {PyModuleDef_HEAD_INIT, .m_name = "hearsay._native", .m_size = -1,
                                  .m_methods = functions};

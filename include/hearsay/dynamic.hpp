@@ -5,3 +5,4 @@
 
 #include <hearsay/dynamic/any_object.hpp>
 #include <hearsay/dynamic/kind.hpp>
+#include <hearsay/dynamic/status.hpp>

@@ -28,6 +28,7 @@ void file_fetcher::want(const file_key& key, const std::optional<file_info>& fil
     if (current_ && current_->id.key == key) current_.reset();
     queue_.erase({known->second.due, key});
     wanted_.erase(known);
+    without_room_.erase(key);
   }
   if (!file) return;
   wanted_.emplace(key, wanted{*file});
@@ -54,6 +55,10 @@ void file_fetcher::guard(file_key key, instant now, const std::function<void()>&
   } catch (const std::filesystem::filesystem_error& error) {
     node_.report(fmt::format("a file cannot be saved, and will be fetched later: {}", error.what()));
     current_.reset();
+    // The bytes may not have reached the disk, and no later call would say so.
+    std::error_code ignored;
+    std::filesystem::remove(folder_.path({key, wanted_.at(key).file.hash}, file_folder::state::partial),
+                            ignored);
     wanted_.at(key).hash.reset();
     schedule(key, now + disk_pause);
   }
@@ -75,7 +80,10 @@ void file_fetcher::tick(instant now) {
 
 void file_fetcher::ask(instant now) {
   if (!current_) return;
-  while (auto request = current_->pulled.request(now)) node_.ask(current_->from, std::move(*request));
+  while (auto request = current_->pulled.request(now)) {
+    request->insists = wanted_.at(current_->id.key).insists;
+    node_.ask(current_->from, std::move(*request));
+  }
 }
 
 file_fetcher::instant file_fetcher::next() const {
@@ -85,7 +93,15 @@ file_fetcher::instant file_fetcher::next() const {
 void file_fetcher::begin(const file_key& key, instant now) {
   wanted& next = wanted_.at(key);
   const file_id id{key, next.file.hash};
+  without_room_.erase(key);
   if (folder_.size(id)) return done(id);
+  const std::uint64_t begun = folder_.size(id, file_folder::state::partial).value_or(0);
+  if (begun < next.file.size && !folder_.has_room(next.file.size - begun)) {
+    folder_.remove({id, file_folder::state::partial});  // it would keep smaller files out
+    next.hash.reset();
+    without_room_.insert(key);
+    return schedule(key, now + disk_pause);
+  }
   open_file partial = folder_.begin(id, file_folder::state::partial);
   if (!next.hash) next.hash = std::make_unique<content_hasher>();
   next.hash->catch_up(partial);
@@ -96,7 +112,7 @@ void file_fetcher::begin(const file_key& key, instant now) {
   std::erase_if(next.sources, [&](replica_id each) { return !peers.contains(each); });
   if (next.sources.empty()) return schedule(key, now + turn_time);
   const replica_id from = next.sources.back();
-  gossip::link_pace pace{.shortest = peers.at(from)};
+  gossip::link_pace pace{.shortest = peers.at(from).trip};
   if (from == good_source_) pace = good_pace_;
   current_.emplace(transfer{id, from, std::move(partial),
                             gossip::download({gossip::large_item::sort::file, id.encoded()}, next.file.size,
@@ -105,13 +121,19 @@ void file_fetcher::begin(const file_key& key, instant now) {
 }
 
 // The writer has the file for certain. A random peer comes before it, so that not all nodes ask the writer.
-void file_fetcher::choose_sources(wanted& file, const std::map<replica_id, gossip::duration>& peers) const {
+void file_fetcher::choose_sources(wanted& file, const std::map<replica_id, source>& peers) const {
+  const auto connected_first = [&] {
+    std::stable_partition(file.sources.begin(), file.sources.end(),
+                          [&](replica_id each) { return !peers.at(each).connected; });
+  };
   for (const auto& each : peers) file.sources.push_back(each.first);
   std::ranges::shuffle(file.sources, std::mt19937_64(replica_id::random().value));
+  connected_first();
   const replica_id any = file.sources.empty() ? replica_id{} : file.sources.back();
   for (const replica_id first : {file.file.writer, any, good_source_}) {
     if (std::erase(file.sources, first) != 0) file.sources.push_back(first);
   }
+  connected_first();
 }
 
 void file_fetcher::end_turn(instant now) {
@@ -127,14 +149,27 @@ void file_fetcher::end_turn(instant now) {
   schedule(key, now + std::min(pause, hurried ? hurried_search_pause : longest_search_pause));
 }
 
+// A device sends its files to one node at a time, since its link is probably slow. That node passes them on.
+void file_fetcher::step_back(replica_id served, instant now) {
+  const file_key key = current_->id.key;
+  current_.reset();
+  wanted& file = wanted_.at(key);
+  file.insists = !node_.peers().contains(served);
+  file.sources.clear();
+  good_source_ = served;
+  good_pace_ = {};
+  schedule(key, now + first_search_pause * (1 << std::min(file.passes++, 4U)));
+}
+
 void file_fetcher::take(replica_id from, gossip::fragment answer, instant now) {
   if (!current_ || current_->from != from) return;
   const file_id id = current_->id;
+  if (answer.serving != replica_id{} && answer.of.id == id.encoded()) return step_back(answer.serving, now);
   current_->pulled.take(std::move(answer), now);
   guard(id.key, now, [&] {
     wanted& file = wanted_.at(id.key);
     for (bytes next; !(next = current_->pulled.pop()).empty();) {
-      append_hashed(current_->partial, *file.hash, next);
+      folder_.append(current_->partial, *file.hash, next);
       file.passes = 0;
       good_source_ = from;
       good_pace_ = current_->pulled.pace();

@@ -23,10 +23,14 @@ class file_fetcher {
  public:
   using instant = gossip::instant;
 
+  /// A node that may have files.
+  struct source {
+    gossip::duration trip = gossip::duration::max();  ///< the shortest time of its answers
+    bool connected = false;                           ///< false for a member that is no peer yet
+  };
   /// What the fetcher needs of its node.
   struct links {
-    /// The peers that may have files, each with the shortest time of its answers.
-    std::function<std::map<replica_id, gossip::duration>()> peers;
+    std::function<std::map<replica_id, source>()> peers;
     std::function<void(replica_id to, gossip::next_fragment)> ask;
     /// A file is whole.
     std::function<void(const file_id&)> arrived;
@@ -48,6 +52,8 @@ class file_fetcher {
   void tick(instant now);
   /// When `tick` has to be called next.
   instant next() const;
+  /// The number of files that wait because they do not fit on the disk.
+  std::size_t without_room() const { return without_room_.size(); }
 
  private:
   struct wanted {
@@ -56,6 +62,7 @@ class file_fetcher {
     std::vector<replica_id> sources{};       // the peers that are left to try, from the back
     unsigned passes = 0;                     // over all peers, in vain
     unsigned mismatches = 0;                 // of the hash
+    bool insists = false;                    // see `next_fragment`
     instant due{0};
     instant hurry_until{0};
   };
@@ -69,7 +76,8 @@ class file_fetcher {
 
   void schedule(const file_key& key, instant due);
   void begin(const file_key& key, instant now);
-  void choose_sources(wanted& file, const std::map<replica_id, gossip::duration>& peers) const;
+  void choose_sources(wanted& file, const std::map<replica_id, source>& peers) const;
+  void step_back(replica_id served, instant now);
   void end_turn(instant now);
   void finish(const open_file& partial, const file_id& id, instant now);
   void done(const file_id& id);
@@ -80,6 +88,7 @@ class file_fetcher {
   const links node_;
   std::map<file_key, wanted> wanted_;
   std::set<std::pair<instant, file_key>> queue_;  // all wanted files but the current one
+  std::set<file_key> without_room_;
   std::optional<transfer> current_;
   replica_id good_source_{};  // the last peer that has sent bytes, and the pace of its link
   gossip::link_pace good_pace_;

@@ -6,9 +6,14 @@
 
 #include <algorithm>
 #include <bit>
+#include <chrono>
 #include <system_error>
 
+#include <hearsay/wire.hpp>
+
 #include "transport/keys/sodium.hpp"
+#include "transport/system/calls.hpp"
+#include "transport/system/system.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -60,6 +65,10 @@ std::optional<file_id> file_id::decode(std::span<const std::byte> from) {
 
 std::string hexadecimal(std::span<const std::byte> data) {
   return fmt::format("{:02x}", fmt::join(std::span(unsigned_data(data), data.size()), ""));
+}
+
+std::uint64_t next_checksum(std::uint64_t before, std::span<const std::byte> block) {
+  return wire::hash(wire::encode(std::pair(before, wire::hash(block))));
 }
 
 content_hasher::content_hasher() {
@@ -133,9 +142,49 @@ void file_folder::commit(const open_file& written, const file_id& id) const {
   written.sync();
   std::filesystem::rename(written.path(), path(id));
   sync_names(written.path().parent_path());
+  note_intact(id);
 }
 
-void append_hashed(const open_file& to, content_hasher& hash, std::span<const std::byte> data) {
+bool file_folder::has_room(std::uint64_t size) const {
+  std::error_code unknown;
+  const std::filesystem::space_info disk = std::filesystem::space(root_.parent_path(), unknown);
+  if (unknown || disk.capacity == 0) return true;  // a write will tell
+  const std::uint64_t reserve = std::min<std::uint64_t>(
+      std::clamp<std::uint64_t>(disk.capacity / 20, 8 << 20, 512 << 20), disk.capacity / 2);
+  return disk.available >= reserve && disk.available - reserve >= size;
+}
+
+void file_folder::note_intact(const file_id& id) const {
+  const auto facts = facts_of(path(id));
+  const std::lock_guard lock(mutex_);
+  if (facts) intact_[id] = {facts->changed, steady_now()};
+}
+
+bool file_folder::is_intact(const file_id& id) const {
+  const auto facts = facts_of(path(id));
+  const std::lock_guard lock(mutex_);
+  const auto known = intact_.find(id);
+  return facts && known != intact_.end() && known->second.changed == facts->changed &&
+         steady_now() - known->second.time < std::chrono::hours(24);
+}
+
+void file_folder::set_damaged(const file_id& id) const {
+  std::filesystem::rename(path(id), path(id, state::damaged));
+  const std::lock_guard lock(mutex_);
+  intact_.erase(id);
+}
+
+void file_folder::remove(const stored& which) const {
+  std::filesystem::remove(path(which.id, which.is));
+  const std::lock_guard lock(mutex_);
+  if (which.is == state::whole) intact_.erase(which.id);
+}
+
+void file_folder::append(const open_file& to, content_hasher& hash, std::span<const std::byte> data) const {
+  if (!has_room(data.size())) {
+    throw std::filesystem::filesystem_error("the rest of the disk is reserved for the database", to.path(),
+                                            std::make_error_code(std::errc::no_space_on_device));
+  }
   constexpr std::uint64_t unsynced = 2 << 20;  // the fsync of an update may have to wait for these bytes
   const std::uint64_t before = hash.size();
   to.append(data);

@@ -8,6 +8,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <map>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -15,6 +17,7 @@
 #include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
+#include <hearsay/gossip/options.hpp>
 
 #include "transport/system/file.hpp"
 
@@ -47,6 +50,9 @@ struct file_id {
 
 std::string hexadecimal(std::span<const std::byte> data);
 
+/// See `file_info::checksum`. All blocks but the last have `file_folder::block_bytes`.
+std::uint64_t next_checksum(std::uint64_t before, std::span<const std::byte> block);
+
 /// Computes a `content_hash`.
 class content_hasher {
  public:
@@ -63,7 +69,7 @@ class content_hasher {
 };
 
 /// The bytes of all files of a node, in DATA/files/OBJECT/NAME-CONTENT. A path without a suffix has the whole
-/// content, and is on the disk. All functions throw `std::filesystem::filesystem_error`.
+/// content, and is on the disk. Any thread may call. All functions throw `std::filesystem::filesystem_error`.
 class file_folder {
  public:
   /// What a path holds.
@@ -90,16 +96,34 @@ class file_folder {
   /// Everything in the folder of an object. O(files).
   std::vector<stored> list(const name_hash& object) const;
 
+  /// Whether so many further bytes leave the database its reserve: a twentieth of the disk, from 8 to 512
+  /// MiB. A node that cannot save does not even take the erasure of a file.
+  bool has_room(std::uint64_t size) const;
   /// Opens or creates a path that is not whole. Does not create the data folder, which may be unmounted.
   open_file begin(const file_id& id, state is) const;
   /// Saves a file that `begin` has returned, and makes it the whole content `id`.
   void commit(const open_file& written, const file_id& id) const;
+  /// Appends to a file that `begin` has returned, and hashes it. Throws unless the folder `has_room`.
+  void append(const open_file& to, content_hasher& hash, std::span<const std::byte> data) const;
+
+  /// Notes that a whole file matches its hash.
+  void note_intact(const file_id& id) const;
+  /// Whether that was noted within a day, and nobody has changed the file since.
+  bool is_intact(const file_id& id) const;
+  /// Renames a whole file that does not match its hash.
+  void set_damaged(const file_id& id) const;
+  /// Deletes what is stored.
+  void remove(const stored& which) const;
 
  private:
-  std::filesystem::path root_;
-};
+  struct check {
+    std::uint64_t changed;  // see `file_facts`
+    gossip::instant time;
+  };
 
-/// Appends to a file, and hashes it.
-void append_hashed(const open_file& to, content_hasher& hash, std::span<const std::byte> data);
+  std::filesystem::path root_;
+  mutable std::mutex mutex_;
+  mutable std::map<file_id, check> intact_;
+};
 
 }  // namespace hearsay::transport

@@ -172,7 +172,8 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
   remote->answers_inquiries = (body.abilities & hello::answers_inquiries) != 0;
   remote->handles_churn = (body.abilities & hello::handles_churn) != 0;
-  if (!body.answer) with_.out.answer(body.endpoint, hello{with_.options.endpoint, true});
+  const hello answer = with_.survey.on_hello(*remote, body, now);
+  if (!body.answer) with_.out.answer(body.endpoint, answer);
   with_.rounds.on_hello(sender);
   with_.seeds.on_hello(sender, body.endpoint, now);
   with_.contacts.found({}, body.endpoint);
@@ -241,7 +242,9 @@ void dispatcher::on_next(peer& from, next_fragment body, instant now) {
   } else if (take_file_) {
     take_file_(from.id, std::move(body));
   } else {
-    with_.out.send(from.endpoint, fragment{.of = std::move(body.of), .answers = body.time});
+    fragment answer{.of = std::move(body.of), .answers = body.time};
+    if (body.size == 0) answer.states.assign(body.files(), static_cast<std::uint8_t>(file_state::not_kept));
+    with_.out.send(from.endpoint, answer);
   }
 }
 

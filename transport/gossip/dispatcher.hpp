@@ -29,6 +29,7 @@
 #include "transport/gossip/peers/seed_list.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
+#include "transport/gossip/status/survey.hpp"
 
 namespace hearsay::gossip {
 
@@ -62,6 +63,7 @@ class dispatcher {
     id_changes& ids;
     fold_policy& policy;
     limit_watch& limits;
+    gossip::survey& survey;
   };
 
   explicit dispatcher(const needs& with) : with_(with) {}

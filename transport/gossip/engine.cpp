@@ -19,9 +19,10 @@
 #include <hearsay/gossip/engine.hpp>
 
 #include "transport/gossip/engine_parts.hpp"
-#include "transport/gossip/health.hpp"
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/gossip/ledger/table_hash.hpp"
+#include "transport/gossip/status/health.hpp"
+#include "transport/gossip/status/report.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -144,7 +145,26 @@ std::optional<outgoing> engine::poll() { return parts_->out.poll(); }
 
 std::vector<event> engine::take_events() { return parts_->events.take(); }
 
-std::vector<problem> engine::health(instant now) const { return health_of(*parts_, known_members(), now); }
+std::vector<problem> engine::health(instant now) const {
+  const std::vector<diagnosis> all = health_of(*parts_, known_members(), now);
+  return {all.begin(), all.end()};
+}
+
+void engine::begin_survey(instant now) {
+  parts_->survey.ask(now);
+  parts_->usage.begin(now);
+}
+
+bool engine::measure(instant now) { return parts_->usage.measure(now); }
+
+bool engine::awaits_survey() const { return parts_->survey.awaits_answers(); }
+
+engine_status engine::status(instant now) { return status_of(*parts_, known_members(), now); }
+
+instant engine::count_entries(instant now) {
+  parts_->usage.tick(now);
+  return parts_->usage.next();
+}
 
 void engine::renew_identity(instant now) { parts_->ids.renew(now); }
 
@@ -281,10 +301,16 @@ void engine::on_files(std::function<void(replica_id from, file_message)> take) {
 
 void engine::send(replica_id to, const file_message& body) {
   const peer* const remote = parts_->peers.find(to);
-  if (remote == nullptr || remote->takes_fragments == false) return;
+  // A node that only dials out has few peers, and these may keep no files.
+  const membership::member* const member = remote == nullptr ? known_members().find(to) : nullptr;
+  if (remote != nullptr ? remote->takes_fragments == false
+                        : member == nullptr || !member->here() || member->is_leaf())
+    return;
+  const std::string& endpoint = remote != nullptr ? remote->endpoint : member->profile.endpoint;
   // A node of an earlier version ignores the message, and its hello saves further ones.
-  if (!remote->takes_fragments) parts_->out.send(remote->endpoint, hello{options_.endpoint, false});
-  std::visit([&](const auto& message) { parts_->out.send(remote->endpoint, message); }, body);
+  if (remote == nullptr || !remote->takes_fragments)
+    parts_->out.send(endpoint, hello{options_.endpoint, false});
+  std::visit([&](const auto& message) { parts_->out.send(endpoint, message); }, body);
 }
 
 presence_table& engine::presences() { return parts_->presences; }

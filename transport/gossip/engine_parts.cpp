@@ -28,6 +28,9 @@ engine_parts::engine_parts(gossip::options& settings, gossip::identity& node, st
               audit,           search,         digests, sender, requests,  folds,         newcomers},
              std::bind_front(&engine_parts::on_shown, this), std::bind_front(&engine_parts::forgotten, this),
              now),
+      survey({options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own, peers, out, seeds,
+              catching_up, rounds, group},
+             now),
       ids({options, random, events, identity, ledger.objects, ledger.gaps, ledger.flushes, ledger.notes,
            ledger.own, ledger.stamps, ledger.retention, peers, comparison, rounds, succession},
           from_storage.deltas, std::bind_front(&engine_parts::introduce, this)) {}
@@ -50,6 +53,7 @@ bool engine_parts::forgotten(replica_id who) {
 void engine_parts::on_shown(const peer& by, std::span<const version_vector::entry> entries) {
   catching_up.on_vector(by, entries);
   holders.on_vector(by, entries, catching_up.done());
+  survey.on_vector(by, entries);
 }
 
 void engine_parts::join(instant now) {

@@ -12,6 +12,7 @@
 #include "transport/gossip/ledger/ledger.hpp"
 #include "transport/gossip/ledger/loader.hpp"
 #include "transport/gossip/rounds/pushes.hpp"
+#include "transport/gossip/status/usage_meter.hpp"
 
 namespace hearsay::gossip {
 
@@ -86,6 +87,10 @@ struct engine_parts {
                              ledger.written, ledger.own, ledger.survivors, ledger.durability, peers, out,
                              seeds, catching_up, rounds, holders, group, succession}};
 
+  // status/
+  gossip::survey survey;
+  usage_meter usage{ledger.objects};
+
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
   id_changes ids;
   fold_policy policy{{options, identity, ledger.versions, ledger.objects, ledger.folds, ledger.written, peers,
@@ -95,10 +100,10 @@ struct engine_parts {
                                      ledger.retention, ledger.durability, peers, seeds, contacts, comparison,
                                      folds, catching_up, holders, group, delivery, policy},
                                     [this](replica_id who) { return forgotten(who); }};
-  gossip::dispatcher dispatcher{{options,    stats,       events, identity,  ledger.origins, peers,
-                                 out,        fragments,   seeds,  presences, contacts,       answers,
-                                 comparison, catching_up, folds,  rounds,    tickets,        succession,
-                                 group,      delivery,    clocks, ids,       policy,         limits}};
+  gossip::dispatcher dispatcher{
+      {options,   stats,    events,  identity,   ledger.origins, peers,  out,    fragments, seeds,
+       presences, contacts, answers, comparison, catching_up,    folds,  rounds, tickets,   succession,
+       group,     delivery, clocks,  ids,        policy,         limits, survey}};
 
  private:
   loaded load_storage(start how, instant now);

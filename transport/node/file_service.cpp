@@ -8,6 +8,8 @@
 #include <limits>
 #include <variant>
 
+#include <hearsay/node/detail/new_object.hpp>
+
 #include "transport/node/guarded_engine.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/publisher.hpp"
@@ -19,12 +21,12 @@ namespace {
 
 // Peers repeat what a full queue drops.
 constexpr std::size_t most_requests = 1024;
-constexpr std::size_t most_answers = 16;   // of up to 256 KiB each
-constexpr std::size_t most_outgoing = 32;  // likewise; the server pauses at this number
-constexpr std::size_t probes_at_once = 8;  // for each peer, whose queue holds `send_queue` frames
-constexpr std::size_t most_probes = 256;
-constexpr gossip::duration probe_pause = std::chrono::milliseconds(50);
+constexpr std::size_t most_answers = 16;         // of up to 256 KiB each
+constexpr std::size_t most_outgoing = 32;        // likewise; the server pauses at this number
+constexpr std::size_t most_in_question = 256;    // files
+constexpr std::size_t most_in_questions = 4096;  // to all peers together
 constexpr gossip::duration sweep_delay = std::chrono::seconds(1);  // a sweep lists the whole folder
+constexpr gossip::duration look_pause = std::chrono::milliseconds(100);
 constexpr gossip::duration sweep_retry = std::chrono::seconds(10);
 constexpr gossip::duration sweep_interval = std::chrono::minutes(10);
 
@@ -39,36 +41,56 @@ std::vector<replica_id> other_members(const gossip::engine& engine, bool with_le
 }
 
 file_service::file_service(guarded_engine& guarded, const wire::limits& limits, saver& saving, mailbox& mail,
-                           publisher& out, const std::string& data_dir)
+                           publisher& out, const std::string& data_dir, bool keeps_all)
     : engine_(guarded),
       limits_(limits),
       saver_(saving),
       mail_(mail),
       out_(out),
       folder_(data_dir),
+      keeps_all_(keeps_all),
       fetcher_(
           folder_, limits_,
-          {.peers =
-               [this] {
-                 std::map<replica_id, gossip::duration> found;
-                 engine_.run([&](gossip::engine& engine) {
-                   for (const auto& [endpoint, each] : engine.peers().all()) {
-                     if (each.id != replica_id{} && each.unanswered == 0 && each.takes_fragments != false)
-                       found.emplace(each.id, each.shortest_trip);
-                   }
-                 });
-                 return found;
-               },
+          {.peers = [this] { return sources(); },
            .ask = [this](replica_id to, gossip::next_fragment asked) { send(to, std::move(asked)); },
            .arrived = [this](const file_id& id) { on_arrived(id); },
            .report =
+               [this](const std::string& problem) { out_.log().write("files", problem, steady_now()); }}),
+      answerer_(
+          folder_, limits_,
+          {.keeps = [this](const name_hash& of) { return keeps(of); },
+           .lost = [this](const file_id& id) { check(id.key); },
+           .report =
                [this](const std::string& problem) { out_.log().write("files", problem, steady_now()); }}) {}
+
+std::map<replica_id, file_fetcher::source> file_service::sources() {
+  std::map<replica_id, file_fetcher::source> found;
+  engine_.run([&](gossip::engine& engine) {
+    // The few peers of a node that only dials out may keep no files.
+    if (engine.detector() != nullptr && engine.detector()->is_leaf()) {
+      for (const replica_id who : other_members(engine, false)) found[who];
+    }
+    for (const auto& [endpoint, each] : engine.peers().all()) {
+      if (each.id != replica_id{} && each.unanswered == 0 && each.takes_fragments != false)
+        found[each.id] = {each.shortest_trip, true};
+    }
+  });
+  return found;
+}
 
 void file_service::start(gossip::engine& engine) {
   server_ = out_.add_listener({}, [this] { serve(); });
   worker_ = out_.add_listener({}, [this] { work(); });
   engine.on_files(
       [this](replica_id from, gossip::engine::file_message body) { on_message(from, std::move(body)); });
+  due_ = instant{0};
+}
+
+void file_service::objects_changed() {
+  const std::lock_guard lock(mutex_);
+  // Programs that create many objects would keep the worker busy with lists of all of them.
+  look_at_ = std::min(look_at_, std::max(steady_now(), looked_at_ + look_pause));
+  due_ = std::min(due_.load(), look_at_);
 }
 
 void file_service::stop() {
@@ -78,6 +100,7 @@ void file_service::stop() {
 }
 
 void file_service::tick(gossip::engine& engine, instant now) {
+  device_ = engine.detector() != nullptr && engine.detector()->is_leaf();
   std::unique_lock lock(mutex_);
   const bool paused = !requests_.empty() && outgoing_.size() >= most_outgoing;
   queue<gossip::engine::file_message> all;
@@ -112,8 +135,9 @@ void file_service::on_message(replica_id from, gossip::engine::file_message body
     return;
   }
   auto& answer = std::get<gossip::fragment>(body);
-  if (entry* const known = find(*id); known != nullptr && known->here) {
-    if (answer.total == known->file.size && known->holders.insert(from).second) ++progress_;
+  if (file_holders::is_answer(answer)) {
+    if (holders_.take(from, answer, steady_now())) ++progress_;
+    mail_.notify();
   } else if (answers_.size() < most_answers) {
     answers_.emplace_back(from, std::move(answer));
     worker_->post();
@@ -123,28 +147,25 @@ void file_service::on_message(replica_id from, gossip::engine::file_message body
 void file_service::serve() {
   for (;;) {
     std::unique_lock lock(mutex_);
-    if (requests_.empty() || outgoing_.size() >= most_outgoing) return;
-    auto [to, asked] = std::move(requests_.front());
+    if (stopped_ || outgoing_.size() >= most_outgoing) return;
+    if (requests_.empty()) {
+      lock.unlock();
+      if (answerer_.check_some()) continue;
+      return;
+    }
+    const auto [to, asked] = std::move(requests_.front());
     requests_.pop_front();
     lock.unlock();
-    gossip::fragment answer{.of = asked.of, .offset = asked.offset, .answers = asked.time};
-    try {
-      if (const auto file = open_file::existing(folder_.path(*file_id::decode(asked.of.id)))) {
-        const std::uint64_t total = file->size();
-        const std::size_t most =
-            std::min<std::size_t>(asked.size, gossip::download::largest_fragment(limits_));
-        answer.data.resize(
-            static_cast<std::size_t>(std::min<std::uint64_t>(most, total - std::min(total, asked.offset))));
-        answer.data.resize(file->read(asked.offset, answer.data).size());
-        answer.total = total;
-      }
-    } catch (const std::filesystem::filesystem_error& error) {
-      answer.data.clear();
-      out_.log().write("files", fmt::format("a peer does not get a file: {}", error.what()), steady_now());
-    }
+    gossip::fragment answer = answerer_.answer(to, asked, device_, steady_now());
+    answer.leaving = leaving_ && !answer.states.empty();
     progress_ += answer.data.size();
     send(to, std::move(answer));
   }
+}
+
+bool file_service::keeps(const name_hash& of) {
+  const std::lock_guard lock(mutex_);
+  return keeps_all_ || objects_.contains(of);
 }
 
 void file_service::open(const std::shared_ptr<detail::node_object<file_names>>& names) {
@@ -172,6 +193,7 @@ void file_service::on_names(const name_hash& of, const news<file_names>& told) {
     if (entry* const same = file ? find({key, file->hash}) : nullptr) {
       same->file = *file;
     } else if (entries_.erase(key) != 0) {
+      holders_.forget(key);
       sweep_soon(of);
     }
     if (file) entries_.try_emplace(key, entry{*file});
@@ -231,6 +253,13 @@ bool file_service::wait_for(const file_key& key, instant end, const std::functio
 void file_service::work() {
   std::unique_lock lock(mutex_);
   if (stopped_) return;
+  if (const instant now = steady_now(); look_at_ <= now) {
+    looked_at_ = now;
+    look_at_ = now + sweep_interval;
+    lock.unlock();
+    look_at_objects();
+    lock.lock();
+  }
   std::vector<std::pair<file_key, std::optional<file_info>>> wanted;
   for (const file_key& key : std::exchange(unchecked_, {})) {
     const auto known = entries_.find(key);
@@ -259,9 +288,10 @@ void file_service::work() {
     }
   }
   fetcher_.tick(steady_now());
+  without_room_ = fetcher_.without_room();
 
   lock.lock();
-  instant due = fetcher_.next();
+  instant due = std::min(fetcher_.next(), look_at_);
   for (const auto& [of, each] : objects_) due = std::min(due, each.sweep_at);
   const bool earlier = due < due_.exchange(due);
   lock.unlock();
@@ -274,6 +304,57 @@ std::shared_ptr<void> file_service::keep_bytes(std::optional<file_key> of) {
             const std::lock_guard again(deleting_);
             kept_.erase(kept);
           }};
+}
+
+// Opens the objects that this node has to keep, and deletes the bytes of erased ones that are not open.
+void file_service::look_at_objects() try {
+  const std::uint32_t type = gossip::type_tag(files::type());
+  std::vector<name_hash> unopened = folder_.objects();
+  std::erase_if(unopened, [this](const name_hash& of) {
+    const std::lock_guard lock(mutex_);
+    return objects_.contains(of);
+  });
+  std::vector<std::string> present, erased;
+  std::vector<replica_id> members;
+  engine_.run([&](gossip::engine& engine) {
+    members = other_members(engine, true);
+    if (!keeps_all_ && unopened.empty()) return;
+    for (const auto& [key, each] : engine.objects().all()) {
+      if (key.type == type && !each.used) present.push_back(key.name);
+      if (key.type == 0 && !unopened.empty()) erased.push_back(key.name);
+    }
+  });
+  {
+    const std::lock_guard lock(mutex_);
+    holders_.keep_only(members);
+  }
+  for (const std::string& name : erased) {
+    if (std::ranges::count(unopened, hash_of_name(name)) != 0) remove_dropped(name);
+  }
+  for (const std::string& name : keeps_all_ ? present : std::vector<std::string>()) {
+    std::shared_ptr<gossip::object> names = detail::new_object<file_names>(name, limits_);
+    engine_.run([&](gossip::engine& engine) { names = engine.open(names, steady_now()); });
+    open(std::static_pointer_cast<detail::node_object<file_names>>(names));
+  }
+} catch (const std::exception& error) {
+  out_.log().write("files", fmt::format("some files are not fetched or deleted for now: {}", error.what()),
+                   steady_now());
+}
+
+void file_service::remove_dropped(const std::string& name) {
+  const std::vector<file_folder::stored> listed = folder_.list(hash_of_name(name));
+  if (listed.empty()) return;
+  saver_.save();  // after a crash, the names must not be older than the bytes
+  const std::lock_guard deleting(deleting_);
+  // An import or a put may be bringing files of this name back.
+  bool needed = !kept_.empty();
+  engine_.run([&](const gossip::engine& engine) {
+    const gossip::object_table& all = engine.objects();
+    needed |= all.find({name, gossip::type_tag(files::type()), all.era(name)}) != nullptr ||
+              !all.incomplete().empty();
+  });
+  if (needed) return;
+  for (const file_folder::stored& each : listed) folder_.remove(each);
 }
 
 // Deletes the bytes that no name needs, and notices those that were removed from the folder.
@@ -321,16 +402,22 @@ void file_service::sweep(const name_hash& of, instant now) {
   if (!unchecked_.empty()) worker_->post();
   lock.unlock();
 
-  if (!garbage.empty()) saver_.save();  // after a crash, the names must not be older than the bytes
-  bool finished = complete;
+  // After a crash, the names must not be older than the bytes. But saving needs room, so what nobody has
+  // been promised goes first.
+  const auto was_whole = [](const file_folder::stored& each) {
+    return each.is == state::whole || each.is == state::damaged;
+  };
+  std::stable_partition(garbage.begin(), garbage.end(), std::not_fn(was_whole));
+  bool finished = complete, saved = false;
   for (const file_folder::stored& each : garbage) {
+    if (was_whole(each) && !std::exchange(saved, true)) saver_.save();
     const std::lock_guard deleting(deleting_);
     lock.lock();
     const bool still = !stopped_ && is_garbage(each);
     lock.unlock();
     const bool kept = kept_.contains(std::nullopt) || kept_.contains(each.id.key);
     finished = finished && !kept;
-    if (still && !kept) std::filesystem::remove(folder_.path(each.id, each.is));
+    if (still && !kept) folder_.remove(each);
   }
   lock.lock();
   if (!finished) return;
@@ -338,42 +425,58 @@ void file_service::sweep(const name_hash& of, instant now) {
   if (swept.sweep_at == now + sweep_retry) swept.sweep_at = now + sweep_interval;
 }
 
-std::vector<file_id> file_service::own(bool all_here) {
+file_status file_service::status() {
+  file_status all{.without_room = without_room_};
   const std::lock_guard lock(mutex_);
-  std::vector<file_id> found;
+  for (const auto& [key, each] : entries_) {
+    ++(each.here ? all.here : all.missing);
+    all.bytes += each.here ? each.file.size : 0;
+  }
+  return all;
+}
+
+std::deque<file_id> file_service::own(bool all_here) {
+  const std::lock_guard lock(mutex_);
+  std::deque<file_id> found;
   for (const auto& [key, each] : entries_) {
     if (each.file.size != 0 && each.here && (all_here || each.own)) found.push_back({key, each.file.hash});
   }
   return found;
 }
 
-std::size_t file_service::copies(std::vector<file_id>& of, const std::vector<replica_id>& peers,
-                                 std::size_t enough) {
+std::size_t file_service::copies(census& of, const std::vector<replica_id>& peers) {
+  const std::size_t most = std::clamp<std::size_t>(
+      std::min(most_in_questions / (peers.size() + 1), limits_.frame_bytes / 4 / sizeof(file_id)), 1,
+      most_in_question);
   const std::lock_guard lock(mutex_);
-  std::size_t fewest = std::numeric_limits<std::size_t>::max();
-  std::erase_if(of, [&](const file_id& id) {
-    const entry* const known = find(id);
-    if (known == nullptr) return true;
-    const auto holders = static_cast<std::size_t>(
-        std::ranges::count_if(peers, [&](replica_id each) { return known->holders.contains(each); }));
-    fewest = std::min(fewest, holders);
-    return holders >= enough;
-  });
-  const instant now = steady_now();
-  if (of.empty() || peers.empty() || stopped_ || now < next_probe_) return fewest;
-  next_probe_ = now + probe_pause;
-  // The files take turns, since some of them may be missing for long.
-  const std::size_t asked = std::min({of.size(), probes_at_once, most_probes / peers.size() + 1});
-  std::rotate(of.begin(), of.end() - static_cast<std::ptrdiff_t>(asked), of.end());
-  for (const file_id& id : std::span(of).first(asked)) {
-    for (const replica_id each : peers) {
-      if (!find(id)->holders.contains(each))
-        outgoing_.emplace_back(
-            each, gossip::next_fragment{.of = {gossip::large_item::sort::file, id.encoded()}, .time = 1});
-    }
+  std::vector<file_id> lacking;
+  std::size_t fewest = peers.size();
+  for (; !of.left.empty() && lacking.size() < most; of.left.pop_front()) {
+    const file_holders::tally found = holders_.count(of.left.front(), peers, of.since);
+    if (find(of.left.front()) == nullptr || of.enough(found)) continue;
+    lacking.push_back(of.left.front());
+    fewest = std::min(fewest, found.holders);
   }
-  mail_.wake();
+  if (!of.left.empty()) fewest = 0;
+  const std::size_t before = outgoing_.size();
+  for (const replica_id who : peers) {
+    if (stopped_ || lacking.empty()) break;
+    if (auto asked = holders_.question(who, lacking, of.since, steady_now()))
+      outgoing_.emplace_back(who, std::move(*asked));
+  }
+  const bool asked = outgoing_.size() != before;
+  // The files take turns, since some of them may be missing for long.
+  if (asked && !lacking.empty()) std::rotate(lacking.begin(), lacking.begin() + 1, lacking.end());
+  of.left.insert(asked ? of.left.end() : of.left.begin(), lacking.begin(), lacking.end());
+  if (asked) mail_.wake();
   return fewest;
+}
+
+void file_service::settle(census& of, const std::vector<replica_id>& peers) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(of.left, [&](const file_id& id) {
+    return find(id) == nullptr || of.enough(holders_.count(id, peers, of.since));
+  });
 }
 
 }  // namespace hearsay::transport

@@ -14,13 +14,15 @@
 #include <utility>
 #include <vector>
 
-#include <hearsay/crdt/lww_map.hpp>
 #include <hearsay/gossip/engine.hpp>
 #include <hearsay/node/detail/core.hpp>
-#include <hearsay/node/files.hpp>
+#include <hearsay/node/status.hpp>
 
 #include "transport/files/file_fetcher.hpp"
 #include "transport/files/file_folder.hpp"
+#include "transport/files/file_holders.hpp"
+#include "transport/files/file_names.hpp"
+#include "transport/files/file_server.hpp"
 
 namespace hearsay::transport {
 
@@ -28,9 +30,6 @@ class guarded_engine;
 class mailbox;
 class publisher;
 class saver;
-
-/// The names of the files in one object.
-using file_names = lww_map<std::string, file_info>;
 
 /// The current members but this node, which may hold copies of its files.
 std::vector<replica_id> other_members(const gossip::engine& engine, bool with_leaves);
@@ -44,7 +43,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   using instant = gossip::instant;
 
   file_service(guarded_engine& guarded, const wire::limits& limits, saver& saving, mailbox& mail,
-               publisher& out, const std::string& data_dir);
+               publisher& out, const std::string& data_dir, bool keeps_all);
   /// Connects to the engine, before the node's thread starts.
   void start(gossip::engine& engine);
   /// Ends all waits.
@@ -55,6 +54,8 @@ class file_service : public std::enable_shared_from_this<file_service> {
   /// Sends the messages that wait, and starts work that is due.
   void tick(gossip::engine& engine, instant now);
   instant next() const { return due_; }
+  /// Notes that an object was created or erased.
+  void objects_changed();
   /// @}
 
   /// @name For all threads
@@ -72,11 +73,26 @@ class file_service : public std::enable_shared_from_this<file_service> {
   /// Looks again whether the bytes of a name are here.
   void check(const file_key& key);
 
+  /// Whether this node fetches the files of an object.
+  bool keeps(const name_hash& of);
+  /// The facts about files for `node::status`, except `only_here`. O(files).
+  file_status status();
+
   /// The files that this process has put, or all whose bytes are here. O(files).
-  std::vector<file_id> own(bool all_here);
-  /// The smallest number of these peers that are known to have one of the files. Removes the files that
-  /// `enough` of them have, or that have lost their names. Asks the others, at most every 50 ms.
-  std::size_t copies(std::vector<file_id>& of, const std::vector<replica_id>& peers, std::size_t enough);
+  std::deque<file_id> own(bool all_here);
+  /// One wait for copies of files.
+  struct census {
+    std::deque<file_id> left;                                ///< the files that lack copies
+    std::function<bool(const file_holders::tally&)> enough;  ///< judges one of them
+    instant since{0};                                        ///< earlier answers do not count
+  };
+  /// Removes files that have enough copies or have lost their names, and asks peers about some others. Each
+  /// answer notifies the mailbox. Returns how many peers are known to have each of the files that are left.
+  std::size_t copies(census& of, const std::vector<replica_id>& peers);
+  /// Removes all files that have enough copies, and asks nobody. O(files and peers).
+  void settle(census& of, const std::vector<replica_id>& peers);
+  /// From now on, tells peers that they cannot rely on this node's copies.
+  void begin_leave() { leaving_ = true; }
   /// Rises when a peer gets bytes, or reports that it has a file.
   std::uint64_t progress() const { return progress_; }
   /// @}
@@ -86,7 +102,6 @@ class file_service : public std::enable_shared_from_this<file_service> {
     file_info file;
     bool here = false;
     bool own = false;
-    std::set<replica_id> holders{};  // the peers that have answered that they have it
   };
   struct object {
     std::shared_ptr<detail::node_object<file_names>> names;
@@ -104,6 +119,9 @@ class file_service : public std::enable_shared_from_this<file_service> {
   void serve();
   void work();
   void sweep(const name_hash& of, instant now);
+  void look_at_objects();
+  void remove_dropped(const std::string& name);
+  std::map<replica_id, file_fetcher::source> sources();
   void sweep_soon(const name_hash& of);
   entry* find(const file_id& id);
 
@@ -113,8 +131,13 @@ class file_service : public std::enable_shared_from_this<file_service> {
   mailbox& mail_;
   publisher& out_;
   const file_folder folder_;
+  const bool keeps_all_;  // see `node_options::keep_all_files`
   file_fetcher fetcher_;  // belongs to `worker_`
+  file_server answerer_;  // belongs to `server_`
   std::shared_ptr<detail::callback> server_, worker_;
+  std::atomic<bool> leaving_ = false;
+  std::atomic<bool> device_ = false;  // this node only dials out
+  std::atomic<std::size_t> without_room_ = 0;
   std::atomic<instant> due_ = instant::max();  // of `worker_`
   std::atomic<std::uint64_t> progress_ = 0;
 
@@ -132,7 +155,9 @@ class file_service : public std::enable_shared_from_this<file_service> {
   queue<gossip::next_fragment> requests_;
   queue<gossip::fragment> answers_;
   queue<gossip::engine::file_message> outgoing_;
-  instant next_probe_{0};
+  file_holders holders_;
+  instant looked_at_{0};
+  instant look_at_{0};  // when `look_at_objects` is due
 };
 
 }  // namespace hearsay::transport

@@ -19,12 +19,8 @@ namespace {
 
 using transport::file_folder;
 using transport::file_id;
+using transport::next_checksum;
 using transport::open_file;
-
-// See `file_info::checksum`. All blocks but the last have `file_folder::block_bytes`.
-std::uint64_t next_checksum(std::uint64_t before, std::span<const std::byte> block) {
-  return wire::hash(wire::encode(std::pair(before, wire::hash(block))));
-}
 
 // Writes a file to a stream, and returns its checksum.
 std::uint64_t copy_file(const open_file& from, std::ostream& to, const std::string& name) {
@@ -66,7 +62,7 @@ struct files::state {
     const auto here = open_file::existing(folder().path(id));
     if (!here) return false;
     if (here->size() == file->size && copy_file(*here, to, name) == file->checksum) return true;
-    std::filesystem::rename(here->path(), folder().path(id, file_folder::state::damaged));
+    folder().set_damaged(id);
     service().check(id.key);
     throw gossip::storage_error(fmt::format(
         "hearsay: the file '{}' is damaged on this node's disk. Discard what was written, and get it again",
@@ -117,7 +113,7 @@ file_info files::put(const std::string& name, std::istream& from) {
       while (const std::streamsize size =
                  from.rdbuf()->sgetn(reinterpret_cast<char*>(buffer.data()), std::ssize(buffer))) {
         const auto block = std::span(buffer).first(static_cast<std::size_t>(size));
-        transport::append_hashed(fresh, hash, block);
+        state_->folder().append(fresh, hash, block);
         file.checksum = next_checksum(file.checksum, block);
         if (block.size() < buffer.size()) break;
       }

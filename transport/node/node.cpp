@@ -3,21 +3,19 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <stdexcept>
 #include <utility>
 
 #include <hearsay/node/node.hpp>
 
-#include "transport/files/file_exports.hpp"
-#include "transport/gossip/ledger/exports.hpp"
+#include "transport/node/file_waits.hpp"
 #include "transport/node/runner.hpp"
-#include "transport/sqlite/exports.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay {
 
+using transport::require_no_lock;
 using transport::steady_now;
 
 namespace {
@@ -25,44 +23,6 @@ namespace {
 // Only in results, where programs of an earlier version read them.
 void set_earlier_names(std::vector<std::pair<replica_id, membership::member>>& members) {
   for (auto& [who, each] : members) each.about = each.profile, each.told = each.profile_time;
-}
-
-// Waits until another member has each file whose bytes are here, as long as they make progress. Returns
-// whether that is so, or this is the last member.
-bool hand_over_files(transport::runner& here) {
-  if (here.files() == nullptr || !here.options().members) return true;
-  const membership::options& most = *here.options().members;
-  std::vector<transport::file_id> left = here.files()->own(true);
-  // A node that has not heard from its seeds yet would take itself for the last member.
-  here.mail().wait_for(most.leave_timeout, [&] {
-    bool known = left.empty();
-    here.run([&](const gossip::engine& engine) {
-      known |= engine.members().size() > 1 || engine.knows_members();
-    });
-    return known;
-  });
-  const gossip::instant end = steady_now() + most.leave_limit;
-  std::uint64_t progress = here.files()->progress();
-  for (gossip::instant moved = steady_now(); !left.empty();) {
-    std::vector<replica_id> others;
-    here.run([&](gossip::engine& engine) { others = transport::other_members(engine, true); });
-    if (others.empty()) return true;
-    const gossip::instant now = steady_now();
-    if (const std::uint64_t later = here.files()->progress(); std::exchange(progress, later) != later)
-      moved = now;
-    if (now >= std::min(end, moved + most.leave_timeout) || here.mail().closed()) return false;
-    here.mail().wait_for(std::chrono::milliseconds(50),
-                         [&] { return here.files()->copies(left, others, 1), left.empty(); });
-  }
-  return true;
-}
-
-void require_no_lock() {
-  if (detail::lock_count::held != 0) {
-    throw std::logic_error(
-        "hearsay: sync and export_to wait for running updates, so call them after `update` or `read`, not "
-        "within");
-  }
 }
 
 }  // namespace
@@ -91,6 +51,7 @@ void node::require_own(const detail::core_ptr& of_handle, const std::string& nam
 
 void node::erase(const std::string& name) {
   core_->run([&](gossip::engine& engine) { engine.erase(name, steady_now()); });
+  if (core_->files() != nullptr) core_->files()->objects_changed();
 }
 
 replica_id node::id() const { return core_->self().id(); }
@@ -158,69 +119,38 @@ void node::sync() const {
 }
 
 saved_copies node::sync(std::size_t copies, time_limit timeout) const {
+  return sync(copies, timeout, sync_scope::everything);
+}
+
+saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope) const {
   require_no_lock();
   const gossip::instant end = steady_now() + timeout.value();
   if (!core_->saving().save(end)) return {};
   std::shared_ptr<const gossip::copy_count> count;
   saved_copies found;
-  auto files = core_->files() != nullptr ? core_->files()->own(false) : std::vector<transport::file_id>();
+  transport::file_service::census files;
+  if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own(false);
   const auto look = [&](gossip::engine& engine) {
     if (!count) count = engine.sync(copies, steady_now());
-    std::size_t others = count->others.size();
-    if (!files.empty()) {
-      const auto peers = transport::other_members(engine, copies != majority);
-      others = std::min(others, core_->files()->copies(files, peers, count->wanted - count->own));
-    }
-    found = {count->own + others, count->enough && count->own + others >= count->wanted};
+    const std::size_t holders =
+        files.left.empty() ? 0 : transport::sync_files(*core_->files(), files, engine, copies, *count);
+    const std::size_t others = count->others.size();
+    found = {count->own + (files.left.empty() ? others : std::min(others, holders)),
+             count->enough && files.left.empty()};
   };
   const auto over = [&] {
     core_->run(look);
     return found.enough;
   };
-  // No frame says that a peer has finished a file, so this thread asks again and again.
-  while (!files.empty() && steady_now() < end && !core_->mail().closed()) {
-    if (wait_for(std::min<gossip::duration>(end - steady_now(), std::chrono::milliseconds(50)), over))
-      return found;
+  while (!files.left.empty() && steady_now() < end && !core_->mail().closed()) {
+    if (wait_for(std::min(end - steady_now(), transport::file_question_pause), over)) return found;
   }
   wait_for(end - steady_now(), over);
   return found;
 }
 
-void node::export_to(const std::string& file) const {
-  if (core_->disk() == nullptr)
-    throw detail::worded<std::logic_error>(transport::phrase::about_call("export_to") +
-                                           "this node has no disk; set " +
-                                           transport::phrase::option("data_dir"));
-  require_no_lock();
-  const auto kept = core_->files()->keep_bytes();
-  const std::filesystem::path path = std::filesystem::absolute(file);
-  const std::string flaw = core_->saving().prepare_export(file);
-  core_->disk()->copy_to(path);
-  try {
-    transport::export_files(core_->files()->folder(), path);
-  } catch (const std::runtime_error& error) {
-    std::error_code ignored;
-    std::filesystem::remove(path, ignored);
-    throw gossip::storage_error(fmt::format("cannot write {}: {}", file, error.what()));
-  }
-  if (!flaw.empty())
-    throw gossip::storage_error(fmt::format("{} is written, but incomplete: {}", file, flaw));
-}
-
-void node::import_from(const std::string& file) const {
-  transport::runner& here = *core_;  // throws in a child process
-  std::vector<gossip::object_delta> all = transport::read_export(file);
-  const auto kept = here.files() != nullptr ? here.files()->keep_bytes() : nullptr;
-  if (here.files() != nullptr) transport::import_files(here.files()->folder(), file);
-  for (auto& parts : by_object(to_import(std::move(all)), here.options().update_bytes))
-    here.run([&](gossip::engine& engine) { engine.import(std::move(parts), steady_now()); });
-  if (here.disk() != nullptr && detail::lock_count::held == 0) here.saving().save();
-  if (here.mail().closed())
-    throw gossip::storage_error(fmt::format("the objects in {} are not sent: the node has stopped", file));
-}
-
 bool node::leave() {
-  const bool files_held = hand_over_files(*core_);
+  const bool files_held = transport::hand_over_files(*core_);
   std::chrono::nanoseconds most{};
   core_->run([&](gossip::engine& engine) {
     if (engine.options().members) core_->retire(steady_now());  // `leave` throws without members

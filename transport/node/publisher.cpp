@@ -53,7 +53,9 @@ void publisher::start(std::size_t most, log_function log, log_function log_info,
 }
 
 void publisher::publish(const gossip::event& event, instant now) {
-  if (const auto line = log_line(event)) {
+  if (event.kind == gossip::event_kind::storage_recovered) {
+    inform(event.text);
+  } else if (const auto line = log_line(event)) {
     // Seeds have no id before they answer.
     const std::string& about = event.seed.empty() ? event.object : event.seed;
     log_.write(fmt::format("event {} {} {}", static_cast<int>(event.kind), event.peer, about), *line, now);

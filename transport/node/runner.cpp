@@ -32,7 +32,7 @@ runner::runner(node_options options)
   if (options_.keep_writer) engine_.keep_writer();
   if (disk_)
     files_ = std::make_shared<file_service>(guarded_, engine_.options().wire, saver_, *mail_, *out_,
-                                            std::filesystem::absolute(options_.data_dir));
+                                            data_dir_, options_.keep_all_files);
 }
 
 void runner::retire(instant now) {
@@ -253,7 +253,7 @@ gossip::duration runner::loop() {
     const bool saving = disk_ ? disk_->written() > saved && !disk_->failing() : !engine_.published();
     const instant saved_soon = saving ? now + options_.gossip.flush_delay : instant::max();
     const instant due = std::min({engine_.next_tick(), net_.next(), invitations_end, saved_soon,
-                                  files_ ? files_->next() : instant::max()});
+                                  engine_.count_entries(now), files_ ? files_->next() : instant::max()});
     busy = net_.sleep(*mail_, due, engine_.collects_until(), engine);
   }
 }
@@ -263,6 +263,9 @@ bool runner::publish_events(instant now) {
   for (const gossip::event& each : events) {
     if (keys_ && options_.secret.empty() && each.kind == gossip::event_kind::member_joined)
       report_shared_key(each.peer, now);
+    if (files_ &&
+        (each.kind == gossip::event_kind::unopened_object || each.kind == gossip::event_kind::erased))
+      files_->objects_changed();
     out_->publish(each, now);
   }
   return !events.empty();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -42,6 +43,8 @@ class runner {
   replica& self() const noexcept { return engine_.self(); }
   replica& writer() const noexcept { return engine_.writer(); }
   const gossip::options& options() const noexcept { return engine_.options(); }
+  /// See `node_options`.
+  const std::string& data_dir() const noexcept { return data_dir_; }
   /// See `node::endpoint`.
   const std::string& endpoint() const noexcept { return net_.endpoint(); }
   mailbox& mail() const noexcept { return *mail_; }
@@ -83,6 +86,8 @@ class runner {
   node_options options_;  // `log` and `on_event` move to the publisher at the start
   const std::shared_ptr<mailbox> mail_ = std::make_shared<mailbox>(options_);
   const std::shared_ptr<publisher> out_ = std::make_shared<publisher>(mail_);
+  const std::string data_dir_ =
+      options_.data_dir.empty() ? std::string() : std::filesystem::absolute(options_.data_dir).string();
   transport_counters counters_;
   const std::unique_ptr<security> keys_;  // null without `node_options::key`
   const std::shared_ptr<database> disk_;  // null without `node_options::data_dir`

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <stdexcept>
 #include <thread>
 #include <utility>
 
@@ -13,6 +14,14 @@
 #include "transport/system/system.hpp"
 
 namespace hearsay::transport {
+
+void require_no_lock() {
+  if (detail::lock_count::held != 0) {
+    throw std::logic_error(
+        "hearsay: sync and export_to wait for running updates, so call them after `update` or `read`, not "
+        "within");
+  }
+}
 
 void saver::start() {
   taker_ = out_.add_listener({}, [this] { take_found(); });
@@ -68,7 +77,7 @@ void saver::take_found() {
   }
 }
 
-std::string saver::prepare_export(const std::string& file) {
+std::string saver::prepare_export() {
   using namespace std::chrono_literals;
   constexpr auto longest = 10min;
   const instant begun = steady_now();
@@ -83,9 +92,8 @@ std::string saver::prepare_export(const std::string& file) {
     if (ready || mail_.closed()) return wait->flaw();
     if (now - begun > longest)
       throw gossip::storage_error(
-          fmt::format("cannot write {}: the node is still copying objects from a peer, or an object stays "
-                      "locked. Try again later",
-                      file));
+          "cannot export: the node is still copying objects from a peer, or an object stays locked. Try "
+          "again later");
   }
 }
 

@@ -15,6 +15,9 @@
 
 namespace hearsay::transport {
 
+/// Throws `std::logic_error` within an update or a read, for which a wait for the disk would wait.
+void require_no_lock();
+
 /// Brings the updates of the program to the disk, for the threads that wait for that. Also owns the callback
 /// that merges the files in `database::found`.
 ///
@@ -41,7 +44,7 @@ class saver {
   /// in batches then. Does nothing once the node has stopped.
   bool save(instant end);
   /// Waits until the disk has all that the objects show. Returns `gossip::export_wait::flaw`.
-  std::string prepare_export(const std::string& file);
+  std::string prepare_export();
 
  private:
   std::optional<std::uint64_t> flush(instant end);

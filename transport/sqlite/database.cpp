@@ -230,12 +230,15 @@ std::vector<std::string> database::found() const {
   return files;
 }
 
-void database::copy_to(const std::string& file) {
+std::vector<std::pair<bytes, bytes>> database::snapshot() {
+  std::vector<std::pair<bytes, bytes>> all;
   // The error comes back as text. An exception would be destroyed by one thread while another one reads it.
   std::packaged_task<std::string()> copy([&]() -> std::string {
     try {
       if (!file_) return "the data are gone";
-      file_->copy_to(file);
+      file_->read_stored([&](std::span<const std::byte> key, std::span<const std::byte> value) {
+        all.emplace_back(bytes(key.begin(), key.end()), bytes(value.begin(), value.end()));
+      });
       return {};
     } catch (const std::exception& error) {
       return error.what();
@@ -244,12 +247,13 @@ void database::copy_to(const std::string& file) {
   auto done = copy.get_future();
   {
     const std::lock_guard lock(mutex_);
-    if (stopping_) throw gossip::storage_error(fmt::format("cannot write {}: the node has stopped", file));
+    if (stopping_) throw gossip::storage_error("cannot export: the node has stopped");
     tasks_.push_back(std::move(copy));
     work_.notify_one();
   }
   if (const std::string failed = done.get(); !failed.empty())
-    throw gossip::storage_error(fmt::format("cannot write {}: {}", file, failed));
+    throw gossip::storage_error("cannot export: " + failed);
+  return all;
 }
 
 void database::notify(std::function<void()> changed) {

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <hearsay/gossip/storage.hpp>
@@ -59,9 +60,9 @@ class database final : public gossip::storage {
   bool sync_until(std::uint64_t last, time_point end);
   /// Waits until the storage is not `full`. Throws `gossip::storage_error` if writes fail.
   void wait_for_room();
-  /// Writes a consistent copy to a new file, which is a database like this one. Other writes wait meanwhile.
-  /// Throws `gossip::storage_error`.
-  void copy_to(const std::string& file);
+  /// Returns all records as they are stored at one moment. Other writes wait meanwhile. Throws
+  /// `gossip::storage_error`.
+  std::vector<std::pair<bytes, bytes>> snapshot();
   /// Files in the folder that had to make room for a new one: earlier ones of this node that were damaged,
   /// and what has lain there when the folder was back. Whoever has taken over their records removes them.
   std::vector<std::string> found() const;
@@ -72,6 +73,8 @@ class database final : public gossip::storage {
   std::uint64_t losses() const override { return losses_; }
   /// The number of writes since `load`.
   std::uint64_t written() const { return written_; }
+  /// The size of the writes that are not confirmed yet.
+  std::size_t waiting_bytes() const { return waiting_bytes_; }
   bool full() const override { return waiting_bytes_ > most_waiting_ || failing_; }
   std::string failure() const override;
   bool only_slow() const override { return !failing_; }

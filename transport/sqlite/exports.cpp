@@ -1,13 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/sqlite/exports.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <filesystem>
-#include <iterator>
-#include <map>
-#include <stdexcept>
 #include <utility>
 
 #include "transport/gossip/ledger/exports.hpp"
@@ -35,21 +28,6 @@ gossip::records::content load(const std::string& file) {
 }
 
 }  // namespace
-
-std::vector<gossip::object_delta> read_export(const std::string& file) {
-  gossip::records::content found;
-  try {
-    found = load(file);
-  } catch (const sqlite_error& error) {
-    if (std::error_code unknown; !std::filesystem::exists(file, unknown) && !unknown)
-      throw std::runtime_error(
-          fmt::format("{} does not exist: name a file that export_to has written", file));
-    throw std::runtime_error(
-        fmt::format("{} is damaged, or not an export of hearsay: {}", file, error.what()));
-  }
-  if (found.damaged != 0) throw std::runtime_error(fmt::format("{} is damaged", file));
-  return gossip::deltas_of(std::move(found));
-}
 
 std::vector<gossip::object_delta> read_rest(const std::string& file) {
   try {

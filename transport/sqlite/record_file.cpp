@@ -47,13 +47,14 @@ void read_from(sqlite3* db, std::string& from, const gossip::storage::reader& ta
   while (all.next()) {
     const auto key = all.column(0), value = all.column(1);
     from.assign(reinterpret_cast<const char*>(key.data()), key.size());
-    if (valid(key, value)) {
-      take(from, value.subspan(checksum_size));
-    } else {
-      take(from, std::nullopt);
-    }
+    take(from, record_file::content(key, value));
     from += '\0';
   }
+}
+
+void read_all(sqlite3* db, const stored_reader& take) {
+  sql_statement all(db, "SELECT key, value FROM records ORDER BY key");
+  while (all.next()) take(all.column(0), all.column(1));
 }
 
 // Call this before SQLite opens the file, because SQLite then overwrites the frames that it has dropped.
@@ -95,13 +96,8 @@ record_file::record_file(std::string path)
                     "later version",
                     fs::path(path_).parent_path().string(), version, format_version));
   }
-  execute(db, "BEGIN IMMEDIATE");  // from now on, the file is locked
-  if (version == 0) {              // a full disk can still be read
-    execute(db,
-            "CREATE TABLE IF NOT EXISTS records (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID");
-    execute(db, fmt::format("PRAGMA application_id = {}", application));
-    execute(db, fmt::format("PRAGMA user_version = {}", format_version));
-  }
+  execute(db, "BEGIN IMMEDIATE");      // from now on, the file is locked
+  if (version == 0) create_table(db);  // a full disk can still be read
   execute(db, "COMMIT");
   prepared_ = std::make_unique<statements>(db);
   last_ = seen();
@@ -168,10 +164,21 @@ void record_file::write(std::span<const gossip::storage_write* const> changes) {
   remember();
 }
 
-void record_file::copy_to(const std::string& file) const {
-  sql_statement all(db_.get(), "VACUUM INTO ?");
-  all.bind_text(1, file);
-  all.next();
+void record_file::create_table(sqlite3* db) {
+  execute(db, "CREATE TABLE IF NOT EXISTS records (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID");
+  execute(db, fmt::format("PRAGMA application_id = {}", application));
+  execute(db, fmt::format("PRAGMA user_version = {}", format_version));
+}
+
+std::optional<std::span<const std::byte>> record_file::content(std::span<const std::byte> key,
+                                                               std::span<const std::byte> value) {
+  return valid(key, value) ? std::optional(value.subspan(checksum_size)) : std::nullopt;
+}
+
+void record_file::read_stored(const stored_reader& take) const { read_all(db_.get(), take); }
+
+void record_file::read_stored(const std::string& path, const stored_reader& take) {
+  read_all(open_read_only(check_log(path)).get(), take);
 }
 
 sqlite_connection open_read_only(const std::string& path) {
@@ -180,7 +187,9 @@ sqlite_connection open_read_only(const std::string& path) {
     uri += each == '%' || each == '?' || each == '#' ? fmt::format("%{:02x}", each) : std::string(1, each);
   // Without a log beside it, nothing is written, so the folder may be write-protected, too.
   const char* const how = fs::exists(path + "-wal") ? "?mode=ro" : "?immutable=1";
-  return open_database(uri + how, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI);
+  sqlite_connection db = open_database(uri + how, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI);
+  execute(db.get(), "PRAGMA writable_schema = ON");  // lets SQLite read a file whose end is cut off
+  return db;
 }
 
 void record_file::read_only(const std::string& path, const gossip::storage::reader& take) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -13,6 +14,9 @@
 #include "transport/sqlite/sql.hpp"
 
 namespace hearsay::transport {
+
+/// Takes the key of a record, and its value with the checksum.
+using stored_reader = std::function<void(std::span<const std::byte> key, std::span<const std::byte> value)>;
 
 /// A SQLite file with the records of a node. One thread at a time may use it.
 class record_file {
@@ -28,13 +32,20 @@ class record_file {
   void read(std::string& from, const gossip::storage::reader& take) const;
   /// Makes changes in one transaction.
   void write(std::span<const gossip::storage_write* const> changes);
-  /// Writes a consistent copy to a new file.
-  void copy_to(const std::string& file) const;
+  /// Calls `take` for each record as it is stored.
+  void read_stored(const stored_reader& take) const;
   /// False if somebody else has removed, replaced or written the file or its log since the last write.
   bool untouched() const { return last_ == seen(); }
 
-  /// Reads a file of records that may be write-protected, such as an export. Throws `sqlite_error`.
+  /// Reads a file of records that may be write-protected. Throws `sqlite_error`.
   static void read_only(const std::string& path, const gossip::storage::reader& take);
+  /// The same for the records as they are stored.
+  static void read_stored(const std::string& path, const stored_reader& take);
+  /// A stored value without its checksum. Nothing if that is wrong.
+  static std::optional<std::span<const std::byte>> content(std::span<const std::byte> key,
+                                                           std::span<const std::byte> value);
+  /// Gives a new database its table and its version, within a transaction.
+  static void create_table(sqlite3* db);
   /// Keeps a damaged file under another name, `damaged1` at its end, and puts a new one with all records that
   /// can be read in its place.
   static void rebuild(const std::string& path);
@@ -60,9 +71,7 @@ class record_file {
   std::unique_ptr<statements> prepared_;
 };
 
-/// Finds all records in a damaged file, page by page, whatever else is damaged. The bytes of `take` are a
-/// key, and a value with its checksum.
-void find_records(const std::string& path,
-                  const std::function<void(std::span<const std::byte>, std::span<const std::byte>)>& take);
+/// Finds all records in a damaged file, page by page, whatever else is damaged.
+void find_records(const std::string& path, const stored_reader& take);
 
 }  // namespace hearsay::transport

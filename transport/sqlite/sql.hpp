@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <stdexcept>
@@ -74,6 +75,7 @@ class sql_statement {
     const auto* const data = static_cast<const std::byte*>(sqlite3_column_blob(made_, index));
     return {data, static_cast<std::size_t>(sqlite3_column_bytes(made_, index))};
   }
+  std::int64_t large_number(int index) { return sqlite3_column_int64(made_, index); }
   int number() { return sqlite3_column_int(made_, 0); }
 
  private:

@@ -88,8 +88,10 @@ std::array<int, 2> open_pipe() {
   return ::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends : std::array{-1, -1};
 }
 
-void begin_writing(int file) {
-  ::sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE);
+bool begin_writing(int file) {
+  return ::sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) == 0 ||
+         errno == ENOSYS || errno == EINVAL || errno == ESPIPE ||
+         errno == EPERM;  // the call is not available
 }
 
 socket_activity::socket_activity() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {}
@@ -122,7 +124,7 @@ std::array<int, 2> open_pipe() {
   return ends;
 }
 
-void begin_writing(int) {}
+bool begin_writing(int) { return true; }
 
 socket_activity::socket_activity() = default;
 bool socket_activity::add(int, int) const { return false; }

@@ -25,8 +25,9 @@ struct file_facts {
 std::optional<file_facts> facts_of(const std::string& path);
 
 /// Lets the system begin to write a file to the disk, once it has written the bytes of the last call. Does
-/// nothing on systems other than Linux.
-void begin_writing(int file);
+/// nothing on systems other than Linux. Returns false, with `errno`, if a write has failed. A later fsync
+/// does not report that again.
+bool begin_writing(int file);
 
 /// Bytes since a TCP socket was opened. 0 if the socket is closed.
 struct traffic {

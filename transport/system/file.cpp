@@ -58,7 +58,9 @@ void open_file::append(std::span<const std::byte> data) const {
   }
 }
 
-void open_file::begin_sync() const { begin_writing(file_.get()); }  // `sync` reports any error
+void open_file::begin_sync() const {
+  if (!begin_writing(file_.get())) refuse_file("cannot save", path_);
+}
 
 void open_file::sync() const {
   if (detail::sync_to_disk(file_.get()) != 0 && errno != EINVAL)

@@ -192,6 +192,10 @@ class Node:
         """All current problems. Empty if there are none."""
         return [Problem(**each) for each in self._info("health")]
 
+    def status(self) -> dict[str, Any]:
+        """What `hearsay status --json` prints: problems, members, objects and the disk. Waits up to 250 ms for other members."""
+        return dict(self._info("status"))
+
     def stats(self) -> dict[str, int]:
         """The numbers of peers and objects, and the frames and bytes since the start."""
         return dict(self._info("stats"))
@@ -214,12 +218,16 @@ class Node:
         return self._call(_native.node_catch_up, timeout_ms(quiet), timeout_ms(timeout))
 
     def export_to(self, file: Path) -> None:
-        """Writes all objects to a new file. Needs `data_dir`."""
+        """Writes all objects to a new file. Needs `data_dir`. Raises StorageError if it had to leave something out."""
         self._call(_native.node_export, os.fspath(file))
 
     def import_from(self, file: Path) -> None:
         """Merges the objects of such a file."""
         self._call(_native.node_import, os.fspath(file))
+
+    def restore_from(self, file: Path, name: str | None = None) -> None:
+        """Puts the objects with this name, or all in the file, back as they were, on every node."""
+        self._call(_native.node_restore, os.fspath(file), *([] if name is None else [name]))
 
     def leave(self) -> bool:
         """Closes the node, and tells the others that it will not return. Returns whether one of them has confirmed its updates."""

@@ -17,6 +17,7 @@ struct copy_count {
   std::size_t wanted = 0;            ///< how many copies are enough
   std::vector<replica_id> others{};  ///< the members that keep the updates
   bool enough = false;               ///< true if these are enough; the wait has ended then
+  std::size_t voters = 0;            ///< for a majority: the number of members of which it is one
 };
 
 }  // namespace hearsay::gossip

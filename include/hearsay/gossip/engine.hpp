@@ -26,6 +26,7 @@
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/object.hpp>
 #include <hearsay/gossip/options.hpp>
+#include <hearsay/gossip/status.hpp>
 #include <hearsay/membership.hpp>
 #include <hearsay/wire/frame.hpp>
 
@@ -154,6 +155,21 @@ class engine {
   /// peers and members).
   std::vector<problem> health(instant now) const;
 
+  /// @name The status; see `node::status`
+  /// @{
+  /// Asks up to 32 peers what they have, and begins to measure the largest objects. O(objects and peers).
+  void begin_survey(instant now);
+  /// Encodes about 64 KiB of these objects. Returns false if the measurement is over.
+  bool measure(instant now);
+  /// True while one of these peers has not answered.
+  bool awaits_survey() const;
+  /// What the engine knows by now. O(objects, peers and members).
+  engine_status status(instant now);
+  /// Counts the entries of changed objects once a second, for `engine_status::shrunk`. Returns when to call
+  /// it next. `tick` does not do that, so that a simulation need not.
+  instant count_entries(instant now);
+  /// @}
+
   /// Continues under a new replica id and sends all objects again. Needed after an
   /// `exhausted_error`. `update` does it by itself.
   void renew_identity(instant now);
@@ -256,7 +272,7 @@ class engine {
   using file_message = std::variant<next_fragment, fragment>;
   /// Passes these messages on. Without a function, the engine answers that it has no file.
   void on_files(std::function<void(replica_id from, file_message)> take);
-  /// Sends such a message to a peer. Does nothing if the peer is unknown or takes no fragments.
+  /// Sends such a message to a peer. Does nothing if it takes no fragments, or is no peer and no member.
   void send(replica_id to, const file_message& body);
   /// @}
 

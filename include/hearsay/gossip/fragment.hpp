@@ -33,6 +33,14 @@ struct large_item {
   }
 };
 
+/// What a node has of a file.
+enum class file_state : std::uint8_t {
+  missing,   ///< it lacks the bytes, but will fetch them
+  intact,    ///< it has the bytes, and they match their hash
+  checking,  ///< it is still hashing its bytes
+  not_kept,  ///< it has not opened the object with this file, and fetches nothing
+};
+
 /// Asks for a fragment.
 struct next_fragment {
   static constexpr gossip::kind id = kind::next;  ///< the kind of frame
@@ -41,11 +49,19 @@ struct next_fragment {
   std::uint64_t offset = 0;  ///< of the first byte
   std::uint32_t size = 0;    ///< the most bytes; 0 only asks whether the reader has the whole
   std::uint32_t time = 0;    ///< copied into the answer, and never 0
+  bytes more{};              ///< if `size` is 0: the ids of further files to answer for, one after another
+  bool insists = false;      ///< the sender cannot reach the node that a `fragment::serving` has named
+
+  /// The size of the id of a file.
+  static constexpr std::size_t id_bytes = 64;
+  /// The number of files that it asks about.
+  std::size_t files() const { return 1 + more.size() / id_bytes; }
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(of, offset, size, time);
+    appended(archive, more, insists);
   }
 };
 
@@ -53,17 +69,21 @@ struct next_fragment {
 struct fragment {
   static constexpr gossip::kind id = kind::fragment;  ///< the kind of frame
 
-  large_item of{};            ///< the whole
-  std::uint64_t total = 0;    ///< its size, or 0 if the sender does not have it
-  std::uint64_t offset = 0;   ///< of the first byte
-  std::uint32_t answers = 0;  ///< the time in the request, or 0 in an announcement
-  bytes data{};               ///< empty in an announcement
+  large_item of{};                     ///< the whole
+  std::uint64_t total = 0;             ///< its size, or 0 if the sender does not have it
+  std::uint64_t offset = 0;            ///< of the first byte
+  std::uint32_t answers = 0;           ///< the time in the request, or 0 in an announcement
+  bytes data{};                        ///< empty in an announcement
+  std::vector<std::uint8_t> states{};  ///< if no bytes were asked for: the `file_state` of each file
+  bool leaving = false;                ///< with these: the sender is leaving its cluster
+  replica_id serving{};  ///< the sender refuses the bytes for now, because it sends them to this node
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(of, total, offset, answers);
     encoded(archive, data);
+    appended(archive, states, leaving, serving.value);
   }
 };
 

@@ -168,6 +168,10 @@ struct hello {
   static constexpr std::uint64_t answers_inquiries = 32;
   /// Likewise: the sender understands the messages of churn.hpp.
   static constexpr std::uint64_t handles_churn = 64;
+  /// A bit of `abilities` that asks for `is_ready`, `time` and `release` in the answer.
+  static constexpr std::uint64_t asks_status = 128;
+  /// In such an answer: the sender has the data of its cluster.
+  static constexpr std::uint64_t is_ready = 256;
   /// The abilities of every engine of this version.
   static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries | handles_churn;
 
@@ -176,12 +180,15 @@ struct hello {
   std::uint8_t version = wire::wire_version;  ///< the latest wire version that the sender speaks
   std::uint64_t abilities = 0;                ///< what else it can do, as bits
   std::uint64_t salt = 0;  ///< in the greeting of a node with a key: its id is the hash of the key and this
+  std::uint64_t asked_at = 0;  ///< with `asks_status`: the wall clock of the asker, which the answer repeats
+  std::uint64_t time = 0;      ///< in that answer: the wall clock of its sender, also in milliseconds
+  std::uint32_t release = 0;   ///< in that answer: the version of the library, with 1.2.3 as 1002003
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(endpoint, answer, version, abilities);
-    appended(archive, salt);
+    appended(archive, salt, asked_at, time, release);
   }
 };
 

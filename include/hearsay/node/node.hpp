@@ -12,12 +12,14 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/node/backup.hpp>
 #include <hearsay/node/detail/new_object.hpp>
 #include <hearsay/node/files.hpp>
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/presence.hpp>
 #include <hearsay/node/shared.hpp>
 #include <hearsay/node/stats.hpp>
+#include <hearsay/node/status.hpp>
 #include <hearsay/node/time_limit.hpp>
 
 namespace hearsay {
@@ -133,6 +135,11 @@ class node {
   node_stats stats() const;
   /// All current problems with objects, peers, members and the clock. Empty if there are none.
   std::vector<gossip::problem> health() const;
+  /// The problems of this node with their remedies, the lag of each member, the largest and busiest objects,
+  /// what exists only here, and the disk; see docs/operating/monitoring.md. Asks up to 32 members, and waits
+  /// for them and for the sizes of objects, but at most for the time `patience`. With 0, it only returns what
+  /// the node knows already. Updates go on meanwhile.
+  node_status status(time_limit patience = std::chrono::milliseconds(250)) const;
   /// The objects that have content, in the order of their names, whether this node has opened them or not.
   /// Objects whose name begins with "hearsay." belong to the library.
   std::vector<gossip::object_info> objects() const;
@@ -164,8 +171,8 @@ class node {
   /// Members that leave at the same time wait up to a second for each other.
   /// Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case.
   /// The bytes of files get the same time again.
-  /// Before that, it waits in the same way until another member has the bytes of each file that is open here.
-  /// Throws `std::logic_error` without the option.
+  /// Before that, it waits in the same way until a member that stays has intact bytes of each file that is
+  /// open here. Throws `std::logic_error` without the option.
   bool leave();
 
   /// Removes a member that is gone for good, on all nodes, as if it had left. Majorities no longer count it.
@@ -194,20 +201,35 @@ class node {
   /// Waits until `copies` members have these updates on their disks, this node included, but at most for the
   /// time `timeout`. A member without a disk counts when it has them in memory. Reports no copies if an
   /// update came after `stop`. A member also needs the bytes
-  /// of the files that this process has put, which it fetches only if it has opened them. Throws
-  /// `gossip::storage_error` like `sync`, and `std::logic_error` without the option `name` or
-  /// `gossip.members`.
+  /// of the files that this process has put, which it fetches only if it has opened them. So the `majority`
+  /// for a file is that of the members which do, but at least two. Throws `gossip::storage_error` like
+  /// `sync`, and `std::logic_error` without the option `name` or `gossip.members`.
   saved_copies sync(std::size_t copies, time_limit timeout) const;
+  /// The same, for a program whose updates need not wait for the files of others.
+  saved_copies sync(std::size_t copies, time_limit timeout, sync_scope scope) const;
 
-  /// Writes all objects to a new file, as they are at one moment, with the bytes of the `files` that are
-  /// here. The node continues to work. Throws `gossip::storage_error` if that fails or an object is
-  /// incomplete, and `std::logic_error` without `node_options::data_dir`.
+  /// @name Backups; see docs/operating/backups.md, and `verify_backup`
+  /// @{
+
+  /// Writes all objects to a new file, as they are at one moment, with the bytes of their `files`. Then it
+  /// reads the file again and verifies it. The node continues to work. Throws `gossip::storage_error` if that
+  /// fails, and `std::logic_error` without `node_options::data_dir`. If an object is incomplete, or the bytes
+  /// of a file are missing or damaged here, it writes all the rest, and then throws `gossip::storage_error`.
   void export_to(const std::string& file) const;
   /// Merges the objects in such a file. They keep what they have, and elements that were removed since the
-  /// export stay removed. To return to the exported state, `erase` the objects first. Throws
-  /// `std::runtime_error` if the file cannot be read; nothing is merged then. Leaves out the objects of
-  /// hearsay itself, whose names begin with "hearsay.", such as the list of keys.
+  /// export stay removed. Leaves out the objects of hearsay itself, whose names begin with "hearsay.", such
+  /// as the list of keys. Throws `std::runtime_error` if the file is no export; nothing is merged then. If a
+  /// part of it is damaged or cannot be kept, it merges all the rest, and then throws an error that names
+  /// that part.
   void import_from(const std::string& file) const;
+  /// The same for the objects with these names, or for all if there are none. Throws `std::invalid_argument`,
+  /// and merges nothing, if the file lacks one of them.
+  void import_from(const std::string& file, const std::vector<std::string>& names) const;
+  /// Puts the objects with these names, or all in the file, back as they were: it does an `erase` and an
+  /// import for each name. Other objects stay as they are, and so does one that is damaged in the file.
+  /// Throws like `import_from`.
+  void restore_from(const std::string& file, const std::vector<std::string>& names = {}) const;
+  /// @}
 
   /// Waits until this node has everything that the first peer had when it answered. That peer may be a new
   /// node, too. A program without `node_options::data_dir` calls this before it shows its objects, and a
@@ -255,6 +277,8 @@ class node {
   std::exception_ptr error() const;
 
  private:
+  friend struct detail::backup_access;
+
   void require_own(const detail::core_ptr& of_handle, const std::string& name) const;
   bool exists(const std::string& name, std::uint32_t type) const;
   using new_object = std::shared_ptr<gossip::object>(const std::string& name, const wire::limits& most);

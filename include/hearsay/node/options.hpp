@@ -159,6 +159,10 @@ struct node_options {
 
   /// If it is set, receives the lines that report no problem, in place of `log`.
   std::function<void(std::string_view)> log_info{};
+
+  /// With a `data_dir`, the node fetches the bytes of all `files`, as if the program had
+  /// opened each set of them.
+  bool keep_all_files = false;
 };
 
 }  // namespace hearsay

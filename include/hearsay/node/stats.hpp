@@ -49,6 +49,12 @@ struct transport_counters {
   std::uint64_t refused_for(wire::fault fault) const { return refused[static_cast<std::size_t>(fault)]; }
 };
 
+/// What `node::sync` waits for.
+enum class sync_scope : std::uint8_t {
+  everything,     ///< all updates, and the bytes of the `files` that this process has put
+  without_files,  ///< only the updates, which include the names of files
+};
+
 /// The result of `node::sync`.
 struct saved_copies {
   std::size_t members = 0;  ///< how many members have the updates on their disks

@@ -85,6 +85,8 @@ std::size_t delivery::majority() const {
 void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   const bool vote = of.copies == copy_count::majority;
   result = {.wanted = vote ? majority() : of.copies};
+  if (vote)
+    result.voters = std::max(with_.group->voters(), 2 * result.wanted - 2);  // a new node knows only some
   if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of)) return;
   const group& members = *with_.group;
   const bool saved = is_saved(*of.own);

@@ -53,6 +53,7 @@ group::group(const needs& with, std::shared_ptr<replicated<membership::members>>
       own_(named(own, with_.options.endpoint)),
       members_(std::move(list)),
       detector_(own_, with_.identity.id(), with_.options.endpoint, with_.random(), now),
+      reunion_(known(), own_.name, now),
       listener_(members_->on_change(
           [this](const membership::members& changes) {
             for (const auto& [who, what] : changes.all()) changed_.push_back(who);
@@ -275,12 +276,13 @@ peer* group::restore_peer(replica_id sender, instant now) {
 void group::tick(instant now) {
   std::erase_if(vanished_, [now](const auto& each) { return each.second <= now; });
   detector_.tick(known(), now);
+  reunion_.tick(known(), with_.out, with_.options.endpoint, now);
   run_intents(now);
 }
 
 instant group::next() const {
   const bool due = !changed_.empty() || detector_.has_intents() || known().horizon() != horizon_;
-  return due ? instant{0} : detector_.next();
+  return due ? instant{0} : std::min(detector_.next(), reunion_.next());
 }
 
 void group::run_intents(instant now) {

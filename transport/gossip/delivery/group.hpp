@@ -20,6 +20,7 @@
 
 #include "transport/gossip/delivery/holders.hpp"
 #include "transport/gossip/delivery/pruning.hpp"
+#include "transport/gossip/delivery/reunion.hpp"
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
@@ -139,6 +140,7 @@ class group {
   membership::options& own_;
   std::shared_ptr<replicated<membership::members>> members_;
   membership::detector detector_;
+  reunion reunion_;
   std::vector<replica_id> changed_;  // members that changed since the last `run_intents`
   decltype(members_->on_change({})) listener_;
   std::string failure_;  // of the peer that was unlinked last, for the report of its death

@@ -6,13 +6,13 @@
 
 namespace hearsay::gossip {
 
-void batch_log::append(replica_id origin, std::uint64_t sequence, bytes body) {
+void batch_log::append(replica_id origin, std::uint64_t sequence, bytes body, instant time) {
   lane& own = lanes_[origin];
   assert(sequence == own.floor + own.batches.size() + 1);
   static_cast<void>(sequence);
   own.bytes += body.size() + overhead;
   bytes_ += body.size() + overhead;
-  own.batches.push_back(order_.insert(order_.end(), {origin, std::move(body)}));
+  own.batches.push_back(order_.insert(order_.end(), {origin, std::move(body), time}));
   if (own.bytes > budget_ / 2) busy_ = origin;
   while (bytes_ > budget_) {
     const auto busy = lanes_.find(busy_);
@@ -25,13 +25,23 @@ void batch_log::append(replica_id origin, std::uint64_t sequence, bytes body) {
   }
 }
 
-const bytes* batch_log::find(replica_id origin, std::uint64_t sequence) const {
+const batch_log::stored* batch_log::locate(replica_id origin, std::uint64_t sequence) const {
   const auto found = lanes_.find(origin);
   if (found == lanes_.end()) return nullptr;
   const auto& [batches, floor, size] = found->second;
   return sequence > floor && sequence - floor <= batches.size()
-             ? &batches[static_cast<std::size_t>(sequence - floor - 1)]->body
+             ? &*batches[static_cast<std::size_t>(sequence - floor - 1)]
              : nullptr;
+}
+
+const bytes* batch_log::find(replica_id origin, std::uint64_t sequence) const {
+  const stored* const found = locate(origin, sequence);
+  return found == nullptr ? nullptr : &found->body;
+}
+
+std::optional<instant> batch_log::time_of(replica_id origin, std::uint64_t sequence) const {
+  const stored* const found = locate(origin, sequence);
+  return found == nullptr ? std::nullopt : std::optional(found->time);
 }
 
 std::uint64_t batch_log::floor(replica_id origin) const {

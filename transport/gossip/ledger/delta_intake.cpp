@@ -24,6 +24,7 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
   }
   if (from != source::own) at->second.own_since = 0;
   with_.objects.changed(key);
+  with_.objects.note_delta(*at, parts.size_bytes(), from != source::storage, now);
   const std::uint64_t additions = with_.postponed.additions();
   const bool unbatched = copied || from == source::log;
   const bool open = at->second.state != nullptr;

@@ -38,8 +38,25 @@ std::vector<object_delta> deltas_of(records::content found) {
     all.push_back({object.key, object.type_name, {}});
     for (auto& each : parts) all.push_back({object.key, object.type_name, std::move(each.body)});
   }
-  for (auto& [name, body] : found.batches)
-    std::ranges::move(decode_batch(body, name, wire::limits::none()).deltas, std::back_inserter(all));
+  std::size_t train_start = all.size();
+  bool in_train = false, torn = false;
+  dot expected;
+  // Damage can tear a train, and a half could remove old values without their replacements.
+  const auto end_train = [&] {
+    if (found.damaged != 0 && (torn || in_train)) all.resize(train_start);
+    train_start = all.size();
+  };
+  for (auto& [name, body] : found.batches) {
+    batch contents = decode_batch(body, name, wire::limits::none());
+    if (!in_train || name != expected) {
+      end_train();
+      torn = (contents.train & batch::continues) != 0;
+    }
+    std::ranges::move(contents.deltas, std::back_inserter(all));
+    in_train = (contents.train & batch::more_follows) != 0;
+    expected = {name.by, name.counter + 1};
+  }
+  end_train();
   return all;
 }
 

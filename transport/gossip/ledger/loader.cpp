@@ -36,7 +36,10 @@ void restore_object(ledger& into, const records::saved_object& object,
       into.objects.insert(object.key, {.since = now,
                                        .expired = std::move(found.expired[object.key]),
                                        .ages = std::move(found.ages[object.key])});
-  for (set_aside_delta& each : waiting.take()) into.postponed.set_aside(row, std::move(each), {}, now);
+  for (set_aside_delta& each : waiting.take()) {
+    into.objects.note_delta(*row, each.parts.size_bytes(), false, now);
+    into.postponed.set_aside(row, std::move(each), {}, now);
+  }
 }
 
 void restore_gap(ledger& into, const object_key& key, const causal_context& lacks, instant now) {

@@ -85,7 +85,16 @@ void object_table::remove(row* which) {
   gaps_.erase(which->first);
   changed(which->first);
   erased_names_ -= which->first.type == 0 ? 1 : 0;
+  uncounted_.erase(which->first);
+  if (which->second.usage.entries != 0) uncounted_.emplace(which->first, which->second.usage);
   objects_.erase(objects_.find(which->first));
+}
+
+std::map<object_key, std::optional<usage_record>> object_table::take_uncounted() {
+  for (const auto& each : uncounted_) {
+    if (row* const which = locate(each.first)) which->second.usage.uncounted = false;
+  }
+  return std::exchange(uncounted_, {});
 }
 
 bool object_table::add_waiting(row* to, set_aside_delta delta) {

@@ -84,6 +84,7 @@ void opener::attach(object_table::row* at, std::shared_ptr<object> fresh, instan
   if (with_.identity.has_continued()) fresh->authors().assume_used();
   slot.state = std::move(fresh);
   slot.state->adopt(with_.options);
+  if (slot.usage.bound != 0) with_.objects.count_later(*at);
   const std::uint64_t wall = with_.identity.wall();
   if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
   with_.objects.name_type(key.type, slot.state->type_name());

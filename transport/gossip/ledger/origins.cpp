@@ -149,10 +149,10 @@ duration origins::window() const {
   return rounds * std::max(with_.options.round_min, with_.options.round_max);
 }
 
-void origins::append(dot first, std::span<bytes> batches, instant now) {
+void origins::append(dot first, std::span<bytes> batches, instant now, std::optional<instant> made) {
   unfold(first.by, now);
   std::uint64_t sequence = first.counter;
-  for (bytes& body : batches) with_.log.append(first.by, sequence++, std::move(body));
+  for (bytes& body : batches) with_.log.append(first.by, sequence++, std::move(body), made.value_or(now));
   raise(first.by, sequence - 1, now);
 }
 

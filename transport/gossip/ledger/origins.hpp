@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -83,8 +84,9 @@ class origins {
   /// True if the version vector has an entry of `origin`, or room for it.
   bool has_room(replica_id origin) const;
 
-  /// Logs the next batch of an origin, or its next train, and raises the vector.
-  void append(dot first, std::span<bytes> batches, instant now);
+  /// Logs the next batch of an origin, or its next train, and raises the vector. An own batch that has
+  /// waited for the storage was `made` earlier.
+  void append(dot first, std::span<bytes> batches, instant now, std::optional<instant> made = {});
   /// Raises the vector without the batches. Peers that lack them have to compare their objects.
   void skip_to(replica_id origin, std::uint64_t sequence, instant now);
   /// Drops the batches of other origins from the log. Peers that lack them then compare their objects.

@@ -43,7 +43,7 @@ void own_batches::flush(instant now) {
   for (const object_key& key : due.erased) add({{key, {}, {}}}, false);
   std::set<object_key> blocked;
   for (const auto& [key, each] : ordered) {
-    auto updates = take_updates(each, blocked);
+    auto updates = take_updates(each, blocked, now);
     if (!updates) {
       with_.flushes.put_back(each, due.touched.at(each), now);
       blocked_since_ = std::min(blocked_since_, now);
@@ -95,7 +95,7 @@ void own_batches::seal(std::vector<object_delta> parts, instant now) {
   assert((unconfirmed_.empty() || unconfirmed_.back().write <= write) && "`confirm` publishes in this order");
   for (dot name = first; bytes & body : bodies) {
     if (with_.recorder) {
-      unconfirmed_.push_back({name, std::move(body), write});
+      unconfirmed_.push_back({name, std::move(body), write, now});
     } else {
       with_.origins.append(name, {&body, 1}, now);
     }
@@ -106,9 +106,9 @@ void own_batches::seal(std::vector<object_delta> parts, instant now) {
 
 void own_batches::confirm(instant now) {
   while (!unconfirmed_.empty() && unconfirmed_.front().write <= with_.recorder->confirmed()) {
-    auto& [name, body, write] = unconfirmed_.front();
+    auto& [name, body, write, made] = unconfirmed_.front();
     if (name.counter == with_.origins.reached(name.by) + 1) {  // else another process has used the same id
-      with_.origins.append(name, {&body, 1}, now);
+      with_.origins.append(name, {&body, 1}, now, made);
     }
     unconfirmed_.pop_front();
   }
@@ -148,7 +148,7 @@ std::map<object_key, std::string> own_batches::unsent() const {
 }
 
 std::optional<std::vector<std::vector<object_delta>>> own_batches::take_updates(
-    const std::shared_ptr<object>& first, std::set<object_key>& blocked) {
+    const std::shared_ptr<object>& first, std::set<object_key>& blocked, instant now) {
   struct member {
     std::shared_ptr<object> state;
     object::flush_turn locked{};
@@ -179,7 +179,10 @@ std::optional<std::vector<std::vector<object_delta>>> own_batches::take_updates(
     }
     for (auto& [parts, receipt] : each.taken.deltas) {
       if (updates.empty() || group.size() == 1) updates.emplace_back();
-      for (bytes& part : parts) updates.back().push_back({key, announce(key), std::move(part)});
+      for (bytes& part : parts) {
+        with_.objects.note_delta(*with_.objects.locate(key), part.size(), true, now);
+        updates.back().push_back({key, announce(key), std::move(part)});
+      }
       if (!receipt.empty()) updates.back().back().receipt = std::move(receipt);
     }
   }

@@ -91,19 +91,25 @@ class own_batches {
   void note_unsent(const object_key& key, std::string why) { unsent_.insert_or_assign(key, std::move(why)); }
   /// The objects with such an update, and the reasons.
   std::map<object_key, std::string> unsent() const;
+  /// When the oldest batch was made that the storage has not confirmed, or `instant::max()`.
+  instant first_unconfirmed() const {
+    return unconfirmed_.empty() ? instant::max() : unconfirmed_.front().made;
+  }
 
  private:
   struct unconfirmed_batch {
     dot name;
     bytes body;
     std::uint64_t write;  // see `storage::confirmed`
+    instant made;
   };
 
   /// Takes the updates of an object and of those that are tied to it. Each element of the result has to
   /// arrive as a whole. Nothing if an update of one of the objects is running. The objects that it has
   /// looked at are then added to `blocked`, so that the same flush does not look at them again.
   std::optional<std::vector<std::vector<object_delta>>> take_updates(const std::shared_ptr<object>& first,
-                                                                     std::set<object_key>& blocked);
+                                                                     std::set<object_key>& blocked,
+                                                                     instant now);
   /// The name of an object's type on the first call, then an empty string. Peers need the name only once. It
   /// lets the event `type_conflict` name both types.
   std::string announce(const object_key& key);

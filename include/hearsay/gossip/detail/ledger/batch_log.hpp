@@ -6,9 +6,11 @@
 #include <deque>
 #include <list>
 #include <map>
+#include <optional>
 
 #include <hearsay/crdt/bytes.hpp>
 #include <hearsay/crdt/replica.hpp>
+#include <hearsay/gossip/options.hpp>
 
 namespace hearsay::gossip {
 
@@ -28,10 +30,13 @@ class batch_log {
 
   /// Appends the next batch of `origin`. Then drops batches until the log is within its budget. O(log
   /// origins), and O(1) for each batch that is dropped.
-  void append(replica_id origin, std::uint64_t sequence, bytes body);
+  void append(replica_id origin, std::uint64_t sequence, bytes body, instant time = {});
 
   /// The batch with this sequence, or null if the log does not have it. O(log origins).
   const bytes* find(replica_id origin, std::uint64_t sequence) const;
+
+  /// When this node has got that batch, or nothing. O(log origins).
+  std::optional<instant> time_of(replica_id origin, std::uint64_t sequence) const;
 
   /// The log has every known batch of `origin` with a sequence above this one. O(log origins).
   std::uint64_t floor(replica_id origin) const;
@@ -59,6 +64,7 @@ class batch_log {
   struct stored {
     replica_id origin;
     bytes body;
+    instant time;
   };
   struct lane {
     std::deque<std::list<stored>::iterator> batches;  // from floor + 1 on, without gaps
@@ -66,6 +72,7 @@ class batch_log {
     std::size_t bytes = 0;
   };
 
+  const stored* locate(replica_id origin, std::uint64_t sequence) const;
   void drop_oldest(lane& from);
 
   std::size_t budget_;

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -13,6 +14,7 @@
 
 #include <hearsay/gossip/detail/ledger/gaps.hpp>
 #include <hearsay/gossip/detail/ledger/set_aside.hpp>
+#include <hearsay/gossip/detail/ledger/usage_record.hpp>
 #include <hearsay/gossip/detail/object/untyped_object.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/event.hpp>
@@ -45,6 +47,7 @@ class object_table {
     std::size_t wasted = 0;              ///< see `object_state::swept`
     std::uint64_t generation = 0;        ///< of an erased name: see `authors::unused`
     bool merging = false;                ///< true while the object has parts that it has not merged yet
+    usage_record usage{};                ///< for the status
   };
   /// The objects in order.
   using map = std::map<object_key, entry>;
@@ -126,6 +129,20 @@ class object_table {
   /// The objects that have changed since the last call, and those that are gone. Empty without a storage.
   std::set<object_key> take_changed() { return std::exchange(changed_, {}); }
 
+  /// Notes a delta for the status; see `usage_record::add`.
+  void note_delta(row& of, std::size_t size, bool update, instant now) {
+    of.second.usage.add(size, update, now);
+    count_later(of);
+  }
+  /// Adds an object to the next result of `take_uncounted`.
+  void count_later(row& which) {
+    if (!std::exchange(which.second.usage.uncounted, true)) uncounted_.try_emplace(which.first);
+  }
+  /// Whether there are such objects.
+  bool has_uncounted() const { return !uncounted_.empty(); }
+  /// Removes and returns them. An object that was removed with entries has its last record.
+  std::map<object_key, std::optional<usage_record>> take_uncounted();
+
  private:
   const options& limits_;
   const version_vector& versions_;
@@ -136,6 +153,7 @@ class object_table {
   std::map<std::uint32_t, std::string> types_;
   std::set<object_key> conflicts_;  // already reported
   std::set<object_key> changed_;
+  std::map<object_key, std::optional<usage_record>> uncounted_;
   std::set<std::pair<std::size_t, object_key>> by_size_;  // the objects with deltas set aside
   std::size_t set_aside_bytes_ = 0;
 };

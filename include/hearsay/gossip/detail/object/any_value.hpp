@@ -101,6 +101,8 @@ class any_value {
   virtual void forget_removals(const any_value& removals) = 0;
   /// The size in memory. O(state).
   virtual std::size_t memory() const = 0;
+  /// The number of elements, or of the leaves of a document or tree. 0 for a type without a member `size`.
+  virtual std::uint64_t entries() const = 0;
 
   virtual std::optional<std::uint64_t> last_dots(replica_id writer) const = 0;
   virtual void for_each_total(replica_id writer, hearsay::detail::total_visitor visit) = 0;
@@ -205,6 +207,16 @@ class value_of final : public any_value {
     hearsay::forget_removals(value, typed(removals));
   }
   std::size_t memory() const override { return metrics_of(value).bytes; }
+  std::uint64_t entries() const override {
+    if constexpr (facts.repairs) {
+      return hearsay::detail::causal_access::store(value).dots();
+    } else if constexpr (requires {
+                           { value.size() } -> std::same_as<std::size_t>;
+                         }) {
+      return value.size();
+    }
+    return 0;
+  }
 
   std::optional<std::uint64_t> last_dots(replica_id writer) const override {
     return hearsay::detail::last_dots(value, writer);

@@ -67,6 +67,8 @@ class object_state {
   bool knows(const any_value& delta) const;
   /// The size of the state in memory. O(state).
   std::size_t memory() const { return state_.memory(); }
+  /// See `any_value::entries`.
+  std::uint64_t entries() const { return state_.entries(); }
 
   /// True if the state is bottom.
   bool empty() const;

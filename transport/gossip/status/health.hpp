@@ -8,6 +8,6 @@
 namespace hearsay::gossip {
 
 /// See `engine::health`.
-std::vector<problem> health_of(const engine_parts& node, const membership::members& members, instant now);
+std::vector<diagnosis> health_of(const engine_parts& node, const membership::members& members, instant now);
 
 }  // namespace hearsay::gossip

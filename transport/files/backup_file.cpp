@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A backup is a database like that in a data folder. The table `files` has a row for each block of a file.
+// Versions before 0.3 ignore it.
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <optional>
+#include <stdexcept>
+
+#include <hearsay/gossip/storage.hpp>
+#include <hearsay/node/backup.hpp>
+
+#include "transport/sqlite/record_file.hpp"
+#include "transport/system/file.hpp"
+
+namespace hearsay::detail {
+namespace {
+
+using transport::execute;
+using transport::sql_statement;
+using transport::sqlite_error;
+using piece_sort = backup_piece::sort;
+
+void read_backup_records(const std::string& file, const backup_sink& to) {
+  bool any = false;
+  const auto pass_on = [&](std::span<const std::byte> key, std::span<const std::byte> value) {
+    any = true;
+    to({piece_sort::record, key, value});
+  };
+  try {
+    transport::record_file::read_stored(file, pass_on);
+  } catch (const sqlite_error& error) {
+    if (error.damage()) {
+      transport::find_records(file, [&](auto key, auto value) {
+        if (transport::record_file::content(key, value)) pass_on(key, value);
+      });
+    }
+    if (!any)
+      throw std::runtime_error(
+          fmt::format("{} is damaged, or not an export of hearsay: {}", file, error.what()));
+    to({piece_sort::damage});
+  }
+}
+
+// Whoever takes the blocks notices those that are missing, by the hashes.
+void read_backup_blocks(const std::string& file, const backup_sink& to) {
+  constexpr int most_failures = 100'000;  // in a row
+  transport::sqlite_connection db;
+  try {
+    db = transport::open_read_only(file);
+    if (transport::number(db.get(),
+                          "SELECT count(*) FROM sqlite_master WHERE type = 'table' AND name = 'files'") == 0)
+      return;
+  } catch (const sqlite_error&) {
+    return;
+  }
+  std::int64_t last = 0;
+  for (int failures = 0; failures < most_failures; ++failures, ++last) {  // goes on behind a damaged row
+    try {
+      sql_statement rows(
+          db.get(), fmt::format("SELECT id, block, rowid FROM files WHERE rowid > {} ORDER BY rowid", last));
+      for (; rows.next(); failures = 0) {
+        // A damaged page can make the numbers go back, and this loop endless.
+        if (rows.large_number(2) <= last || rows.large_number(2) - last > most_failures)
+          throw sqlite_error(nullptr, SQLITE_CORRUPT);
+        last = rows.large_number(2);
+        to({piece_sort::block, rows.column(0), rows.column(1)});
+      }
+      return;
+    } catch (const sqlite_error&) {
+    }
+  }
+}
+
+void write_pieces(const std::string& file, const backup_source& from) {
+  const auto db = transport::open_database(file, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
+  // A journal would need room, and has nothing to protect.
+  execute(db.get(), "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = OFF; BEGIN");
+  transport::record_file::create_table(db.get());
+  sql_statement records(db.get(), "INSERT INTO records VALUES (?, ?)");
+  std::optional<sql_statement> blocks;
+  from([&](const backup_piece& each) {
+    if (each.is == piece_sort::block && !blocks) {
+      execute(db.get(), "CREATE TABLE files (id BLOB NOT NULL, block BLOB NOT NULL)");
+      blocks.emplace(db.get(), "INSERT INTO files VALUES (?, ?)");
+    }
+    sql_statement& insert = each.is == piece_sort::block ? *blocks : records;
+    insert.bind(1, each.key);
+    insert.bind(2, each.value);
+    insert.next();
+  });
+  execute(db.get(), "COMMIT");
+}
+
+}  // namespace
+
+void read_backup(const std::string& file, const backup_sink& to) {
+  if (std::error_code unknown; !std::filesystem::exists(file, unknown) && !unknown)
+    throw std::runtime_error(fmt::format("{} does not exist: name a file that export_to has written", file));
+  read_backup_records(file, to);
+  read_backup_blocks(file, to);
+}
+
+void write_backup(const std::string& file, const backup_source& from) {
+  namespace fs = std::filesystem;
+  const fs::path path = fs::absolute(file);
+  std::error_code unknown;
+  const bool existed = fs::exists(path, unknown);
+  if (existed && fs::file_size(path, unknown) != 0)
+    throw gossip::storage_error(fmt::format("cannot write {}: it exists. Name a new file", file));
+  const auto clean_up = [&] {
+    existed ? fs::resize_file(path, 0, unknown) : void(fs::remove(path, unknown));
+  };
+  try {
+    write_pieces(path, from);
+    transport::sync_names(path.parent_path());
+  } catch (const sqlite_error& error) {
+    clean_up();
+    throw gossip::storage_error(fmt::format("cannot write {}: {}", file, error.what()));
+  } catch (...) {
+    clean_up();
+    throw;
+  }
+}
+
+}  // namespace hearsay::detail

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/status/report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "transport/gossip/status/health.hpp"
+
+namespace hearsay::gossip {
+namespace {
+
+constexpr duration long_lag = std::chrono::seconds(30);
+constexpr duration on_their_way = std::chrono::seconds(1);
+constexpr duration time_to_die = std::chrono::seconds(10);  // from the last answer of a member, at most
+
+std::int64_t whole_seconds(duration time) { return std::chrono::round<std::chrono::seconds>(time).count(); }
+
+std::string version_of(const survey::record& known, const peer* remote) {
+  if (const std::uint32_t number = known.release; number != 0)
+    return fmt::format("{}.{}.{}", number / 1'000'000, number / 1'000 % 1'000, number % 1'000);
+  if (remote == nullptr || remote->answers_inquiries != false) return {};
+  return remote->takes_fragments == true ? "0.3" : "0.2";
+}
+
+/// Builds the list of members, and finds their problems.
+class member_report {
+ public:
+  member_report(engine_parts& node, engine_status& to, instant now) : node_(node), to_(to), now_(now) {
+    const std::uint64_t wall = node.identity.wall();
+    for (const saved_contacts::lost_peer& each : node.contacts.all_lost()) {
+      if (!each.name.empty())
+        lost_[each.name] = {each.endpoint, std::chrono::milliseconds(wall - std::min(wall, each.since))};
+    }
+  }
+
+  void add_peers() {
+    for (const auto& [endpoint, each] : node_.peers.all()) {
+      if (each.id != replica_id{})
+        add(each.id,
+            {endpoint, endpoint, each.unanswered > 1 || !each.failure.empty() ? "suspect" : "alive"});
+    }
+  }
+
+  void add_members(const membership::members& members) {
+    const membership::detector& detector = node_.group->detector();
+    const auto latest = members.by_name();
+    for (const auto& [name, found] : latest) {
+      const auto& [who, member] = *found;
+      if (name == node_.options.members->name || member.status == membership::status::left) continue;
+      std::string state(to_string(member.status));
+      if (member.here() && detector.unwatched(who)) state = "suspect";
+      if (member.here() && detector.refused(members, who)) state = "refused";
+      add(who, {member.profile.name, member.profile.endpoint, std::move(state), member.is_leaf()});
+    }
+    // After a day, only the contacts remember a dead member.
+    for (const auto& [name, each] : lost_) {
+      if (!latest.contains(name) && name != node_.options.members->name)
+        add({}, {name, each.endpoint, "dead"});
+    }
+    std::ranges::sort(to_.members, {}, &member_status::name);
+  }
+
+  /// This node blames its own clock only if most members differ from it in the same direction.
+  void judge_clocks() {
+    const duration allowed = node_.options.max_clock_lead / 2;
+    std::vector<const member_status*> ahead, behind;
+    std::size_t measured = 0;
+    for (const member_status& each : to_.members) {
+      if (each.state != "alive" || !each.clock_offset) continue;
+      ++measured;
+      if (std::chrono::abs(*each.clock_offset) > allowed)
+        (*each.clock_offset > duration{0} ? ahead : behind).push_back(&each);
+    }
+    for (const auto* const some : {&ahead, &behind}) {
+      const auto seconds = [](const member_status* of) {
+        return whole_seconds(std::chrono::abs(*of->clock_offset));
+      };
+      if (some->size() > 1 && 2 * some->size() > measured) {
+        tell(problem_kind::own_clock, {},
+             fmt::format("it is {} s {} the clocks of {} members", seconds(some->front()),
+                         some == &ahead ? "behind" : "ahead of", some->size()));
+        continue;
+      }
+      for (const member_status* const each : *some) {
+        tell(problem_kind::member_clock, each->name,
+             fmt::format("its clock is {} s {} this node's", seconds(each),
+                         some == &ahead ? "ahead of" : "behind"));
+      }
+    }
+  }
+
+  /// Some live member has all updates from before this time.
+  instant shared_until() const { return shared_until_; }
+
+ private:
+  struct lost_member {
+    std::string endpoint;
+    duration dead_for;
+  };
+
+  void tell(problem_kind kind, std::string name, std::string text) {
+    const auto about = kind == problem_kind::own_clock ? problem::subject::clock : problem::subject::member;
+    to_.add({{about, std::move(name), std::move(text)}, kind});
+  }
+
+  void add(replica_id who, member_status row) {
+    const survey::record& known = node_.survey.of(who);
+    row.version = version_of(known, node_.peers.find(who));
+    row.clock_offset = known.clock_offset;
+    if (known.shown) row.lag = known.lag;
+    if (row.state == "alive") {
+      shared_until_ = std::max(shared_until_, known.complete_until);
+      if (known.lag >= long_lag)
+        tell(problem_kind::member_behind, row.name,
+             fmt::format("it lacks the updates of {} s", whole_seconds(known.lag)));
+    } else {
+      const auto lost = lost_.find(row.name);
+      const duration dead_for = lost == lost_.end() ? duration{0} : lost->second.dead_for;
+      // In a large cluster, a member may have shown its vector long before it fell silent.
+      const duration longest = row.leaf ? duration::max() : dead_for + time_to_die;
+      if (known.shown) row.lag = known.lag + std::min(now_ - *known.shown, longest);
+      if (!known.shown && lost != lost_.end()) row.lag = dead_for;
+      // Devices come and go, and no majority waits for them.
+      if (row.state == "dead" && !row.leaf)
+        tell(problem_kind::member_dead, row.name, fmt::format("it does not answer at {}", row.endpoint));
+    }
+    to_.members.push_back(std::move(row));
+  }
+
+  engine_parts& node_;
+  engine_status& to_;
+  const instant now_;
+  std::map<std::string, lost_member> lost_;
+  instant shared_until_ = instant::min();
+};
+
+}  // namespace
+
+engine_status status_of(engine_parts& node, const membership::members& members, instant now) {
+  engine_status all{.ready = node.survey.is_ready(now)};
+  for (diagnosis& each : health_of(node, members, now)) all.add(std::move(each));
+  member_report others(node, all, now);
+  node.group ? others.add_members(members) : others.add_peers();
+  others.judge_clocks();
+  const instant shared = others.shared_until();
+  node.usage.report(all, shared > now - on_their_way ? instant::max() : shared, now);
+  return all;
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/status/survey.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include <hearsay/version.hpp>
+
+namespace hearsay::gossip {
+namespace {
+
+// Several programs may ask for the status at once.
+constexpr duration question_pause = std::chrono::milliseconds(100);
+constexpr std::uint64_t longest_offset_ms = std::uint64_t{100} * 365 * 24 * 3'600'000;  // fits a `duration`
+
+duration limited_offset(std::uint64_t ms) {
+  return std::chrono::milliseconds(std::min(ms, longest_offset_ms));
+}
+
+}  // namespace
+
+const survey::record& survey::of(replica_id who) const {
+  static const record unknown;
+  const auto found = records_.find(who);
+  return found == records_.end() ? unknown : found->second;
+}
+
+survey::record& survey::record_for(replica_id who) {
+  const std::size_t known = with_.peers.known() + (with_.group ? with_.group->known().all().size() : 0);
+  if (records_.size() > 2 * known) {
+    std::erase_if(records_, [this](const auto& each) {
+      return with_.peers.find(each.first) == nullptr &&
+             (!with_.group || with_.group->known().find(each.first) == nullptr);
+    });
+  }
+  return records_[who];
+}
+
+void survey::ask(instant now) {
+  std::vector<std::pair<instant, const peer*>> due;
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    const instant last = of(each.id).asked.value_or(instant::min());
+    if (each.id != replica_id{} && last <= now - question_pause) due.emplace_back(last, &each);
+  }
+  if (due.empty()) return;
+  std::ranges::stable_sort(due, {}, [](const auto& each) { return each.first; });
+  due.resize(std::min(due.size(), most_asked));
+  last_asked_.clear();
+  for (const auto& [last, remote] : due) {
+    record& known = record_for(remote->id);
+    known.asked = now;
+    known.awaited = true;
+    last_asked_.push_back(remote->id);
+    with_.out.send(remote->endpoint, hello{.endpoint = with_.options.endpoint,
+                                           .abilities = hello::asks_status,
+                                           .asked_at = with_.identity.wall()});
+    with_.rounds.ask_vector(*remote, now);
+  }
+}
+
+bool survey::awaits_answers() const {
+  return std::ranges::any_of(last_asked_, [this](replica_id who) {
+    const record& known = of(who);
+    return with_.peers.find(who) != nullptr && (known.awaited || known.shown < known.asked);
+  });
+}
+
+hello survey::on_hello(const peer& from, const hello& body, instant now) {
+  hello answer{.endpoint = with_.options.endpoint, .answer = true};
+  const std::uint64_t wall = with_.identity.wall();
+  if (!body.answer && (body.abilities & hello::asks_status) != 0) {
+    answer.abilities = is_ready(now) ? hello::is_ready : 0;
+    answer.asked_at = body.asked_at;
+    answer.time = wall;
+    answer.release =
+        HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH;
+  }
+  const auto found = body.answer ? records_.find(from.id) : records_.end();
+  if (found == records_.end() || !found->second.asked) return answer;
+  record& known = found->second;
+  if (body.release == 0) {
+    // An earlier version says nothing about itself. It counts as ready, as it did before.
+    if (known.release == 0) known.awaited = false, known.ready = from.answers_inquiries == false;
+    return answer;
+  }
+  known.awaited = false;
+  known.release = body.release;
+  known.ready = (body.abilities & hello::is_ready) != 0;
+  // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
+  known.clock_offset = body.time > wall            ? limited_offset(body.time - wall)
+                       : body.time < body.asked_at ? -limited_offset(body.asked_at - body.time)
+                                                   : duration{0};
+  return answer;
+}
+
+void survey::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
+  const instant now = from.last_heard;
+  // A peer lists no origin that it has folded. Versions before 0.4 drop origins without a fold.
+  const bool may_omit = from.handles_churn == false || std::ranges::any_of(theirs, [this](const auto& each) {
+                          return each.is_fold() && with_.origins.reached(each.origin) == 0;
+                        });
+  record& known = record_for(from.id);
+  instant oldest = now;
+  bool beyond_log = false;
+  for (const auto& [origin, sequence] : theirs) {
+    if (sequence >= with_.versions.at(origin)) continue;
+    if (sequence == 0 && may_omit && origin != with_.identity.id()) continue;
+    const std::uint64_t floor = with_.log.floor(origin);
+    const auto made = with_.log.time_of(origin, std::max(sequence, floor) + 1);
+    oldest = std::min(oldest, made.value_or(now));
+    beyond_log |= sequence < floor || !made;
+  }
+  // Nobody knows the age of batches that have left the log. The peer has lacked them since it fell behind.
+  if (beyond_log && known.lacked_beyond_log) oldest = std::min(oldest, *known.shown - known.lag);
+  known.lacked_beyond_log = beyond_log;
+  known.shown = now;
+  known.lag = now - oldest;
+  if (!beyond_log) known.complete_until = std::min(oldest, with_.own.first_unconfirmed());
+  if (known.ready && !has_reached_goal_) follow_ready_peer(from, theirs);
+}
+
+// A peer that is being written to is always a little ahead. So its previous vector is the goal, too.
+void survey::follow_ready_peer(const peer& from, std::span<const version_vector::entry> theirs) {
+  if (from.id != ready_peer_ && with_.peers.find(ready_peer_) != nullptr) return;
+  const auto here = [this](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
+  has_reached_goal_ =
+      std::ranges::all_of(theirs, here) || (from.id == ready_peer_ && std::ranges::all_of(goal_, here));
+  ready_peer_ = from.id;
+  goal_.assign(theirs.begin(), theirs.end());
+}
+
+bool survey::is_ready(instant now) {
+  if (ready_ || with_.seeds.none()) return ready_ = true;
+  // The first nodes of a cluster find no peer that is ready.
+  const bool waited = now >= started_ + seed_patience;
+  if (waited && with_.peers.known() == 0) return ready_ = true;
+  const bool follows = with_.peers.find(ready_peer_) != nullptr;
+  return ready_ = with_.catching_up.done() && (has_reached_goal_ || (waited && !follows));
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include <hearsay/gossip/status.hpp>
+
+#include "transport/gossip/delivery/group.hpp"
+#include "transport/gossip/peers/seed_list.hpp"
+#include "transport/gossip/rounds/catching_up.hpp"
+
+namespace hearsay::gossip {
+
+/// Knows how far behind each peer is, and asks peers for their versions and clocks.
+///
+/// The lags come from the version vectors that peers show in any case. Only `ask` sends frames, so a node
+/// that nobody monitors sends no more than before.
+///
+/// > A peer has all updates that this node had before `record::complete_until`.
+class survey {
+ public:
+  struct needs {
+    const gossip::options& options;
+    const gossip::identity& identity;
+    const batch_log& log;
+    const gossip::origins& origins;
+    const version_vector& versions;
+    const own_batches& own;
+    peer_table& peers;
+    outbox& out;
+    const seed_list& seeds;
+    const gossip::catching_up& catching_up;
+    gossip::rounds& rounds;
+    const std::unique_ptr<gossip::group>& group;
+  };
+
+  static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
+  /// For this time after its start, a node waits for a seed that is ready.
+  static constexpr duration seed_patience = std::chrono::seconds(10);
+
+  /// What this node knows of a peer.
+  struct record {
+    std::optional<instant> shown{};           ///< when it has last shown its version vector
+    duration lag{0};                          ///< at that time
+    bool lacked_beyond_log = false;           ///< at that time, it lacked batches that have left the log
+    instant complete_until = instant::min();  ///< see above
+    std::optional<instant> asked{};           ///< when `ask` has last chosen it
+    bool awaited = false;                     ///< true from then until its answer
+    std::uint32_t release = 0;                ///< see `hello`
+    std::optional<duration> clock_offset{};   ///< see `member_status`
+    bool ready = false;                       ///< see `is_ready`
+  };
+
+  survey(const needs& with, instant now) : with_(with), started_(now) {}
+
+  /// Asks the peers that were asked longest ago.
+  void ask(instant now);
+  /// True while a peer that `ask` has just chosen has not answered.
+  bool awaits_answers() const;
+  /// Takes a hello. Returns the one that answers it.
+  hello on_hello(const peer& from, const hello& body, instant now);
+  /// Takes the entries in which the version vector of a peer may differ from this node's.
+  void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
+
+  /// Returns what is known of a peer, or an empty record.
+  const record& of(replica_id who) const;
+  /// Whether this node has the data of its cluster. That becomes true once, and stays true.
+  bool is_ready(instant now);
+
+ private:
+  record& record_for(replica_id who);
+  void follow_ready_peer(const peer& from, std::span<const version_vector::entry> theirs);
+
+  const needs with_;
+  const instant started_;
+  std::map<replica_id, record> records_;
+  std::vector<replica_id> last_asked_;
+  bool ready_ = false;
+  bool has_reached_goal_ = false;
+  replica_id ready_peer_{};                  // the first peer that was ready
+  std::vector<version_vector::entry> goal_;  // what it has shown last
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+#include <hearsay/node/node.hpp>
+
+#include "transport/files/backup_reader.hpp"
+#include "transport/gossip/ledger/exports.hpp"
+#include "transport/node/runner.hpp"
+#include "transport/system/phrases.hpp"
+#include "transport/system/system.hpp"
+
+namespace hearsay {
+namespace {
+
+using backup_sort = detail::backup_piece::sort;
+
+constexpr gossip::duration fetch_patience = std::chrono::seconds(3);  // for the next bytes of a file
+
+std::string some_of(const std::vector<std::string>& flaws) {
+  constexpr std::size_t most = 20;
+  const std::string first =
+      fmt::format("{}", fmt::join(std::span(flaws).first(std::min(flaws.size(), most)), "; "));
+  return flaws.size() > most ? first + "; and more, which verifying the backup lists" : first;
+}
+
+detail::backup_source source_of(const std::string& file) {
+  return [&file](const detail::backup_sink& to) { detail::read_backup(file, to); };
+}
+
+/// Sends the bytes of the files that an export names.
+class file_export {
+ public:
+  file_export(transport::file_service& service, const detail::backup_sink& to) : service_(service), to_(to) {}
+
+  void send(const transport::file_id& id, const transport::backup_objects::named_file& file) {
+    const auto is_here = [&] { return has_right_bytes(id, file.info); };
+    if (!is_here() && !(service_.keeps(id.key.object) && fetch(id) && is_here())) {
+      if (!service_.keeps(id.key.object)) not_kept.insert(file.object);
+      return;
+    }
+    const bytes key = id.encoded();
+    for_each_block(id, [&](std::span<const std::byte> block) { to_({backup_sort::block, key, block}); });
+  }
+
+  std::set<std::string> not_kept;  ///< the objects whose files this node does not fetch
+
+ private:
+  void for_each_block(const transport::file_id& id, const auto& take) {
+    const auto file = transport::open_file::existing(service_.folder().path(id));
+    std::uint64_t offset = 0;
+    for (std::span<std::byte> block; file && !(block = file->read(offset, buffer_)).empty();
+         offset += block.size())
+      take(block);
+  }
+
+  // Before the first block is sent: earlier versions refuse a whole export that has one damaged file.
+  bool has_right_bytes(const transport::file_id& id, const file_info& file) try {
+    const auto size = service_.folder().size(id);
+    if (!size) return false;
+    std::uint64_t checksum = 0;
+    for_each_block(
+        id, [&](std::span<const std::byte> block) { checksum = transport::next_checksum(checksum, block); });
+    if (size == file.size && checksum == file.checksum) return true;
+    service_.folder().set_damaged(id);
+    service_.check(id.key);
+    return false;
+  } catch (const std::filesystem::filesystem_error&) {
+    return false;
+  }
+
+  // Waits while bytes arrive. After one file that nobody sends, the export waits for no others.
+  bool fetch(const transport::file_id& id) {
+    const transport::file_folder& folder = service_.folder();
+    for (std::uint64_t before = 0; patient_;) {
+      if (service_.wait_for(id.key, transport::steady_now() + fetch_patience,
+                            [&] { return folder.size(id).has_value(); }))
+        return true;
+      const std::uint64_t begun = folder.size(id, transport::file_folder::state::partial).value_or(0);
+      patient_ = std::exchange(before, begun) < begun;
+    }
+    return false;
+  }
+
+  transport::file_service& service_;
+  const detail::backup_sink& to_;
+  bytes buffer_ = bytes(transport::file_folder::block_bytes);
+  bool patient_ = true;
+};
+
+void require_export(transport::runner& here) {
+  if (here.disk() == nullptr)
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("export_to") +
+                                           "this node has no disk; set " +
+                                           transport::phrase::option("data_dir"));
+  transport::require_no_lock();
+}
+
+void import_whole(const node& to, const std::string& file, const detail::import_plan& plan) {
+  const backup_report done = detail::backup_access::import_from(to, source_of(file), plan);
+  if (!done.flaws.empty())
+    throw std::runtime_error(fmt::format("what is intact in {} is {}, but {}", file,
+                                         plan.restores ? "restored" : "merged", some_of(done.flaws)));
+}
+
+}  // namespace
+
+std::vector<std::string> detail::backup_access::export_to(const node& from, const backup_sink& to) {
+  transport::runner& here = *from.core_;
+  require_export(here);
+  const auto kept = here.files()->keep_bytes();
+  std::vector<std::string> flaws;
+  if (std::string flaw = here.saving().prepare_export(); !flaw.empty()) flaws.push_back(std::move(flaw));
+  // In memory, since the disk may be full, and a slow reader must not keep updates from being saved.
+  transport::backup_records records;
+  for (auto& [key, value] : here.disk()->snapshot()) {
+    to({backup_sort::record, key, value});
+    records.emplace_hint(records.end(), std::move(key), std::move(value));
+  }
+  const auto named = transport::backup_objects(std::move(records), false, {}).files;
+  file_export files(*here.files(), to);
+  for (const auto& [id, file] : named) files.send(id, file);
+  for (const std::string& name : files.not_kept)
+    flaws.push_back(fmt::format(
+        "this node does not keep the files of '{}', so export at a node that does, such as an agent", name));
+  return flaws;
+}
+
+backup_report detail::backup_access::import_from(const node& to, const backup_source& from,
+                                                 const import_plan& plan) {
+  transport::runner& here = *to.core_;  // throws in a child process
+  transport::file_service* const service = plan.keeps_files ? here.files() : nullptr;
+  const auto kept = service != nullptr ? service->keep_bytes() : nullptr;
+  transport::backup_objects found =
+      transport::read_pieces(from, plan, service != nullptr ? &service->folder() : nullptr);
+  if (plan.keeps_files && service == nullptr && !found.files.empty()) {
+    found.add_flaw(
+        fmt::format("this node has no data folder for the bytes of files ({} in all), so import the backup "
+                    "at a node that has one",
+                    found.files.size()));
+  }
+  std::string erased;
+  for (auto& parts : by_object(std::move(found.deltas), here.options().update_bytes)) {
+    const std::string name = parts.front().object.name;
+    // In one turn of the node's thread, so that the erasure and the first content travel together.
+    here.run([&](gossip::engine& engine) {
+      if (plan.restores && std::exchange(erased, name) != name) engine.erase(name, transport::steady_now());
+      engine.import(std::move(parts), transport::steady_now());
+    });
+  }
+  if (service != nullptr) {
+    for (const auto& each : found.files)
+      service->check(each.first.key);  // the names may have been here already
+    service->objects_changed();
+  }
+  if (here.disk() != nullptr && lock_count::held == 0) here.saving().save();
+  if (here.mail().closed())
+    throw gossip::storage_error("the objects of the backup are not sent: the node has stopped");
+  return std::move(found.report);
+}
+
+backup_report detail::verify_backup(const backup_source& from) {
+  return transport::read_pieces(from, {}, nullptr).report;
+}
+
+backup_report verify_backup(const std::string& file) { return detail::verify_backup(source_of(file)); }
+
+void node::export_to(const std::string& file) const {
+  require_export(*core_);
+  std::vector<std::string> flaws;
+  detail::write_backup(
+      file, [&](const detail::backup_sink& to) { flaws = detail::backup_access::export_to(*this, to); });
+  try {
+    std::ranges::move(verify_backup(file).flaws, std::back_inserter(flaws));
+  } catch (const std::runtime_error& error) {
+    flaws.emplace_back(error.what());
+  }
+  if (!flaws.empty())
+    throw gossip::storage_error(fmt::format("{} is written, but incomplete: {}", file, some_of(flaws)));
+}
+
+void node::import_from(const std::string& file) const { import_whole(*this, file, {}); }
+
+void node::import_from(const std::string& file, const std::vector<std::string>& names) const {
+  import_whole(*this, file, {.names = names});
+}
+
+void node::restore_from(const std::string& file, const std::vector<std::string>& names) const {
+  import_whole(*this, file, {.names = names, .restores = true});
+}
+
+}  // namespace hearsay

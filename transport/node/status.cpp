@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <utility>
+
+#include <hearsay/gossip/detail/object/listeners.hpp>
+#include <hearsay/node/node.hpp>
+#include <hearsay/version.hpp>
+
+#include "transport/node/file_waits.hpp"
+#include "transport/node/runner.hpp"
+#include "transport/system/system.hpp"
+
+namespace hearsay {
+namespace {
+
+disk_status disk_of(const transport::runner& here) {
+  namespace fs = std::filesystem;
+  disk_status found{.path = here.data_dir(), .unsaved_bytes = here.disk()->waiting_bytes()};
+  std::error_code gone;
+  for (const char* const end : {"", "-wal"}) {
+    const std::uintmax_t size =
+        fs::file_size(fmt::format("{}/{}{}", found.path, transport::database::file_name, end), gone);
+    found.database_bytes += gone ? 0 : size;
+  }
+  if (const fs::space_info space = fs::space(found.path, gone); !gone)
+    found.free_bytes = space.available, found.total_bytes = space.capacity;
+  return found;
+}
+
+void add_storage_problems(node_status& to) {
+  const auto tell = [&](gossip::problem_kind kind, std::string text) {
+    to.add({{gossip::problem::subject::storage, {}, std::move(text)}, kind});
+  };
+  const disk_status& disk = *to.disk;
+  if (disk.free_bytes < std::min<std::uint64_t>(disk.total_bytes / 10, 1 << 30)) {
+    tell(gossip::problem_kind::disk_nearly_full,
+         fmt::format("{} of {} MB are free in {}", disk.free_bytes / 1'000'000, disk.total_bytes / 1'000'000,
+                     disk.path));
+  }
+  if (to.files.without_room != 0)
+    tell(gossip::problem_kind::no_room_for_files,
+         fmt::format("files that are not fetched: {}", to.files.without_room));
+}
+
+}  // namespace
+
+node_status node::status(time_limit patience) const {
+  transport::runner& here = *core_;
+  const gossip::instant end = transport::steady_now() + patience.value();
+  bool more = patience.value() > gossip::duration{0} && !here.mail().closed();
+  const bool asks = more;
+  if (asks) here.run([](gossip::engine& engine) { engine.begin_survey(transport::steady_now()); });
+  // In steps, between which the node goes on with its work.
+  while (more && transport::steady_now() < end)
+    here.run([&](gossip::engine& engine) { more = engine.measure(transport::steady_now()); });
+  node_status all;
+  if (here.files() != nullptr) {
+    all.files = here.files()->status();
+    all.files.only_here = transport::files_only_here(here, end);
+  }
+  if (asks) {
+    wait_for(end - std::min(end, transport::steady_now()), [&] {
+      here.run([&](const gossip::engine& engine) { more = engine.awaits_survey(); });
+      return !more;
+    });
+  }
+  here.run([&](gossip::engine& engine) {
+    static_cast<gossip::engine_status&>(all) = engine.status(transport::steady_now());
+    if (engine.options().members) all.name = engine.options().members->name;
+  });
+  all.id = id();
+  all.endpoint = endpoint();
+  all.version = fmt::format("{}.{}.{}", HEARSAY_VERSION_MAJOR, HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH);
+  if (here.disk() != nullptr) {
+    all.disk = disk_of(here);
+    add_storage_problems(all);
+  }
+  if (const std::exception_ptr failure = error())
+    all.add({{gossip::problem::subject::storage, {}, gossip::describe(failure)},
+             gossip::problem_kind::node_failed});
+  all.ready = all.ready && !here.mail().closed();
+  return all;
+}
+
+}  // namespace hearsay
