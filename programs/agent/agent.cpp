@@ -23,14 +23,18 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/dynamic/status.hpp>
+
+#include "backup_service.hpp"
 #include "channel.hpp"
 #include "client.hpp"
 #include "common/end_signals.hpp"
 #include "common/error_text.hpp"
 #include "data.hpp"
 #include "file_transfer.hpp"
-#include "metrics.hpp"
+#include "monitor_server.hpp"
 #include "output.hpp"
+#include "problem_watch.hpp"
 #include "shared_files.hpp"
 #include "transport/settings/cluster_keys.hpp"
 
@@ -38,7 +42,6 @@ namespace program {
 namespace {
 
 constexpr std::chrono::milliseconds forever{-1};
-constexpr std::chrono::seconds seed_timeout{10};     // until an agent without a peer is ready
 constexpr std::chrono::seconds majority_timeout{8};  // for clients before version 0.4
 
 class agent {
@@ -62,23 +65,23 @@ class agent {
 
   bool run() {
     const int signalled = catch_end_signals();
-    open_files();
     if (options_.metrics)
-      metrics_.emplace(
-          *options_.metrics, [this] { return node_.stats(); }, [this] { return ready(); });
+      monitor_.emplace(*options_.metrics, node_, options_.shows_names, [this] { return ready(); });
+    problems_.emplace(node_, options_.log_format, [this] { stop_.notify(); });
     const auto& name = options_.settings.node.name;
     const auto& shown = name.empty() ? node_.endpoint() : name;
     print_started({fmt::format("{}", node_.id()), shown, node_.endpoint(), "alive", 0, tags_}, options_.ipc,
                   options_.json);
     for (;;) {
-      std::array<pollfd, 4> found{pollfd{stop_.get(), POLLIN, 0}, pollfd{signalled, POLLIN, 0},
-                                  pollfd{listener_.get(), POLLIN, 0}, pollfd{new_object_.get(), POLLIN, 0}};
+      std::array<pollfd, 3> found{pollfd{stop_.get(), POLLIN, 0}, pollfd{signalled, POLLIN, 0},
+                                  pollfd{listener_.get(), POLLIN, 0}};
       if (poll(found.data(), found.size(), -1) <= 0) continue;
       if (found[0].revents != 0 || found[1].revents != 0) {
         stop_.notify();
+        problems_.reset();
+        require_no_failure();
         return leave();
       }
-      if (found[3].revents != 0) open_files();
       if (found[2].revents != 0) accept();
     }
   }
@@ -93,31 +96,24 @@ class agent {
     hearsay::node_options node = hearsay::merge_all_kinds(options_.settings.node);
     node.on_event = [this](const hearsay::gossip::event& event) {
       if (event.kind == hearsay::gossip::event_kind::erased) data_.dropped(event.object);
-      if (event.kind == hearsay::gossip::event_kind::unopened_object) new_object_.notify();
     };
+    node.keep_all_files = true;
     return node;
   }
 
-  /// Whether clients would see the data of the cluster. The first agent of a cluster finds no peer, and the
-  /// others may find it only once it is ready.
-  bool ready() {
-    if (ending_ || node_.error()) return false;
-    const auto waited = std::chrono::steady_clock::now() - started_;
-    if (!ready_) {
-      ready_ = options_.settings.node.seeds.empty() ||
-               node_.catch_up(std::chrono::milliseconds(1), std::chrono::milliseconds(100)) ||
-               (waited >= seed_timeout && node_.stats().peers == 0);
-    }
-    return ready_;
+  /// A node that has failed serves nobody, so the agent ends, and its supervisor can start another one.
+  void require_no_failure() const try {
+    if (node_.error()) std::rethrow_exception(node_.error());
+  } catch (const std::exception& error) {
+    throw std::runtime_error(
+        fmt::format("the agent ends, because its node has failed: {}", error_text(error)));
   }
 
-  void open_files() {
-    new_object_.clear();
-    try {
-      files_.open_all();
-    } catch (const std::exception& error) {  // too many objects are open; those go on
-      print_error(error.what(), exit_refused, options_.json);
-    }
+  /// Whether clients would see the data of the cluster.
+  bool ready() {
+    if (ending_ || node_.error()) return false;
+    if (!ready_) ready_ = node_.status().ready;
+    return ready_;
   }
 
   void accept() {
@@ -136,6 +132,7 @@ class agent {
         }
       } catch (const timed_out&) {  // the client does not read
       }
+      if (node_.error()) stop_.notify();
       mine.done = true;
     });
   }
@@ -199,6 +196,7 @@ class agent {
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
       if (wanted.command == operation::send_export) return send_export(client, answer);
       if (wanted.command == operation::take_import) return answer(take_import(client, wanted));
+      if (is_for_backups(wanted.command)) return serve_backups(client, wanted, answer);
       if (is_for_files(wanted.command)) return serve_files(client, wanted, answer);
       if (wanted.command != operation::watch) return answer(with_copies(wanted, reply_to(wanted)));
       watch(client, wanted, answer);
@@ -242,6 +240,31 @@ class agent {
     }
     if (last) answer(std::move(*last));
     return false;
+  }
+
+  /// False in any case, for the same reason.
+  bool serve_backups(const channel& client, const request& wanted, const std::function<bool(reply)>& answer) {
+    if (wanted.command == operation::stream_export && options_.settings.node.data_dir.empty())
+      throw std::invalid_argument("this agent has no disk, so it cannot export: start it with --data-dir");
+    client.set_timeout({});
+    const std::stop_callback ending(stopping_.get_token(), [&] { shutdown(client.get(), SHUT_RDWR); });
+    answer({});
+    reply last;
+    try {
+      const nlohmann::json outcome = serve_backup(node_, options_.settings.node, wanted, client);
+      if (wanted.command == operation::restore) {
+        for (const auto& each : outcome.at("objects")) data_.dropped(each.at("name"));
+      }
+      last.text = json_text(outcome);
+    } catch (const std::exception& error) {
+      last = refusal(error_text(error));
+    }
+    answer(std::move(last));
+    return false;
+  }
+
+  static std::string json_text(const nlohmann::json& value) {
+    return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   }
 
   bool send_export(const channel& client, const std::function<bool(reply)>& answer) const {
@@ -316,6 +339,9 @@ class agent {
   /// Waits until what was written is where `wanted` asks for it.
   reply with_copies(const request& wanted, reply made) const {
     if (wanted.wait == copies::none || made.result != result::done) return made;
+    // A file that few members have must not fail the commands of other clients.
+    const bool has_files = wanted.command == operation::put_file;
+    const auto scope = has_files ? hearsay::sync_scope::everything : hearsay::sync_scope::without_files;
     if (wanted.wait == copies::disk) {
       try {
         node_.sync();
@@ -323,7 +349,8 @@ class agent {
         made.result = result::late;
         made.text = fmt::format("the command is carried out, but {}", error.what());
       }
-    } else if (const auto found = node_.sync(hearsay::node::majority, patience_for(wanted)); !found.enough) {
+    } else if (const auto found = node_.sync(hearsay::node::majority, patience_for(wanted), scope);
+               !found.enough) {
       made.result = result::late;
       made.text = fmt::format("the command is carried out, but so far only {} members have it on their disks",
                               found.members);
@@ -344,6 +371,12 @@ class agent {
       case operation::leave:
         if (!leave()) made.result = result::late;
         stop_.notify();
+        break;
+      case operation::status:
+        made.text = json_text(status_json(node_.status()));
+        break;
+      case operation::forget:
+        node_.forget(wanted.name);
         break;
       case operation::names:
         made.names = data_.names();
@@ -386,6 +419,10 @@ class agent {
         made.changed = data_.has(wanted.name, key);
         if (!made.changed) made.result = result::missing;
         break;
+      case operation::stream_export:
+      case operation::stream_import:
+      case operation::restore:
+      case operation::preview:
       case operation::send_export:
       case operation::put_file:
       case operation::get_file:
@@ -461,18 +498,17 @@ class agent {
   listener listener_;
   data data_;  // before the node, whose events it takes
   shared_files files_;
-  wakeup new_object_;  // readable when the node has heard of an object that is not open
   hearsay::node node_;
   std::mutex tagging_;
   std::map<std::string, std::string> tags_;
   std::mutex leaving_;
   std::optional<bool> left_;
-  const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::atomic<bool> ready_ = false, ending_ = false;
   std::unique_ptr<hearsay::settings::cluster_keys> keys_;
   wakeup stop_;  // readable once the agent ends
   std::stop_source stopping_;
-  std::optional<metrics_server> metrics_;
+  std::optional<monitor_server> monitor_;
+  std::optional<problem_watch> problems_;
   std::list<worker> workers_;
 };
 

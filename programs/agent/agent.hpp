@@ -6,7 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "metrics.hpp"
+#include "agent_log.hpp"
+#include "monitor_server.hpp"
 #include "transport/settings/node_settings.hpp"
 
 namespace program {
@@ -15,13 +16,15 @@ struct agent_options {
   hearsay::settings::node_settings settings;  ///< completed
   std::string ipc;                            ///< the path of the socket for commands
   bool json = false;
-  std::optional<http_address> metrics;       ///< for Prometheus and for probes
+  std::optional<http_address> metrics;  ///< for Prometheus and for probes
+  bool shows_names = false;             ///< there, also to other machines
+  program::log_format log_format = program::log_format::plain;
   std::size_t clients = 64;                  ///< connections at a time, watches included; more are refused
   std::chrono::milliseconds patience{2000};  ///< with a client that stops within a request, or does not read
 };
 
 /// Runs a node and serves commands until `leave`, SIGINT or SIGTERM. Returns whether enough members have its
-/// last updates. Throws what `node` and `listener` throw.
+/// last updates. Throws what `node` and `listener` throw, and `std::runtime_error` if the node fails.
 bool run_agent(agent_options options);
 
 }  // namespace program

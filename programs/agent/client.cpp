@@ -3,16 +3,13 @@
 
 #include <fmt/format.h>
 
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
-#include <filesystem>
-#include <fstream>
+#include <algorithm>
 #include <span>
 #include <stdexcept>
 
-#include "file_transfer.hpp"
+#include "backup_commands.hpp"
 #include "output.hpp"
+#include "status_text.hpp"
 
 namespace program {
 namespace {
@@ -39,8 +36,14 @@ void print(const request& wanted, const reply& answer, bool json) {
       return print_keys(answer.keys, json);
     case operation::invite:
       return print_invitation(answer.text, json);
-    case operation::send_export:
-    case operation::take_import:
+    case operation::stream_export:
+    case operation::stream_import:
+    case operation::restore:
+    case operation::preview:
+      return print_backup(wanted, answer, json);
+    case operation::status:
+      return print_status(answer.text, wanted.all, json);
+    case operation::forget:
       return print_done(json);
     case operation::rotate:
       return print_rotated(json);
@@ -75,49 +78,14 @@ reply client::receive() {
   return decode_message<reply>(*bytes, reply_limits);
 }
 
-// This process reads and writes the file, so that the rights of its user count and not those of the agent.
-reply client::transfer(const request& wanted) {
-  try {
-    return wanted.command == operation::send_export ? write_export(wanted.name) : read_import(wanted);
-  } catch (const std::exception&) {
-    agent_.reset();  // the rest of the file may be under way
-    throw;
-  }
-}
-
-reply client::write_export(const std::string& path) {
-  const descriptor file = new_file(path);
-  try {
-    agent_->send(hearsay::wire::encode(request{.command = operation::send_export}, request_limits));
-    reply answer = receive();
-    if (answer.result != result::done) throw command_failed(answer.text, exit_refused);
-    receive_file(*agent_, file, path, answer.found.counter.value_or(0));
-    sync_file(file, path);
-    return answer;
-  } catch (const std::exception&) {
-    remove(path.c_str());
-    throw;
-  }
-}
-
-reply client::read_import(request wanted) {
-  if (std::filesystem::is_directory(wanted.name)) throw std::runtime_error(wanted.name + " is a folder");
-  if (!std::ifstream(wanted.name))
-    throw std::runtime_error(fmt::format("cannot read {}: {}", wanted.name, std::strerror(errno)));
-  wanted.amount = static_cast<std::int64_t>(std::filesystem::file_size(wanted.name));
-  agent_->send(hearsay::wire::encode(wanted, request_limits));
-  send_file(*agent_, wanted.name, wanted.amount);  // if the agent closes the connection, a reply may say why
-  return receive();
-}
-
 void client::send(const request& wanted) {
-  if (!agent_) agent_ = channel::connect(options_.ipc, options_.timeout);
-  if (wanted.command == operation::send_export || wanted.command == operation::take_import) {
+  if (is_for_backups(wanted.command)) {
     receive_all();
-    if (replies_.size() == sent_.size()) replies_.push_back(transfer(wanted));
+    if (replies_.size() == sent_.size()) replies_.push_back(run_backup_command(options_, wanted));
     sent_.push_back(wanted);
     return;
   }
+  if (!agent_) agent_ = channel::connect(options_.ipc, options_.timeout);
   request timed = wanted;
   if (wanted.wait ==
       copies::majority) {  // the agent gives up a moment earlier, so that its answer still arrives

@@ -21,6 +21,7 @@ inline constexpr int exit_refused = 1;  ///< something does not exist, or the ag
 inline constexpr int exit_usage = 2;
 inline constexpr int exit_no_agent = 3;
 inline constexpr int exit_timeout = 4;
+inline constexpr int exit_problems = 5;  ///< of `status`
 /// @}
 
 /// The agent did not do what a command asked for.
@@ -54,9 +55,6 @@ class client {
 
  private:
   reply receive();
-  reply transfer(const request& wanted);
-  reply write_export(const std::string& path);
-  reply read_import(request wanted);
 
   client_options options_;
   std::optional<channel> agent_;

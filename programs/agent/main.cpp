@@ -27,6 +27,7 @@
 #include <vector>
 
 #include "agent.hpp"
+#include "backup_commands.hpp"
 #include "channel.hpp"
 #include "client.hpp"
 #include "common/command_line.hpp"
@@ -36,6 +37,7 @@
 #include "file_commands.hpp"
 #include "json_commands.hpp"
 #include "output.hpp"
+#include "status_text.hpp"
 #include "transport/settings/key_folder.hpp"
 #include "words.hpp"
 
@@ -49,7 +51,8 @@ struct arguments {
   program::agent_options agent;
   std::vector<std::string> tags;
   double seconds = 10;
-  enum { command, batch, agent_itself, create_keys, create_secret, join } mode = command;
+  bool watches = false;
+  enum { command, batch, agent_itself, create_keys, create_secret, join, verify } mode = command;
 };
 
 /// `key=value` sets a tag, `key-` removes it.
@@ -87,8 +90,21 @@ void add_agent(CLI::App& app, arguments& given) {
   command
       .add_option_function<std::string>(
           "--metrics", [&given](const std::string& text) { given.agent.metrics.emplace(text); },
-          "PORT of 127.0.0.1, or ADDRESS:PORT, that serves /metrics to Prometheus, and /ready")
+          "PORT of 127.0.0.1, ADDRESS:PORT or *:PORT that serves the status page, /metrics and probes")
       ->envname("HEARSAY_METRICS");
+  command
+      .add_flag("--show-names", given.agent.shows_names,
+                "Show the names of objects and members there to other machines, too")
+      ->envname("HEARSAY_SHOW_NAMES");
+  const auto set_format = [&given](const std::string& text) {
+    using enum program::log_format;
+    given.agent.log_format = text == "json" ? json : text == "timed" ? timed : plain;
+  };
+  command
+      .add_option_function<std::string>("--log-format", set_format,
+                                        "timed and json have a time and a level in each line")
+      ->check(CLI::IsMember({"plain", "timed", "json"}))
+      ->envname("HEARSAY_LOG_FORMAT");
   command.footer(
       "Each option can also come from the environment: --data-dir from HEARSAY_DATA_DIR, and so on.");
   command.callback([&given] { given.mode = arguments::agent_itself; });
@@ -185,6 +201,28 @@ void add_files(CLI::App& app, arguments& given) {
   for (CLI::App* const command : {&put, &erase}) add_wait(*command, wanted);
 }
 
+void add_backups(CLI::App& app, arguments& given) {
+  auto& wanted = given.wanted;
+  auto& save = add_command(app, given, "export", operation::stream_export,
+                           "Write all objects to a new file, and verify it");
+  auto& merge =
+      add_command(app, given, "import", operation::stream_import, "Merge the objects of such a file");
+  auto& restore =
+      *app.add_subcommand("restore", "Put objects back as they are in such a file, on every node");
+  const auto set_file = [&wanted](const std::string& file) { wanted.name = std::filesystem::absolute(file); };
+  const auto set_names = [&wanted](const std::vector<std::string>& names) {
+    for (const std::string& name : names) wanted.tags[name];
+  };
+  for (CLI::App* const command : {&save, &merge, &restore})
+    command->add_option_function<std::string>("FILE", set_file)->required();
+  for (CLI::App* const command : {&merge, &restore})
+    command->add_option_function<std::vector<std::string>>("NAME", set_names,
+                                                           "Only these objects; default: all in the file");
+  const CLI::Option* const dry = restore.add_flag("--dry-run", "Only show what would change");
+  restore.callback(
+      [&wanted, dry] { wanted.command = dry->as<bool>() ? operation::preview : operation::restore; });
+}
+
 void add_commands(CLI::App& app, arguments& given) {
   auto& wanted = given.wanted;
   const auto set_key = [&wanted](const std::string& key) { wanted.key = key; };
@@ -193,6 +231,9 @@ void add_commands(CLI::App& app, arguments& given) {
   add_command(app, given, "tags", operation::tags, "Show or change the tags of this node")
       .add_option("TAG", given.tags, "key=value sets a tag, key- removes it");
   add_command(app, given, "leave", operation::leave, "Hand over the last updates and stop the agent");
+  add_command(app, given, "forget", operation::forget, "Remove a member that is gone for good, on every node")
+      .add_option("NAME", wanted.name, "Name of a dead member")
+      ->required();
   add_command(app, given, "names", operation::names, "List the objects that have content, with their types");
 
   auto& incr = add_command(app, given, "incr", operation::incr, "Add to a counter and print the new count");
@@ -238,13 +279,7 @@ void add_commands(CLI::App& app, arguments& given) {
   get.add_option_function<std::string>(
       "KEY", set_key, "Print only the value of this key of the map, or at this path of the document");
   get.add_flag("--raw", wanted.raw, "Print text as it is, for programs");
-  const auto set_file = [&wanted](const std::string& file) { wanted.name = std::filesystem::absolute(file); };
-  add_command(app, given, "export", operation::send_export, "Write all objects to a new file")
-      .add_option_function<std::string>("FILE", set_file)
-      ->required();
-  add_command(app, given, "import", operation::take_import, "Merge the objects of such a file")
-      .add_option_function<std::string>("FILE", set_file)
-      ->required();
+  add_backups(app, given);
   auto& drop = add_command(app, given, "drop", operation::drop, "Erase all objects of a name on every node");
   drop.add_option("NAME", wanted.name)->required();
   add_wait(drop, wanted);
@@ -255,6 +290,12 @@ int run_agent(arguments& given) {
   options.ipc = given.client.ipc;
   options.json = given.client.json;
   options.settings.read_environment();
+  options.settings.node.log = [format = options.log_format](std::string_view line) {
+    write_log(format, program::log_level::warning, line);
+  };
+  options.settings.node.log_info = [format = options.log_format](std::string_view line) {
+    write_log(format, program::log_level::info, line);
+  };
   options.settings.complete();
   if (!program::run_agent(std::move(options))) {
     throw program::command_failed("this agent has left, but not enough members have its last updates",
@@ -275,13 +316,18 @@ void send_command(program::client& client, arguments& given) {
   if (wanted.reads_objects()) wanted.all = true;
   if (wanted.lifetime || wanted.command == operation::append || wanted.command == operation::replace)
     wanted.version = program::with_texts;
+  if (wanted.command >= operation::status) wanted.version = program::with_status;
   client.send(wanted);
 }
 
 /// Runs `action`, which returns an exit code, and turns what it throws into a message and a code.
 int guarded(const arguments& given, const std::string& where, const std::function<int()>& action) {
   const auto failed = [&](const std::string& why, int code) {
-    program::print_error(where + why, code, given.client.json);
+    if (given.mode == arguments::agent_itself && given.agent.log_format != program::log_format::plain) {
+      write_log(given.agent.log_format, program::log_level::error, program::visible(why));
+    } else {
+      program::print_error(where + why, code, given.client.json);
+    }
     return code;
   };
   try {
@@ -289,6 +335,8 @@ int guarded(const arguments& given, const std::string& where, const std::functio
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return failed("there is no help here", program::exit_usage);
     return failed(error.what() + std::string("; see hearsay --help"), program::exit_usage);
+  } catch (const program::has_problems&) {
+    return program::exit_problems;
   } catch (const program::command_failed& error) {
     return failed(error.what(), error.exit_code);
   } catch (const program::no_agent& error) {
@@ -403,7 +451,15 @@ int main(int argc, char** argv) {
       ->envname("HEARSAY_KEYS")
       ->capture_default_str();
   add_agent(app, given);
+  auto& status = add_command(app, given, "status", operation::status,
+                             "Show problems, the lag of members, large and busy objects, and the disk");
+  status.add_flag("--watch", given.watches, "Show it again every second");
+  status.add_flag("--all", given.wanted.all, "Show more than fits on a screen");
   add_commands(app, given);
+  app.add_subcommand("verify", "List the objects in an exported file, and check all of it; needs no agent")
+      ->callback([&given] { given.mode = arguments::verify; })
+      ->add_option("FILE", given.wanted.name)
+      ->required();
   add_files(app, given);
   add_keys(app, given);
   add_command(app, given, "watch", operation::watch, "Print the objects of a name, and then every change")
@@ -416,7 +472,8 @@ int main(int argc, char** argv) {
       "hearsay COMMAND --help shows the arguments of a command.\n\n"
       "Exit status: 0 success; 1 something does not exist, or was refused; 2 wrong arguments; 3 no agent "
       "runs;\n"
-      "4 the agent did not answer in time, or left before other members had its last updates.");
+      "4 the agent did not answer in time, or left before other members had its last updates;\n"
+      "5 the status has problems.");
 
   return guarded(given, "", [&] {
     given.client.json = std::ranges::count(std::span(argv, argv + argc), std::string_view("--json")) != 0;
@@ -452,6 +509,12 @@ int main(int argc, char** argv) {
       return program::exit_done;
     }
     given.client.timeout = std::chrono::milliseconds(static_cast<int>(given.seconds * 1000));
+    if (given.mode == arguments::verify)
+      return program::verify_backup(given.wanted.name, given.client.json), program::exit_done;
+    if (given.watches)
+      program::watch_status(
+          given.client,
+          {.version = program::with_status, .command = operation::status, .all = given.wanted.all});
     if (is_for_files(given.wanted.command))
       return program::run_file_command(given.client, given.wanted), program::exit_done;
     program::client client(given.client);

@@ -1,39 +1,19 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <functional>
-#include <memory>
 #include <string>
 
 #include <hearsay/node/stats.hpp>
+#include <hearsay/node/status.hpp>
 
 namespace program {
 
-/// All counters in the text format of Prometheus.
-std::string to_prometheus(const hearsay::node_stats& stats);
+/// The most members that have a series of their own. Those with the longest lags come first.
+inline constexpr std::size_t most_member_series = 32;
 
-/// Where a server listens.
-struct http_address {
-  /// Parses `PORT`, which is one of 127.0.0.1, or `ADDRESS:PORT`. Throws `std::invalid_argument`.
-  explicit http_address(const std::string& text);
-
-  std::string address = "127.0.0.1";
-  int port = 0;
-};
-
-/// Serves them at /metrics. At /ready, it answers 200 or 503.
-class metrics_server {
- public:
-  /// Throws `std::runtime_error` if the port cannot be bound.
-  metrics_server(const http_address& at, std::function<hearsay::node_stats()> stats,
-                 std::function<bool()> ready);
-  metrics_server(const metrics_server&) = delete;
-  metrics_server& operator=(const metrics_server&) = delete;
-  ~metrics_server();
-
- private:
-  struct state;
-  std::unique_ptr<state> state_;
-};
+/// All counters, and the facts of the status, in the text format of Prometheus. Only `with_names`, members
+/// have series of their own.
+std::string to_prometheus(const hearsay::node_stats& stats, const hearsay::node_status& status,
+                          bool with_names);
 
 }  // namespace program

@@ -83,6 +83,17 @@ std::vector<std::string> difference(const std::vector<std::string>& a, const std
 
 }  // namespace
 
+std::string size_text(double bytes) {
+  if (bytes < 999.5) return fmt::format("{:.0f} B", bytes);
+  const char* unit = "kMGTP";
+  for (bytes /= 1000; bytes >= 999.5 && unit[1] != 0; bytes /= 1000) ++unit;
+  return fmt::format("{:.{}f} {}B", bytes, bytes < 99.95 ? 1 : 0, *unit);
+}
+
+void print_text(const std::string& text) { print(stdout, text); }
+
+void print_json(const nlohmann::json& value) { print(json_value(value)); }
+
 void print_started(const member_row& self, const std::string& ipc, bool json) {
   if (json) {
     print({{"id", self.id}, {"name", self.name}, {"endpoint", self.endpoint}, {"ipc", ipc}});

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <map>
 #include <string>
 #include <string_view>
@@ -17,6 +19,14 @@ std::string visible(std::string_view text);
 std::size_t columns(std::string_view text);
 /// Rows as lines, with each column as wide as its widest cell. The first row is the heading.
 std::string table(std::vector<std::vector<std::string>> rows);
+
+/// A number of bytes for people, such as "1.5 MB".
+std::string size_text(double bytes);
+
+/// Prints text as it is. Throws `std::runtime_error` if standard output fails.
+void print_text(const std::string& text);
+/// The same for JSON, as one line.
+void print_json(const nlohmann::json& value);
 
 /// @name Output of the commands, for people or, with `json`, as one line of JSON.
 /// JSON has U+FFFD for bytes that are not UTF-8, and strings for incarnations, which have more digits than a

@@ -29,7 +29,10 @@ namespace program {
 
 /// Changes with the layout of a request or a reply. It is the first byte of both, which either side compares
 /// before it decodes the rest. An agent answers each program in the program's version.
-inline constexpr std::uint8_t protocol_version = 6;
+inline constexpr std::uint8_t protocol_version = 7;
+/// The requests from `operation::status` on have this version, so that an earlier agent says why it refuses
+/// them.
+inline constexpr std::uint8_t with_status = 7;
 /// From this version on, requests have a `lifetime` and a `position`, and replies have all members of
 /// `objects`. Only requests that need it have this version, so that all others still work with
 /// an agent of release 0.2.0.
@@ -67,8 +70,9 @@ enum class operation : std::uint8_t {
   import_from,
   watch,
   has,
-  send_export,  ///< the reply has the size as `found.counter`, and the file follows in messages
-  take_import,  ///< a file of `amount` bytes follows in messages
+  send_export,  ///< before version 0.4: the reply has the size as `found.counter`, and the file follows in
+                ///< messages
+  take_import,  ///< before version 0.4: a file of `amount` bytes follows in messages
   count,        ///< `incr` of the counter under a key
   put_file,     ///< after a first reply, the file follows in messages, of which the last one is empty
   get_file,     ///< replies say how far the file is, until one is `changed`. The file follows like that.
@@ -77,7 +81,14 @@ enum class operation : std::uint8_t {
   append,
   replace,  ///< `amount` characters from `position` on
   apply,    ///< an operation for the kind in `key` follows in messages, as `amount` bytes of JSON
+  status,   ///< the reply has JSON as its `text`
+  forget,
+  stream_export,  ///< see backup_stream.hpp
+  stream_import,  ///< the keys of `tags` are the names of the objects
+  restore,        ///< likewise
+  preview,        ///< of a `restore`
 };
+constexpr bool is_for_backups(operation command) { return command >= operation::stream_export; }
 constexpr bool is_for_files(operation command) {
   return command >= operation::put_file && command <= operation::list_files;
 }
@@ -206,7 +217,7 @@ Message decode_message(const hearsay::bytes& data, const hearsay::wire::limits& 
 
 template <>
 struct hearsay::wire::enum_range<program::operation> {
-  static constexpr auto first = program::operation::members, last = program::operation::apply;
+  static constexpr auto first = program::operation::members, last = program::operation::preview;
 };
 template <>
 struct hearsay::wire::enum_range<program::copies> {

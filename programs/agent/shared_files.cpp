@@ -70,12 +70,6 @@ reply with_result(result what) {
 
 }  // namespace
 
-void shared_files::open_all() {
-  for (const auto& [name, type] : node_.objects()) {
-    if (has_disk_ && type == hearsay::files::type()) node_.open_files(name);
-  }
-}
-
 hearsay::files shared_files::open(const std::string& name) {
   if (!has_disk_)
     throw std::invalid_argument("this agent has no disk, so it keeps no files: start it with --data-dir");

@@ -20,9 +20,6 @@ class shared_files {
 
   shared_files(hearsay::node& node, bool has_disk) : node_(node), has_disk_(has_disk) {}
 
-  /// Opens all objects with files that the node knows, so that it holds their bytes, too.
-  void open_all();
-
   /// @name Commands. Each returns its last reply, or nothing if it has sent something else at its end.
   /// @{
   reply put(const request& wanted, const channel& client, const answer_function& answer);

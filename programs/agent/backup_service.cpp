@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "backup_service.hpp"
+
+#include <fmt/format.h>
+
+#include <hearsay/dynamic.hpp>
+
+#include "backup_stream.hpp"
+#include "restore_preview.hpp"
+
+namespace program {
+namespace {
+
+using hearsay::detail::backup_access;
+
+nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
+  hearsay::backup_report report;
+  try {
+    report.flaws = backup_access::export_to(node, [&](const auto& piece) { send_piece(client, piece); });
+  } catch (const std::exception&) {
+    client.send({});  // the reply that follows says why
+    throw;
+  }
+  client.send({});
+  return report_json(report);
+}
+
+// Restores the backup into a node that no other one knows of, and compares the two.
+nlohmann::json preview(hearsay::node& node, const hearsay::node_options& options,
+                       const hearsay::detail::backup_source& from, hearsay::detail::import_plan plan) {
+  hearsay::node_options alone{.listen = fmt::format("inproc://preview-{}", hearsay::replica_id::random())};
+  alone.gossip = options.gossip;
+  alone.gossip.members.reset();
+  alone.log = [](std::string_view) {};
+  hearsay::node backup(hearsay::merge_all_kinds(std::move(alone)));
+  plan.keeps_files = false;
+  const hearsay::backup_report report = backup_access::import_from(backup, from, plan);
+  nlohmann::json outcome = report_json(report);
+  outcome["changes"] = restore_preview(node, backup, report);
+  return outcome;
+}
+
+}  // namespace
+
+nlohmann::json report_json(const hearsay::backup_report& report) {
+  auto objects = nlohmann::json::array();
+  for (const auto& each : report.objects) {
+    objects.push_back({{"name", each.name},
+                       {"type", each.type},
+                       {"kind", kind_name(each.type)},
+                       {"bytes", each.bytes},
+                       {"files", each.files}});
+  }
+  return {{"objects", objects}, {"flaws", report.flaws}};
+}
+
+nlohmann::json serve_backup(hearsay::node& node, const hearsay::node_options& options, const request& wanted,
+                            const channel& client) {
+  if (wanted.command == operation::stream_export) return stream_export(node, client);
+  hearsay::detail::import_plan plan{.restores = wanted.command != operation::stream_import};
+  for (const auto& each : wanted.tags) plan.names.push_back(each.first);
+  const auto source = [&](const hearsay::detail::backup_sink& take) { receive_pieces(client, take); };
+  if (wanted.command == operation::preview) return preview(node, options, source, std::move(plan));
+  return report_json(backup_access::import_from(node, source, plan));
+}
+
+}  // namespace program

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <nlohmann/json.hpp>
+
+#include <string>
+
+#include <hearsay/node.hpp>
+
+namespace program {
+
+/// What a restore of the `restored` objects would change at the node `now`, with an element for each object.
+/// The node `backup` has them as they were.
+nlohmann::json restore_preview(hearsay::node& now, hearsay::node& backup,
+                               const hearsay::backup_report& restored);
+
+/// The kind of the objects of a type, or "files". Null for any other type.
+nlohmann::json kind_name(const std::string& type);
+
+}  // namespace program
