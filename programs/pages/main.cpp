@@ -7,12 +7,17 @@
 
 #include <algorithm>
 #include <chrono>
+#include <condition_variable>
+#include <csignal>
 #include <cstdio>
 #include <exception>
 #include <filesystem>
 #include <map>
+#include <mutex>
 #include <set>
+#include <stop_token>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <hearsay/version.hpp>
@@ -72,7 +77,17 @@ void run(arguments& given) {
 
   web::server server(pages, given.server);
   server.add_folder(given.folder);
+  // A node that has failed serves nobody. The program ends then, so that its supervisor can start another
+  // one.
+  const std::jthread watch([&node](const std::stop_token& stop) {
+    std::mutex unshared;
+    std::unique_lock lock(unshared);
+    for (std::condition_variable_any never; !stop.stop_requested() && !node.error();)
+      never.wait_for(lock, stop, std::chrono::seconds(2), [] { return false; });
+    if (!stop.stop_requested()) std::raise(SIGTERM);
+  });
   web::serve(server, node.endpoint());
+  if (node.error()) std::rethrow_exception(node.error());
 }
 
 }  // namespace
