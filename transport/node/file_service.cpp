@@ -174,7 +174,7 @@ void file_service::open(const std::shared_ptr<detail::node_object<file_names>>& 
   names->read([&](const file_names&) {
     {
       const std::lock_guard lock(mutex_);
-      if (!objects_.try_emplace(of, object{names}).second) return;
+      if (!objects_.try_emplace(of, object{names->key().name, names}).second) return;
     }
     names->watch([of, self = weak_from_this()](const news<file_names>& told) {
       if (const auto service = self.lock()) service->on_names(of, told);
@@ -431,6 +431,17 @@ file_status file_service::status() {
   for (const auto& [key, each] : entries_) {
     ++(each.here ? all.here : all.missing);
     all.bytes += each.here ? each.file.size : 0;
+  }
+  return all;
+}
+
+std::map<std::string, std::uint64_t> file_service::sizes() {
+  std::map<std::string, std::uint64_t> all;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [of, each] : objects_) {
+    std::uint64_t& size = all[each.name];
+    for (auto at = entries_.lower_bound({of, {}}); at != entries_.end() && at->first.object == of; ++at)
+      size += at->second.here ? at->second.file.size : 0;
   }
   return all;
 }

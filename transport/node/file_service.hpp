@@ -77,6 +77,8 @@ class file_service : public std::enable_shared_from_this<file_service> {
   bool keeps(const name_hash& of);
   /// The facts about files for `node::status`, except `only_here`. O(files).
   file_status status();
+  /// The bytes on this node of the files in each open object, by its name. O(files).
+  std::map<std::string, std::uint64_t> sizes();
 
   /// The files that this process has put, or all whose bytes are here. O(files).
   std::deque<file_id> own(bool all_here);
@@ -104,6 +106,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
     bool own = false;
   };
   struct object {
+    std::string name;
     std::shared_ptr<detail::node_object<file_names>> names;
     std::set<name_hash> erased{};  // since the last sweep
     instant sweep_at{0};

@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <functional>
+#include <map>
+#include <string>
 #include <utility>
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
@@ -29,6 +32,24 @@ disk_status disk_of(const transport::runner& here) {
   if (const fs::space_info space = fs::space(found.path, gone); !gone)
     found.free_bytes = space.available, found.total_bytes = space.capacity;
   return found;
+}
+
+// The engine knows only the names of files.
+void add_file_bytes(node_status& to, std::map<std::string, std::uint64_t> sizes) {
+  const auto add = [&](gossip::object_usage& each) {
+    const auto found = each.type == files::type() ? sizes.find(each.name) : sizes.end();
+    each.bytes += found == sizes.end() ? 0 : found->second;
+  };
+  std::ranges::for_each(to.busiest, add);
+  for (gossip::object_usage& each : to.largest) {
+    add(each);
+    if (each.type == files::type()) sizes.erase(each.name);
+  }
+  for (const auto& [name, size] : sizes) {
+    if (size != 0) to.largest.push_back({name, files::type(), size, true});
+  }
+  std::ranges::stable_sort(to.largest, std::greater(), &gossip::object_usage::bytes);
+  to.largest.resize(std::min(to.largest.size(), node_status::most_listed));
 }
 
 void add_storage_problems(node_status& to) {
@@ -77,6 +98,7 @@ node_status node::status(time_limit patience) const {
   all.version = fmt::format("{}.{}.{}", HEARSAY_VERSION_MAJOR, HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH);
   if (here.disk() != nullptr) {
     all.disk = disk_of(here);
+    add_file_bytes(all, here.files()->sizes());
     add_storage_problems(all);
   }
   if (const std::exception_ptr failure = error())

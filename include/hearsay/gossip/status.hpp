@@ -70,7 +70,8 @@ struct member_status {
 struct object_usage {
   std::string name;  ///< of the object
   std::string type;  ///< see `object_info`
-  /// The size of its encoded state. It takes several times as much memory.
+  /// The size of its encoded state. It takes several times as much memory. For `files`, a node adds
+  /// their bytes.
   std::uint64_t bytes = 0;
   /// False if `bytes` is only an upper bound, because the node has not measured all of the object yet.
   bool measured = false;
