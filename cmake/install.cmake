@@ -101,6 +101,7 @@ endforeach()
 
 if(TARGET hearsay)
   install(FILES packaging/systemd/hearsay.service DESTINATION lib/systemd/system COMPONENT programs)
+  install(FILES packaging/prometheus/alerts.yml DESTINATION ${CMAKE_INSTALL_DATADIR}/hearsay COMPONENT programs)
 endif()
 
 if(TARGET hearsay-pages)

@@ -20,7 +20,7 @@ RUN apt-get update \
 
 # The agent writes to /data, and to /tmp for the socket of its commands. All else can be read-only.
 USER 7400:7400
-ENV HEARSAY_DATA_DIR=/data/state HEARSAY_KEYS=/data/keys HEARSAY_METRICS=0.0.0.0:9464
+ENV HEARSAY_DATA_DIR=/data/state HEARSAY_KEYS=/data/keys HEARSAY_METRICS=*:9464
 VOLUME /data
 EXPOSE 7400 9464
 ENTRYPOINT ["hearsay"]

@@ -14,6 +14,16 @@ spec:
     - name: gossip
       port: 7400
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: hearsay
+spec:
+  maxUnavailable: 1 # the other two are a majority
+  selector:
+    matchLabels:
+      app: hearsay
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -54,6 +64,19 @@ spec:
               path: /ready
               port: metrics
             periodSeconds: 2
+          startupProbe: # the port opens when the data are loaded
+            httpGet:
+              path: /alive
+              port: metrics
+            periodSeconds: 2
+            failureThreshold: 300
+          livenessProbe: # not /health: a restart does not empty a full disk
+            httpGet:
+              path: /alive
+              port: metrics
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
