@@ -87,6 +87,10 @@ if(HEARSAY_WITH_NODE)
   hearsay_program(bench_files)
   target_link_libraries(bench_files PRIVATE hearsay::node PkgConfig::libsodium)
 
+  add_executable(bench_status status.cpp)
+  hearsay_program(bench_status)
+  target_link_libraries(bench_status PRIVATE hearsay::node hearsay::sim)
+
   add_executable(bench_trouble trouble.cpp)
   hearsay_program(bench_trouble)
   target_include_directories(bench_trouble PRIVATE ${PROJECT_SOURCE_DIR})

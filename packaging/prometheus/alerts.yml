@@ -37,11 +37,11 @@ groups:
           description: hearsay status names it. Start it again, or remove it with hearsay forget NAME.
 
       - alert: HearsayMemberBehind
-        expr: hearsay_max_member_lag_seconds > 60
+        expr: hearsay_max_member_lag_seconds > 60 or ignoring (kind) hearsay_problems{kind="member_behind"} > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: A member lacks updates that the agent at {{ $labels.instance }} has had for a minute or more.
+          summary: A member does not keep up with the updates of the agent at {{ $labels.instance }}.
           description: hearsay status names it. Look at its disk and its link.
 
       - alert: HearsayWrongClock

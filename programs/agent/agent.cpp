@@ -71,7 +71,7 @@ class agent {
     const auto& name = options_.settings.node.name;
     const auto& shown = name.empty() ? node_.endpoint() : name;
     print_started({fmt::format("{}", node_.id()), shown, node_.endpoint(), "alive", 0, tags_}, options_.ipc,
-                  options_.json);
+                  options_.json || options_.log_format == log_format::json);
     for (;;) {
       std::array<pollfd, 3> found{pollfd{stop_.get(), POLLIN, 0}, pollfd{signalled, POLLIN, 0},
                                   pollfd{listener_.get(), POLLIN, 0}};

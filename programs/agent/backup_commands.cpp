@@ -64,6 +64,11 @@ hearsay::backup_report verify(const std::string& file) {
       [&](const backup_sink& to) { read_with_progress(file, "verifying", to); });
 }
 
+void require_new(const fs::path& path) {
+  if (fs::exists(fs::symlink_status(path)))
+    throw std::runtime_error(fmt::format("{} exists: remove it, or name another path", path.string()));
+}
+
 void require_readable(const std::string& file) {
   if (fs::is_directory(file)) throw std::runtime_error(file + " is a folder");
   if (!std::ifstream(file))
@@ -90,8 +95,7 @@ reply import_at_older_agent(const client_options& options, const std::string& fi
 // The path exists only when the backup is on the disk, and has been read again.
 reply write_export(const client_options& options, const request& wanted) {
   const fs::path path = wanted.name, partial = fmt::format("{}.{}.part", wanted.name, getpid());
-  if (fs::exists(fs::symlink_status(path)))
-    throw std::runtime_error(fmt::format("{} exists: remove it, or name another path", wanted.name));
+  require_new(path);
   const temporary_name removed(partial);
   const descriptor file = new_file(partial);
   const channel agent = send_request(options, wanted);
@@ -110,6 +114,7 @@ reply write_export(const client_options& options, const request& wanted) {
   }
   nlohmann::json outcome = report_json(verify(partial));
   outcome["flaws"].insert(outcome["flaws"].begin(), flaws.begin(), flaws.end());
+  require_new(path);
   fs::rename(partial, path);
   sync_file(descriptor(open(path.parent_path().c_str(), O_RDONLY | O_CLOEXEC)), path);
   answer.result = result::done;
@@ -146,7 +151,8 @@ std::string describe_change(const nlohmann::json& change) {
   for (const auto& [what, verb] :
        {std::pair("returns", "returning"), {"changes", "changing"}, {"goes", "being removed"}}) {
     const std::size_t count = entries.at(what).at("count");
-    const std::vector<std::string> examples = entries.at(what).at("examples");
+    std::vector<std::string> examples = entries.at(what).at("examples");
+    examples.resize(std::min<std::size_t>(examples.size(), 5));
     if (count != 0)
       parts.push_back(fmt::format("{} {} ({}{})", count, verb, fmt::join(examples, ", "),
                                   count > examples.size() ? ", ..." : ""));

@@ -209,7 +209,11 @@ void add_backups(CLI::App& app, arguments& given) {
       add_command(app, given, "import", operation::stream_import, "Merge the objects of such a file");
   auto& restore =
       *app.add_subcommand("restore", "Put objects back as they are in such a file, on every node");
-  const auto set_file = [&wanted](const std::string& file) { wanted.name = std::filesystem::absolute(file); };
+  const auto set_file = [&wanted](const std::string& file) {
+    if (file == "-")
+      throw std::invalid_argument("a backup is a database, and cannot go through a pipe: name a file");
+    wanted.name = std::filesystem::absolute(file);
+  };
   const auto set_names = [&wanted](const std::vector<std::string>& names) {
     for (const std::string& name : names) wanted.tags[name];
   };

@@ -166,7 +166,10 @@ void add_members(exposition& out, std::vector<hearsay::gossip::member_status> me
   if (!with_names) return;
   members.resize(std::min(members.size(), most_member_series));
   out.begin("gauge", {"member_lag_seconds", "Age of the oldest update that this member lacks"});
-  for (const member_status& each : members) out.add("member", each.name, in_seconds(*each.lag));
+  for (std::set<std::string_view> named; const member_status& each : members) {
+    if (named.insert(each.name).second)
+      out.add("member", each.name, in_seconds(*each.lag));  // two can have one name
+  }
 }
 
 void add_objects(exposition& out, const hearsay::node_status& status) {

@@ -14,7 +14,7 @@ namespace {
 using json = nlohmann::json;
 using object_set = std::set<std::pair<std::string, std::string>>;  // names and types
 
-constexpr std::size_t most_examples = 5;
+constexpr std::size_t most_examples = 1000;
 
 object_set objects_of(const hearsay::node& node) {
   object_set all;
@@ -35,7 +35,13 @@ json entries_of(hearsay::node& node, const std::string& name, const std::string&
   const auto known = hearsay::kind_of_type(type);
   if (!known) return nullptr;
   json value = hearsay::any_object(node, *known, name).value();
-  if (known == kind::document) return value.flatten();
+  if (known == kind::document) {
+    const json leaves = value.flatten();  // has null for an empty list or map
+    for (const auto& each : leaves.items()) {
+      if (!value.at(json::json_pointer(each.key())).is_structured()) all[each.key()] = each.value();
+    }
+    return all;
+  }
   if (known == kind::counter || known == kind::text) return {{"", std::move(value)}};
   if (value.is_object()) return value;
   for (json& each : value) {

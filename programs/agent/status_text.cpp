@@ -33,7 +33,15 @@ std::string wrapped(const std::string& start, const std::string& text) {
   return lines + '\n';
 }
 
-std::string text_of(status_view view) {
+/// One long name would widen all rows.
+void shorten(std::string& name) {
+  std::size_t end = 48;
+  if (name.size() <= end) return;
+  while (end > 0 && (static_cast<unsigned char>(name[end]) & 0xc0) == 0x80) --end;  // within a character
+  name.replace(end, std::string::npos, "...");
+}
+
+std::string text_of(status_view view, bool all) {
   std::string out = fmt::format("{} {} ({})\n", visible(view.name), view.verdict, view.about);
   for (const status_view::problem& each : view.problems) {
     out += fmt::format("\nPROBLEM: {}\n", each.summary);
@@ -44,6 +52,9 @@ std::string text_of(status_view view) {
     for (std::string& heading : each.rows.front()) {
       for (char& letter : heading) letter = static_cast<char>(std::toupper(letter));
     }
+    for (std::vector<std::string>& row : each.rows) {
+      if (!all) shorten(row[0]), shorten(row[1]);
+    }
     out += '\n' + table(std::move(each.rows)) + (each.note.empty() ? "" : each.note + '\n');
   }
   out += '\n';
@@ -51,25 +62,28 @@ std::string text_of(status_view view) {
   return out;
 }
 
-bool clears_screen = false;
-
 }  // namespace
 
 void print_status(const std::string& status, bool all, bool json) {
   const auto facts = nlohmann::json::parse(status);
-  json ? print_json(facts) : print_text((clears_screen ? "\x1b[H\x1b[2J" : "") + text_of({facts, all}));
+  json ? print_json(facts) : print_text(text_of({facts, all}, all));
   if (!facts.at("problems").empty()) throw has_problems();
 }
 
 void watch_status(const client_options& options, const request& wanted) {
-  clears_screen = isatty(STDOUT_FILENO) != 0;
-  for (client agent(options);; std::this_thread::sleep_for(std::chrono::seconds(1))) {
+  const char* const between = options.json ? "" : isatty(STDOUT_FILENO) != 0 ? "\x1b[H\x1b[2J" : "\n";
+  for (bool first = true;; first = false, std::this_thread::sleep_for(std::chrono::seconds(1))) {
     try {
+      client agent(options);
       agent.send(wanted);
+      agent.receive_all();
+      print_text(between);
       agent.finish();
     } catch (const has_problems&) {
+    } catch (const no_agent& error) {  // it may be restarting
+      if (first) throw;
+      print_error(error.what(), exit_no_agent, options.json);
     }
-    if (!clears_screen && !options.json) print_text("\n");
   }
 }
 

@@ -154,6 +154,12 @@ status_view::status_view(const json& status, bool all)
             shrunk_of(status.at("shrunk"))};
   std::erase_if(tables, [](const table& each) { return each.rows.size() == 1; });
   facts = {{"Only on this node", only_here_text(status)}, {"Disk", disk_text(status)}};
+  std::vector<std::string> left;
+  for (const json& each : status.at("left"))
+    left.push_back(
+        fmt::format("{} ({} ago)", each.at("name").get<std::string>(), time_text(each.at("seconds_ago"))));
+  if (!left.empty())
+    facts.insert(facts.begin(), {"Members that have left", fmt::format("{}.", fmt::join(left, ", "))});
 }
 
 hearsay::node_status without_names(hearsay::node_status status) {
@@ -170,6 +176,7 @@ hearsay::node_status without_names(hearsay::node_status status) {
   for (auto& each : status.shrunk) hide(each.name);
   for (std::size_t number = 0; auto& each : status.members)
     each.name = fmt::format("member {}", ++number), each.endpoint = "-";
+  for (auto& each : status.left) each.name = "a member";
   for (auto& each : status.problems) each.name.clear(), each.text.clear();
   status.names_only_here.clear();
   status.name = "This node";

@@ -17,7 +17,7 @@ using records = std::map<std::string, hearsay::bytes>;
 
 class storm {
  public:
-  storm(std::uint64_t seed, tally& counts) : all_(seed), counts_(counts) {}
+  storm(std::uint64_t seed, tally& counts) : all_(seed), counts_(counts), asks_status_(seed % 5 == 3) {}
 
   void run() {
     calm_down();
@@ -195,6 +195,18 @@ class storm {
     all_.crash(i);
     return silent;
   }
+  // Destroys the node as soon as its status says that nothing exists only there.
+  bool switch_off(std::size_t i) {
+    all_.note(i, "shows its status");
+    all_.run_for(1s);
+    const bool safe = all_.within(20s, [&] {
+      all_[i].begin_survey(all_.now());
+      all_.run_for(250ms);
+      return all_[i].status(all_.now()).objects_only_here == 0;
+    });
+    all_.crash(i);
+    return safe;
+  }
   // Returns nothing if the node says that the export is incomplete.
   std::optional<records> export_from(std::size_t i) {
     all_.note(i, "exports");
@@ -253,8 +265,10 @@ class storm {
     troubled |= stale;
     const content owed = write_some(i, troubled, stale);
     std::optional<std::size_t> holder;
-    const std::string call = !all_.named || all_.one_in(4) ? "stop" : all_.one_in(3) ? "leave" : "sync";
+    const char* const ending = asks_status_ ? "status" : "stop";
+    const std::string call = !all_.named || all_.one_in(4) ? ending : all_.one_in(3) ? "leave" : "sync";
     bool confirmed = false;
+    if (call == "status") confirmed = switch_off(i);
     if (call == "stop") confirmed = stop(i) && !(troubled && all_.roles[i].disk);
     if (call == "leave") confirmed = leave(i);
     if (const auto holders = call == "sync" ? sync(i, all_.below(4)) : std::vector<std::size_t>();
@@ -343,6 +357,7 @@ class storm {
 
   fleet all_;
   tally& counts_;
+  const bool asks_status_;  // in place of a call of `stop`
   std::array<tokens::token, tokens::names.size()> next_{};
   std::array<std::uint64_t, tokens::names.size()> eras_{};
   std::optional<std::size_t> failed_leaver_;  // its data stay until the end of the check
@@ -363,9 +378,9 @@ TEST_CASE("what a node confirms in a storm is true, and stays true") {
   for (const auto& [what, count] : counts) fmt::print("{}: {}\n", what, count);
   CHECK(counts["failed"] == 0);
   if (counts["storms"] < 100) return;  // a replay
-  for (const char* each :
-       {"sync confirmed", "sync refused", "leave confirmed", "leave refused", "stop confirmed",
-        "stop refused", "exports", "rollbacks", "healthy ends", "refused deltas"}) {
+  for (const char* each : {"sync confirmed", "sync refused", "leave confirmed", "leave refused",
+                           "stop confirmed", "stop refused", "status confirmed", "status refused", "exports",
+                           "rollbacks", "healthy ends", "refused deltas"}) {
     CAPTURE(each);
     CHECK(counts[each] > 0);
   }

@@ -107,9 +107,15 @@ class Host:
         self.process.send_signal(how)
         return self.process.wait(PATIENCE)
 
-    def __call__(self, *words):
+    def attempt(self, *words, input=b""):
+        """Runs a command of the agent. Returns its exit code and its output."""
+        done = subprocess.run([*self.enter, *map(str, [*self.command(), *words])], capture_output=True, input=input)
+        done.stdout, done.stderr = done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
+        return done
+
+    def __call__(self, *words, input=b""):
         """Runs a command of the agent. Returns its JSON, or None if it fails."""
-        done = subprocess.run([*self.enter, *map(str, [*self.command(), "--json", *words])], capture_output=True, text=True)
+        done = self.attempt("--json", *words, input=input)
         return json.loads(done.stdout or "{}") if done.returncode == 0 else None
 
     def invite(self):
@@ -126,6 +132,21 @@ class Host:
 
     def log(self):
         return (self.folder / "log").read_text()
+
+
+def site(*all_names):
+    """Hosts in one network, for `start_member`."""
+    return [Host(name, "wan", f"192.0.2.{i + 1}") for i, name in enumerate(all_names)]
+
+
+def start_member(host, *options, secret=SECRET, **environment):
+    """Starts an agent of a `site`, with the first host as its seed."""
+    return host.start("--data-dir", "data", "--seed", "tcp://192.0.2.1:7400", *options, HEARSAY_SECRET=secret, **environment)
+
+
+def small_disk(folder, megabytes):
+    folder.mkdir()
+    sh("mount", "-t", "tmpfs", "-o", f"size={megabytes}m,mode=700", "none", folder)
 
 
 def nat(name, address):

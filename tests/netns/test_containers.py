@@ -116,7 +116,7 @@ def test_the_compose_file():
 
 
 def test_the_stateful_set():
-    service, stateful_set = yaml.safe_load_all((dockerfile.FILES / "kubernetes.yaml").read_text())
+    service, budget, stateful_set = yaml.safe_load_all((dockerfile.FILES / "kubernetes.yaml").read_text())
     template = stateful_set["spec"]["template"]
     assert service["spec"]["clusterIP"] == "None" and service["spec"]["selector"] == template["metadata"]["labels"]
     (described,), volumes = template["spec"]["containers"], {each["name"]: each for each in template["spec"]["volumes"]}
@@ -124,6 +124,7 @@ def test_the_stateful_set():
     probe = described["readinessProbe"]["httpGet"]
     port = next(each["containerPort"] for each in described["ports"] if each["name"] == probe["port"])
     name, replicas = stateful_set["metadata"]["name"], stateful_set["spec"]["replicas"]
+    assert budget["spec"]["selector"] == stateful_set["spec"]["selector"] and 2 * budget["spec"]["maxUnavailable"] < replicas
     pods = [Container(f"{name}-{i}", "pods", f"192.0.2.{i + 1}") for i in range(replicas)]
 
     def mount(pod, wanted):
@@ -154,6 +155,11 @@ def test_the_stateful_set():
         start(each)
         until(lambda: readiness(each), "200")
     assert pods[1].status_of(f"http://{pods[0].address}:{port}/metrics") == "200"
+    for i, each in enumerate(pods):  # the kubelet of a host with only IPv6
+        each.sh("ip", "address", "add", f"2001:db8::{i + 1}/64", "dev", "pods", "nodad")
+    for kind in ("readinessProbe", "startupProbe", "livenessProbe"):
+        assert described[kind]["httpGet"]["port"] == probe["port"]
+        until(lambda: pods[1].status_of(f"http://[2001:db8::1]:{port}{described[kind]['httpGet']['path']}"), "200")
     replace_one_by_one(pods, service["metadata"]["name"], start)
 
 

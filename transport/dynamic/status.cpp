@@ -59,6 +59,9 @@ nlohmann::json status_json(const node_status& of) {
                       {"before", each.before},
                       {"after", each.after},
                       {"seconds_ago", seconds_json(each.ago)}});
+  json left = json::array();
+  for (const gossip::departed_member& each : of.left)
+    left.push_back({{"name", each.name}, {"seconds_ago", seconds_json(each.ago)}});
   if (of.disk) {
     disk = {{"path", of.disk->path},
             {"database_bytes", of.disk->database_bytes},
@@ -74,6 +77,7 @@ nlohmann::json status_json(const node_status& of) {
           {"problems", problems},
           {"problem_counts", counts},
           {"members", members},
+          {"left", left},
           {"objects", of.objects},
           {"largest", usage_json(of.largest)},
           {"busiest", usage_json(of.busiest)},

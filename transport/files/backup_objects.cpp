@@ -58,7 +58,7 @@ backup_objects::backup_objects(backup_records records, bool lacks_records,
     if (!wanted(object.key.name)) continue;
     if (lost != 0 && damaged.insert(object.key.name).second) {
       add_flaw(fmt::format("a part of '{}' is damaged", object.key.name));
-    } else if (object.lacks_all || !object.lacks.empty()) {
+    } else if ((object.lacks_all || !object.lacks.empty()) && damaged.insert(object.key.name).second) {
       add_flaw(fmt::format("'{}' lacked some updates when it was exported", object.key.name));
     }
   }

@@ -39,7 +39,7 @@ struct backup_objects {
   backup_report report;
   std::vector<gossip::object_delta> deltas;  ///< see `gossip::to_import`
   std::map<file_id, named_file> files;       ///< those that have bytes
-  std::set<std::string> damaged;             ///< the names of the objects that have lost a part
+  std::set<std::string> damaged;             ///< the names of the objects that lack a part or a file
   bool any_may_be_damaged = false;           ///< true if nobody can tell which objects a lost record had
 
  private:

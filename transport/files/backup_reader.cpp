@@ -99,6 +99,7 @@ class piece_reader {
       const auto known = flaws_.find(id);
       if ((known != flaws_.end() && known->second.empty()) || (to_ != nullptr && has_intact(*to_, id)))
         continue;
+      found.damaged.insert(file.object);
       found.add_flaw(fmt::format("the file '{}' of '{}' {}", file.name, file.object,
                                  known != flaws_.end() ? known->second : "has no bytes in the backup"));
     }
@@ -107,20 +108,7 @@ class piece_reader {
 
  private:
   backup_objects& objects() {
-    if (objects_) return *objects_;
-    objects_.emplace(std::move(records_), lacks_records_, plan_.names);
-    if (!plan_.restores) return *objects_;
-    // A restore erases what is there, and has to have something whole for its place.
-    if (objects_->any_may_be_damaged) {
-      throw std::runtime_error(
-          "some records of the backup are damaged, so any object can lack updates. Nothing was changed: use "
-          "another backup, or import this one, which merges what is intact");
-    }
-    for (const std::string& name : objects_->damaged) {
-      objects_->remove(name);
-      objects_->add_flaw(fmt::format("'{}' stays as it is; an import would merge its intact parts", name));
-    }
-    return *objects_;
+    return objects_ ? *objects_ : objects_.emplace(std::move(records_), lacks_records_, plan_.names);
   }
 
   void end_file() {

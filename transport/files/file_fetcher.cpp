@@ -18,6 +18,7 @@ constexpr gossip::duration hurried_search_pause = std::chrono::milliseconds(250)
 constexpr gossip::duration longest_search_pause = std::chrono::seconds(30);
 constexpr gossip::duration hurried_lead = std::chrono::hours(24 * 365);
 constexpr gossip::duration disk_pause = std::chrono::seconds(5);  // after an error of the disk
+constexpr unsigned vain_passes = 7;                               // until a file counts as unavailable
 constexpr std::size_t looks_at_once = 256;                        // at files that may be here already
 
 }  // namespace
@@ -29,6 +30,7 @@ void file_fetcher::want(const file_key& key, const std::optional<file_info>& fil
     queue_.erase({known->second.due, key});
     wanted_.erase(known);
     without_room_.erase(key);
+    unavailable_.erase(key);
   }
   if (!file) return;
   wanted_.emplace(key, wanted{*file});
@@ -110,7 +112,10 @@ void file_fetcher::begin(const file_key& key, instant now) {
   const auto peers = node_.peers();
   if (next.sources.empty()) choose_sources(next, peers);
   std::erase_if(next.sources, [&](replica_id each) { return !peers.contains(each); });
-  if (next.sources.empty()) return schedule(key, now + turn_time);
+  if (next.sources.empty()) {
+    if (++next.lonely_turns >= vain_passes) unavailable_.insert(key);
+    return schedule(key, now + turn_time);
+  }
   const replica_id from = next.sources.back();
   gossip::link_pace pace{.shortest = peers.at(from).trip};
   if (from == good_source_) pace = good_pace_;
@@ -145,6 +150,7 @@ void file_fetcher::end_turn(instant now) {
   if (failed) last.sources.pop_back();
   // Hurried files come before all others, and take turns with each other.
   if (!last.sources.empty()) return schedule(key, hurried ? now - hurried_lead : now);
+  if (last.passes >= vain_passes) unavailable_.insert(key);
   const gossip::duration pause = first_search_pause * (1 << std::min(last.passes++, 10U));
   schedule(key, now + std::min(pause, hurried ? hurried_search_pause : longest_search_pause));
 }
@@ -158,7 +164,9 @@ void file_fetcher::step_back(replica_id served, instant now) {
   file.sources.clear();
   good_source_ = served;
   good_pace_ = {};
-  schedule(key, now + first_search_pause * (1 << std::min(file.passes++, 4U)));
+  file.passes = std::min(file.passes + 1, 4U);
+  unavailable_.erase(key);
+  schedule(key, now + first_search_pause * (1 << file.passes));
 }
 
 void file_fetcher::take(replica_id from, gossip::fragment answer, instant now) {
@@ -171,6 +179,7 @@ void file_fetcher::take(replica_id from, gossip::fragment answer, instant now) {
     for (bytes next; !(next = current_->pulled.pop()).empty();) {
       folder_.append(current_->partial, *file.hash, next);
       file.passes = 0;
+      unavailable_.erase(id.key);
       good_source_ = from;
       good_pace_ = current_->pulled.pace();
     }
@@ -200,6 +209,7 @@ void file_fetcher::finish(const open_file& partial, const file_id& id, instant n
 
 void file_fetcher::done(const file_id& id) {
   wanted_.erase(id.key);
+  unavailable_.erase(id.key);
   node_.arrived(id);
 }
 

@@ -54,6 +54,8 @@ class file_fetcher {
   instant next() const;
   /// The number of files that wait because they do not fit on the disk.
   std::size_t without_room() const { return without_room_.size(); }
+  /// The number of files for which it has asked all peers in vain for some seconds.
+  std::size_t unavailable() const { return unavailable_.size(); }
 
  private:
   struct wanted {
@@ -61,6 +63,7 @@ class file_fetcher {
     std::unique_ptr<content_hasher> hash{};  // of the partial file
     std::vector<replica_id> sources{};       // the peers that are left to try, from the back
     unsigned passes = 0;                     // over all peers, in vain
+    unsigned lonely_turns = 0;               // without any peer
     unsigned mismatches = 0;                 // of the hash
     bool insists = false;                    // see `next_fragment`
     instant due{0};
@@ -88,7 +91,7 @@ class file_fetcher {
   const links node_;
   std::map<file_key, wanted> wanted_;
   std::set<std::pair<instant, file_key>> queue_;  // all wanted files but the current one
-  std::set<file_key> without_room_;
+  std::set<file_key> without_room_, unavailable_;
   std::optional<transfer> current_;
   replica_id good_source_{};  // the last peer that has sent bytes, and the pace of its link
   gossip::link_pace good_pace_;

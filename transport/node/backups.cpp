@@ -102,6 +102,20 @@ void require_export(transport::runner& here) {
   transport::require_no_lock();
 }
 
+// A restore erases what is there, so it needs something whole for its place.
+void leave_out_damaged(transport::backup_objects& found) {
+  if (found.any_may_be_damaged) {
+    throw std::runtime_error(
+        "some records of the backup are damaged, so any object can lack updates. Nothing was changed: use "
+        "another backup, or import this one, which merges what is intact");
+  }
+  for (const std::string& name : found.damaged) {
+    found.remove(name);
+    found.add_flaw(
+        fmt::format("'{}' stays as it is. To replace it by what is intact, drop it and import it", name));
+  }
+}
+
 void import_whole(const node& to, const std::string& file, const detail::import_plan& plan) {
   const backup_report done = detail::backup_access::import_from(to, source_of(file), plan);
   if (!done.flaws.empty())
@@ -123,7 +137,14 @@ std::vector<std::string> detail::backup_access::export_to(const node& from, cons
     to({backup_sort::record, key, value});
     records.emplace_hint(records.end(), std::move(key), std::move(value));
   }
-  const auto named = transport::backup_objects(std::move(records), false, {}).files;
+  const auto [empty, named] = [&] {
+    transport::backup_objects found(std::move(records), false, {});
+    return std::pair(found.report.objects.empty(), std::move(found.files));
+  }();
+  const auto silent_seeds = static_cast<std::size_t>(gossip::problem_kind::seed_silent);
+  if (empty && from.status(std::chrono::seconds(0)).problem_counts.at(silent_seeds) != 0)
+    flaws.emplace_back(
+        "this node has no objects, and a seed does not answer, so it may not have joined its cluster");
   file_export files(*here.files(), to);
   for (const auto& [id, file] : named) files.send(id, file);
   for (const std::string& name : files.not_kept)
@@ -140,11 +161,13 @@ backup_report detail::backup_access::import_from(const node& to, const backup_so
   transport::backup_objects found =
       transport::read_pieces(from, plan, service != nullptr ? &service->folder() : nullptr);
   if (plan.keeps_files && service == nullptr && !found.files.empty()) {
+    for (const auto& each : found.files) found.damaged.insert(each.second.object);
     found.add_flaw(
         fmt::format("this node has no data folder for the bytes of files ({} in all), so import the backup "
                     "at a node that has one",
                     found.files.size()));
   }
+  if (plan.restores) leave_out_damaged(found);
   std::string erased;
   for (auto& parts : by_object(std::move(found.deltas), here.options().update_bytes)) {
     const std::string name = parts.front().object.name;

@@ -163,9 +163,9 @@ void file_service::serve() {
   }
 }
 
-bool file_service::keeps(const name_hash& of) {
+bool file_service::is_open(const name_hash& of) {
   const std::lock_guard lock(mutex_);
-  return keeps_all_ || objects_.contains(of);
+  return objects_.contains(of);
 }
 
 void file_service::open(const std::shared_ptr<detail::node_object<file_names>>& names) {
@@ -221,6 +221,7 @@ void file_service::on_arrived(const file_id& id) {
 void file_service::note_put(const file_id& id) {
   const std::lock_guard lock(mutex_);
   if (entry* const known = find(id)) known->here = known->own = true;
+  holders_.forget(id.key);  // this put may repeat an earlier one whose copies are damaged by now
 }
 
 void file_service::check(const file_key& key) {
@@ -289,6 +290,7 @@ void file_service::work() {
   }
   fetcher_.tick(steady_now());
   without_room_ = fetcher_.without_room();
+  unavailable_ = fetcher_.unavailable();
 
   lock.lock();
   instant due = std::min(fetcher_.next(), look_at_);
@@ -309,18 +311,14 @@ std::shared_ptr<void> file_service::keep_bytes(std::optional<file_key> of) {
 // Opens the objects that this node has to keep, and deletes the bytes of erased ones that are not open.
 void file_service::look_at_objects() try {
   const std::uint32_t type = gossip::type_tag(files::type());
-  std::vector<name_hash> unopened = folder_.objects();
-  std::erase_if(unopened, [this](const name_hash& of) {
-    const std::lock_guard lock(mutex_);
-    return objects_.contains(of);
-  });
+  const std::vector<name_hash> unopened = unopened_folders();
   std::vector<std::string> present, erased;
   std::vector<replica_id> members;
   engine_.run([&](gossip::engine& engine) {
     members = other_members(engine, true);
     if (!keeps_all_ && unopened.empty()) return;
     for (const auto& [key, each] : engine.objects().all()) {
-      if (key.type == type && !each.used) present.push_back(key.name);
+      if (key.type == type) present.push_back(key.name);
       if (key.type == 0 && !unopened.empty()) erased.push_back(key.name);
     }
   });
@@ -331,7 +329,9 @@ void file_service::look_at_objects() try {
   for (const std::string& name : erased) {
     if (std::ranges::count(unopened, hash_of_name(name)) != 0) remove_dropped(name);
   }
-  for (const std::string& name : keeps_all_ ? present : std::vector<std::string>()) {
+  for (const std::string& name : present) {
+    const name_hash of = hash_of_name(name);
+    if (is_open(of) || !(keeps_all_ || (leaving_ && std::ranges::count(unopened, of) != 0))) continue;
     std::shared_ptr<gossip::object> names = detail::new_object<file_names>(name, limits_);
     engine_.run([&](gossip::engine& engine) { names = engine.open(names, steady_now()); });
     open(std::static_pointer_cast<detail::node_object<file_names>>(names));
@@ -426,7 +426,7 @@ void file_service::sweep(const name_hash& of, instant now) {
 }
 
 file_status file_service::status() {
-  file_status all{.without_room = without_room_};
+  file_status all{.without_room = without_room_, .unavailable = unavailable_};
   const std::lock_guard lock(mutex_);
   for (const auto& [key, each] : entries_) {
     ++(each.here ? all.here : all.missing);
@@ -446,13 +446,46 @@ std::map<std::string, std::uint64_t> file_service::sizes() {
   return all;
 }
 
-std::deque<file_id> file_service::own(bool all_here) {
+std::deque<file_id> file_service::own() {
   const std::lock_guard lock(mutex_);
   std::deque<file_id> found;
   for (const auto& [key, each] : entries_) {
-    if (each.file.size != 0 && each.here && (all_here || each.own)) found.push_back({key, each.file.hash});
+    if (each.file.size != 0 && each.own) found.push_back({key, each.file.hash});
   }
   return found;
+}
+
+std::deque<file_id> file_service::held() {
+  std::deque<file_id> found, unchecked;
+  for (const name_hash& of : unopened_folders()) {
+    for (const auto& [id, is] : folder_.list(of)) {
+      if (is == file_folder::state::whole && folder_.size(id) != 0) found.push_back(id);
+    }
+  }
+  std::unique_lock lock(mutex_);
+  for (const auto& [key, each] : entries_) {
+    if (each.file.size != 0) (each.here ? found : unchecked).push_back({key, each.file.hash});
+  }
+  lock.unlock();
+  // After a start or an import, the fetcher has not looked at all of them yet.
+  std::ranges::copy_if(unchecked, std::back_inserter(found),
+                       [this](const file_id& id) { return folder_.size(id).has_value(); });
+  return found;
+}
+
+std::vector<name_hash> file_service::unopened_folders() {
+  std::vector<name_hash> all = folder_.objects();
+  std::erase_if(all, [this](const name_hash& of) { return is_open(of); });
+  return all;
+}
+
+void file_service::begin_leave() {
+  leaving_ = true;
+  look_at_objects();
+}
+
+bool file_service::has_lost_name(const file_id& id) {
+  return objects_.contains(id.key.object) && find(id) == nullptr;
 }
 
 std::size_t file_service::copies(census& of, const std::vector<replica_id>& peers) {
@@ -464,7 +497,7 @@ std::size_t file_service::copies(census& of, const std::vector<replica_id>& peer
   std::size_t fewest = peers.size();
   for (; !of.left.empty() && lacking.size() < most; of.left.pop_front()) {
     const file_holders::tally found = holders_.count(of.left.front(), peers, of.since);
-    if (find(of.left.front()) == nullptr || of.enough(found)) continue;
+    if (has_lost_name(of.left.front()) || of.enough(found)) continue;
     lacking.push_back(of.left.front());
     fewest = std::min(fewest, found.holders);
   }
@@ -486,7 +519,7 @@ std::size_t file_service::copies(census& of, const std::vector<replica_id>& peer
 void file_service::settle(census& of, const std::vector<replica_id>& peers) {
   const std::lock_guard lock(mutex_);
   std::erase_if(of.left, [&](const file_id& id) {
-    return find(id) == nullptr || of.enough(holders_.count(id, peers, of.since));
+    return has_lost_name(id) || of.enough(holders_.count(id, peers, of.since));
   });
 }
 

@@ -74,14 +74,16 @@ class file_service : public std::enable_shared_from_this<file_service> {
   void check(const file_key& key);
 
   /// Whether this node fetches the files of an object.
-  bool keeps(const name_hash& of);
+  bool keeps(const name_hash& of) { return keeps_all_ || is_open(of); }
   /// The facts about files for `node::status`, except `only_here`. O(files).
   file_status status();
   /// The bytes on this node of the files in each open object, by its name. O(files).
   std::map<std::string, std::uint64_t> sizes();
 
-  /// The files that this process has put, or all whose bytes are here. O(files).
-  std::deque<file_id> own(bool all_here);
+  /// The files that this process has put. O(files).
+  std::deque<file_id> own();
+  /// The files whose bytes are in the folder, also those of objects that are not open. O(files).
+  std::deque<file_id> held();
   /// One wait for copies of files.
   struct census {
     std::deque<file_id> left;                                ///< the files that lack copies
@@ -93,8 +95,9 @@ class file_service : public std::enable_shared_from_this<file_service> {
   std::size_t copies(census& of, const std::vector<replica_id>& peers);
   /// Removes all files that have enough copies, and asks nobody. O(files and peers).
   void settle(census& of, const std::vector<replica_id>& peers);
-  /// From now on, tells peers that they cannot rely on this node's copies.
-  void begin_leave() { leaving_ = true; }
+  /// From now on, tells peers that they cannot rely on this node's copies. Opens the objects of which it has
+  /// bytes, so that `held` leaves out the erased files.
+  void begin_leave();
   /// Rises when a peer gets bytes, or reports that it has a file.
   std::uint64_t progress() const { return progress_; }
   /// @}
@@ -123,6 +126,9 @@ class file_service : public std::enable_shared_from_this<file_service> {
   void work();
   void sweep(const name_hash& of, instant now);
   void look_at_objects();
+  std::vector<name_hash> unopened_folders();
+  bool is_open(const name_hash& of);
+  bool has_lost_name(const file_id& id);
   void remove_dropped(const std::string& name);
   std::map<replica_id, file_fetcher::source> sources();
   void sweep_soon(const name_hash& of);
@@ -140,7 +146,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   std::shared_ptr<detail::callback> server_, worker_;
   std::atomic<bool> leaving_ = false;
   std::atomic<bool> device_ = false;  // this node only dials out
-  std::atomic<std::size_t> without_room_ = 0;
+  std::atomic<std::size_t> without_room_ = 0, unavailable_ = 0;
   std::atomic<instant> due_ = instant::max();  // of `worker_`
   std::atomic<std::uint64_t> progress_ = 0;
 

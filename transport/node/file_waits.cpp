@@ -2,6 +2,8 @@
 #include "transport/node/file_waits.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <random>
 #include <utility>
 #include <vector>
 
@@ -24,14 +26,14 @@ void ask_briefly(runner& here, file_service::census& of, const std::vector<repli
 
 }  // namespace
 
-bool hand_over_files(runner& here) {
+bool hand_over_files(runner& here) try {
   if (here.files() == nullptr || !here.options().members) return true;
   const membership::options& most = *here.options().members;
   here.files()->begin_leave();
   std::vector<replica_id> others;
   // Earlier answers do not count: such a member may have begun to leave, or its copy may be damaged by now.
   file_service::census files{
-      here.files()->own(true),
+      here.files()->held(),
       [&](const file_holders::tally& found) { return found.holders > 0 || found.leaving == others.size(); },
       steady_now()};
   // A node that has not heard from its seeds yet would take itself for the last member.
@@ -54,22 +56,33 @@ bool hand_over_files(runner& here) {
     ask_briefly(here, files, others, file_question_pause);
   }
   return true;
+} catch (const std::filesystem::filesystem_error&) {  // the updates still have to be handed over
+  return false;
 }
 
 std::size_t files_only_here(runner& here, gossip::instant end) {
-  file_service::census files{here.files()->own(true),
-                             [](const file_holders::tally& found) { return found.holders > 0; }};
-  if (files.left.empty()) return 0;
+  constexpr std::size_t most_asked_again = 1024;
+  const gossip::instant begun = steady_now();
+  const auto has_copy = [](const file_holders::tally& found) { return found.holders > 0; };
+  file_service::census all{here.files()->held(), has_copy};
+  if (all.left.empty()) return 0;
   std::vector<replica_id> others;
   here.run([&](const gossip::engine& engine) {
     for (const auto& [who, each] : engine.members()) {
       if (who != engine.self().id() && each.status == membership::status::alive) others.push_back(who);
     }
   });
-  while (!others.empty() && !files.left.empty() && steady_now() < end && !here.mail().closed())
-    ask_briefly(here, files, others, end - std::min(end, steady_now()));
-  here.files()->settle(files, others);
-  return files.left.size();
+  // A copy can be damaged later, so each status asks again about some files, or about all if there are few.
+  file_service::census sample{{}, has_copy, begun}, unknown = all;
+  std::sample(all.left.begin(), all.left.end(), std::back_inserter(sample.left), most_asked_again,
+              std::mt19937_64(replica_id::random().value));
+  for (const auto& [asked, until] :
+       {std::pair(&sample, begun + (end - begun) / 2), std::pair(&unknown, end)}) {
+    while (!others.empty() && !asked->left.empty() && steady_now() < until && !here.mail().closed())
+      ask_briefly(here, *asked, others, until - std::min(until, steady_now()));
+  }
+  here.files()->settle(all, others);
+  return all.left.size();
 }
 
 std::size_t sync_files(file_service& files, file_service::census& of, const gossip::engine& engine,

@@ -129,7 +129,7 @@ saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope
   std::shared_ptr<const gossip::copy_count> count;
   saved_copies found;
   transport::file_service::census files;
-  if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own(false);
+  if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();
   const auto look = [&](gossip::engine& engine) {
     if (!count) count = engine.sync(copies, steady_now());
     const std::size_t holders =

@@ -59,9 +59,12 @@ void add_storage_problems(node_status& to) {
   const disk_status& disk = *to.disk;
   if (disk.free_bytes < std::min<std::uint64_t>(disk.total_bytes / 10, 1 << 30)) {
     tell(gossip::problem_kind::disk_nearly_full,
-         fmt::format("{} of {} MB are free in {}", disk.free_bytes / 1'000'000, disk.total_bytes / 1'000'000,
+         fmt::format("{} % of the disk with {} are free", 100 * disk.free_bytes / disk.total_bytes,
                      disk.path));
   }
+  if (to.files.unavailable != 0)
+    tell(gossip::problem_kind::files_unavailable,
+         fmt::format("files without bytes: {}", to.files.unavailable));
   if (to.files.without_room != 0)
     tell(gossip::problem_kind::no_room_for_files,
          fmt::format("files that are not fetched: {}", to.files.without_room));
@@ -81,7 +84,11 @@ node_status node::status(time_limit patience) const {
   node_status all;
   if (here.files() != nullptr) {
     all.files = here.files()->status();
-    all.files.only_here = transport::files_only_here(here, end);
+    try {
+      all.files.only_here = transport::files_only_here(here, end);
+    } catch (const std::filesystem::filesystem_error&) {  // the folder cannot be read
+      all.files.only_here = all.files.here;
+    }
   }
   if (asks) {
     wait_for(end - std::min(end, transport::steady_now()), [&] {

@@ -168,10 +168,12 @@ struct hello {
   static constexpr std::uint64_t answers_inquiries = 32;
   /// Likewise: the sender understands the messages of churn.hpp.
   static constexpr std::uint64_t handles_churn = 64;
-  /// A bit of `abilities` that asks for `is_ready`, `time` and `release` in the answer.
+  /// A bit of `abilities` that asks for the following bits, `time` and `release` in the answer.
   static constexpr std::uint64_t asks_status = 128;
   /// In such an answer: the sender has the data of its cluster.
   static constexpr std::uint64_t is_ready = 256;
+  static constexpr std::uint64_t cannot_save = 512;     ///< likewise: the disk of the sender fails
+  static constexpr std::uint64_t is_incomplete = 1024;  ///< likewise: some of its objects lack updates
   /// The abilities of every engine of this version.
   static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries | handles_churn;
 

@@ -20,12 +20,13 @@ enum class problem_kind : std::uint8_t {
   cannot_save,        ///< the disk is full, fails or hangs
   disk_nearly_full,   ///< less than a tenth of the disk, and less than 1 GiB, is free
   no_room_for_files,  ///< this node does not fetch some files, because they would fill its disk
+  files_unavailable,  ///< no peer has the bytes of some files
   update_unsent,      ///< an update cannot be encoded
   own_clock,          ///< the clock of this node is wrong
   member_clock,       ///< the clock of a member differs from that of this node
   member_dead,        ///< a member that counts in majorities is believed to be dead
   member_silent,      ///< a member is suspected
-  member_behind,      ///< a member answers, but lacks updates that are 30 s old
+  member_behind,      ///< a member answers, but cannot save, or lacks updates that are 30 s old
   member_refused,     ///< two members have the same name or address
   seed_silent,        ///< a seed does not answer
   unreadable_peer,    ///< a peer has sent a frame that cannot be read
@@ -66,6 +67,12 @@ struct member_status {
   std::optional<duration> clock_offset{};
 };
 
+/// A member that has left within the last hour, and has not come back.
+struct departed_member {
+  std::string name;  ///< of the member
+  duration ago{0};   ///< by its own clock
+};
+
 /// The size of an object, and how much is written to it.
 struct object_usage {
   std::string name;  ///< of the object
@@ -97,14 +104,15 @@ struct engine_status {
   std::vector<diagnosis> problems{};                        ///< the most urgent first
   std::array<std::size_t, problem_kinds> problem_counts{};  ///< by kind, with those that are not listed
   std::vector<member_status> members{};                     ///< in the order of their names
+  std::vector<departed_member> left{};                      ///< the latest first
 
   std::size_t objects = 0;              ///< without those of the library
   std::vector<object_usage> largest{};  ///< the largest first
   std::vector<object_usage> busiest{};  ///< the busiest first
   std::vector<shrunk_object> shrunk{};  ///< the latest first
 
-  /// The number of objects with updates that no live member is known to have. Updates of the last second
-  /// count as being on their way.
+  /// The number of objects with updates or erasures that no live member is known to have. Updates of the last
+  /// second count as being on their way.
   std::size_t objects_only_here = 0;
   std::vector<std::string> names_only_here{};  ///< some of these objects
 

@@ -27,6 +27,7 @@ struct file_status {
   std::size_t only_here = 0;     ///< those of them of which no member has confirmed a copy
   std::size_t missing = 0;       ///< the number of those whose bytes have not arrived
   std::size_t without_room = 0;  ///< those of them that do not fit on the disk
+  std::size_t unavailable = 0;   ///< those of them that no peer has
 };
 
 /// The condition of a node, as `node::status` returns it and `hearsay status` prints it.

@@ -26,9 +26,13 @@ class disk final : public gossip::storage {
   void write(gossip::storage_write changes) override;
   std::uint64_t confirmed() const override { return confirmed_; }
   std::uint64_t losses() const override { return losses_; }
+  bool full() const override { return filled; }
+  std::string failure() const override { return filled ? "the disk is full" : ""; }
 
   /// While true, writes wait, as on a disk that is full or hangs.
   bool stuck = false;
+  /// While it is set, the disk says that it is full. Set `stuck`, too, so that it confirms nothing.
+  bool filled = false;
 
   /// All records.
   const std::map<std::string, bytes>& records() const { return records_; }

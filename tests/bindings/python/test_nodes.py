@@ -97,6 +97,26 @@ def test_a_data_folder_is_free_after_close_although_objects_are_left(tmp_path, n
     assert node.map("flags") == {}
 
 
+def test_the_status_shows_an_object_that_a_restore_puts_back(tmp_path):
+    with hearsay.Node(name="shop", data_dir=tmp_path / "data") as node:
+        orders, notes = node.set("orders"), node.map("notes")
+        orders.add("old")
+        notes["a"] = "old"
+        node.export_to(tmp_path / "backup")
+        orders.add("x" * 5000)
+        notes["a"] = "new"
+        node.sync()
+        status = node.status()
+        assert (status["name"], status["largest"][0]["name"], status["largest"][0]["kind"]) == ("shop", "orders", "set")
+        assert not status["safe_to_stop"] and status["disk"]["database_bytes"] > 0
+        with pytest.raises(ValueError, match="no object ''"):
+            node.restore_from(tmp_path / "backup", "")
+        node.restore_from(tmp_path / "backup", "orders")
+        assert (set(orders), notes["a"]) == ({"old"}, "new")
+        node.restore_from(tmp_path / "backup")
+        assert notes["a"] == "old"
+
+
 def test_a_node_does_not_take_its_last_run_for_another_member(tmp_path):
     for _ in range(3):
         with hearsay.Node(data_dir=tmp_path) as node:

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <map>
 #include <random>
+#include <set>
 #include <sstream>
 
 #include <hearsay/crdt.hpp>
@@ -211,6 +213,110 @@ TEST_CASE_METHOD(machines, "sync with copies and leave wait for the bytes of fil
     CHECK(here.leave());
     CHECK(theirs.received("dog") == 5'000'000);
   }
+}
+
+TEST_CASE_METHOD(machines,
+                 "members that keep no files count in no majority for one, but the writer is not enough") {
+  node here(options("here")), first(options("first", {here.endpoint()}));
+  auto without_disk = options("second", {here.endpoint()});
+  without_disk.data_dir.clear();
+  const node second(without_disk), third(options("third", {here.endpoint()}));
+  REQUIRE(here.wait_for(deadline, [&] { return here.members().size() == 4; }));
+  files mine = here.open_files("photos");
+  put(mine, "cat", "a cat");
+  CHECK(here.sync(node::majority, deadline, hearsay::sync_scope::without_files).enough);
+  CHECK_FALSE(here.sync(node::majority, 300ms).enough);
+  CHECK((here.status().files.only_here == 1 && !here.status().safe_to_stop()));
+  const files theirs = first.open_files("photos");
+  CHECK(here.sync(node::majority, deadline).enough);
+  CHECK(theirs.received("cat") == 5);
+  CHECK_FALSE(here.sync(3, 300ms).enough);
+  CHECK(here.status().files.only_here == 0);
+}
+
+TEST_CASE_METHOD(machines,
+                 "what a node confirms about files is true, although copies are damaged and members leave") {
+  const std::uint32_t seed = std::random_device{}();
+  CAPTURE(seed);
+  std::mt19937 random(seed);
+  std::vector<std::unique_ptr<node>> all;
+  const auto start = [&] {
+    auto own = options(std::to_string(all.size()),
+                       all.empty() ? std::vector<std::string>() : std::vector{all.back()->endpoint()});
+    own.keep_all_files = true;
+    all.push_back(std::make_unique<node>(own));
+    REQUIRE((all.size() == 1 || all.back()->catch_up(deadline)));
+  };
+  std::set<std::string> contents;
+  const auto intact_at = [&](std::size_t i) {
+    std::set<std::string> found;
+    for (const fs::path& each : stored(std::to_string(i))) {
+      std::ostringstream bytes;
+      if (!each.has_extension()) bytes << std::ifstream(each, std::ios::binary).rdbuf();
+      found.insert(bytes.str());
+    }
+    return std::ranges::includes(found, contents);
+  };
+  start();
+  for (std::size_t old = 0; old < 4; old += 2) {
+    start();
+    files mine = all[old]->open_files("photos");
+    for (std::size_t left = old == 0 ? 300 : 5; left > 0; --left) {  // more than one question has
+      const auto name = static_cast<unsigned>(contents.size());
+      put(mine, std::to_string(name),
+          *contents.insert(noise(20 + random() % (left == 1 ? 6'000'000 : 100), name + 1)).first);
+    }
+    REQUIRE(all[old]->sync(2, deadline).enough);
+    REQUIRE(eventually([&] { return intact_at(old + 1); }));
+    start();
+    if (old != 0) {  // the heir has confirmed a copy, which is damaged afterwards
+      REQUIRE(all[old]->sync(3, deadline).enough);
+      REQUIRE(eventually([&] { return intact_at(old + 2); }));
+      std::this_thread::sleep_for(20ms);  // the time of a file has steps
+      const auto paths = stored(std::to_string(old + 2));
+      std::ofstream(paths[random() % paths.size()], std::ios::in | std::ios::binary) << "damage";
+    }
+    REQUIRE(
+        eventually([&] { return all[old]->members().size() == 3 && all[old + 1]->members().size() == 3; }));
+    auto other = std::async(std::launch::async, [&] { return all[old + 1]->leave(); });
+    CHECK(all[old]->leave());
+    CHECK(other.get());
+    REQUIRE(intact_at(old + 2));
+  }
+}
+
+TEST_CASE_METHOD(machines, "a confirmed copy that is damaged later is noticed") {
+  node here(options("here")), there(options("there", {here.endpoint()}));
+  files mine = here.open_files("photos");
+  const files theirs = there.open_files("photos");
+  put(mine, "cat", "a cat");
+  REQUIRE(here.sync(2, deadline).enough);
+  std::this_thread::sleep_for(20ms);  // the time of a file has steps
+  const fs::path copy = stored("there").at(0);
+  std::ofstream(copy) << "a rat";
+  const auto is_mended = [&] {
+    std::string content;
+    return std::getline(std::ifstream(copy), content), content == "a cat";
+  };
+  SECTION("by the same put") {
+    put(mine, "cat", "a cat");
+    CHECK((here.sync(2, deadline).enough && is_mended()));
+  }
+  SECTION("by the status") {
+    CHECK(eventually([&] { return here.status().safe_to_stop() && is_mended(); }));
+  }
+}
+
+TEST_CASE_METHOD(machines, "a node deletes the bytes of an erased set that it does not open again") {
+  {
+    node here(options("here"));
+    files mine = here.open_files("passports");
+    put(mine, "ann", "a passport");
+  }
+  node here(options("here"));
+  CHECK(stored("here").size() == 1);
+  here.erase("passports");
+  CHECK(eventually([&] { return stored("here").empty(); }));
 }
 
 TEST_CASE_METHOD(machines, "an export has the bytes of files") {

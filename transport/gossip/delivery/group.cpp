@@ -184,7 +184,7 @@ void group::forget(const std::string& name, instant now) {
   const auto contact = std::ranges::find(lost, name, &saved_contacts::lost_peer::name);
   if (name.empty() || (listed == all.end() && contact == lost.end()))
     throw std::invalid_argument(
-        fmt::format("cannot forget '{}': no member has this name. known_members lists the names",
+        fmt::format("cannot forget '{}': no member has this name. The status lists the members",
                     name.substr(0, membership::max_name_bytes)));
   const replica_id who = listed != all.end() ? listed->second->first : replica_id{with_.random() | 1};
   if (listed != all.end() && (listed->second->second.here() || detector_.may_refute(who)))

@@ -40,7 +40,10 @@ void own_batches::flush(instant now) {
     small_bytes += size;
     std::ranges::move(update, std::back_inserter(small));
   };
-  for (const object_key& key : due.erased) add({{key, {}, {}}}, false);
+  for (const object_key& key : due.erased) {
+    if (object_table::row* const erased = with_.objects.locate(key)) erased->second.usage.changed = now;
+    add({{key, {}, {}}}, false);
+  }
   std::set<object_key> blocked;
   for (const auto& [key, each] : ordered) {
     auto updates = take_updates(each, blocked, now);

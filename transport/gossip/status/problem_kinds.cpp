@@ -17,6 +17,9 @@ const explanation& explain(problem_kind kind) noexcept {
        "Free some space, enlarge the disk, or erase large objects and files."},
       {"no_room_for_files", "Some files do not fit on this node's disk",
        "Free some space, or erase these files (hearsay files list shows what has not arrived)."},
+      {"files_unavailable", "No member has the bytes of some files",
+       "Bring back the machine that has put them, import a backup, or put or erase them (hearsay files list "
+       "shows what has not arrived)."},
       {"update_unsent", "An update can be neither saved nor sent",
        "Correct the save function of its type, and erase the object."},
       {"own_clock", "The clock of this node is wrong", "Set the clock, and run a time service."},
@@ -38,7 +41,8 @@ const explanation& explain(problem_kind kind) noexcept {
       {"object_incomplete", "An object lacks updates",
        "Wait until peers have sent them. If the node is at a limit, open the object or raise the limit."},
       {"updates_set_aside", "Updates of an object cannot be merged yet",
-       "Check the clocks of all nodes, and that all programs define the type in the same way."},
+       "Check the clocks of all nodes, and that all programs define the type in the same way. Updates from a "
+       "clock that was ahead wait until their time has come, or until the object is restored or dropped."},
       {"table_nearly_full", "A table is near its limit", "Raise the option that the description names."},
       {"tombstones", "The tombstones of an object outweigh its live data",
        "Set the option keep_removals, or copy the data to a new object."},

@@ -49,9 +49,14 @@ class member_report {
   void add_members(const membership::members& members) {
     const membership::detector& detector = node_.group->detector();
     const auto latest = members.by_name();
-    for (const auto& [name, found] : latest) {
-      const auto& [who, member] = *found;
-      if (name == node_.options.members->name || member.status == membership::status::left) continue;
+    for (const auto& [who, member] : members.all()) {
+      const auto newest = latest.find(member.profile.name);
+      if (newest == latest.end() || who == node_.identity.id() || member.status == membership::status::left)
+        continue;
+      // An earlier process counts only while it keeps a later one with its name out.
+      if (newest->second->first == who ? !member.here() && member.profile.name == node_.options.members->name
+                                       : !member.here() || !detector.refused(members, newest->second->first))
+        continue;
       std::string state(to_string(member.status));
       if (member.here() && detector.unwatched(who)) state = "suspect";
       if (member.here() && detector.refused(members, who)) state = "refused";
@@ -62,7 +67,9 @@ class member_report {
       if (!latest.contains(name) && name != node_.options.members->name)
         add({}, {name, each.endpoint, "dead"});
     }
-    std::ranges::sort(to_.members, {}, &member_status::name);
+    add_unlisted_peers(members);
+    std::ranges::stable_sort(to_.members, {}, &member_status::name);
+    add_departures(members);
   }
 
   /// This node blames its own clock only if most members differ from it in the same direction.
@@ -108,14 +115,38 @@ class member_report {
     to_.add({{about, std::move(name), std::move(text)}, kind});
   }
 
+  // The list of members sets the announcement of a process aside if its clock is far ahead.
+  void add_unlisted_peers(const membership::members& members) {
+    for (const auto& [endpoint, each] : node_.peers.all()) {
+      if (members.find(each.id) == nullptr && each.unanswered == 0 && !each.closed &&
+          node_.survey.of(each.id).clock_offset > node_.options.max_clock_lead / 2)
+        add(each.id, {endpoint, endpoint, "alive"});
+    }
+  }
+
+  void add_departures(const membership::members& members) {
+    const std::uint64_t wall = node_.identity.wall();
+    for (const auto& [name, found] : members.by_name()) {
+      const membership::member& member = found->second;
+      const duration ago =
+          std::chrono::milliseconds(wall - std::min(wall, member.incarnation.milliseconds()));
+      if (member.status == membership::status::left && !member.is_leaf() && ago < std::chrono::hours(1))
+        to_.left.push_back({member.profile.name, ago});
+    }
+    std::ranges::stable_sort(to_.left, {}, &departed_member::ago);
+    to_.left.resize(std::min(to_.left.size(), engine_status::most_listed));
+  }
+
   void add(replica_id who, member_status row) {
     const survey::record& known = node_.survey.of(who);
     row.version = version_of(known, node_.peers.find(who));
     row.clock_offset = known.clock_offset;
     if (known.shown) row.lag = known.lag;
     if (row.state == "alive") {
-      shared_until_ = std::max(shared_until_, known.complete_until);
-      if (known.lag >= long_lag)
+      if (!known.cannot_save && !known.incomplete)
+        shared_until_ = std::max(shared_until_, known.complete_until);
+      if (known.cannot_save) tell(problem_kind::member_behind, row.name, "it cannot save updates");
+      if (!known.cannot_save && known.lag >= long_lag)
         tell(problem_kind::member_behind, row.name,
              fmt::format("it lacks the updates of {} s", whole_seconds(known.lag)));
     } else {
@@ -143,7 +174,11 @@ class member_report {
 
 engine_status status_of(engine_parts& node, const membership::members& members, instant now) {
   engine_status all{.ready = node.survey.is_ready(now)};
-  for (diagnosis& each : health_of(node, members, now)) all.add(std::move(each));
+  for (diagnosis& each : health_of(node, members, now)) {
+    // Nobody can mend these but by correcting the clock, which is a problem of its own until then.
+    if (each.kind != problem_kind::updates_set_aside || each.name != engine::members_name)
+      all.add(std::move(each));
+  }
   member_report others(node, all, now);
   node.group ? others.add_members(members) : others.add_peers();
   others.judge_clocks();

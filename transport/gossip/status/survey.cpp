@@ -69,7 +69,9 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   hello answer{.endpoint = with_.options.endpoint, .answer = true};
   const std::uint64_t wall = with_.identity.wall();
   if (!body.answer && (body.abilities & hello::asks_status) != 0) {
-    answer.abilities = is_ready(now) ? hello::is_ready : 0;
+    answer.abilities = (is_ready(now) ? hello::is_ready : 0) |
+                       (with_.durability.failure().empty() ? 0 : hello::cannot_save) |
+                       (with_.gaps.all().empty() ? 0 : hello::is_incomplete);
     answer.asked_at = body.asked_at;
     answer.time = wall;
     answer.release =
@@ -86,6 +88,8 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   known.awaited = false;
   known.release = body.release;
   known.ready = (body.abilities & hello::is_ready) != 0;
+  known.cannot_save = (body.abilities & hello::cannot_save) != 0;
+  known.incomplete = (body.abilities & hello::is_incomplete) != 0;
   // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
   known.clock_offset = body.time > wall            ? limited_offset(body.time - wall)
                        : body.time < body.asked_at ? -limited_offset(body.asked_at - body.time)

@@ -32,6 +32,8 @@ class survey {
     const gossip::origins& origins;
     const version_vector& versions;
     const own_batches& own;
+    const gossip::gaps& gaps;
+    const gossip::durability& durability;
     peer_table& peers;
     outbox& out;
     const seed_list& seeds;
@@ -55,6 +57,8 @@ class survey {
     std::uint32_t release = 0;                ///< see `hello`
     std::optional<duration> clock_offset{};   ///< see `member_status`
     bool ready = false;                       ///< see `is_ready`
+    bool cannot_save = false;                 ///< see `hello`; its vector then shows more than it keeps
+    bool incomplete = false;                  ///< likewise
   };
 
   survey(const needs& with, instant now) : with_(with), started_(now) {}

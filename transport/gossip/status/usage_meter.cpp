@@ -145,12 +145,14 @@ void usage_meter::report(engine_status& to, instant shared_until, instant now) c
   for (const object_table::row& each : objects_.all()) {
     const usage_record& usage = each.second.usage;
     const std::uint64_t size = is_of_program(each.first) ? size_of(usage, now) : 0;
+    const bool unshared =
+        (size != 0 || each.first.type == 0) && std::max(usage.changed, each.second.since) >= shared_until;
+    if (unshared && ++to.objects_only_here <= engine_status::most_listed)
+      to.names_only_here.push_back(each.first.name);
     if (size == 0) continue;
     ++to.objects;
     sizes.emplace_back(static_cast<double>(size), &each);
     if (const double rate = usage.rate(now); rate > 0) rates.emplace_back(rate, &each);
-    if (usage.changed >= shared_until && ++to.objects_only_here <= engine_status::most_listed)
-      to.names_only_here.push_back(each.first.name);
   }
   for (auto [ranked, list] : {std::pair(&sizes, &to.largest), std::pair(&rates, &to.busiest)}) {
     keep_highest(*ranked, engine_status::most_listed);

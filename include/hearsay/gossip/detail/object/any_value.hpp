@@ -214,6 +214,10 @@ class value_of final : public any_value {
                            { value.size() } -> std::same_as<std::size_t>;
                          }) {
       return value.size();
+    } else if constexpr (requires {
+                           { value.template get<0>().size() } -> std::same_as<std::size_t>;
+                         }) {
+      return value.template get<0>().size();  // such as a text with marks
     }
     return 0;
   }
