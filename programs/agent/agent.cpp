@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <filesystem>
 #include <functional>
 #include <list>
 #include <map>
@@ -31,10 +30,10 @@
 #include "common/end_signals.hpp"
 #include "common/error_text.hpp"
 #include "data.hpp"
-#include "file_transfer.hpp"
 #include "monitor_server.hpp"
 #include "output.hpp"
 #include "problem_watch.hpp"
+#include "replies.hpp"
 #include "shared_files.hpp"
 #include "transport/settings/cluster_keys.hpp"
 
@@ -122,7 +121,8 @@ class agent {
     if (!client) return;
     client->set_timeout(options_.patience);
     if (workers_.size() >= options_.clients) {
-      send(*client, refusal(fmt::format("{} clients are served already; try again later", options_.clients)));
+      send_reply(*client,
+                 refusal(fmt::format("{} clients are served already; try again later", options_.clients)));
       return;
     }
     auto& mine = workers_.emplace_back();
@@ -137,52 +137,12 @@ class agent {
     });
   }
 
-  static reply refusal(std::string why) {
-    reply made;
-    made.version = with_counters;  // which programs of release 0.2.0 can read, too
-    made.result = result::refused;
-    made.text = std::move(why);
-    return made;
-  }
-
-  static bool send(const channel& client, const reply& answer) { return client.send(encoded(answer)); }
-
-  /// Leaves out the largest objects if a reply is too large, so that they do not hide the rest.
-  static hearsay::bytes encoded(const reply& answer) {
-    std::string why = "it is too large for a reply";
-    try {
-      auto bytes = hearsay::wire::encode(answer, reply_limits);
-      if (answer.version == first_version) bytes.erase(bytes.begin());
-      if (bytes.size() <= reply_limits.frame_bytes) return bytes;
-    } catch (const std::length_error& error) {
-      why = error.what();
-    }
-    reply rest = answer;
-    const auto for_each_object = [&found = rest.found](const auto& use) {
-      use("counters", found.counters), use("set", found.set), use("map", found.map);
-      use("text", found.text), use("expiring_map", found.expiring_map);
-      use("document", found.document), use("tree", found.tree);
-    };
-    std::pair<std::size_t, std::string_view> largest;
-    for_each_object([&](std::string_view kind, const auto& object) {
-      if (object)
-        largest =
-            std::max(largest, {hearsay::wire::encode(*object, hearsay::wire::limits::none()).size(), kind});
-    });
-    if (largest.second.empty()) throw std::length_error("cannot show the answer: " + why);
-    for_each_object([&](std::string_view kind, auto& object) {
-      if (kind == largest.second) object.reset();
-    });
-    rest.cannot_show(largest.second, why);
-    return encoded(rest);
-  }
-
   /// Serves one request, which has to begin within `patience`. False if no other follows.
   bool serve(const channel& client, std::chrono::milliseconds patience) {
     std::uint8_t version = with_counters;  // of a refusal that comes before the request is known
     const auto answer = [&](reply made) {
       made.version = version;
-      return send(client, made);
+      return send_reply(client, made);
     };
     try {
       if (!wait_for(client, {}, patience)) return false;
@@ -194,8 +154,8 @@ class agent {
       if (node_.error() && wanted.command != operation::leave) std::rethrow_exception(node_.error());
       if (wanted.wait != copies::none && options_.settings.node.data_dir.empty())
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
-      if (wanted.command == operation::send_export) return send_export(client, answer);
-      if (wanted.command == operation::take_import) return answer(take_import(client, wanted));
+      if (wanted.command == operation::send_export) return send_export(node_, client, answer);
+      if (wanted.command == operation::take_import) return answer(take_import(node_, client, wanted));
       if (is_for_backups(wanted.command)) return serve_backups(client, wanted, answer);
       if (is_for_files(wanted.command)) return serve_files(client, wanted, answer);
       if (wanted.command != operation::watch) return answer(with_copies(wanted, reply_to(wanted)));
@@ -261,35 +221,6 @@ class agent {
     }
     answer(std::move(last));
     return false;
-  }
-
-  static std::string json_text(const nlohmann::json& value) {
-    return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  }
-
-  bool send_export(const channel& client, const std::function<bool(reply)>& answer) const {
-    const temporary_folder here;
-    const auto path = here.path() / "export";
-    node_.export_to(path);
-    reply made;
-    const auto size = static_cast<std::int64_t>(std::filesystem::file_size(path));
-    made.found.counter = size;
-    return answer(std::move(made)) && send_file(client, path, size);
-  }
-
-  reply take_import(const channel& client, const request& wanted) const {
-    const temporary_folder here;
-    const auto path = here.path() / "import";
-    receive_file(client, new_file(path), path, wanted.amount);
-    try {
-      node_.import_from(path);
-    } catch (const std::runtime_error& error) {
-      std::string why = error.what();
-      if (const auto at = why.find(path.string()); at != std::string::npos)
-        why.replace(at, path.string().size(), wanted.name);
-      return refusal(std::move(why));
-    }
-    return {};
   }
 
   /// Waits until the client sends something, or `changes` has news. False if the agent ends or the time is

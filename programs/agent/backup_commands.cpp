@@ -59,7 +59,7 @@ void read_with_progress(const std::string& file, const char* action, const backu
   hearsay::detail::read_backup(file, with_progress(bar, action, fs::file_size(file), to));
 }
 
-hearsay::backup_report verify(const std::string& file) {
+hearsay::backup_report verify_with_progress(const std::string& file) {
   return hearsay::detail::verify_backup(
       [&](const backup_sink& to) { read_with_progress(file, "verifying", to); });
 }
@@ -112,7 +112,7 @@ reply write_export(const client_options& options, const request& wanted) {
       flaws = nlohmann::json::parse(accepted(receive_reply(agent)).text).at("flaws");
     });
   }
-  nlohmann::json outcome = report_json(verify(partial));
+  nlohmann::json outcome = report_json(verify_with_progress(partial));
   outcome["flaws"].insert(outcome["flaws"].begin(), flaws.begin(), flaws.end());
   require_new(path);
   fs::rename(partial, path);
@@ -198,7 +198,7 @@ void print_backup(const request& wanted, const reply& answer, bool json) {
 
 void verify_backup(const std::string& file, bool json) {
   require_readable(file);
-  const nlohmann::json outcome = report_json(verify(file));
+  const nlohmann::json outcome = report_json(verify_with_progress(file));
   std::vector<std::vector<std::string>> rows{{"NAME", "KIND", "SIZE", "FILES"}};
   for (const nlohmann::json& each : outcome.at("objects")) {
     rows.push_back({each.at("name"), kind_or_type(each), size_text(each.at("bytes")),

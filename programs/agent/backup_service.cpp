@@ -3,9 +3,16 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
 #include <hearsay/dynamic.hpp>
 
 #include "backup_stream.hpp"
+#include "file_transfer.hpp"
+#include "replies.hpp"
 #include "restore_preview.hpp"
 
 namespace program {
@@ -62,6 +69,31 @@ nlohmann::json serve_backup(hearsay::node& node, const hearsay::node_options& op
   const auto source = [&](const hearsay::detail::backup_sink& take) { receive_pieces(client, take); };
   if (wanted.command == operation::preview) return preview(node, options, source, std::move(plan));
   return report_json(backup_access::import_from(node, source, plan));
+}
+
+bool send_export(const hearsay::node& node, const channel& client, const std::function<bool(reply)>& answer) {
+  const temporary_folder here;
+  const auto path = here.path() / "export";
+  node.export_to(path);
+  reply made;
+  const auto size = static_cast<std::int64_t>(std::filesystem::file_size(path));
+  made.found.counter = size;
+  return answer(std::move(made)) && send_file(client, path, size);
+}
+
+reply take_import(const hearsay::node& node, const channel& client, const request& wanted) {
+  const temporary_folder here;
+  const auto path = here.path() / "import";
+  receive_file(client, new_file(path), path, wanted.amount);
+  try {
+    node.import_from(path);
+  } catch (const std::runtime_error& error) {
+    std::string why = error.what();
+    if (const auto at = why.find(path.string()); at != std::string::npos)
+      why.replace(at, path.string().size(), wanted.name);
+    return refusal(std::move(why));
+  }
+  return {};
 }
 
 }  // namespace program

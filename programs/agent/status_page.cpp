@@ -30,6 +30,7 @@ main { display: grid; gap: 1rem; margin: 1rem 0; grid-template-columns: repeat(a
 section { padding: .9rem 1rem; background: var(--card); border: 1px solid var(--line); border-radius: .5rem; overflow-x: auto; }
 .wide, .problem { grid-column: 1 / -1; }
 .problem { border-left: 4px solid var(--bad); }
+a { color: inherit; }
 .good { color: var(--good); }
 .bad, .problem h2 { color: var(--bad); }
 table { width: 100%; border-collapse: collapse; font-variant-numeric: tabular-nums; }
@@ -40,6 +41,7 @@ td:first-child { min-width: 6rem; white-space: normal; }
 .bar { display: inline-block; width: 6rem; height: .55rem; margin-right: .5rem; background: var(--line); border-radius: .3rem; }
 .bar span { display: block; height: 100%; background: var(--bar); border-radius: inherit; }
 .bad .bar span { background: var(--bad); }
+@media (max-width: 32rem) { .bar { width: 2rem; } td:first-child { min-width: 4.5rem; } table { font-size: 14px; } }
 )";
 
 std::string html(std::string_view text) {
@@ -76,7 +78,7 @@ std::string status_page(const hearsay::node_status& status, bool with_names) {
   const status_view view(hearsay::status_json(with_names ? status : without_names(status)), true);
   std::string out = fmt::format(R"(<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="refresh" content="5"><link rel="icon" href="data:,"><title>{0} {1}</title><style>{2}</style>
+<link rel="icon" href="data:,"><title>{0} {1}</title><style>{2}</style>
 <header><h1>{0} <span class="{3}">{1}</span></h1><p>{4}</p></header><main>
 )",
                                 html(view.name), view.verdict, style, view.problems.empty() ? "good" : "bad",
@@ -90,7 +92,7 @@ std::string status_page(const hearsay::node_status& status, bool with_names) {
   for (const status_view::fact& each : view.facts)
     out += fmt::format("<section><h2>{}</h2><p>{}</p></section>\n", each.title, html(each.text));
   return out +
-         fmt::format("</main><footer>This page reloads every 5 seconds.{}</footer></html>\n",
+         fmt::format(R"(</main><footer><a href="">Reload</a> the page for newer facts.{}</footer></html>)",
                      with_names ? "" : " It shows names only on the agent's machine, or with --show-names.");
 }
 

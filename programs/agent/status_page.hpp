@@ -7,7 +7,7 @@
 
 namespace program {
 
-/// The status as a page without scripts, which reloads itself.
+/// The status as a page without scripts.
 std::string status_page(const hearsay::node_status& status, bool with_names);
 
 }  // namespace program

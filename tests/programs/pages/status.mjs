@@ -24,12 +24,10 @@ agents[2].kill("SIGSTOP");
 await until(() => status().problem_counts.member_dead && status().members[1].lag_seconds > 8, true);
 
 const page = await open({ address: `http://127.0.0.1:${port}/` });
-// The page reloads itself, so each look loads it anew, and stops that.
 async function look(device = desktop, scheme = "light") {
   await page.setViewport(device);
   await page.emulateMediaFeatures([{ name: "prefers-color-scheme", value: scheme }]);
   await page.reload();
-  await page.evaluate("window.stop()");
 }
 await look();
 assert.equal(await page.all("h1"), "alpha has 1 problem");
