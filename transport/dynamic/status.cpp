@@ -40,9 +40,12 @@ nlohmann::json status_json(const node_status& of) {
   json problems = json::array(), counts = json::object(), members = json::array(), shrunk = json::array(),
        disk;
   for (const gossip::diagnosis& each : of.problems) {
-    const auto& [code, summary, remedy] = explain(each.kind);
-    problems.push_back(
-        {{"kind", code}, {"summary", summary}, {"name", each.name}, {"text", each.text}, {"remedy", remedy}});
+    const auto& [code, headline, remedy] = explain(each.kind);
+    problems.push_back({{"kind", code},
+                        {"summary", headline},
+                        {"name", each.name},
+                        {"text", each.text},
+                        {"remedy", remedy}});
     counts[std::string(code)] = of.problem_counts.at(static_cast<std::size_t>(each.kind));
   }
   for (const gossip::member_status& each : of.members) {

@@ -26,7 +26,7 @@ bool has_intact(const file_folder& folder, const file_id& id) try {
 class arriving_file {
  public:
   /// Only hashes the blocks if `to` is null.
-  arriving_file(const file_id& id, const file_folder* to) : id(id), to_(to) {}
+  arriving_file(const file_id& which, const file_folder* to) : id(which), to_(to) {}
   arriving_file(const arriving_file&) = delete;
   arriving_file& operator=(const arriving_file&) = delete;
   ~arriving_file() {

@@ -22,6 +22,7 @@ const file_holders::answer* file_holders::known(const peer_record& of, const fil
 
 file_holders::tally file_holders::count(const file_id& id, std::span<const replica_id> peers,
                                         instant since) const {
+  const std::lock_guard lock(mutex_);
   tally all;
   for (const replica_id who : peers) {
     const auto peer = peers_.find(who);
@@ -37,6 +38,7 @@ file_holders::tally file_holders::count(const file_id& id, std::span<const repli
 
 std::optional<gossip::next_fragment> file_holders::question(replica_id peer, std::span<const file_id> files,
                                                             instant since, instant now) {
+  const std::lock_guard lock(mutex_);
   peer_record& to = peers_[peer];
   if (to.next > now) return std::nullopt;
   // A repetition keeps its number, so that the answer counts however slow the link is.
@@ -58,6 +60,7 @@ std::optional<gossip::next_fragment> file_holders::question(replica_id peer, std
 }
 
 bool file_holders::take(replica_id peer, const gossip::fragment& body, instant now) {
+  const std::lock_guard lock(mutex_);
   const auto found = peers_.find(peer);
   if (found == peers_.end() || found->second.open.empty() || found->second.number != body.answers)
     return false;
@@ -79,6 +82,7 @@ bool file_holders::take(replica_id peer, const gossip::fragment& body, instant n
 }
 
 void file_holders::forget(const file_key& key) {
+  const std::lock_guard lock(mutex_);
   for (auto& [who, each] : peers_) {
     auto at = each.files.lower_bound({key, {}});
     while (at != each.files.end() && at->first.key == key) at = each.files.erase(at);
@@ -86,6 +90,7 @@ void file_holders::forget(const file_key& key) {
 }
 
 void file_holders::keep_only(std::span<const replica_id> peers) {
+  const std::lock_guard lock(mutex_);
   std::erase_if(peers_,
                 [&](const auto& each) { return std::ranges::find(peers, each.first) == peers.end(); });
 }

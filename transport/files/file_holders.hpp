@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <vector>
@@ -14,7 +15,7 @@
 
 namespace hearsay::transport {
 
-/// Knows which peers have which files, and composes the questions about that. Not thread-safe.
+/// Knows which peers have which files, and composes the questions about that. Any thread may call.
 ///
 /// Each peer has at most one open question, about many files. Its number is even, and those of a
 /// `gossip::download` are odd.
@@ -60,6 +61,7 @@ class file_holders {
 
   static const answer* known(const peer_record& of, const file_id& id, instant since);
 
+  mutable std::mutex mutex_;
   std::map<replica_id, peer_record> peers_;
 };
 

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <set>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include <hearsay/node/node.hpp>
@@ -116,6 +118,24 @@ void leave_out_damaged(transport::backup_objects& found) {
   }
 }
 
+// A large or locked object merges later. Until then, a `leave` would not know of its files.
+void await_names(transport::runner& here, const backup_report& imported) {
+  const auto is_merging = [](const gossip::object_table& all, const backup_report::object& each) {
+    const auto* const entry =
+        each.files == 0 ? nullptr : all.find({each.name, gossip::type_tag(each.type), all.era(each.name)});
+    return entry != nullptr &&
+           (entry->merging || std::ranges::count(entry->waiting.all(), gossip::obstacle::busy,
+                                                 &gossip::set_aside_delta::reason) != 0);
+  };
+  for (bool merging = true; merging && !here.mail().closed();) {
+    here.run([&](const gossip::engine& engine) {
+      merging =
+          std::ranges::any_of(imported.objects, std::bind_front(is_merging, std::cref(engine.objects())));
+    });
+    if (merging) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+}
+
 void import_whole(const node& to, const std::string& file, const detail::import_plan& plan) {
   const backup_report done = detail::backup_access::import_from(to, source_of(file), plan);
   if (!done.flaws.empty())
@@ -178,6 +198,7 @@ backup_report detail::backup_access::import_from(const node& to, const backup_so
     });
   }
   if (service != nullptr) {
+    if (lock_count::held == 0) await_names(here, found.report);
     for (const auto& each : found.files)
       service->check(each.first.key);  // the names may have been here already
     service->objects_changed();

@@ -5,15 +5,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <limits>
+#include <iterator>
 #include <variant>
-
-#include <hearsay/node/detail/new_object.hpp>
 
 #include "transport/node/guarded_engine.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/publisher.hpp"
-#include "transport/node/saver.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay::transport {
@@ -21,14 +18,10 @@ namespace {
 
 // Peers repeat what a full queue drops.
 constexpr std::size_t most_requests = 1024;
-constexpr std::size_t most_answers = 16;         // of up to 256 KiB each
-constexpr std::size_t most_outgoing = 32;        // likewise; the server pauses at this number
-constexpr std::size_t most_in_question = 256;    // files
-constexpr std::size_t most_in_questions = 4096;  // to all peers together
+constexpr std::size_t most_answers = 16;   // of up to 256 KiB each
+constexpr std::size_t most_outgoing = 32;  // likewise; the server pauses at this number
 constexpr gossip::duration sweep_delay = std::chrono::seconds(1);  // a sweep lists the whole folder
-constexpr gossip::duration look_pause = std::chrono::milliseconds(100);
-constexpr gossip::duration sweep_retry = std::chrono::seconds(10);
-constexpr gossip::duration sweep_interval = std::chrono::minutes(10);
+constexpr gossip::duration listing_pause = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -89,7 +82,7 @@ void file_service::start(gossip::engine& engine) {
 void file_service::objects_changed() {
   const std::lock_guard lock(mutex_);
   // Programs that create many objects would keep the worker busy with lists of all of them.
-  look_at_ = std::min(look_at_, std::max(steady_now(), looked_at_ + look_pause));
+  look_at_ = std::min(look_at_, std::max(steady_now(), looked_at_ + listing_pause));
   due_ = std::min(due_.load(), look_at_);
 }
 
@@ -165,7 +158,8 @@ void file_service::serve() {
 
 bool file_service::is_open(const name_hash& of) {
   const std::lock_guard lock(mutex_);
-  return objects_.contains(of);
+  const auto found = objects_.find(of);
+  return found != objects_.end() && found->second.listed;
 }
 
 void file_service::open(const std::shared_ptr<detail::node_object<file_names>>& names) {
@@ -179,6 +173,8 @@ void file_service::open(const std::shared_ptr<detail::node_object<file_names>>& 
     names->watch([of, self = weak_from_this()](const news<file_names>& told) {
       if (const auto service = self.lock()) service->on_names(of, told);
     });
+    const std::lock_guard lock(mutex_);
+    objects_.at(of).listed = true;
   });
 }
 
@@ -300,131 +296,6 @@ void file_service::work() {
   if (earlier) mail_.wake();
 }
 
-std::shared_ptr<void> file_service::keep_bytes(std::optional<file_key> of) {
-  const std::lock_guard lock(deleting_);
-  return {nullptr, [this, kept = kept_.insert(of)](void*) {
-            const std::lock_guard again(deleting_);
-            kept_.erase(kept);
-          }};
-}
-
-// Opens the objects that this node has to keep, and deletes the bytes of erased ones that are not open.
-void file_service::look_at_objects() try {
-  const std::uint32_t type = gossip::type_tag(files::type());
-  const std::vector<name_hash> unopened = unopened_folders();
-  std::vector<std::string> present, erased;
-  std::vector<replica_id> members;
-  engine_.run([&](gossip::engine& engine) {
-    members = other_members(engine, true);
-    if (!keeps_all_ && unopened.empty()) return;
-    for (const auto& [key, each] : engine.objects().all()) {
-      if (key.type == type) present.push_back(key.name);
-      if (key.type == 0 && !unopened.empty()) erased.push_back(key.name);
-    }
-  });
-  {
-    const std::lock_guard lock(mutex_);
-    holders_.keep_only(members);
-  }
-  for (const std::string& name : erased) {
-    if (std::ranges::count(unopened, hash_of_name(name)) != 0) remove_dropped(name);
-  }
-  for (const std::string& name : present) {
-    const name_hash of = hash_of_name(name);
-    if (is_open(of) || !(keeps_all_ || (leaving_ && std::ranges::count(unopened, of) != 0))) continue;
-    std::shared_ptr<gossip::object> names = detail::new_object<file_names>(name, limits_);
-    engine_.run([&](gossip::engine& engine) { names = engine.open(names, steady_now()); });
-    open(std::static_pointer_cast<detail::node_object<file_names>>(names));
-  }
-} catch (const std::exception& error) {
-  out_.log().write("files", fmt::format("some files are not fetched or deleted for now: {}", error.what()),
-                   steady_now());
-}
-
-void file_service::remove_dropped(const std::string& name) {
-  const std::vector<file_folder::stored> listed = folder_.list(hash_of_name(name));
-  if (listed.empty()) return;
-  saver_.save();  // after a crash, the names must not be older than the bytes
-  const std::lock_guard deleting(deleting_);
-  // An import or a put may be bringing files of this name back.
-  bool needed = !kept_.empty();
-  engine_.run([&](const gossip::engine& engine) {
-    const gossip::object_table& all = engine.objects();
-    needed |= all.find({name, gossip::type_tag(files::type()), all.era(name)}) != nullptr ||
-              !all.incomplete().empty();
-  });
-  if (needed) return;
-  for (const file_folder::stored& each : listed) folder_.remove(each);
-}
-
-// Deletes the bytes that no name needs, and notices those that were removed from the folder.
-void file_service::sweep(const name_hash& of, instant now) {
-  using state = file_folder::state;
-  std::unique_lock lock(mutex_);
-  object& swept = objects_.at(of);
-  swept.sweep_at = now + sweep_retry;
-  lock.unlock();
-  bool complete = false, caught_up = false;
-  engine_.run([&](gossip::engine& engine) {
-    const gossip::object_table::entry* const known = engine.objects().find(swept.names->key());
-    complete = known != nullptr && !engine.objects().incomplete().contains(swept.names->key());
-    caught_up = engine.caught_up();
-  });
-  const std::vector<file_folder::stored> listed = folder_.list(of);
-  std::set<file_id> whole;
-  for (const auto& [id, is] : listed) {
-    if (is == state::whole) whole.insert(id);
-  }
-
-  // A replaced file stays until its successor is here. A file without any name may be one whose name this
-  // node has lost with a damaged database, and is going to get back from a peer.
-  const auto is_garbage = [&](const file_folder::stored& each) {
-    if (each.is == state::temporary) return true;  // unless a put keeps it
-    const auto known = entries_.find(each.id.key);
-    if (known == entries_.end()) return complete && (caught_up || swept.erased.contains(each.id.key.name));
-    const file_id current{each.id.key, known->second.file.hash};
-    if (each.id == current) return each.is != state::whole && whole.contains(current);
-    return each.is == state::partial || whole.contains(current);
-  };
-  std::vector<file_folder::stored> garbage;
-  lock.lock();
-  std::ranges::copy_if(listed, std::back_inserter(garbage), is_garbage);
-  const auto erased = swept.erased;
-  swept.replaced = std::ranges::any_of(listed, [&](const auto& each) {
-    return each.is != state::partial && (each.is != state::whole || find(each.id) == nullptr) &&
-           !is_garbage(each);
-  });
-  for (auto each = entries_.lower_bound({of, {}}); each != entries_.end() && each->first.object == of;
-       ++each) {
-    if (!whole.contains({each->first, each->second.file.hash}) && std::exchange(each->second.here, false))
-      unchecked_.insert(each->first);
-  }
-  if (!unchecked_.empty()) worker_->post();
-  lock.unlock();
-
-  // After a crash, the names must not be older than the bytes. But saving needs room, so what nobody has
-  // been promised goes first.
-  const auto was_whole = [](const file_folder::stored& each) {
-    return each.is == state::whole || each.is == state::damaged;
-  };
-  std::stable_partition(garbage.begin(), garbage.end(), std::not_fn(was_whole));
-  bool finished = complete, saved = false;
-  for (const file_folder::stored& each : garbage) {
-    if (was_whole(each) && !std::exchange(saved, true)) saver_.save();
-    const std::lock_guard deleting(deleting_);
-    lock.lock();
-    const bool still = !stopped_ && is_garbage(each);
-    lock.unlock();
-    const bool kept = kept_.contains(std::nullopt) || kept_.contains(each.id.key);
-    finished = finished && !kept;
-    if (still && !kept) folder_.remove(each);
-  }
-  lock.lock();
-  if (!finished) return;
-  for (const name_hash& name : erased) swept.erased.erase(name);
-  if (swept.sweep_at == now + sweep_retry) swept.sweep_at = now + sweep_interval;
-}
-
 file_status file_service::status() {
   file_status all{.without_room = without_room_, .unavailable = unavailable_};
   const std::lock_guard lock(mutex_);
@@ -457,14 +328,16 @@ std::deque<file_id> file_service::own() {
 
 std::deque<file_id> file_service::held() {
   std::deque<file_id> found, unchecked;
-  for (const name_hash& of : unopened_folders()) {
+  const std::vector<name_hash> unopened = unopened_folders();
+  for (const name_hash& of : unopened) {
     for (const auto& [id, is] : folder_.list(of)) {
       if (is == file_folder::state::whole && folder_.size(id) != 0) found.push_back(id);
     }
   }
   std::unique_lock lock(mutex_);
   for (const auto& [key, each] : entries_) {
-    if (each.file.size != 0) (each.here ? found : unchecked).push_back({key, each.file.hash});
+    if (each.file.size != 0 && std::ranges::count(unopened, key.object) == 0)
+      (each.here ? found : unchecked).push_back({key, each.file.hash});
   }
   lock.unlock();
   // After a start or an import, the fetcher has not looked at all of them yet.
@@ -485,42 +358,9 @@ void file_service::begin_leave() {
 }
 
 bool file_service::has_lost_name(const file_id& id) {
-  return objects_.contains(id.key.object) && find(id) == nullptr;
-}
-
-std::size_t file_service::copies(census& of, const std::vector<replica_id>& peers) {
-  const std::size_t most = std::clamp<std::size_t>(
-      std::min(most_in_questions / (peers.size() + 1), limits_.frame_bytes / 4 / sizeof(file_id)), 1,
-      most_in_question);
+  if (!is_open(id.key.object)) return false;
   const std::lock_guard lock(mutex_);
-  std::vector<file_id> lacking;
-  std::size_t fewest = peers.size();
-  for (; !of.left.empty() && lacking.size() < most; of.left.pop_front()) {
-    const file_holders::tally found = holders_.count(of.left.front(), peers, of.since);
-    if (has_lost_name(of.left.front()) || of.enough(found)) continue;
-    lacking.push_back(of.left.front());
-    fewest = std::min(fewest, found.holders);
-  }
-  if (!of.left.empty()) fewest = 0;
-  const std::size_t before = outgoing_.size();
-  for (const replica_id who : peers) {
-    if (stopped_ || lacking.empty()) break;
-    if (auto asked = holders_.question(who, lacking, of.since, steady_now()))
-      outgoing_.emplace_back(who, std::move(*asked));
-  }
-  const bool asked = outgoing_.size() != before;
-  // The files take turns, since some of them may be missing for long.
-  if (asked && !lacking.empty()) std::rotate(lacking.begin(), lacking.begin() + 1, lacking.end());
-  of.left.insert(asked ? of.left.end() : of.left.begin(), lacking.begin(), lacking.end());
-  if (asked) mail_.wake();
-  return fewest;
-}
-
-void file_service::settle(census& of, const std::vector<replica_id>& peers) {
-  const std::lock_guard lock(mutex_);
-  std::erase_if(of.left, [&](const file_id& id) {
-    return has_lost_name(id) || of.enough(holders_.count(id, peers, of.since));
-  });
+  return find(id) == nullptr;
 }
 
 }  // namespace hearsay::transport

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <deque>
 #include <functional>
@@ -66,7 +67,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   /// No bytes are deleted while the result exists. Hold it from before bytes are written until a name has
   /// them.
   std::shared_ptr<void> keep_bytes(std::optional<file_key> of = {});
-  /// Notes that this process has put a file; see `copies`.
+  /// Notes that this process has put a file; see `own`.
   void note_put(const file_id& id);
   /// Waits until `here()` returns true, and fetches the bytes of a name first. Returns its last result.
   bool wait_for(const file_key& key, instant end, const std::function<bool()>& here);
@@ -84,17 +85,12 @@ class file_service : public std::enable_shared_from_this<file_service> {
   std::deque<file_id> own();
   /// The files whose bytes are in the folder, also those of objects that are not open. O(files).
   std::deque<file_id> held();
-  /// One wait for copies of files.
-  struct census {
-    std::deque<file_id> left;                                ///< the files that lack copies
-    std::function<bool(const file_holders::tally&)> enough;  ///< judges one of them
-    instant since{0};                                        ///< earlier answers do not count
-  };
-  /// Removes files that have enough copies or have lost their names, and asks peers about some others. Each
-  /// answer notifies the mailbox. Returns how many peers are known to have each of the files that are left.
-  std::size_t copies(census& of, const std::vector<replica_id>& peers);
-  /// Removes all files that have enough copies, and asks nobody. O(files and peers).
-  void settle(census& of, const std::vector<replica_id>& peers);
+  /// Whether the object of a file is open, and has no name for it any more.
+  bool has_lost_name(const file_id& id);
+  /// What peers have answered about files. Each answer notifies the mailbox.
+  file_holders& holders() { return holders_; }
+  /// Queues a message for the node's thread.
+  void send(replica_id to, gossip::engine::file_message body);
   /// From now on, tells peers that they cannot rely on this node's copies. Opens the objects of which it has
   /// bytes, so that `held` leaves out the erased files.
   void begin_leave();
@@ -103,6 +99,8 @@ class file_service : public std::enable_shared_from_this<file_service> {
   /// @}
 
  private:
+  static constexpr gossip::duration sweep_interval = std::chrono::minutes(10);
+
   struct entry {
     file_info file;
     bool here = false;
@@ -113,6 +111,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
     std::shared_ptr<detail::node_object<file_names>> names;
     std::set<name_hash> erased{};  // since the last sweep
     instant sweep_at{0};
+    bool listed = false;   // whether `entries_` has its names
     bool replaced = true;  // whether some bytes wait for their successors
   };
   template <class Message>
@@ -121,14 +120,12 @@ class file_service : public std::enable_shared_from_this<file_service> {
   void on_message(replica_id from, gossip::engine::file_message body);
   void on_names(const name_hash& of, const news<file_names>& told);
   void on_arrived(const file_id& id);
-  void send(replica_id to, gossip::engine::file_message body);
   void serve();
   void work();
   void sweep(const name_hash& of, instant now);
   void look_at_objects();
   std::vector<name_hash> unopened_folders();
   bool is_open(const name_hash& of);
-  bool has_lost_name(const file_id& id);
   void remove_dropped(const std::string& name);
   std::map<replica_id, file_fetcher::source> sources();
   void sweep_soon(const name_hash& of);
@@ -143,6 +140,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   const bool keeps_all_;  // see `node_options::keep_all_files`
   file_fetcher fetcher_;  // belongs to `worker_`
   file_server answerer_;  // belongs to `server_`
+  file_holders holders_;
   std::shared_ptr<detail::callback> server_, worker_;
   std::atomic<bool> leaving_ = false;
   std::atomic<bool> device_ = false;  // this node only dials out
@@ -164,7 +162,6 @@ class file_service : public std::enable_shared_from_this<file_service> {
   queue<gossip::next_fragment> requests_;
   queue<gossip::fragment> answers_;
   queue<gossip::engine::file_message> outgoing_;
-  file_holders holders_;
   instant looked_at_{0};
   instant look_at_{0};  // when `look_at_objects` is due
 };

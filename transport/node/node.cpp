@@ -128,7 +128,7 @@ saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope
   if (!core_->saving().save(end)) return {};
   std::shared_ptr<const gossip::copy_count> count;
   saved_copies found;
-  transport::file_service::census files;
+  transport::file_census files;
   if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();
   const auto look = [&](gossip::engine& engine) {
     if (!count) count = engine.sync(copies, steady_now());

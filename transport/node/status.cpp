@@ -53,8 +53,8 @@ void add_file_bytes(node_status& to, std::map<std::string, std::uint64_t> sizes)
 }
 
 void add_storage_problems(node_status& to) {
-  const auto tell = [&](gossip::problem_kind kind, std::string text) {
-    to.add({{gossip::problem::subject::storage, {}, std::move(text)}, kind});
+  const auto tell = [&](gossip::problem_kind what, std::string text) {
+    to.add({{gossip::problem::subject::storage, {}, std::move(text)}, what});
   };
   const disk_status& disk = *to.disk;
   if (disk.free_bytes < std::min<std::uint64_t>(disk.total_bytes / 10, 1 << 30)) {

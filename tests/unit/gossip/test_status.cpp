@@ -166,14 +166,14 @@ TEST_CASE("the status names what exists only on this node") {
   all.write("shared", "word");
   all.run_for(3s);
   CHECK(all.status().objects_only_here == 0);
-  SECTION("behind a partition") { all.cut({0}); }
-  SECTION("with a disk that hangs") { all.disk_of(0).stuck = true; }
+  const bool hangs = GENERATE(false, true);
+  hangs ? void(all.disk_of(0).stuck = true) : all.cut({0});
   for (int i = 0; i < 12; ++i) all.write(fmt::format("mine {:02}", i), "word");
   all.run_for(2s);
   const auto found = all.status();
   CHECK((found.objects_only_here == 12 && found.names_only_here.size() == 10));
   CHECK(found.names_only_here.front() == "mine 00");
-  if (all.disk_of(0).stuck) return;
+  if (hangs) return;
   all.heal();
   all.run_for(20s);
   CHECK(all.status().objects_only_here == 0);
@@ -219,7 +219,7 @@ TEST_CASE("the largest objects are those with content, and the busiest those wit
   CHECK((found.largest.at(1).name == "medium" && found.largest.at(2).bytes < 1'100));
   CHECK(found.busiest.at(0).name == "hot 29");
   CHECK(std::abs(found.busiest.at(0).bytes_per_second - 39'000.0 / 60) < 30);
-  for (int i = 0; i < 3; ++i) found = all.status();
+  for (int i = 0; i < 10; ++i) found = all.status();
   CHECK((found.largest.at(0).measured && found.largest.at(0).bytes / 100'000 == 100));
   all.run_for(2min);
   CHECK(all.status().busiest.empty());
@@ -241,8 +241,7 @@ TEST_CASE("an object that has lost most entries is listed until they are back") 
   all.run_for(1h);
   remove("orders", 0, 40);
   CHECK(all.status().shrunk.empty());
-  SECTION("by removals") { remove("orders", 40, 100); }
-  SECTION("by an erasure") { all[0].erase("orders", all.now()), all.count(); }
+  GENERATE(false, true) ? remove("orders", 40, 100) : (all[0].erase("orders", all.now()), all.count());
   const auto shrunk = all.status().shrunk;
   REQUIRE(shrunk.size() == 1);
   CHECK((shrunk[0].name == "orders" && shrunk[0].before == 100 && shrunk[0].after == 0));

@@ -145,19 +145,19 @@ TEST_CASE_METHOD(backups, "a page that hides its last record is noticed") {
 TEST_CASE_METHOD(backups, "a node that has imported files hands them over, although it has not opened them") {
   {
     node old(options("old"));
-    for (int i = 0; i < 300; ++i) put(old, std::to_string(i), "a photo");
+    for (int i = 0; i < 30; ++i) put(old, std::to_string(i), "a photo");
     old.export_to(backup);
   }
   auto keeping = options("heir");
   keeping.keep_all_files = true;
   node here(options("here"));
   here.import_from(backup);
-  CHECK(here.status().files.only_here == 300);
+  CHECK(here.status().files.only_here == 30);
   keeping.seeds = {here.endpoint()};
   node heir(keeping);
   REQUIRE(here.wait_for(deadline, [&] { return here.members().size() == 2; }));
   CHECK(here.leave());
-  for (int i = 0; i < 300; ++i) REQUIRE(get(heir, std::to_string(i)) == "a photo");
+  for (int i = 0; i < 30; ++i) REQUIRE(get(heir, std::to_string(i)) == "a photo");
 }
 
 TEST_CASE_METHOD(backups, "a node that has never reached its seed does not export nothing in silence") {

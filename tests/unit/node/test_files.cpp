@@ -12,6 +12,7 @@
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
 #include "tests/unit/node/node_test.hpp"
+#include "transport/files/file_folder.hpp"
 
 namespace files_test {
 namespace fs = std::filesystem;
@@ -261,7 +262,7 @@ TEST_CASE_METHOD(machines,
   for (std::size_t old = 0; old < 4; old += 2) {
     start();
     files mine = all[old]->open_files("photos");
-    for (std::size_t left = old == 0 ? 300 : 5; left > 0; --left) {  // more than one question has
+    for (std::size_t left = old == 0 ? 40 : 5; left > 0; --left) {
       const auto name = static_cast<unsigned>(contents.size());
       put(mine, std::to_string(name),
           *contents.insert(noise(20 + random() % (left == 1 ? 6'000'000 : 100), name + 1)).first);
@@ -282,6 +283,43 @@ TEST_CASE_METHOD(machines,
     CHECK(all[old]->leave());
     CHECK(other.get());
     REQUIRE(intact_at(old + 2));
+  }
+}
+
+TEST_CASE_METHOD(
+    machines,
+    "a member confirms more files than one question has, and checks those that it has not seen arrive") {
+  node here(options("here")), there(options("there", {here.endpoint()}));
+  // Both disks get the files behind the nodes' backs, since a put waits for the disk several times.
+  using hearsay::transport::hash_of_name;
+  std::vector<hearsay::file_info> all(600, {.size = 5});
+  hearsay::transport::content_hasher hash;
+  hash.add(std::as_bytes(std::span("a cat", 5)));
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i].hash = hash.value();
+    for (const char* name : {"here", "there"}) {
+      const auto path = hearsay::transport::file_folder(home.path(name))
+                            .path({{hash_of_name("photos"), hash_of_name(std::to_string(i))}, hash.value()});
+      fs::create_directories(path.parent_path());
+      std::ofstream(path) << "a cat";
+    }
+  }
+  here.open<hearsay::lww_map<std::string, hearsay::file_info>>("photos").update([&](auto& names, auto& me) {
+    for (std::size_t i = 0; i < all.size(); ++i) names.put(me, std::to_string(i), all[i]);
+  });
+  REQUIRE(here.sync(2, deadline).enough);
+  const auto questions = [&] {
+    return here.stats().gossip.frames_out[static_cast<std::size_t>(hearsay::gossip::kind::next)];
+  };
+  CHECK(here.leave());
+  CHECK((questions() >= 3 && questions() < 60));
+
+  there.stop();
+  auto keeping = options("here");
+  keeping.keep_all_files = true;
+  for (int starts = 0; starts < 5; ++starts) {  // also while it opens the object
+    const node again(keeping);
+    for (int times = 0; times < 20; ++times) REQUIRE(again.status(0s).files.only_here == all.size());
   }
 }
 

@@ -22,7 +22,7 @@ class usage_meter {
  public:
   static constexpr std::size_t step_bytes = std::size_t{64} * 1024;
   /// A measurement encodes about this much. The next one continues the objects that it has not finished.
-  static constexpr std::size_t most_bytes = std::size_t{4} << 20;
+  static constexpr std::size_t most_bytes = std::size_t{1} << 20;
   static constexpr std::size_t most_candidates = 1024;  ///< of a measurement
 
   explicit usage_meter(object_table& objects) : objects_(objects) {}
