@@ -60,7 +60,8 @@ def logged(host, level, words):
 
 def expect_alerts(before, after, *wanted):
     """Exactly these rules fire when an hour with the first metrics is followed by a quarter of an hour with the second."""
-    series = [{"series": name, "values": " ".join([before.get(name, "_")] * 60 + [after.get(name, "_")] * 16)} for name in {*before, *after}]
+    series = [{"series": name, "values": " ".join([before.get(name, "_")] * 60 + [after.get(name, "_")] * 16)}
+              for name in {*before, *after}]
     firing = 'group by (alertname) (ALERTS{alertstate="firing"})'
     samples = [{"labels": f'{{alertname="Hearsay{name}"}}', "value": 1} for name in wanted]
     checks = [{"expr": firing, "eval_time": "59m", "exp_samples": []}, {"expr": firing, "eval_time": "75m", "exp_samples": samples}]

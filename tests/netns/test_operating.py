@@ -158,7 +158,8 @@ def test_a_node_leaves_the_address_of_a_bridge_when_its_network_comes_up():
 def test_the_lan_is_heard_beyond_twenty_interfaces():
     hosts = [Host(name) for name in ("alpha", "beta")]
     for number, each in enumerate(hosts, 1):
-        each.sh("ip", "-batch", "-", input="".join(f"link add br{i} up type bridge\naddress add 10.{i}.{number}.1/24 dev br{i}\n" for i in range(25)))
+        bridges = (f"link add br{i} up type bridge\naddress add 10.{i}.{number}.1/24 dev br{i}\n" for i in range(25))
+        each.sh("ip", "-batch", "-", input="".join(bridges))
         each.plug("office", f"192.0.2.{number}")
         each.start("--seed", "lan", HEARSAY_SECRET=SECRET)
     together(*hosts)

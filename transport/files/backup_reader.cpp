@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -35,19 +36,19 @@ class arriving_file {
   }
 
   void add(std::span<const std::byte> block) {
-    if (to_ == nullptr) return hash_.add(block);
+    if (to_ == nullptr) return hash_->add(block);
     with_disk([&] {
       if (!fresh_) {
         file_id temporary = id;
         randombytes_buf(temporary.content.data(), temporary.content.size());
         fresh_.emplace(to_->begin(temporary, file_folder::state::temporary));
       }
-      to_->append(*fresh_, hash_, block);
+      to_->append(*fresh_, *hash_, block);
     });
   }
   /// Returns what is wrong with the file, or nothing.
   std::string finish() {
-    if (flaw_.empty() && hash_.value() != id.content) flaw_ = "is damaged";
+    if (flaw_.empty() && hash_->value() != id.content) flaw_ = "is damaged";
     if (fresh_) with_disk([&] { to_->commit(*fresh_, id); });
     return flaw_;
   }
@@ -64,7 +65,8 @@ class arriving_file {
   }
 
   const file_folder* const to_;
-  content_hasher hash_;
+  const std::unique_ptr<content_hasher> hash_ =
+      std::make_unique<content_hasher>();  // it has a large alignment
   std::optional<open_file> fresh_;
   std::string flaw_;
 };
