@@ -201,7 +201,6 @@ backup_report detail::backup_access::import_from(const node& to, const backup_so
     if (lock_count::held == 0) await_names(here, found.report);
     for (const auto& each : found.files)
       service->check(each.first.key);  // the names may have been here already
-    service->objects_changed();
   }
   if (here.disk() != nullptr && lock_count::held == 0) here.saving().save();
   if (here.mail().closed())

@@ -79,13 +79,6 @@ void file_service::start(gossip::engine& engine) {
   due_ = instant{0};
 }
 
-void file_service::objects_changed() {
-  const std::lock_guard lock(mutex_);
-  // Programs that create many objects would keep the worker busy with lists of all of them.
-  look_at_ = std::min(look_at_, std::max(steady_now(), looked_at_ + listing_pause));
-  due_ = std::min(due_.load(), look_at_);
-}
-
 void file_service::stop() {
   const std::lock_guard lock(mutex_);
   stopped_ = true;
@@ -95,6 +88,11 @@ void file_service::stop() {
 void file_service::tick(gossip::engine& engine, instant now) {
   device_ = engine.detector() != nullptr && engine.detector()->is_leaf();
   std::unique_lock lock(mutex_);
+  if (const std::uint64_t added = engine.objects().additions(); std::exchange(additions_, added) != added) {
+    // Programs that create many objects would keep the worker busy with lists of all of them.
+    look_at_ = std::min(look_at_, std::max(now, looked_at_ + listing_pause));
+    due_ = std::min(due_.load(), look_at_);
+  }
   const bool paused = !requests_.empty() && outgoing_.size() >= most_outgoing;
   queue<gossip::engine::file_message> all;
   if (!outgoing_.empty()) all.swap(outgoing_);

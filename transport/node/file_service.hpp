@@ -55,8 +55,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   /// Sends the messages that wait, and starts work that is due.
   void tick(gossip::engine& engine, instant now);
   instant next() const { return due_; }
-  /// Notes that an object was created or erased.
-  void objects_changed();
+
   /// @}
 
   /// @name For all threads
@@ -162,6 +161,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   queue<gossip::next_fragment> requests_;
   queue<gossip::fragment> answers_;
   queue<gossip::engine::file_message> outgoing_;
+  std::uint64_t additions_ = 0;  // see `object_table`; at the last `tick`
   instant looked_at_{0};
   instant look_at_{0};  // when `look_at_objects` is due
 };

@@ -51,7 +51,6 @@ void node::require_own(const detail::core_ptr& of_handle, const std::string& nam
 
 void node::erase(const std::string& name) {
   core_->run([&](gossip::engine& engine) { engine.erase(name, steady_now()); });
-  if (core_->files() != nullptr) core_->files()->objects_changed();
 }
 
 replica_id node::id() const { return core_->self().id(); }

@@ -263,9 +263,7 @@ bool runner::publish_events(instant now) {
   for (const gossip::event& each : events) {
     if (keys_ && options_.secret.empty() && each.kind == gossip::event_kind::member_joined)
       report_shared_key(each.peer, now);
-    if (files_ &&
-        (each.kind == gossip::event_kind::unopened_object || each.kind == gossip::event_kind::erased))
-      files_->objects_changed();
+
     out_->publish(each, now);
   }
   return !events.empty();

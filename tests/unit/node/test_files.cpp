@@ -323,6 +323,22 @@ TEST_CASE_METHOD(
   }
 }
 
+TEST_CASE_METHOD(machines,
+                 "a node that keeps all files also fetches those of an object that it copies as a whole") {
+  auto forgetful = options("here");
+  forgetful.gossip.log_bytes = 1'000;
+  node here(forgetful);
+  files mine = here.open_files("photos");
+  for (int i = 0; i < 20; ++i, here.sync()) put(mine, std::to_string(i), "a photo");
+  auto keeping = options("there");
+  keeping.keep_all_files = true;
+  node there(keeping);
+  std::this_thread::sleep_for(200ms);  // its first look for objects must not find this one
+  there.add_peer(here.endpoint());
+  CHECK(eventually([&] { return there.status(0s).files.here == 20; }));
+  CHECK(there.stats().gossip.transfers > 0);
+}
+
 TEST_CASE_METHOD(machines, "a confirmed copy that is damaged later is noticed") {
   node here(options("here")), there(options("there", {here.endpoint()}));
   files mine = here.open_files("photos");

@@ -76,6 +76,7 @@ object_table::row* object_table::insert(const object_key& key, entry known) {
   assert(known.waiting.all().empty() && "only `add_waiting` counts their memory");
   const auto [at, added] = objects_.try_emplace(key, std::move(known));
   erased_names_ += added && key.type == 0 ? 1 : 0;
+  additions_ += added ? 1 : 0;
   return &*at;
 }
 

@@ -10,6 +10,7 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration count_pause = std::chrono::seconds(1);
+constexpr duration least_size_age = std::chrono::milliseconds(500);  // longer than a status takes
 constexpr duration loss_window = std::chrono::minutes(10);
 constexpr duration loss_memory = std::chrono::hours(24);
 constexpr std::uint64_t least_peak = 20;
@@ -22,7 +23,8 @@ bool is_of_program(const object_key& key) { return key.type != 0 && !key.name.st
 bool has_fresh_size(const usage_record& of, instant now) {
   if (!of.measured_at) return false;
   const duration age = now - *of.measured_at;
-  return age < std::chrono::microseconds(of.measured) || (of.bound == of.measured && age < loss_window);
+  return age < std::max<duration>(std::chrono::microseconds(of.measured), least_size_age) ||
+         (of.bound == of.measured && age < loss_window);
 }
 
 std::uint64_t size_of(const usage_record& of, instant now) {

@@ -80,6 +80,8 @@ class object_table {
   /// The number of objects.
   std::size_t size() const { return objects_.size() - erased_names_; }
 
+  /// Rises with each new object, and with each erasure.
+  std::uint64_t additions() const { return additions_; }
   /// The number of erased names.
   std::size_t erased_names() const { return erased_names_; }
 
@@ -150,6 +152,7 @@ class object_table {
   gossip::gaps gaps_;
   map objects_;
   std::size_t erased_names_ = 0;  // the keys with type 0
+  std::uint64_t additions_ = 0;
   std::map<std::uint32_t, std::string> types_;
   std::set<object_key> conflicts_;  // already reported
   std::set<object_key> changed_;
