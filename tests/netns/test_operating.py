@@ -60,7 +60,7 @@ def test_two_holders_that_leave_together_wait_for_a_slow_heir():
     sh("tc", "qdisc", "add", "dev", "cable3", "root", "tbf", "rate", "16mbit", "burst", "32kb", "latency", "50ms")
     start_member(first), start_member(second)
     together(first, second)
-    assert put(first, "archive", 12 << 20, "--wait", "majority", "--timeout", "60").returncode == 0
+    assert put(first, "archive", 16 << 20, "--wait", "majority", "--timeout", "60").returncode == 0
     start_member(heir)
     until(lambda: first.alive() == second.alive() == ["first", "heir", "second"])
     second.process.terminate()

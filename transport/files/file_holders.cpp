@@ -68,17 +68,17 @@ bool file_holders::take(replica_id peer, const gossip::fragment& body, instant n
   std::vector<std::uint8_t> states = body.states;
   if (states.empty())  // version 0.3 answers for the first file only
     states.push_back(static_cast<std::uint8_t>(body.total != 0 ? file_state::intact : file_state::missing));
-  bool more = false, checking = false;
+  bool more = false, busy = false;
   for (std::size_t i = 0; i < std::min(states.size(), from.open.size()); ++i) {
     const auto state = static_cast<file_state>(states[i]);
     from.files[from.open[i]] = {state, from.asked};
     more |= state == file_state::intact;
-    checking |= state == file_state::checking;
+    busy |= state == file_state::checking || state == file_state::fetching;
   }
   from.leaving |= body.leaving;
   from.open.clear();
   from.next = more ? now : now + holder_pause;
-  return more || checking;
+  return more || busy;
 }
 
 void file_holders::forget(const file_key& key) {

@@ -74,7 +74,9 @@ gossip::file_state file_server::state_of(const file_id& id) const {
   using gossip::file_state;
   if (folder_.is_intact(id)) return file_state::intact;
   if (folder_.size(id)) return file_state::checking;
-  return node_.keeps(id.key.object) ? file_state::missing : file_state::not_kept;
+  if (!node_.keeps(id.key.object)) return file_state::not_kept;
+  // A member that is leaving waits as long as the bytes move, also if another one sends them.
+  return node_.fetches() ? file_state::fetching : file_state::missing;
 }
 
 bool file_server::check_some() {

@@ -25,6 +25,8 @@ class file_server {
   struct links {
     /// Whether this node fetches the files of an object.
     std::function<bool(const name_hash&)> keeps;
+    /// Whether this node has just received bytes of some file.
+    std::function<bool()> fetches;
     /// The bytes of a file were damaged, and are gone.
     std::function<void(const file_id&)> lost;
     std::function<void(const std::string& problem)> report;

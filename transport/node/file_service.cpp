@@ -20,7 +20,8 @@ namespace {
 constexpr std::size_t most_requests = 1024;
 constexpr std::size_t most_answers = 16;   // of up to 256 KiB each
 constexpr std::size_t most_outgoing = 32;  // likewise; the server pauses at this number
-constexpr gossip::duration sweep_delay = std::chrono::seconds(1);  // a sweep lists the whole folder
+constexpr gossip::duration sweep_delay = std::chrono::seconds(1);    // a sweep lists the whole folder
+constexpr gossip::duration fetching_time = std::chrono::seconds(1);  // after the last bytes
 constexpr gossip::duration listing_pause = std::chrono::milliseconds(100);
 
 }  // namespace
@@ -52,6 +53,7 @@ file_service::file_service(guarded_engine& guarded, const wire::limits& limits, 
       answerer_(
           folder_, limits_,
           {.keeps = [this](const name_hash& of) { return keeps(of); },
+           .fetches = [this] { return steady_now() < fetched_at_.load() + fetching_time; },
            .lost = [this](const file_id& id) { check(id.key); },
            .report =
                [this](const std::string& problem) { out_.log().write("files", problem, steady_now()); }}) {}
@@ -271,6 +273,7 @@ void file_service::work() {
   for (const auto& [key, file] : wanted) fetcher_.want(key, file, steady_now());
   for (const auto& [key, end] : hurried) fetcher_.hurry(key, end, steady_now());
   for (std::size_t left = answers.size(); auto& [from, answer] : answers) {
+    if (!answer.data.empty()) fetched_at_ = steady_now();
     fetcher_.take(from, std::move(answer), steady_now());
     if (--left > 0) fetcher_.ask(steady_now());  // the peer need not wait for the rest
   }

@@ -141,6 +141,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   file_server answerer_;  // belongs to `server_`
   file_holders holders_;
   std::shared_ptr<detail::callback> server_, worker_;
+  std::atomic<instant> fetched_at_ = instant::min();  // when a peer has last sent bytes
   std::atomic<bool> leaving_ = false;
   std::atomic<bool> device_ = false;  // this node only dials out
   std::atomic<std::size_t> without_room_ = 0, unavailable_ = 0;

@@ -39,6 +39,7 @@ enum class file_state : std::uint8_t {
   intact,    ///< it has the bytes, and they match their hash
   checking,  ///< it is still hashing its bytes
   not_kept,  ///< it has not opened the object with this file, and fetches nothing
+  fetching,  ///< it lacks the bytes, and is receiving files from some peer
 };
 
 /// Asks for a fragment.
