@@ -54,7 +54,7 @@ nlohmann::json report_json(const hearsay::backup_report& report) {
   for (const auto& each : report.objects) {
     objects.push_back({{"name", each.name},
                        {"type", each.type},
-                       {"kind", kind_name(each.type)},
+                       {"kind", hearsay::detail::kind_name(each.type)},
                        {"bytes", each.bytes},
                        {"files", each.files}});
   }

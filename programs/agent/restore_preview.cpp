@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <set>
+#include <string>
 #include <utility>
 
 #include <hearsay/crdt/lww_map.hpp>
@@ -74,12 +75,6 @@ json compare(const json& now, const json& then) {
 
 }  // namespace
 
-json kind_name(const std::string& type) {
-  if (type == hearsay::files::type()) return "files";
-  const auto known = hearsay::kind_of_type(type);
-  return known ? json(to_string(*known)) : json();
-}
-
 json restore_preview(hearsay::node& now, hearsay::node& backup, const hearsay::backup_report& restored) {
   std::set<std::string> names;
   object_set saved;
@@ -94,8 +89,8 @@ json restore_preview(hearsay::node& now, hearsay::node& backup, const hearsay::b
     const auto& [name, type] = each;
     const json before = current.contains(each) ? entries_of(now, name, type) : json::object(),
                after = saved.contains(each) ? entries_of(backup, name, type) : json::object();
-    json& row = changes.emplace_back(
-        json{{"name", name}, {"type", type}, {"kind", kind_name(type)}, {"entries", nullptr}});
+    json& row = changes.emplace_back(json{
+        {"name", name}, {"type", type}, {"kind", hearsay::detail::kind_name(type)}, {"entries", nullptr}});
     if (before.is_null() || after.is_null()) continue;
     row["entries"] = compare(before, after);
     if (row["kind"] == "counter")

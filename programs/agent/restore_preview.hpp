@@ -3,8 +3,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <string>
-
 #include <hearsay/node.hpp>
 
 namespace program {
@@ -13,8 +11,5 @@ namespace program {
 /// The node `backup` has them as they were.
 nlohmann::json restore_preview(hearsay::node& now, hearsay::node& backup,
                                const hearsay::backup_report& restored);
-
-/// The kind of the objects of a type, or "files". Null for any other type.
-nlohmann::json kind_name(const std::string& type);
 
 }  // namespace program

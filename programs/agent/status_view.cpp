@@ -9,8 +9,7 @@
 #include <map>
 #include <utility>
 
-#include <hearsay/dynamic/kind.hpp>
-#include <hearsay/node/files.hpp>
+#include <hearsay/dynamic/status.hpp>
 
 #include "output.hpp"
 
@@ -170,7 +169,7 @@ hearsay::node_status without_names(hearsay::node_status status) {
   for (auto* const list : {&status.largest, &status.busiest}) {
     for (auto& each : *list) {
       hide(each.name);
-      if (each.type != hearsay::files::type() && !hearsay::kind_of_type(each.type)) each.type = "other";
+      if (hearsay::detail::kind_name(each.type).is_null()) each.type = "other";
     }
   }
   for (auto& each : status.shrunk) hide(each.name);

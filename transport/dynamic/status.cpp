@@ -21,11 +21,9 @@ nlohmann::json seconds_json(std::optional<gossip::duration> time) {
 nlohmann::json usage_json(const std::vector<gossip::object_usage>& objects) {
   auto all = nlohmann::json::array();
   for (const gossip::object_usage& each : objects) {
-    nlohmann::json known = each.type == files::type() ? nlohmann::json("files") : nullptr;
-    if (const auto common = kind_of_type(each.type)) known = to_string(*common);
     all.push_back({{"name", each.name},
                    {"type", each.type},
-                   {"kind", known},
+                   {"kind", detail::kind_name(each.type)},
                    {"bytes", each.bytes},
                    {"measured", each.measured},
                    {"bytes_per_second", std::round(100 * each.bytes_per_second) / 100}});
@@ -34,6 +32,12 @@ nlohmann::json usage_json(const std::vector<gossip::object_usage>& objects) {
 }
 
 }  // namespace
+
+nlohmann::json detail::kind_name(const std::string& type) {
+  if (type == files::type()) return "files";
+  const auto known = kind_of_type(type);
+  return known ? nlohmann::json(to_string(*known)) : nlohmann::json();
+}
 
 nlohmann::json status_json(const node_status& of) {
   using json = nlohmann::json;
