@@ -89,7 +89,7 @@ void connectivity::report_connections(gossip::engine& engine, instant now) {
 
 bool connectivity::sleep(mailbox& mail, instant until, instant collects_until,
                          std::unique_lock<std::mutex>& engine) {
-  items_.assign(1, {mail.handle(), 0, ZMQ_POLLIN, 0});
+  items_.assign(1, {nullptr, mail.handle(), ZMQ_POLLIN, 0});
   const bool searches = seeds_.handle() >= 0;
   if (searches) items_.push_back({nullptr, seeds_.handle(), ZMQ_POLLIN, 0});
   if (network_) until = std::min(until, network_->add_to(items_, steady_now()));

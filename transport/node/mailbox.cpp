@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/node/mailbox.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <system_error>
 #include <utility>
 
 #include <hearsay/gossip/engine.hpp>
 
+#include "transport/system/calls.hpp"
 #include "transport/system/system.hpp"
-#include "transport/zmq/sockets.hpp"
 
 namespace hearsay::transport {
 
-mailbox::mailbox(const node_options& options)
-    : signals_(make_signal_context()),
-      receiver_(make_socket(*signals_, role::signal, options)),
-      sender_(make_socket(*signals_, role::signal, options)) {
-  const std::string endpoint = internal_endpoint();
-  receiver_.bind(endpoint);
-  sender_.connect(endpoint);
+mailbox::mailbox() {
+  const auto [from, to] = open_pipe();
+  if (from < 0) throw std::system_error(errno, std::generic_category(), "cannot create a pipe for the node");
+  receiver_ = detail::descriptor(from);
+  sender_ = detail::descriptor(to);
 }
 
 bool mailbox::run(const work& what) {
@@ -98,7 +100,7 @@ mailbox::letters mailbox::take(gossip::engine& engine) {
   {
     const std::lock_guard lock(mutex_);
     if (std::exchange(signalled_, false)) {
-      for (zmq::message_t signal; receiver_.recv(signal, zmq::recv_flags::dontwait);) {
+      for (char byte = 0; ::read(receiver_.get(), &byte, 1) < 0 && errno == EINTR;) {
       }
     }
     made = std::exchange(updates_, {});
@@ -145,14 +147,13 @@ void mailbox::close(gossip::engine& engine, std::exception_ptr error) {
     calls.swap(calls_);
   }
   answer(calls, engine);
-  receiver_.close();
-  sender_.close();
-  signals_.reset();
+  sender_ = detail::descriptor();
+  receiver_ = detail::descriptor();
 }
 
 void mailbox::signal() {
   if (std::exchange(signalled_, true)) return;
-  while (zmq_send(sender_.handle(), nullptr, 0, ZMQ_DONTWAIT) != 0 && zmq_errno() == EINTR) {
+  while (::write(sender_.get(), "", 1) < 0 && errno == EINTR) {
   }
 }
 

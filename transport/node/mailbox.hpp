@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <zmq.hpp>
-
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -14,7 +12,7 @@
 #include <vector>
 
 #include <hearsay/gossip/object.hpp>
-#include <hearsay/node/options.hpp>
+#include <hearsay/node/detail/system_calls.hpp>
 #include <hearsay/node/time_limit.hpp>
 
 namespace hearsay::gossip {
@@ -32,7 +30,8 @@ class mailbox {
   using instant = gossip::instant;
   using work = std::function<void(gossip::engine&)>;
 
-  explicit mailbox(const node_options& options);
+  /// Throws `std::system_error` if the process has no descriptors left.
+  mailbox();
 
   /// @name For all threads
   /// @{
@@ -69,7 +68,7 @@ class mailbox {
   /// Does the work that waits, after `take_updates`.
   letters take(gossip::engine& engine);
   /// Readable when there is something to take.
-  void* handle() { return receiver_.handle(); }
+  int handle() const { return receiver_.get(); }
   /// Call this before and after sleeping. Returns when the sleep has to end, which is `until` at the latest.
   /// Updates do not end it before `collects_until`; see `gossip::engine::collects_until`.
   instant sleep(instant until, instant collects_until);
@@ -94,12 +93,11 @@ class mailbox {
   void answer(const std::vector<call*>& calls, gossip::engine& engine);
   void signal();  // requires `mutex_`
 
-  std::shared_ptr<zmq::context_t> signals_;
-  zmq::socket_t receiver_;
+  detail::descriptor receiver_;  // of a pipe, which holds one byte while `signalled_`
 
   std::mutex mutex_;  // guards everything below
   std::condition_variable changed_;
-  zmq::socket_t sender_;
+  detail::descriptor sender_;
   bool signalled_ = false;
   updates updates_;
   instant wakes_at_{0};  // when the node's thread stops sleeping; earlier than now while it is awake

@@ -84,7 +84,7 @@ class runner {
   void report_shared_key(replica_id member, instant now);
 
   node_options options_;  // `log` and `on_event` move to the publisher at the start
-  const std::shared_ptr<mailbox> mail_ = std::make_shared<mailbox>(options_);
+  const std::shared_ptr<mailbox> mail_ = std::make_shared<mailbox>();
   const std::shared_ptr<publisher> out_ = std::make_shared<publisher>(mail_);
   const std::string data_dir_ =
       options_.data_dir.empty() ? std::string() : std::filesystem::absolute(options_.data_dir).string();

@@ -12,6 +12,7 @@ namespace {
 // Connections with unread bytes are measured at each check. Some never have any at that moment, because
 // libzmq reads fast. So all are measured from time to time.
 constexpr gossip::duration check_every = std::chrono::milliseconds(5);
+constexpr gossip::duration longest_trust = std::chrono::milliseconds(15);  // without a check, after a message
 constexpr gossip::duration measure_all_every = std::chrono::milliseconds(250);
 
 // In a CURVE handshake, a ROUTER sends a greeting and a WELCOME of this size in total, and then a READY.
@@ -48,8 +49,10 @@ void connection_guard::closed(int socket, std::uint64_t number) {
     connections_.erase(found);
 }
 
-gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items) const {
+gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items, instant now) const {
   if (connections_.empty()) return instant::max();
+  // While messages arrive, the node wakes for each of them anyway. Their bytes would wake it a second time.
+  if (now < trusts_until_) return trusts_until_;
   // Only a check that was put off is a reason to wake up. Otherwise each check would cause the next one.
   if (put_off_) return next_;
   // Without a descriptor, nothing would wake the node for a message that never ends.
@@ -59,10 +62,11 @@ gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items) con
   return instant::max();
 }
 
-void connection_guard::delivered(int socket, const std::string& owner) {
+void connection_guard::delivered(int socket, const std::string& owner, instant now) {
   const auto found = connections_.find(socket);
   if (found == connections_.end()) return;
   found->second.delivered = true;
+  if (!suspicious_) trusts_until_ = now + longest_trust;
   if (found->second.owner != owner) found->second.owner = owner;
 }
 
@@ -83,8 +87,9 @@ std::size_t connection_guard::check(instant now) {
   const std::size_t before = connections_.size();
   close_if([](const connection& each) { return !each.ready && each.bytes > longest_handshake; });
   const cost_function bytes = [](const connection& each) { return each.bytes - each.before; };
-  if (const auto [owner, sum] = worst(bytes); sum > most_bytes_)
-    close_oldest(owner, bytes, sum - most_bytes_);
+  const auto [owner, sum] = worst(bytes);
+  if (sum > most_bytes_) close_oldest(owner, bytes, sum - most_bytes_);
+  if ((suspicious_ = sum > most_bytes_ / 16)) trusts_until_ = {};
   const cost_function each_counts = [](const connection&) { return 1; };
   if (connections_.size() > most_connections_)
     close_oldest(worst(each_counts).first, each_counts, connections_.size() - most_connections_);

@@ -41,10 +41,10 @@ class connection_guard {
   /// Forgets a connection. With a `number`, only if no later connection has got its descriptor.
   void closed(int socket, std::uint64_t number = 0);
   /// Reports a complete message, or the end of the handshake of a connection that this node has dialled.
-  void delivered(int socket, const std::string& owner);
+  void delivered(int socket, const std::string& owner, instant now);
 
   /// Adds what `zmq_poll` has to watch. Returns when it has to end at the latest.
-  instant add_to(std::vector<zmq_pollitem_t>& items) const;
+  instant add_to(std::vector<zmq_pollitem_t>& items, instant now) const;
   /// Closes connections if there are too many, if those of one owner have too many bytes, or if a handshake
   /// does. Returns how many were closed. Has to be called after each `zmq_poll`, also after a timeout.
   std::size_t check(instant now);
@@ -81,8 +81,9 @@ class connection_guard {
   std::unordered_map<int, connection> connections_;
   std::uint64_t opened_ = 0;
   bool uncounted_ = false, warned_ = false;
-  instant next_{0}, measure_all_{0};
-  bool put_off_ = false;  ///< a check came before `next_`, and has to be made up for
+  instant next_{0}, measure_all_{0}, trusts_until_{0};
+  bool suspicious_ = false;  ///< an owner had many bytes without a complete message at the last check
+  bool put_off_ = false;     ///< a check came before `next_`, and has to be made up for
 };
 
 }  // namespace hearsay::transport

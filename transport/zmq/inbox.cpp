@@ -80,7 +80,8 @@ inbox::~inbox() {
 bool inbox::receive(transport_counters& counters, reporter& log, gossip::instant now,
                     const std::function<void(const message&)>& take) {
   zmq::message_t part;
-  if (!socket_.recv(part, zmq::recv_flags::dontwait)) return false;
+  may_have_messages_ = may_have_messages_ && socket_.recv(part, zmq::recv_flags::dontwait);
+  if (!may_have_messages_) return false;
   const std::string routing_id = part.to_string();  // the first part
   std::string user_id;
   int connection = -1;
@@ -93,7 +94,7 @@ bool inbox::receive(transport_counters& counters, reporter& log, gossip::instant
       // One budget for each key would be one for the whole cluster if all nodes have the same.
       guard_.delivered(
           connection,
-          one_key_ ? fmt::format("{} {}", user_id, security::salt_in(routing_id).value_or(0)) : user_id);
+          one_key_ ? fmt::format("{} {}", user_id, security::salt_in(routing_id).value_or(0)) : user_id, now);
     }
     counters.bytes_received += part.size();
     if (payloads == 1 && !part.more()) {
@@ -121,6 +122,7 @@ bool inbox::receive(transport_counters& counters, reporter& log, gossip::instant
 }
 
 inbox::outcome inbox::send(const std::string& routing_id, const bytes& frame) {
+  may_have_messages_ = true;  // sending can consume the signal of the file
   const auto addressed = [&] {
     return zmq_send(socket_.handle(), routing_id.data(), routing_id.size(), ZMQ_SNDMORE | ZMQ_DONTWAIT) >= 0;
   };
@@ -133,7 +135,22 @@ inbox::outcome inbox::send(const std::string& routing_id, const bytes& frame) {
   return outcome::sent;
 }
 
+gossip::instant inbox::add_to(std::vector<zmq_pollitem_t>& items, gossip::instant now) {
+  first_item_ = items.size();
+  for (const int file : {file_number_, monitor_->file(), doorman_ ? doorman_->file() : monitor_->file()})
+    items.push_back({nullptr, file, ZMQ_POLLIN, 0});
+  const gossip::instant until = guard_.add_to(items, now);
+  may_have_messages_ = may_have_messages_ && (socket_.get(zmq::sockopt::events) & ZMQ_POLLIN) != 0;
+  return may_have_messages_ || may_have_events_ ? now : until;
+}
+
+bool inbox::on_poll(const std::vector<zmq_pollitem_t>& items) {
+  may_have_messages_ |= items[first_item_].revents != 0;
+  return may_have_events_ |= items[first_item_ + 1].revents != 0 || items[first_item_ + 2].revents != 0;
+}
+
 void inbox::on_events(transport_counters& counters, reporter& log, gossip::instant now) {
+  may_have_events_ = false;
   if (const std::size_t refused = doorman_ ? doorman_->answer() : 0; refused != 0) {
     counters.untrusted += refused;
     log.write("untrusted", "refused a connection: its key is not trusted", now);
@@ -163,6 +180,9 @@ void inbox::on_events(transport_counters& counters, reporter& log, gossip::insta
                   now);
     }
   }
+}
+
+void inbox::check(transport_counters& counters, reporter& log, gossip::instant now) {
   if (const std::size_t greedy = guard_.check(now); greedy != 0) {
     counters.greedy += greedy;
     log.write("greedy",

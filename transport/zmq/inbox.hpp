@@ -72,11 +72,12 @@ class inbox {
   /// Closes the connections whose keys may not connect any more.
   void close_untrusted();
 
-  void* handle() { return socket_.handle(); }
-  void* monitor_handle() { return monitor_->handle(); }
-  /// Null without keys.
-  void* doorman_handle() { return doorman_ ? doorman_->handle() : nullptr; }
-  const connection_guard& guard() const { return guard_; }
+  /// Adds what `zmq_poll` has to watch. Returns when it has to end at the latest.
+  gossip::instant add_to(std::vector<zmq_pollitem_t>& items, gossip::instant now);
+  /// Takes the list from `add_to` after `zmq_poll`. Returns true if `on_events` has work.
+  bool on_poll(const std::vector<zmq_pollitem_t>& items);
+  /// Lets the guard close connections. Call it after each `zmq_poll`.
+  void check(transport_counters& counters, reporter& log, gossip::instant now);
 
  private:
   const security* const keys_;
@@ -89,6 +90,11 @@ class inbox {
   std::string endpoint_;
   std::uint16_t port_ = 0;  // 0 unless it is a tcp endpoint
   std::vector<int> closed_;
+  // The file of a ZeroMQ socket reports only what happens after an attempt to read has found nothing.
+  // `zmq_poll` would make four system calls for each socket, and makes none for a file.
+  const int file_number_ = socket_.get(zmq::sockopt::fd);
+  bool may_have_messages_ = true, may_have_events_ = true;
+  std::size_t first_item_ = 0;                   // of the last `add_to`
   std::map<int, std::shared_ptr<void>>& noted_;  // see `fork_notes`
 };
 

@@ -130,7 +130,7 @@ void link_pool::connected(link& to, instant now) {
   to.full_since.reset();
   ++counters_.connects;
   outcomes_[to.where.text].clear();
-  guard_.delivered(to.connection->descriptor, to.where.text);
+  guard_.delivered(to.connection->descriptor, to.where.text, now);
   if (to.where.scheme == parsed_endpoint::kind::tcp && !greeting_.empty()) push(to, greeting_, now);
   if (const auto frame = std::exchange(to.next_frame, std::nullopt)) push(to, *frame, now);
 }
@@ -223,7 +223,7 @@ bool link_pool::receive(instant now, const receiver& take) {
     ++parts;
     counters_.bytes_received += part.size();
   }
-  guard_.delivered(from->connection->descriptor, from->where.text);
+  guard_.delivered(from->connection->descriptor, from->where.text, now);
   if (parts == 1) {
     take(from->where, from->connection->far, {part.data<std::byte>(), part.size()});
   } else if (parts > 1) {
@@ -247,7 +247,7 @@ link_pool::instant link_pool::add_to(std::vector<zmq_pollitem_t>& items, instant
       items.push_back({nullptr, file, ZMQ_POLLIN, 0});
   }
   last_item_ = items.size();
-  const instant until = guard_.add_to(items);
+  const instant until = guard_.add_to(items, now);
   return work_left ? now : until;
 }
 

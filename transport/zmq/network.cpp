@@ -232,19 +232,18 @@ void network::on_events(instant now) {
 }
 
 gossip::instant network::add_to(std::vector<zmq_pollitem_t>& items, instant now) {
-  items.push_back({in_.handle(), 0, ZMQ_POLLIN, 0});
-  first_event_ = items.size();
-  items.push_back({in_.monitor_handle(), 0, ZMQ_POLLIN, 0});
-  if (void* const doorman = in_.doorman_handle()) items.push_back({doorman, 0, ZMQ_POLLIN, 0});
-  const instant until = in_.guard().add_to(items);
+  const instant until = in_.add_to(items, now);
+  first_of_links_ = items.size();
   return std::min({until, links_.add_to(items, now), news_.lost.empty() ? instant::max() : now});
 }
 
 bool network::on_poll(const std::vector<zmq_pollitem_t>& items, instant now) {
-  on_events(now);
+  const bool events = in_.on_poll(items);
+  if (events) on_events(now);
+  in_.check(counters_, log_, now);
   links_.on_poll(items, now);
-  return std::any_of(items.begin() + static_cast<std::ptrdiff_t>(first_event_), items.end(),
-                     [](const auto& each) { return each.revents != 0; });
+  return events || std::any_of(items.begin() + static_cast<std::ptrdiff_t>(first_of_links_), items.end(),
+                               [](const auto& each) { return each.revents != 0; });
 }
 
 network::news network::take_news() {

@@ -102,8 +102,8 @@ class network {
   greeting own_;
   std::uint64_t introductions_ = 0;  // counts the changes of `own_`
   news news_;
-  bool links_first_ = false;     // the inbox and the links take turns
-  std::size_t first_event_ = 0;  // in the list of `add_to`; the items in front of it stand for messages
+  bool links_first_ = false;        // the inbox and the links take turns
+  std::size_t first_of_links_ = 0;  // in the list of `add_to`; the items in front of it stand for messages
 };
 
 }  // namespace hearsay::transport

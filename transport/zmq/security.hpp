@@ -92,7 +92,8 @@ class doorman {
 
   /// Answers all requests that wait. Returns how many nodes were refused.
   std::size_t answer();
-  void* handle() { return socket_.handle(); }
+  /// A file that gets readable at the next request after `answer`.
+  int file() const { return socket_.get(zmq::sockopt::fd); }
 
   /// The reply to a request, both without the empty part in front. Empty for a malformed request.
   static std::vector<std::string> reply_to(const std::vector<std::string>& request, const security& keys);

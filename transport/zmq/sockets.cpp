@@ -20,9 +20,9 @@
 namespace hearsay::transport {
 namespace {
 
-std::shared_ptr<zmq::context_t> make(int io_threads, int sockets) {
+std::shared_ptr<zmq::context_t> make(int sockets) {
   auto made = std::make_shared<zmq::context_t>();
-  made->set(zmq::ctxopt::io_threads, io_threads);
+  made->set(zmq::ctxopt::io_threads, 1);
   made->set(zmq::ctxopt::max_sockets, sockets);  // the default is 1023
   made->set(zmq::ctxopt::blocky, 0);             // unsent messages must not keep the process from ending
   return made;
@@ -61,20 +61,18 @@ std::shared_ptr<zmq::context_t> make_context(const node_options& options, bool s
   // later on another thread, and much later on a busy machine. So the limit leaves room for links that are
   // not freed yet.
   constexpr std::size_t closing = 2048;
-  if (!shared) return make(1, static_cast<int>(3 * (options.max_connections + closing + 1)));
+  if (!shared) return make(static_cast<int>(3 * (options.max_connections + closing + 1)));
   shared_contexts& all = shared_contexts::get();
   const std::lock_guard lock(all.mutex);
   auto& known = all.by_process[detail::this_process().forks];
   auto context = known.lock();
-  if (!context) known = context = make(1, 65'535);
+  if (!context) known = context = make(65'535);
   return context;
 }
 
-std::shared_ptr<zmq::context_t> make_signal_context() { return make(0, 2); }
-
 zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options& options, bool ipv6) {
   using namespace zmq::sockopt;
-  const bool in_process = role == role::signal || role == role::monitor;
+  const bool in_process = role == role::monitor;
   zmq::socket_t s(context, in_process            ? zmq::socket_type::pair
                            : role == role::inbox ? zmq::socket_type::router
                                                  : zmq::socket_type::dealer);
@@ -82,10 +80,8 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
   s.set(sndtimeo, 0);              // no call ever waits
   s.set(rcvtimeo, 0);              // likewise
   // The most messages that may wait; the default is 1000 per connection. 0 means no limit. A monitor has to
-  // accept every event, since libzmq's own thread would wait otherwise. At most one signal waits, because a
-  // caller sends the next one only when the last one was received. Even so a limit would lose signals,
-  // because the sending socket learns late that a message was received.
-  s.set(sndhwm, !in_process ? options.send_queue : role == role::signal ? 0 : 1);
+  // accept every event, since libzmq's own thread would wait otherwise.
+  s.set(sndhwm, in_process ? 1 : options.send_queue);
   s.set(rcvhwm, in_process ? 0 : options.receive_queue);
   if (in_process) return s;  // the options below do not apply to inproc
 

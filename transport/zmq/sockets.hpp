@@ -20,13 +20,9 @@ void check_library();
 /// within one context, so the nodes that use such endpoints share theirs. It lives as long as its last user.
 std::shared_ptr<zmq::context_t> make_context(const node_options& options, bool shared);
 
-/// Creates a context for sockets with `role::signal` only.
-std::shared_ptr<zmq::context_t> make_signal_context();
-
 enum class role {
   inbox,    ///< ROUTER: bound; sends only on connections whose peer reads them
   link,     ///< DEALER: connected to one peer
-  signal,   ///< PAIR within the process: wakes the node's thread
   monitor,  ///< PAIR within the process: receives the events of another socket
 };
 

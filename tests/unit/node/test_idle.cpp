@@ -64,9 +64,28 @@ TEST_CASE("the two guards of a node do not keep waking each other", "[node]") {
   for (std::vector<zmq_pollitem_t> items; now < 1200ms; ++wake_ups) {
     of_inbox.check(now);
     of_links.check(now);
-    now = std::min(of_inbox.add_to(items), of_links.add_to(items));
+    now = std::min(of_inbox.add_to(items, now), of_links.add_to(items, now));
   }
   CHECK(wake_ups <= 2);
+  ::close(own);
+}
+
+TEST_CASE("after a message, a guard ignores new bytes for a short time, and then watches them again") {
+  const hearsay::node peer(quick_options());
+  const std::uint16_t port = port_of(peer.endpoint());
+  const int own = testing::new_socket(AF_INET, SOCK_STREAM);
+  auto to = hearsay::transport::socket_address::of("127.0.0.1", port).value();
+  REQUIRE(::connect(own, to.get(), to.size) == 0);
+  hearsay::transport::connection_guard guard(quick_options(), 1);
+  guard.opened(own, {port, true});
+  guard.delivered(own, "peer", 1s);
+  guard.check(1s);
+  std::vector<zmq_pollitem_t> items;
+  CHECK(guard.add_to(items, 1s) == 1015ms);
+  CHECK(items.empty());
+  guard.check(1015ms);
+  const bool wakes = guard.add_to(items, 1015ms) != hearsay::gossip::instant::max();  // without epoll
+  CHECK((wakes || items.size() == 1));
   ::close(own);
 }
 

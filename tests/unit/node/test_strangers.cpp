@@ -290,7 +290,7 @@ TEST_CASE("a connection that libzmq has just closed does not count as greedy", "
   REQUIRE(::recv(own, &first, 1, 0) == 1);
   hearsay::transport::connection_guard guard(quick_options(), 1);
   guard.opened(own, {port, true});
-  guard.delivered(own, "peer");
+  guard.delivered(own, "peer", {});
   CHECK(guard.check(1s) == 0);
   ::close(own);
   CHECK(guard.check(2s) == 0);
