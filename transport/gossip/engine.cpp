@@ -56,10 +56,15 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
 engine::~engine() = default;
 
 std::shared_ptr<object> engine::open(const std::shared_ptr<object>& fresh, instant now) {
-  const object_key& key = fresh->key();
+  return opening::run(fresh, [&](opening& steps) { return open(steps, now); });
+}
+
+std::shared_ptr<object> engine::open(opening& steps, instant now) {
+  const object_key& key = steps.object()->key();
   const object_table::entry* const before = objects().find({key.name, key.type, objects().era(key.name)});
   const bool first_use = before == nullptr || !before->used;
-  std::shared_ptr<object> state = parts_->ledger.open(fresh, now);
+  std::shared_ptr<object> state = parts_->ledger.open(steps, now);
+  if (!state) return nullptr;
   if (first_use && objects().incomplete().contains(state->key())) parts_->comparison.hurry();
   if (first_use) parts_->ids.check_opened(state->key(), now);
   if (first_use) parts_->succession.check_opened(state);

@@ -53,7 +53,7 @@ void file_service::look_at_objects() try {
     const name_hash of = hash_of_name(name);
     if (is_open(of) || !(keeps_all_ || (leaving_ && std::ranges::count(unopened, of) != 0))) continue;
     std::shared_ptr<gossip::object> names = detail::new_object<file_names>(name, limits_);
-    engine_.run([&](gossip::engine& engine) { names = engine.open(names, steady_now()); });
+    names = engine_.open(std::move(names));
     open(std::static_pointer_cast<detail::node_object<file_names>>(names));
   }
 } catch (const std::exception& error) {

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <memory>
 #include <mutex>
+#include <utility>
 
 #include <hearsay/gossip/engine.hpp>
 
+#include "transport/gossip/ledger/opening.hpp"
 #include "transport/node/mailbox.hpp"
+#include "transport/system/system.hpp"
 
 namespace hearsay::transport {
 
@@ -22,6 +26,15 @@ class guarded_engine {
     const auto alone = lock();
     mail_.take_updates(engine_);
     what(engine_);
+  }
+
+  /// See `gossip::engine::open`. The calling thread decodes and merges what the node has kept for the object.
+  std::shared_ptr<gossip::object> open(std::shared_ptr<gossip::object> fresh) {
+    return gossip::opening::run(std::move(fresh), [this](gossip::opening& steps) {
+      std::shared_ptr<gossip::object> found;
+      run([&](gossip::engine& engine) { found = engine.open(steps, steady_now()); });
+      return found;
+    });
   }
 
   [[nodiscard]] std::unique_lock<std::mutex> lock() { return std::unique_lock(mutex_); }

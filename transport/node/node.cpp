@@ -35,11 +35,7 @@ node::~node() {
 }
 
 std::shared_ptr<gossip::object> node::open(const std::string& name, new_object* make) const {
-  std::shared_ptr<gossip::object> here;
-  core_->run([&, fresh = make(name, core_->options().wire)](gossip::engine& engine) {
-    here = engine.open(fresh, steady_now());
-  });
-  return here;
+  return core_->objects().open(name, make);
 }
 
 void node::require_own(const detail::core_ptr& of_handle, const std::string& name) const {

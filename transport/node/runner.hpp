@@ -22,6 +22,7 @@
 #include "transport/node/frame_pump.hpp"
 #include "transport/node/guarded_engine.hpp"
 #include "transport/node/mailbox.hpp"
+#include "transport/node/open_objects.hpp"
 #include "transport/node/pacer.hpp"
 #include "transport/node/publisher.hpp"
 #include "transport/node/saver.hpp"
@@ -50,6 +51,8 @@ class runner {
   mailbox& mail() const noexcept { return *mail_; }
   publisher& out() const noexcept { return *out_; }
   saver& saving() noexcept { return saver_; }
+  open_objects& objects() noexcept { return objects_; }
+  copy_waits& syncs() noexcept { return syncs_; }
   /// Null without `node_options::data_dir`.
   database* disk() const noexcept { return disk_.get(); }
   /// Null without `node_options::data_dir`.
@@ -97,6 +100,8 @@ class runner {
   gossip::engine engine_;
   guarded_engine guarded_{engine_, *mail_};
   saver saver_{guarded_, engine_.options(), disk_.get(), *mail_, *out_};
+  open_objects objects_{guarded_, engine_.options().wire};
+  copy_waits syncs_{*mail_};
   std::shared_ptr<file_service> files_;
   const std::unique_ptr<admission> admission_;  // null without `node_options::cluster_key`
   pacer pacer_;

@@ -34,6 +34,7 @@ namespace hearsay::gossip {
 
 struct engine_parts;
 class export_wait;
+class opening;
 struct own_writes;
 
 /// What a transport with authentication knows of the peer that sent a frame.
@@ -90,6 +91,9 @@ class engine {
   /// Throws `std::invalid_argument` if the name is empty or too long, or if the object is open with another
   /// type of mutex. Throws `std::length_error` if the program has `max_objects` open objects.
   std::shared_ptr<object> open(const std::shared_ptr<object>& fresh, instant now);
+  /// One step of that, which takes little time even if the object is large. Returns null while it is not open
+  /// yet. Then call `opening::work`, on any thread, and this function again.
+  std::shared_ptr<object> open(opening& steps, instant now);
   /// Opens the object with this name and type. Creates it if there is none. Throws like the other `open`.
   template <crdt T, class Mutex = no_mutex>
   std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, instant now = {}) {

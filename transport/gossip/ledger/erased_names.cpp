@@ -64,7 +64,7 @@ void erased_names::begin_era(const object_key& key, bool by_peer, instant now) {
     if (!by_peer) slot.own_since = 0, slot.opened = std::min(slot.opened, era_start(key.era));
     std::optional<own_updates> own = with_.survivors.outliving(at->first, slot, key.era);
     if (slot.state) generation = std::max(generation, slot.state->authors().unused());
-    if (slot.state.use_count() > (own ? 0 : 1)) {
+    if (own ? slot.state != nullptr : !slot.give_up_state()) {
       const std::uint64_t since = own && own->whole_state ? slot.own_since : slot.opened;
       held.emplace_back(
           object_table::entry{

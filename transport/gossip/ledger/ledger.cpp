@@ -26,12 +26,12 @@ ledger::ledger(const gossip::options& settings, gossip::identity& node, counters
   if (options.storage) recorder.emplace(options, *options.storage, objects);
 }
 
-std::shared_ptr<object> ledger::open(const std::shared_ptr<object>& fresh, instant now) {
-  std::shared_ptr<object> state = opener.open(fresh, now);
-  if (state == fresh) copied.repair_from_log(state->key(), now);
+std::shared_ptr<object> ledger::open(opening& steps, instant now) {
+  std::shared_ptr<object> state = opener.open(steps, now);
+  if (state != steps.object()) return state;
+  copied.repair_from_log(state->key(), now);
   // A process that runs for seconds must remove tombstones, too.
-  if (const object::turn locked = state == fresh ? state->try_turn() : nullptr)
-    retention.sweep(state, *locked, now);
+  if (const object::turn locked = state->try_turn()) retention.sweep(state, *locked, now);
   return state;
 }
 

@@ -30,12 +30,13 @@ struct ledger {
   ledger& operator=(const ledger&) = delete;
 
   /// See `opener::open`. A new object also gets what the log has for its gap, and is swept.
-  std::shared_ptr<object> open(const std::shared_ptr<object>& fresh, instant now);
+  std::shared_ptr<object> open(opening& steps, instant now);
   /// Opens the object with this name and type.
   template <crdt T, class Mutex>
   std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, instant now) {
+    const auto step = [&](opening& steps) { return open(steps, now); };
     return std::static_pointer_cast<replicated<T, Mutex>>(
-        open(std::make_shared<replicated<T, Mutex>>(name, options.wire), now));
+        opening::run(std::make_shared<replicated<T, Mutex>>(name, options.wire), step));
   }
 
   const gossip::options& options;
@@ -73,7 +74,8 @@ struct ledger {
                          stamps, postponed}};
   unused_objects unused{{options, objects, postponed}};
   erased_names erased{{options, events, identity, objects, flushes, survivors, postponed, unused}};
-  gossip::opener opener{{options, identity, origins, objects, gaps, ttls, postponed, merger, unused, erased}};
+  gossip::opener opener{
+      {options, identity, origins, objects, gaps, ttls, stamps, postponed, merger, unused, erased}};
   delta_intake deltas{{stats, events, objects, gaps, unbatched, postponed, merger, unused, erased, opener}};
 
   // The three sources of such deltas.

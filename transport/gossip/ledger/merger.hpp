@@ -62,12 +62,13 @@ class merger {
   void prepare(whole_delta& delta, instant now);
   /// Continues unfinished merges, and tries again to merge the deltas whose retry time has come.
   void retry(instant now);
+  /// Does what the result of `object_state::merge` calls for.
+  void after_merge(const std::shared_ptr<object>& state, const object_state& locked,
+                   object_state::merged result, instant now);
 
  private:
   /// Continues the merge of an object, and carries out its orders. False if the program uses the object.
   bool resume(const object_key& key, std::size_t budget, instant now);
-  void after_merge(const std::shared_ptr<object>& state, const object_state& locked,
-                   object_state::merged result, instant now);
   std::size_t merge_budget() const;
   void retry_waiting(object_table::row* of, instant now);
 

@@ -10,13 +10,16 @@
 
 namespace hearsay::gossip {
 
-std::shared_ptr<object> opener::open(std::shared_ptr<object> fresh, instant now) {
+std::shared_ptr<object> opener::open(opening& steps, instant now) {
+  const std::uint64_t era = with_.objects.era(steps.object()->key().name);
+  if (steps.has_begun() && steps.object()->key().era != era) steps.restart();
+  const std::shared_ptr<object>& fresh = steps.object();
   const object_key& key = fresh->key();
   if (key.name.empty() || key.name.size() > with_.options.max_name_bytes) {
     throw std::invalid_argument(fmt::format("the name of an object must have 1 to {} bytes, not {}",
                                             with_.options.max_name_bytes, key.name.size()));
   }
-  if (const std::uint64_t now_in = with_.objects.era(key.name); now_in != 0) fresh->erase(now_in);
+  if (era != 0 && !steps.has_begun()) fresh->erase(era);
   const auto at = make_for_program(key, now);
   object_table::entry& slot = at->second;
   if (slot.state) {
@@ -24,7 +27,12 @@ std::shared_ptr<object> opener::open(std::shared_ptr<object> fresh, instant now)
     if (typeid(here) != typeid(wanted))
       throw std::invalid_argument("'" + key.name + "' is open already, with another kind of mutex");
   } else {
-    attach(at, std::move(fresh), now);
+    if (steps.begin()) prepare(*at, *fresh, now);
+    steps.check([&](delta_parts& delta, bool merged_before) {
+      return !with_.stamps.check(*fresh, delta, {}, merged_before, now);
+    });
+    if (steps.copy(slot.waiting, with_.options, with_.identity.wall())) return nullptr;
+    attach(at, steps, now);
   }
   if (!std::exchange(slot.used, true)) with_.objects.report_conflict(key.name);
   return slot.state;
@@ -52,7 +60,9 @@ void opener::open_if_known(object_table::row* which, instant now) {
   std::shared_ptr<object> fresh = with_.options.make_object(name, type, with_.options.wire);
   if (!fresh) return;
   if (era != 0) fresh->erase(era);
-  attach(which, std::move(fresh), now);
+  prepare(*which, *fresh, now);
+  opening at_once(std::move(fresh));
+  attach(which, at_once, now);
 }
 
 // The objects of peers must not keep those of the program out, so these can take as much room again.
@@ -75,40 +85,49 @@ object_table::row* opener::make_for_program(const object_key& key, instant now) 
   return at;
 }
 
-// Gives an entry its object, which merges the deltas that were set aside for it.
-void opener::attach(object_table::row* at, std::shared_ptr<object> fresh, instant now) {
-  const object_key& key = at->first;
-  object_table::entry& slot = at->second;
-  fresh->authors().skip_to(with_.erased.unused_generation(key.name));
-  fresh->authors().set_process(with_.identity.id(), attached_++);
-  if (with_.identity.has_continued()) fresh->authors().assume_used();
-  slot.state = std::move(fresh);
-  slot.state->adopt(with_.options);
-  if (slot.usage.bound != 0) with_.objects.count_later(*at);
+// Gives an object what it needs before the first delta.
+void opener::prepare(const object_table::row& at, object& fresh, instant now) {
+  const auto& [key, slot] = at;
+  fresh.adopt(with_.options);
   const std::uint64_t wall = with_.identity.wall();
-  if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
-  with_.objects.name_type(key.type, slot.state->type_name());
-  for (const expiry_note& each : std::exchange(slot.expired, {})) {
+  for (const expiry_note& each : slot.expired) {
     try {
       // The saved parts lack these entries. If the clock has gone back, peers have to send them again.
       if (each.until > wall + wall_clock::tolerance)
         with_.gaps.doubt(key, with_.origins.all_batches(), gap_cause::expired_early, now);
       else
-        slot.state->private_turn()->restore(each);
+        fresh.private_turn()->restore(each);
     } catch (const decode_error&) {
       with_.gaps.doubt(key, with_.origins.all_batches(), gap_cause::expired_early, now);
     }
   }
+}
+
+// Gives an entry its object, which merges the rest of the deltas that were set aside for it.
+void opener::attach(object_table::row* at, opening& steps, instant now) {
+  const object_key& key = at->first;
+  object_table::entry& slot = at->second;
+  slot.state = steps.object();
+  slot.state->authors().skip_to(with_.erased.unused_generation(key.name));
+  slot.state->authors().set_process(with_.identity.id(), attached_++);
+  if (with_.identity.has_continued()) slot.state->authors().assume_used();
+  if (slot.usage.bound != 0) with_.objects.count_later(*at);
+  if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
+  slot.expired = {};
+  with_.objects.name_type(key.type, slot.state->type_name());
+  with_.merger.after_merge(slot.state, *slot.state->private_turn(), steps.outcome(), now);
   bool all_merged = true;
-  for (set_aside_delta& each : with_.objects.take_waiting(at)) {
+  std::vector<set_aside_delta> waiting = with_.objects.take_waiting(at);
+  for (set_aside_delta& each : waiting) {
     // A receipt without parts covers all deltas before it.
-    if (each.parts.encoded.empty() && !all_merged) continue;
+    if (steps.has_merged(each) || (each.parts.encoded.empty() && !all_merged)) continue;
     auto refused =
         with_.merger.merge(at, each.parts, now, {.merged_before = each.merged_before, .at_once = true}).waits;
     all_merged &= !refused;
     if (refused && !each.parts.encoded.empty())
       with_.postponed.postpone(key, std::move(each), std::move(*refused), now);
   }
+  steps.discard(std::move(waiting));
   with_.ttls.note(slot.state);
 }
 

@@ -11,8 +11,10 @@
 
 #include "transport/gossip/ledger/erased_names.hpp"
 #include "transport/gossip/ledger/merger.hpp"
+#include "transport/gossip/ledger/opening.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/stamp_check.hpp"
 #include "transport/gossip/ledger/ttl_timer.hpp"
 
 namespace hearsay::gossip {
@@ -31,6 +33,7 @@ class opener {
     object_table& objects;
     gossip::gaps& gaps;
     ttl_timer& ttls;
+    stamp_check& stamps;
     postponed_deltas& postponed;
     gossip::merger& merger;
     unused_objects& unused;
@@ -39,11 +42,11 @@ class opener {
 
   explicit opener(const needs& with) : with_(with) {}
 
-  /// Returns the object with the name and type of `fresh`. If the program has none open, this is `fresh`,
-  /// after it has merged the deltas that were set aside for it. Throws `std::invalid_argument` if the name is
-  /// empty or too long, or if the object is open with another type of mutex. Throws `std::length_error` if
-  /// the program has `max_objects` open objects.
-  std::shared_ptr<object> open(std::shared_ptr<object> fresh, instant now);
+  /// Returns the object with the name and type of `steps.object()`. If the program has none open, it is this
+  /// one, after it has merged the deltas that were set aside for it. Null while `steps` has work to do.
+  /// Throws `std::invalid_argument` if the name is empty or too long, or if the object is open with another
+  /// type of mutex. Throws `std::length_error` if the program has `max_objects` open objects.
+  std::shared_ptr<object> open(opening& steps, instant now);
   /// Prepares an object for a write of this node without its type. Throws `std::length_error` like `open`.
   void prepare_import(const object_key& key, instant now);
   /// Adds an object of which a peer has told. Returns the key of its gap, which is `gaps::unlisted` if there
@@ -56,7 +59,8 @@ class opener {
 
  private:
   object_table::row* make_for_program(const object_key& key, instant now);
-  void attach(object_table::row* at, std::shared_ptr<object> fresh, instant now);
+  void prepare(const object_table::row& at, object& fresh, instant now);
+  void attach(object_table::row* at, opening& steps, instant now);
 
   const needs with_;
   bool opens_known_ = false;    // see `open_known_types`

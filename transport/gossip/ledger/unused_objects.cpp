@@ -24,13 +24,15 @@ bool unused_objects::make_room(bool for_program, instant now) {
 }
 
 void unused_objects::release(object_table::row* which) {
-  const auto& [key, slot] = *which;
+  auto& [key, slot] = *which;
   if (slot.state.use_count() > 1 || !with_.objects.is_current(key) || !slot.expired.empty()) return;
   if (slot.state) {
-    if (const object::turn locked = slot.state->try_turn(); !locked || !locked->is_blank()) return;
+    const object::turn locked = slot.state->try_turn();
+    if (!locked || !locked->is_blank()) return;
     if (const auto name = with_.objects.locate({key.name, 0, key.era}); name != nullptr)
       name->second.generation = std::max(name->second.generation, slot.state->authors().unused());
   }
+  if (!slot.give_up_state()) return;
   with_.postponed.cancel_retry(key);
   with_.objects.remove(which);
 }

@@ -48,6 +48,14 @@ class object_table {
     std::uint64_t generation = 0;        ///< of an erased name: see `authors::unused`
     bool merging = false;                ///< true while the object has parts that it has not merged yet
     usage_record usage{};                ///< for the status
+
+    /// Destroys the object unless somebody else has it. Returns true if there is none afterwards. A look at
+    /// the count of references would not do, because another thread can make one from a weak pointer.
+    bool give_up_state() {
+      const std::weak_ptr<object> before = std::exchange(state, nullptr);
+      state = before.lock();
+      return !state;
+    }
   };
   /// The objects in order.
   using map = std::map<object_key, entry>;
