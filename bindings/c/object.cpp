@@ -60,6 +60,13 @@ void read(hearsay_object* handle, const Look& look) {
   });
 }
 
+/// The same for a short function, which need not wait for a long one.
+template <class Kinds, class Look>
+void peek(hearsay_object* handle, const Look& look) {
+  required(handle, "object")->state->require_own_process();
+  with_handle<Kinds>(handle->object, [&](const auto& typed) { detail::handle_access::peek(typed, look); });
+}
+
 /// Calls `change(state, me)` as one update.
 template <class Kinds, class Change>
 void update(hearsay_object* handle, const Change& change) {
@@ -211,7 +218,7 @@ hearsay_status hearsay_counter_get(hearsay_object* counter, int64_t* total) {
   reset(total);
   return guarded([&] {
     required(total, "total");
-    read<one_of<common::counter>>(counter, [&](const common::counter& state) { *total = state.value(); });
+    peek<one_of<common::counter>>(counter, [&](const common::counter& state) { *total = state.value(); });
   });
 }
 
@@ -236,7 +243,7 @@ hearsay_status hearsay_counters_get(hearsay_object* counters, const char* key, s
     required(total, "total");
     const std::string_view wanted = bytes_of(key, key_size, "key");
     std::optional<std::int64_t> found;
-    read<one_of<common::counters>>(counters,
+    peek<one_of<common::counters>>(counters,
                                    [&](const common::counters& state) { found = state.get(wanted); });
     *total = found.value_or(0);
     return found_if(found.has_value());
@@ -267,7 +274,7 @@ hearsay_status hearsay_map_get(hearsay_object* map, const char* key, size_t key_
   return guarded([&] {
     required(value, "value");
     const std::string_view wanted = bytes_of(key, key_size, "key");
-    read<maps>(map, [&](const auto& state) {
+    peek<maps>(map, [&](const auto& state) {
       if (const auto* const found = state.get(wanted)) hand_out(value_of(*found), value, value_size);
     });
     return found_if(*value != nullptr);
@@ -322,7 +329,7 @@ hearsay_status hearsay_size(hearsay_object* object, size_t* size) {
   reset(size);
   return guarded([&] {
     required(size, "size");
-    read<sized>(object, [&]<class T>(const T& state) {
+    peek<sized>(object, [&]<class T>(const T& state) {
       if constexpr (std::same_as<T, common::text>) {
         *size = state->text.size();
       } else {
@@ -336,7 +343,7 @@ hearsay_status hearsay_contains(hearsay_object* object, const char* key, size_t 
   return guarded([&] {
     const std::string_view wanted = bytes_of(key, key_size, "key");
     bool found = false;
-    read<keyed>(object, [&](const auto& state) { found = state.contains(wanted); });
+    peek<keyed>(object, [&](const auto& state) { found = state.contains(wanted); });
     return found_if(found);
   });
 }

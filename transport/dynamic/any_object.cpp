@@ -271,7 +271,7 @@ any_object::json any_object::value() const {
 
 any_object::json any_object::at(std::string_view key) const {
   const auto look = [&](const auto& state) { return dynamic::json_at(state, key); };
-  return std::visit([&](const auto& object) { return object.read(look); }, handle_);
+  return std::visit([&](const auto& object) { return detail::handle_access::peek(object, look); }, handle_);
 }
 
 bool any_object::is_bottom() const {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
+#include <chrono>
+#include <thread>
 #include <utility>
 
 #include <hearsay/node/detail/core.hpp>
@@ -18,6 +21,11 @@ std::shared_ptr<transport::runner> start_node(node_options options) {
                                         });
   started->start();
   return started;
+}
+
+void rest_after(std::size_t updates) {
+  constexpr std::size_t few = 16, many = 100;  // a program that waits for each call makes few
+  if (updates >= few) std::this_thread::sleep_for(std::chrono::microseconds(10 * std::min(updates, many)));
 }
 
 replica& core_ptr::self() const { return (*this)->writer(); }

@@ -14,6 +14,9 @@
 #include <hearsay/crdt/optional_copy.hpp>
 
 namespace hearsay {
+namespace detail {
+struct key_sorter;
+}
 
 /// Some entries of a map by ascending key, as pairs of a key and its value. Valid until the map changes.
 template <class Table>
@@ -110,11 +113,14 @@ class sorted_keys {
   void with_prefix(std::string_view) const&& = delete;
 
  private:
+  friend detail::key_sorter;
+  const auto& sorted_slots() const noexcept { return static_cast<const Map&>(*this).slots(); }
+
   static auto below(const K& bound) {
     return [&bound](const K& key) { return detail::ascending()(key, bound); };
   }
   auto range(const auto& before_first, const auto& before_end) const {
-    return sorted_range(static_cast<const Map&>(*this).slots(), before_first, before_end);
+    return sorted_range(sorted_slots(), before_first, before_end);
   }
 };
 

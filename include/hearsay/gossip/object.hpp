@@ -17,6 +17,7 @@
 #include <hearsay/crdt/concepts.hpp>
 #include <hearsay/crdt/detail/journal.hpp>
 #include <hearsay/crdt/type_name.hpp>
+#include <hearsay/gossip/detail/object/concurrent_reads.hpp>
 #include <hearsay/gossip/detail/object/listeners.hpp>
 #include <hearsay/gossip/detail/object/untyped_object.hpp>
 #include <hearsay/gossip/detail/object/watch_inbox.hpp>
@@ -87,8 +88,21 @@ class replicated final : public object {
   /// Calls `look(state)` under the lock and returns the result.
   template <class Look>
   decltype(auto) read(Look&& look) const {
-    const program_turn mine(const_cast<replicated&>(*this));
+    const read_turn mine(const_cast<replicated&>(*this));
     return std::invoke(std::forward<Look>(look), std::as_const(typed_.value));
+  }
+  /// The same for a short function of the library, which locks nothing. It may run beside a `read`.
+  template <class Look>
+  auto peek(const Look& look) const {
+    const std::conditional_t<has_guests, peek_turn, program_turn> mine(const_cast<replicated&>(*this));
+    return look(typed_.value);
+  }
+  /// Like `peek`, but returns false if it would have to wait, or to finish a merge.
+  template <class Look>
+  bool try_peek(const Look& look) {
+    if (!mutexes_[state_lock].lock_at_once()) return false;
+    const std::lock_guard locked(mutexes_[state_lock], std::adopt_lock);
+    return !has_orders() && arriving_.empty() && (look(std::as_const(typed_.value)), true);
   }
   /// Locks the object. If `Mutex` has a function `lock_soon`, this gives up after a short time.
   std::unique_lock<Mutex> lock_soon() {
@@ -150,19 +164,22 @@ class replicated final : public object {
   }
   /// Takes the news out of an inbox, and calls `listen(news)` without the lock. If the program keeps the
   /// object locked, calls `wake()` again and returns: the program may be waiting for the end of this call.
+  /// Returns how many updates and merges were in the news.
   template <std::derived_from<inbox_of<T>> Inbox, class Listen>
-  void deliver(Inbox& box, Listen& listen) {
+  std::size_t deliver(Inbox& box, Listen& listen) {
     const auto locked = [&](const auto& work) {
       const std::unique_lock<Mutex> held = lock_soon();
       held ? read(work) : inboxes::wake_again(box);
       return held.owns_lock();
     };
     std::exception_ptr failure;
+    std::size_t updates = 0;
     if (!inboxes::in_call(box)) {
       try {
-        decltype(box.take(typed_.value)) found;
-        if (!locked([&](const T& state) { inboxes::begin_call(box), found = box.take(state); })) return;
-        if (found) listen(*found);
+        decltype(box.take(typed_.value)) taken;
+        if (!locked([&](const T& state) { updates = inboxes::begin_call(box), taken = box.take(state); }))
+          return 0;
+        if (auto&& found = box.finish(std::move(taken))) listen(*found);
       } catch (...) {
         failure = std::current_exception();
         inboxes::call_failed(box);
@@ -170,6 +187,7 @@ class replicated final : public object {
     }
     locked([&](const T&) { listeners_.end_call(box); });
     if (failure) std::rethrow_exception(failure);
+    return updates;
   }
   /// @}
 
@@ -199,8 +217,56 @@ class replicated final : public object {
     counted held_;
   };
 
+  static constexpr bool has_guests = hearsay::detail::reads_concurrently<T> && requires(Mutex & mutex) {
+    mutex.admit_guests();
+  };
+
+  // The same for a `read`. Within another use, the state may have half an update.
+  class read_turn : program_turn {
+   public:
+    explicit read_turn(replicated& of) : program_turn(of), of_(of) {
+      if constexpr (has_guests) {
+        if (of.holders_ == 1) of.mutexes_[state_lock].admit_guests();
+      }
+    }
+    ~read_turn() {
+      if (of_.holders_ == 1) of_.dismiss_guests();
+    }
+
+   private:
+    replicated& of_;
+  };
+
+  // The same for `peek`.
+  class peek_turn {
+   public:
+    explicit peek_turn(replicated& of) : mutex_(of.mutexes_[state_lock]) {
+      if (mutex_.lock_or_join()) {
+        const std::lock_guard first(mutex_, std::adopt_lock);
+        locked_.emplace(of);
+      } else if (of.has_orders()) {  // after `node::erase`, nobody may see the old content
+        mutex_.leave();
+        locked_.emplace(of);
+      }
+    }
+    peek_turn(const peek_turn&) = delete;
+    peek_turn& operator=(const peek_turn&) = delete;
+    ~peek_turn() {
+      if (!locked_) mutex_.leave();
+    }
+
+   private:
+    Mutex& mutex_;
+    std::optional<program_turn> locked_;
+  };
+
+  void dismiss_guests() noexcept {
+    if constexpr (has_guests) mutexes_[state_lock].dismiss_guests();
+  }
+
   bool run_update(writer_source writer, any_change change, notifier notify) override {
     const program_turn mine(*this);
+    dismiss_guests();  // for the rest of an outer `read`, so that its updates show together
     const std::lock_guard writing(mutexes_[writing_lock]);
     replica& node = writer();
     replica renamed(node, use_author(node));
@@ -239,8 +305,18 @@ class replicated final : public object {
   }
   // The same if a listener collects the updates of this node.
   [[gnu::noinline]] std::exception_ptr observe(const any_change& change, replica& me) {
-    std::optional<T> changes;
     std::exception_ptr failure;
+    if constexpr (hearsay::detail::reports_keys<T>) {
+      if (!listeners_.need_delta(true)) {
+        listeners_.observe_keys(&typed_.value, true, [&] {
+          const auto before = fingerprint_of(typed_.value);
+          failure = record(change, me, recent_, noted());
+          return !(fingerprint_of(typed_.value) == before);
+        });
+        return failure;
+      }
+    }
+    std::optional<T> changes;
     listeners_.observe(&typed_.value, true, [&] {
       failure = record(change, me, changes, nullptr);
       return changes ? &*changes : nullptr;

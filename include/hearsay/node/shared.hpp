@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/crdt/detail/key_sorter.hpp>
 #include <hearsay/crdt/detail/print.hpp>
 #include <hearsay/crdt/optional_copy.hpp>
 #include <hearsay/node/detail/core.hpp>
@@ -35,6 +36,14 @@ requires(
 };
 template <class T>
 using key_of = typename key_type<T>::type;
+
+/// For the bindings.
+struct handle_access {
+  /// See `gossip::replicated::peek`.
+  static auto peek(const auto& handle, const auto& look) { return handle.object_->peek(look); }
+  /// See `gossip::replicated::try_peek`.
+  static bool try_peek(const auto& handle, const auto& look) { return handle.object_->try_peek(look); }
+};
 
 }  // namespace detail
 
@@ -104,18 +113,24 @@ class shared {
   }
 
   /// @name Reading
-  /// All of these return copies, made under the lock. So a result stays as it is while others write.
+  /// All of these return copies of one moment. So a result stays as it is while others write. Those that take
+  /// constant time usually do not wait for a running `read` (docs/guide/node.md, Threads).
   /// @{
 
   /// The result of `T::value()`, or a copy of the state if `T` has no such member.
   auto value() const {
-    return object_->read([](const T& state) {
+    const auto copy = [](const T& state) {
       if constexpr (requires { state.value(); }) {
         return state.value();
       } else {
         return state;
       }
-    });
+    };
+    if constexpr (requires(const T& state) { state.size(); }) {
+      return object_->read(copy);  // takes long
+    } else {
+      return object_->peek(copy);
+    }
   }
   /// The value under a key of a counter_map, which is 0 if the key is not there.
   template <class Key>
@@ -123,14 +138,14 @@ class shared {
     state.value(key);
   }
   {
-    return object_->read([&](const T& state) { return state.value(key); });
+    return object_->peek([&](const T& state) { return state.value(key); });
   }
   /// The value of a register, the value under a key of a map, or a field of a product:
   /// `if (const auto price = prices.get("apple")) std::cout << *price;`. Does not copy the whole object.
   template <class... Key>
   requires requires(const T& state, const Key&... key) { state.get(key...); }
   auto get(const Key&... key) const {
-    return object_->read([&](const T& state) {
+    return object_->peek([&](const T& state) {
       if constexpr (std::is_pointer_v<decltype(state.get(key...))>) {
         return optional_copy<std::remove_cvref_t<decltype(*state.get(key...))>>(state.get(key...));
       } else {
@@ -142,32 +157,34 @@ class shared {
   template <class Key = detail::key_of<T>>
   requires requires(const T& state, const Key& key) { state.contains(key); }
   bool contains(const Key& key) const {
-    return object_->read([&](const T& state) { return state.contains(key); });
+    return object_->peek([&](const T& state) { return state.contains(key); });
   }
   /// The keys of a map in ascending order; see `sorted_keys`.
   auto keys() const requires requires(const T& state) { state.sorted(); }
   {
+    sort_keys();
     return object_->read([](const T& state) { return keys_of(state.sorted()); });
   }
   /// Those that begin with these bytes.
   auto keys(std::string_view prefix) const requires requires(const T& state) { state.with_prefix(prefix); }
   {
+    sort_keys();
     return object_->read([&](const T& state) { return keys_of(state.with_prefix(prefix)); });
   }
   /// The number of elements, keys or characters.
   std::size_t size() const requires requires(const T& state) { state.size(); }
   {
-    return object_->read([](const T& state) { return state.size(); });
+    return object_->peek([](const T& state) { return state.size(); });
   }
   /// Whether there are none.
   bool empty() const requires requires(const T& state) { state.empty(); }
   {
-    return object_->read([](const T& state) { return state.empty(); });
+    return object_->peek([](const T& state) { return state.empty(); });
   }
   /// Whether a flag is enabled.
   bool enabled() const requires requires(const T& state) { state.enabled(); }
   {
-    return object_->read([](const T& state) { return state.enabled(); });
+    return object_->peek([](const T& state) { return state.enabled(); });
   }
 
   /// Calls `look(state)` with a `const T&` under the lock, and returns a copy of the result. Use it for
@@ -275,6 +292,7 @@ class shared {
 
  private:
   friend class node;
+  friend detail::handle_access;
   shared(detail::core_ptr core, std::shared_ptr<detail::node_object<T>> object)
       : core_(std::move(core)), object_(std::move(object)) {}
 
@@ -296,6 +314,13 @@ class shared {
     return counted();
   }
 
+  void sort_keys() const {
+    const auto locked = [this](detail::function_ref<void()> work) {
+      object_->read([&](const T&) { work(); });
+    };
+    if constexpr (requires(const T& state) { detail::key_sorter::sort(state, locked); })
+      detail::key_sorter::sort(*object_->peek([](const T& state) { return &state; }), locked);
+  }
   static auto keys_of(const auto& entries) {
     std::vector<detail::key_of<T>> all;
     for (const auto& each : entries) all.push_back(each.first);
@@ -308,8 +333,9 @@ class shared {
 
   template <class Inbox, class Listen>
   subscription subscribe(std::shared_ptr<Inbox> box, Listen listen) {
-    const auto callback = core_.add_listener(
-        name(), [object = object_, box, listen = std::move(listen)] { object->deliver(*box, listen); });
+    const auto callback = core_.add_listener(name(), [object = object_, box, listen = std::move(listen)] {
+      detail::rest_after(object->deliver(*box, listen));
+    });
     object_->subscribe(
         box, [callback, here = detail::process_mark()] { return !here.inherited() && callback->post(); });
     return subscription([object = object_, box, callback] {

@@ -3,6 +3,8 @@
 #include <map>
 #include <set>
 
+#include <hearsay/crdt/detail/key_sorter.hpp>
+
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace sorted_keys_test {
@@ -84,6 +86,7 @@ struct counted_key {
 TEST_CASE("only the first ordered read of a map looks at all keys") {
   auto me = crdt_test::replica_with_id(1);
   hearsay::lww_map<counted_key, int> map;
+  counted_key::comparisons = 0;
   for (int i = 0; i < 10'000; ++i) map.put(me, {i * 7919 % 10'007}, i);
   CHECK(counted_key::comparisons == 0);
   CHECK(map.sorted().begin()->first.value == 0);
@@ -91,6 +94,76 @@ TEST_CASE("only the first ordered read of a map looks at all keys") {
   map.put(me, {-1}, 0);
   CHECK(map.sorted({-5}, {1}).begin()->first.value == -1);
   CHECK(counted_key::comparisons < 300);
+}
+
+TEST_CASE("strings are sorted by their unsigned bytes, whatever they have in common") {
+  std::mt19937 random(1);
+  for (int round = 0; round < 200; ++round) {
+    keys all(random() % 20, std::string(random() % 12, 'p'));
+    for (std::string& each : all) {
+      for (auto left = random() % 12; left > 0; --left) each += "\0\0\0a\xff"[random() % 5];
+    }
+    std::vector<std::pair<const std::string*, std::size_t>> order;
+    for (const std::string& each : all) order.emplace_back(&each, order.size());
+    hearsay::detail::sort_by_key(order);
+    keys sorted;
+    for (const auto& each : order) sorted.push_back(all[each.second]);
+    std::ranges::sort(all);
+    REQUIRE(sorted == all);
+  }
+}
+
+TEST_CASE("a map that is sorted between its uses has the right order, whatever these uses do") {
+  using hearsay::detail::key_sorter;
+  enum use { changes, sorts, replaces, second_sorter, throws, floods };
+  const use also = GENERATE(changes, sorts, replaces, second_sorter, throws, floods);
+  CAPTURE(also);
+  hearsay::replica me;
+  hearsay::lww_map<counted_key, int> map;
+  std::set<int> expected;
+  std::mt19937 random(1);
+  const auto change = [&](std::size_t times) {
+    for (; times > 0; --times) {
+      const auto key = static_cast<int>(random() % 100'000);
+      random() % 8 == 0 ? (map.erase(me, {key}), void(expected.erase(key)))
+                        : (map.put(me, {key}, 1), void(expected.insert(key)));
+    }
+    map.forget_tombstones({UINT64_MAX});  // frees slots for other keys
+  };
+  change(key_sorter::step * 3 / 2);
+  int uses = 0;
+  std::size_t while_locked = 0;
+  const auto locked = [&](auto work) {
+    const std::size_t before = counted_key::comparisons;
+    work();
+    while_locked += counted_key::comparisons - before;
+    change(100);
+    if (++uses != 2) return;
+    if (also == sorts) static_cast<void>(map.sorted());
+    if (also == replaces) map = decltype(map)(map);
+    if (also == second_sorter) key_sorter::sort(map, [](auto other) { other(); });
+    if (also == throws) throw std::bad_alloc();
+    if (also == floods) change(20'000);
+  };
+  try {
+    key_sorter::sort(map, locked);
+  } catch (const std::bad_alloc&) {
+    change(10);
+  }
+  std::vector<int> found;
+  const std::size_t before = counted_key::comparisons;
+  for (const auto& [key, value] : map.sorted()) found.push_back(key.value);
+  CHECK(std::ranges::equal(found, expected));
+  if (also == changes) CHECK(while_locked + counted_key::comparisons - before < key_sorter::step);
+}
+
+TEST_CASE("a table notes only so many changes for a thread that sorts it") {
+  hearsay::detail::key_order order;
+  const auto noted = order.note_changes();
+  for (int i = 0; i < 1 << 20; ++i) order.erased(0);
+  CHECK(order.notes(noted));
+  order.erased(0);
+  CHECK_FALSE(order.notes(noted));
 }
 
 }  // namespace sorted_keys_test

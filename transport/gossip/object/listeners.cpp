@@ -32,22 +32,40 @@ bool inboxes::collect(bool local) const {
   return std::ranges::any_of(all_, [local](const auto& each) { return each->collects(local); });
 }
 
+bool inboxes::need_delta(bool local) const {
+  return std::ranges::any_of(
+      all_, [local](const auto& each) { return each->collects(local) && each->needs_delta(); });
+}
+
 void inboxes::observe(const void* state, bool local, hearsay::detail::function_ref<const void*()> change) {
-  const std::unique_ptr<any_keys> keys = make_keys_ != nullptr && collect(local) ? make_keys_() : nullptr;
   const void* changes = nullptr;
+  collect_from(state, local, changes, [&] { return (changes = change()) != nullptr; });
+}
+
+void inboxes::observe_keys(const void* state, bool local, hearsay::detail::function_ref<bool()> change) {
+  collect_from(state, local, nullptr, change);
+}
+
+void inboxes::collect_from(const void* state, bool local, const void* const& changes,
+                           hearsay::detail::function_ref<bool()> change) {
+  // An update within an update finds no spare list.
+  std::unique_ptr<any_keys> keys;
+  if (make_keys_ != nullptr && collect(local)) keys = spare_keys_ ? std::move(spare_keys_) : make_keys_();
   const auto note = [&](inbox& each) { each.note_any(state, changes, keys.get()); };
+  bool changed = false;
   try {
     std::optional<hearsay::detail::key_collector> collector;
     const auto add_key = [](void* to, const void* key, bool shown) noexcept {
       static_cast<any_keys*>(to)->add(key, shown);
     };
     if (keys) collector.emplace(container_, add_key, keys.get());
-    changes = change();
+    changed = change();
   } catch (...) {
     for_each(local, note);  // a part may be merged
     throw;
   }
-  if (changes != nullptr) for_each(local, note);
+  if (changed) for_each(local, note);
+  if (keys) keys->clear(), spare_keys_ = std::move(keys);
 }
 
 void inboxes::restart(const void* state, const void* before) {
@@ -67,7 +85,9 @@ void inboxes::for_each(bool local, hearsay::detail::function_ref<void(inbox&)> f
 
 void inboxes::complete() {
   for (const auto& each : all_) {
-    if (each->complete() && each->due_ == 0) each->due_ = ++last_due_;
+    if (!each->complete()) continue;
+    ++each->updates_;
+    if (each->due_ == 0) each->due_ = ++last_due_;
   }
   wake();
 }

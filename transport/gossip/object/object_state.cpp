@@ -123,14 +123,14 @@ void object_state::merge_part(any_value& part, bool with_receipt) {
     answer_with(*tombstones);
   }
   expired_.on_delta(part);
-  if (!listeners_.empty()) return change([&](any_value& changes) { state_.absorb(part, changes); });
+  if (listeners_.need_delta(false)) return change([&](any_value& changes) { state_.absorb(part, changes); });
   assert(noted_.empty() && "a flush would send what this part changes");
-  ++version_;  // in case of an exception
-  if (state_.merge_news(part)) {
-    outcome_.changed = true;
-  } else {
-    --version_;
-  }
+  const std::uint64_t before = version_++;  // in case of an exception
+  listeners_.observe_keys(state_.address(), false, [&] {
+    if (!state_.merge_news(part)) version_ = before;
+    return version_ != before;
+  });
+  outcome_.changed |= version_ != before;
 }
 
 void object_state::merge_arriving(std::size_t budget) {

@@ -17,6 +17,8 @@
 
 namespace hearsay::detail {
 
+struct key_sorter;
+
 /// A hash map whose entries keep their slots. A single entry is stored in place, in slot 0, so that a delta
 /// allocates no memory. There is no index until more than `few_slots` are needed.
 ///
@@ -237,6 +239,7 @@ class keyed_slots {
   }
 
  private:
+  friend struct key_sorter;
   using index = key_index<!std::is_integral_v<key_type> && !std::is_enum_v<key_type>>;
   struct body {
     template <class Key>

@@ -79,6 +79,9 @@ class slot_table {
   /// All slots that have a value are below this one.
   slot_number end() const noexcept { return used_; }
 
+  /// Whether a slot below `end()` has a value.
+  bool alive(slot_number i) const noexcept { return (alive_word(i / 64) & bit(i)) != 0; }
+
   /// Makes a value in a free slot. Strong exception guarantee. O(1).
   template <class... Args>
   slot_number emplace(Args&&... args) {
@@ -143,7 +146,6 @@ class slot_table {
     return const_cast<slot_table&>(*this).alive_word(i);
   }
   static constexpr std::uint64_t bit(slot_number i) noexcept { return std::uint64_t{1} << i % 64; }
-  bool alive(slot_number i) const noexcept { return (alive_word(i / 64) & bit(i)) != 0; }
 
   void add_slot() {
     if (used_ >= few_slots) slot_blocks::make_room(rest_, used_, sizeof(storage), alignof(storage));

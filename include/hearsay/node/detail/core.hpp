@@ -94,6 +94,10 @@ class core_ptr : public process_ptr<transport::runner> {
   std::shared_ptr<callback> add_listener(std::string object, std::function<void()> listen) const;
 };
 
+/// Pauses a listener whose last call has stood for many updates, for a millisecond at most. It would
+/// otherwise take a whole core to contend with the writer for a few entries at a time.
+void rest_after(std::size_t updates);
+
 /// Binds the sockets and starts the thread.
 std::shared_ptr<transport::runner> start_node(node_options options);
 

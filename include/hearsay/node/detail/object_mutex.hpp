@@ -15,7 +15,11 @@ class fork_handlers;
 
 /// The lock of an object. The threads of the program lock it, and wait for each other. The thread of the node
 /// only tries to, and waits for a millisecond at most. It then has the next turn, however often the program
-/// uses the object. A thread can lock it repeatedly.
+/// uses the object. So does a thread of the program that has waited for 10 ms.
+///
+/// An owner that only reads can admit *guests*: threads that read a little, without the lock. It waits for
+/// the last of them before it writes or unlocks. So guests need not wait for a long read, and cannot starve a
+/// writer.
 ///
 /// A child process can lock it, too, because a fork waits until other threads have unlocked it. If one of
 /// them takes longer than 100 ms, `lock` throws `std::logic_error` in the child.
@@ -33,9 +37,23 @@ class object_mutex {
       ++depth_;
       return;
     }
-    if (wanted_.load(std::memory_order_relaxed)) let_node_in();
-    mutex_.lock();
-    own();
+    if (!lock_at_once()) wait_for_turn(false);
+  }
+
+  /// The same, unless the thread can be a guest. Returns false then, and the thread has to call `leave`.
+  bool lock_or_join() {
+    if (owner_.load(std::memory_order_relaxed) == this_thread()) return ++depth_, true;
+    return lock_at_once() || wait_for_turn(true);
+  }
+  /// Locks the object for the program, unless that would take any wait. False if the calling thread has it.
+  bool lock_at_once() { return !others_go_first() && mutex_.try_lock() && (own(), true); }
+  /// Ends the visit of a guest.
+  void leave() noexcept { guests_.fetch_sub(one_guest, std::memory_order_release); }
+  /// Admits guests. For the owner, who has to call `dismiss_guests` before it unlocks.
+  void admit_guests() noexcept { guests_.store(admitting, std::memory_order_release); }
+  /// Admits no more guests, and waits until all have left.
+  void dismiss_guests() noexcept {
+    if (guests_.load(std::memory_order_relaxed) != 0) wait_for_guests();
   }
 
   /// The same, but gives up after some milliseconds. Returns true if it has locked the object.
@@ -74,16 +92,26 @@ class object_mutex {
     depth_ = 1;
   }
 
+  bool others_go_first() const {
+    return wanted_.load(std::memory_order_relaxed) || starving_.load(std::memory_order_relaxed) != 0;
+  }
+  bool wait_for_turn(bool may_join);
+  bool join() noexcept;
+  void wait_for_guests() noexcept;
   // The node tries again every few milliseconds. If it does not come, the program goes on.
-  void let_node_in();
+  void let_others_in(bool may_join);
+
+  static constexpr unsigned admitting = 1, one_guest = 2;  // in `guests_`
 
   fork_handlers& handlers_;  // of the module that constructed this lock
   std::timed_mutex mutex_;
   std::atomic<const void*> owner_ = nullptr;
-  std::atomic<bool> wanted_ = false;  // the node has found the object locked
-  std::size_t depth_ = 0;             // guarded by `mutex_`
-  bool held_ = false;                 // for a fork
-  bool lost_ = false;                 // locked by a thread that this process does not have
+  std::atomic<bool> wanted_ = false;    // the node has found the object locked
+  std::atomic<unsigned> starving_ = 0;  // threads of the program that have waited for long
+  std::atomic<unsigned> guests_ = 0;
+  std::size_t depth_ = 0;  // guarded by `mutex_`
+  bool held_ = false;      // for a fork
+  bool lost_ = false;      // locked by a thread that this process does not have
 };
 
 }  // namespace hearsay::detail

@@ -36,6 +36,8 @@ constexpr std::size_t field_count();
 /// - the types `key` and `value`,
 /// - `get(state, key)`, which returns a copy of the value or nothing,
 /// - `for_each_key(state, f)` and `size(state)`. The size may count hidden keys, and takes O(1).
+///
+/// With `entry_of(shown)`, it also finds the key and the value in what an iterator of the state shows.
 template <class T>
 struct keyed {};
 
@@ -84,6 +86,7 @@ struct keyed_set {
   static void for_each_key(const T& state, const auto& f) {
     for (const key& each : state) f(each);
   }
+  static std::pair<const key&, const value&> entry_of(const key& shown) { return {shown, shown}; }
   static std::size_t size(const T& state) { return keys_at_most(state); }
 };
 
@@ -102,6 +105,11 @@ struct keyed_map {
     } else {
       for (const auto& each : state) f(each.first);
     }
+  }
+  template <class Shown>
+  requires std::same_as<std::remove_cvref_t<typename Shown::second_type>, value>
+  static std::pair<const key&, const value&> entry_of(const Shown& shown) {
+    return {shown.first, shown.second};
   }
   static std::size_t size(const T& state) { return keys_at_most(state); }
 };

@@ -30,6 +30,8 @@ struct any_keys {
   virtual ~any_keys() = default;
   /// See `detail::key_collector`.
   virtual void add(const void* key, bool shown) noexcept = 0;
+  /// Empties the list for the next change.
+  virtual void clear() noexcept = 0;
 };
 
 /// The news that wait for one listener. The lock of the object guards it.
@@ -53,8 +55,10 @@ class inbox {
 
   /// True if the inbox collects a change that this node, or another one, has made.
   bool collects(bool local) const { return local_ || !local; }
-  /// The state has absorbed `changes`. `changes` is null after an exception, and `keys` is null unless they
-  /// are collected. The pointers have the types that `inbox_of` names.
+  /// False if the keys of a change are enough, so that nobody has to build its delta.
+  virtual bool needs_delta() const { return true; }
+  /// The state has absorbed `changes`. `changes` is null after an exception or if no inbox needs it, and
+  /// `keys` is null unless they are collected. The pointers have the types that `inbox_of` names.
   virtual void note_any(const void* state, const void* changes, const any_keys* keys) = 0;
   /// The state was erased or replaced.
   virtual void restart_any(const void* state, const void* before) = 0;
@@ -69,8 +73,9 @@ class inbox {
   kind kind_;
   bool local_;
   waker wake_;
-  std::uint64_t due_ = 0;  // the place in the queue of calls, or 0 without news
-  bool called_ = false;    // from the wake-up to the end of the call
+  std::uint64_t due_ = 0;    // the place in the queue of calls, or 0 without news
+  std::size_t updates_ = 0;  // how many are in the news
+  bool called_ = false;      // from the wake-up to the end of the call
   // Only the thread that calls the listener uses these.
   bool running_ = false;  // from `begin_call` to `end_call`
   bool failed_ = false;   // the listener has thrown
@@ -88,6 +93,8 @@ class inboxes {
   bool empty() const { return all_.empty(); }
   /// True if an inbox collects such a change.
   bool collect(bool local) const;
+  /// True if such an inbox needs more than the keys.
+  bool need_delta(bool local) const;
   /// From now on, `observe` collects the keys of the container at this address, in a list from `make`. That
   /// costs a copy of each key.
   void collect_keys(const void* container, std::unique_ptr<any_keys> (*make)()) {
@@ -97,12 +104,16 @@ class inboxes {
   /// Calls `change()`, which changes the state and returns a pointer to the changes, or null if there are
   /// none. Call `complete` when the state is whole.
   void observe(const void* state, bool local, hearsay::detail::function_ref<const void*()> change);
+  /// The same unless `need_delta`. `change()` returns only whether it has changed the state.
+  void observe_keys(const void* state, bool local, hearsay::detail::function_ref<bool()> change);
   /// The state was erased or replaced.
   void restart(const void* state, const void* before);
   /// Wakes the listeners that have news. Call it when the state is whole.
   void complete();
-  /// A listener takes its news.
-  static void begin_call(inbox& box) { box.due_ = 0, box.running_ = true; }
+  /// A listener takes its news. Returns how many updates and merges have made them.
+  static std::size_t begin_call(inbox& box) {
+    return box.due_ = 0, box.running_ = true, std::exchange(box.updates_, 0);
+  }
   /// The listener has returned.
   void end_call(inbox& box);
   /// @name For the thread that calls the listener, which needs no lock for these
@@ -117,6 +128,8 @@ class inboxes {
   std::exception_ptr take_failure() { return std::exchange(failure_, nullptr); }
 
  private:
+  void collect_from(const void* state, bool local, const void* const& changes,
+                    hearsay::detail::function_ref<bool()> change);
   void for_each(bool local, hearsay::detail::function_ref<void(inbox&)> f);
   void failed() noexcept;  // remembers the current exception
   void wake();
@@ -124,6 +137,7 @@ class inboxes {
   std::vector<std::shared_ptr<inbox>> all_;  // in the order in which they were added
   const void* container_ = nullptr;
   std::unique_ptr<any_keys> (*make_keys_)() = nullptr;
+  std::unique_ptr<any_keys> spare_keys_;  // so that an update allocates no memory
   std::uint64_t last_due_ = 0;
   std::exception_ptr failure_;
 };
@@ -134,6 +148,7 @@ struct touched_keys final : any_keys {
   using key = void*;  ///< `T` has no keys
 
   void add(const void*, bool) noexcept override {}
+  void clear() noexcept override {}
 };
 /// The same for a type with keys.
 template <hearsay::detail::has_keys T>
@@ -152,6 +167,11 @@ struct touched_keys<T> final : any_keys {
       incomplete = true;
     }
   }
+  void clear() noexcept override {
+    constexpr std::size_t most_kept = 4096;
+    all.capacity() > most_kept ? void(all = decltype(all)()) : all.clear();
+    incomplete = false;
+  }
 };
 
 /// An inbox for an object of type `T`.
@@ -163,6 +183,11 @@ class inbox_of : public inbox {
   virtual void note(const T& state, const T& changes, const touched_keys<T>& keys) = 0;
   /// The state was erased or replaced.
   virtual void restart(const T& state, const T& before) = 0;
+  /// Turns the result of `take` into what the listener gets, without the lock.
+  template <class Taken>
+  static Taken&& finish(Taken&& taken) {
+    return std::forward<Taken>(taken);
+  }
 
  private:
   void note_any(const void* state, const void* changes, const any_keys* keys) final {
@@ -250,6 +275,7 @@ class erase_inbox final : public inbox_of<T> {
   /// Creates an empty inbox.
   explicit erase_inbox(listen_options options) : inbox_of<T>(inbox::kind::erasures, options.local) {}
 
+  bool needs_delta() const override { return false; }
   void note(const T& state, const T&, const touched_keys<T>& keys) override {
     for (const auto& [each, shown] : keys.all) {
       if (were_there_.try_emplace(each, shown).first->second && !state.contains(each)) gone_.insert(each);

@@ -185,6 +185,8 @@ class object : protected object_state {
   void begin_use() {
     if (holders_ == 1 && (ordered_ || !arriving_.empty())) catch_up();
   }
+  /// True if the next thread that locks the object will change it.
+  bool has_orders() const { return ordered_; }
   /// Returns the author for an update of a node's replica; see `authors::use`.
   replica_id use_author(const replica& writer) {
     const std::size_t before = authors_.continued().size();
