@@ -35,6 +35,12 @@ class site : public sim::cluster {
     run_for(1s);
   }
 
+  /// Until a server has caught up, it may take the ticket of a job for itself.
+  void await_servers() {
+    for (std::size_t i = 0; i < servers; ++i)
+      REQUIRE(run_until(now() + 10s, [&] { return (*this)[i].caught_up(); }));
+  }
+
   gossip::options options_for(const std::string& member) const {
     gossip::options own = options;
     if (named) own.members->name = member;

@@ -78,6 +78,7 @@ TEST_CASE("a server that stops hands its spare ids on") {
 
 TEST_CASE("the children of jobs continue ids, although they know only their parent") {
   site all(GENERATE(false, true));
+  all.await_servers();
   const std::size_t child = all.size();
   all.add(gossip::options());
   for (int i = 0; i < 8; ++i, all.run_for(100ms)) {
@@ -152,6 +153,7 @@ TEST_CASE("a job has lost no updates if no peer takes its id") {
 
 TEST_CASE("an id is not handed on after writes with TTLs to more objects than a ticket can name") {
   site all(false);
+  all.await_servers();
   const int objects = GENERATE(64, 65);
   all.start_job();
   for (int i = 0; i < objects; ++i) {

@@ -350,7 +350,15 @@ void engine::require_sent() const {
                   all.begin()->first.type == 0 ? "Restart the process" : "Erase the object"));
 }
 
+bool engine::can_save() const {
+  const storage* const disk = options_.storage.get();
+  return parts_->ledger.own.unsent().empty() &&
+         (disk == nullptr || parts_->ledger.durability.failure().empty() || disk->only_slow());
+}
+
 bool engine::published() const { return parts_->ledger.own.published(); }
+
+bool engine::awaits_storage() const { return !published() || parts_->delivery.owes_answers(); }
 
 bool engine::pending() const { return parts_->ledger.flushes.pending() || !published(); }
 

@@ -62,10 +62,10 @@ void housekeeping::sweep(instant now) {
 }
 
 void housekeeping::stored(instant now) {
-  const bool unpublished = !with_.own.published();
+  const std::uint64_t before = std::exchange(confirmed_, with_.durability.confirmed());
   with_.durability.publish(now);
   with_.durability.report_failure();
-  if (unpublished && with_.own.published()) with_.delivery.wake();
+  if (confirmed_ != before) with_.delivery.on_stored();
   if (!with_.comparison.active()) with_.durability.checkpoint(expects_peers(), now);
 }
 

@@ -67,6 +67,7 @@ class housekeeping {
   void sweep(instant now);
 
   const needs with_;
+  std::uint64_t confirmed_ = 0;  // `durability::confirmed` at the last call of `stored`
   writer_test forgotten_;
   instant next_{0};              // sweep
   instant looked_{0};            // for origins to fold

@@ -120,11 +120,12 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
 saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope) const {
   require_no_lock();
   const gossip::instant end = steady_now() + timeout.value();
+  transport::file_census files;
+  if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();
+  if (const auto usual = files.left.empty() ? core_->syncs().wait(copies, end) : std::nullopt) return *usual;
   if (!core_->saving().save(end)) return {};
   std::shared_ptr<const gossip::copy_count> count;
   saved_copies found;
-  transport::file_census files;
-  if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();
   const auto look = [&](gossip::engine& engine) {
     if (!count) count = engine.sync(copies, steady_now());
     const std::size_t holders =

@@ -176,6 +176,7 @@ void runner::main() {
   const auto alone = guarded_.lock();
   if (files_) files_->stop();
   mail_->close(engine_, failure);
+  syncs_.close();
   mail_->take_updates(engine_);
   const writer_ticket ticket{self().id(), keys_ ? keys_->salt() : 0};
   if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
@@ -224,7 +225,9 @@ gossip::duration runner::loop() {
       const bool limited = options_.stop_timeout != node_options::while_progressing || !net_.online();
       engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now, leaves_);
     }
+    syncs_.begin(engine_, now);
     busy |= pump_.receive();
+    if (options().storage) engine_.stored(now);
     net_.report_connections(engine_, now);
     if (engine_.next_tick() <= now) {
       const std::uint64_t changes = engine_.stats().changes;
@@ -235,8 +238,6 @@ gossip::duration runner::loop() {
       busy |= engine_.caught_up() != caught_up;
       busy |= engine_.stats().changes != changes;
     }
-    const std::uint64_t saved = disk_ ? disk_->confirmed() : 0;
-    if (options().storage) engine_.stored(now);
     saver_.tick();
     engine_.self().time().wall();  // read regularly, to notice the end of a clock jump
     pump_.apply_keys(now);
@@ -244,14 +245,15 @@ gossip::duration runner::loop() {
     if (net_.online()) net_.sockets().tick(now);
     busy |= pump_.send(now);
     busy |= publish_events(now);
+    syncs_.report(engine_);
     if (busy) mail_->notify();
     if (engine_.stopped() || (end && !net_.online() && !engine_.pending())) {
       engine_.flush(now);  // the disk still gets what came after the call of `stop`
       return std::clamp(*end - now, {}, gossip::delivery::stop_courtesy);
     }
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
-    const bool saving = disk_ ? disk_->written() > saved && !disk_->failing() : !engine_.published();
-    const instant saved_soon = saving ? now + options_.gossip.flush_delay : instant::max();
+    const bool polls = !disk_ && engine_.awaits_storage();  // a storage of the program wakes nobody
+    const instant saved_soon = polls ? now + options_.gossip.flush_delay : instant::max();
     const instant due = std::min({engine_.next_tick(), net_.next(), invitations_end, saved_soon,
                                   engine_.count_entries(now), files_ ? files_->next() : instant::max()});
     busy = net_.sleep(*mail_, due, engine_.collects_until(), engine);

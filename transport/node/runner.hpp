@@ -17,6 +17,7 @@
 
 #include "transport/node/admission.hpp"
 #include "transport/node/connectivity.hpp"
+#include "transport/node/copy_waits.hpp"
 #include "transport/node/file_service.hpp"
 #include "transport/node/first_writer.hpp"
 #include "transport/node/frame_pump.hpp"

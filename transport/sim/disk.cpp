@@ -8,7 +8,7 @@ namespace hearsay::sim {
 void disk::load(const reader& take) {
   for (std::uint64_t left = random_() % (waiting_.size() + 1); left > 0; --left) confirm();
   waiting_.clear();
-  confirmed_ = 0;
+  confirmed_ = collected_ = 0;
   ++process_;
   for (const auto& [key, value] : records_)
     take(key, value.empty() ? std::nullopt : std::optional<std::span<const std::byte>>(value));
@@ -16,8 +16,31 @@ void disk::load(const reader& take) {
 
 void disk::write(gossip::storage_write changes) {
   waiting_.push_back(std::move(changes));
-  later_([this, here = std::weak_ptr(here_), process = process_] {
-    if (here.lock() && process == process_ && !stuck) confirm();
+  ++collected_;
+  hurry();
+}
+
+void disk::write_later(gossip::storage_write changes) {
+  waiting_.push_back(std::move(changes));
+  if (collected_++ == 0) collect(random_() % longest_collection);
+}
+
+void disk::collect(std::uint64_t turns) {
+  if (turns == 0 || collected_ == 0) return hurry();
+  soon([this, turns] { collect(turns - 1); });
+}
+
+void disk::hurry() {
+  for (; collected_ > 0; --collected_) {
+    soon([this] {
+      if (!stuck) confirm();
+    });
+  }
+}
+
+void disk::soon(std::function<void()> action) {
+  later_([this, here = std::weak_ptr(here_), process = process_, action = std::move(action)] {
+    if (here.lock() && process == process_) action();
   });
 }
 

@@ -202,7 +202,7 @@ void judge::follow_era(std::size_t i, std::size_t o, bool erased_here) {
   it.unsaved.clear();
 }
 
-// The disk has a node's own updates once they are published. It gets the batches of peers at once, but what
+// The disk has a node's own updates once they are published. It gets the batches of peers soon, but what
 // a comparison or a repair brings only with some later checkpoint.
 void judge::follow_disk(std::size_t i) {
   node& it = nodes_[i];
@@ -216,7 +216,8 @@ void judge::follow_disk(std::size_t i) {
       if (it.objects[o].own.contains(each) && !histories_[o].updates[each].carried) {
         it.saved[o].try_emplace(each, saved_update{all_.now(), true});
       } else if (!copied) {
-        it.saved[o].try_emplace(each, saved_update{all_.now() + plan_.disk_latency + 1ms, false});
+        it.saved[o].try_emplace(
+            each, saved_update{all_.now() + disk::longest_collection * plan_.disk_latency + 1ms, false});
       }
     }
   }

@@ -70,12 +70,27 @@ void database::load(const reader& take) {
   thread_ = start_quiet_thread([this] { run(); });
 }
 
-void database::write(gossip::storage_write changes) {
-  waiting_bytes_ += size_of(changes);
+void database::write(gossip::storage_write changes) { add(std::move(changes), {}); }
+void database::write_later(gossip::storage_write changes) { add(std::move(changes), collect_time); }
+
+void database::hurry() {
+  const std::lock_guard lock(mutex_);
+  write_by(steady::now());
+}
+
+void database::add(gossip::storage_write changes, std::chrono::milliseconds delay) {
+  // Collected writes must not make the storage `full`.
+  if ((waiting_bytes_ += size_of(changes)) >= std::min(most_collected, most_waiting_ / 4)) delay = {};
   const std::lock_guard lock(mutex_);
   if (stopping_) return;
   waiting_.push_back(std::move(changes));
   ++written_;
+  write_by(steady::now() + delay);
+}
+
+void database::write_by(time_point when) {
+  if (waiting_.empty() || due_ <= when) return;
+  due_ = when;
   work_.notify_one();
 }
 
@@ -89,16 +104,20 @@ std::string database::failure() const {
   return problem();
 }
 
+// Also returns when it is time to look at the place of the file, or to try a failed transaction again.
+void database::wait_for_work(std::unique_lock<std::mutex>& lock) {
+  if (!failure_.empty()) return void(work_.wait_for(lock, retry_pause, [&] { return stopping_; }));
+  for (const time_point look = steady::now() + look_pause;;) {
+    if (!writing_ && (!tasks_.empty() || !failure_.empty() || stopping_)) return;
+    const time_point end = writing_ ? look : std::min(look, due_);
+    if (end <= steady::now()) return;
+    work_.wait_until(lock, end);
+  }
+}
+
 void database::run() {
   for (std::unique_lock lock(mutex_);;) {
-    if (failure_.empty()) {
-      work_.wait_for(lock, look_pause, [&] {
-        const bool work = !waiting_.empty() || !tasks_.empty() || !failure_.empty();
-        return !writing_ && (work || stopping_);
-      });
-    } else {
-      work_.wait_for(lock, retry_pause, [&] { return stopping_; });
-    }
+    wait_for_work(lock);
     if (writing_) continue;
     const bool last = stopping_ && (!failure_.empty() || waiting_.empty());
     if (!last) write_waiting(lock);
@@ -118,12 +137,14 @@ void database::run() {
 void database::sync(std::uint64_t last) {
   std::unique_lock lock(mutex_);
   if (!writing_ && confirmed_ < last && failure_.empty() && !stopping_) write_waiting(lock);
+  if (confirmed_ < last) write_by(steady::now());
   written_out_.wait(lock, [&] { return saved(last) || failing_ || stopping_; });
   if (!saved(last)) refuse();
 }
 
 bool database::sync_until(std::uint64_t last, time_point end) {
   std::unique_lock lock(mutex_);
+  write_by(steady::now());
   const bool over = written_out_.wait_until(lock, end, [&] { return saved(last) || failing_ || stopping_; });
   if (over && !saved(last)) refuse();
   return over;
@@ -147,9 +168,10 @@ void database::write_waiting(std::unique_lock<std::mutex>& lock) {
   writes_.insert(writes_.end(), std::make_move_iterator(waiting_.begin()),
                  std::make_move_iterator(waiting_.end()));
   waiting_.clear();
+  due_ = time_point::max();
   lock.unlock();
   std::string failed;
-  const std::uint64_t before = losses_;
+  const std::uint64_t losses = losses_, confirmed = confirmed_;
   try {
     save(writes_);
     std::size_t size = 0;
@@ -161,7 +183,7 @@ void database::write_waiting(std::unique_lock<std::mutex>& lock) {
     failed = error.what();
   }
   lock.lock();
-  const bool news = failed.empty() != failure_.empty() || losses_ != before;
+  const bool news = failed.empty() != failure_.empty() || losses_ != losses || confirmed_ != confirmed;
   failure_ = std::move(failed);
   failing_ = !failure_.empty();
   writing_ = false;

@@ -28,7 +28,8 @@ namespace hearsay::transport {
 ///
 /// A thread of its own writes everything that waits in one transaction, unless a caller of `sync` does so
 /// first. So one fsync serves all writes that were made during the last one. If a transaction fails, it is
-/// repeated until it succeeds.
+/// repeated until it succeeds. What came by `write_later` waits for `collect_time`, or until it fills
+/// `most_collected`.
 ///
 /// The thread also notices within half a second that somebody has removed or changed the file. As soon as the
 /// folder is back, it begins a new file, and the engine writes everything again. What lies there by then is
@@ -38,13 +39,19 @@ class database final : public gossip::storage {
   using time_point = std::chrono::steady_clock::time_point;
   static constexpr const char* file_name = "state.sqlite";  ///< in the folder
 
+  /// A transaction writes at least two pages, so one for each small batch would write a hundred times its
+  /// size.
+  static constexpr std::chrono::milliseconds collect_time{200};
+  static constexpr std::size_t most_collected = 256 * 1024;  ///< bytes
+
   /// Opens or creates the database. Throws `std::runtime_error` if that fails, if another process uses the
   /// folder, or if a later version of hearsay wrote it. More than `most_waiting` bytes of writes make it
   /// `full`. See `data_folder` for `closed`.
   database(const std::string& folder, std::size_t most_waiting, bool closed = false);
   ~database() override;
 
-  /// From now on, `changed` is called on another thread when writes begin or cease to fail, and after a loss.
+  /// From now on, `changed` is called on another thread when writes are confirmed, when they begin or cease
+  /// to fail, and after a loss.
   void notify(std::function<void()> changed);
   /// Writes what waits, unless that fails, and releases the folder. Later writes are ignored. Leaves the
   /// `ticket` for the next process if everything was written.
@@ -69,6 +76,8 @@ class database final : public gossip::storage {
 
   void load(const reader& take) override;
   void write(gossip::storage_write changes) override;
+  void write_later(gossip::storage_write changes) override;
+  void hurry() override;
   std::uint64_t confirmed() const override { return confirmed_; }
   std::uint64_t losses() const override { return losses_; }
   /// The number of writes since `load`.
@@ -82,7 +91,10 @@ class database final : public gossip::storage {
   bool failing() const { return failing_; }
 
  private:
+  void add(gossip::storage_write changes, std::chrono::milliseconds delay);
+  void write_by(time_point when);  // requires `mutex_`
   void run();
+  void wait_for_work(std::unique_lock<std::mutex>& lock);
   void write_waiting(std::unique_lock<std::mutex>& lock);
   void save(const std::deque<gossip::storage_write>& writes);
   void begin_anew();
@@ -106,6 +118,7 @@ class database final : public gossip::storage {
   std::condition_variable work_;
   std::condition_variable written_out_;
   std::deque<gossip::storage_write> waiting_;
+  time_point due_ = time_point::max();        // when `waiting_` has to be written
   bool writing_ = false;                      // by one thread, which uses `file_` and `writes_`
   time_point overdue_;                        // when the running write counts as hanging
   std::deque<gossip::storage_write> writes_;  // taken from `waiting_`, and not confirmed yet

@@ -306,6 +306,10 @@ class engine {
   void require_sent() const;
   /// True if the storage has confirmed all batches of this node, so that peers may see them.
   bool published() const;
+  /// True while batches of this node, or answers to peers, wait until the storage confirms writes.
+  bool awaits_storage() const;
+  /// False while the storage fails, or an update cannot be encoded.
+  bool can_save() const;
   /// True while updates wait for a flush, or batches of this node for the storage.
   bool pending() const;
   /// True while this node compares its objects with those of a peer.

@@ -9,6 +9,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
@@ -78,6 +79,12 @@ class storage {
   virtual std::string failure() const { return {}; }
   /// True if the last write has not failed, so that a `failure` only means that a write takes too long.
   virtual bool only_slow() const { return false; }
+
+  /// Like `write`, for changes that nobody waits for: the batches of other nodes. The storage may collect
+  /// them for a fraction of a second, so that many share a transaction. A `write` ends that.
+  virtual void write_later(storage_write changes) { write(std::move(changes)); }
+  /// Ends it, too: somebody waits for the writes so far.
+  virtual void hurry() {}
 };
 
 }  // namespace hearsay::gossip

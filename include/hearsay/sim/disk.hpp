@@ -21,9 +21,14 @@ class disk final : public gossip::storage {
   disk(std::function<void(std::function<void()>)> later, std::function<std::uint64_t()> random)
       : later_(std::move(later)), random_(std::move(random)) {}
 
+  /// `write_later` takes up to so many times as long as `write`.
+  static constexpr int longest_collection = 20;
+
   /// Also ends the process before: its writes that were not confirmed are lost, or some of them.
   void load(const reader& take) override;
   void write(gossip::storage_write changes) override;
+  void write_later(gossip::storage_write changes) override;
+  void hurry() override;
   std::uint64_t confirmed() const override { return confirmed_; }
   std::uint64_t losses() const override { return losses_; }
   bool full() const override { return filled; }
@@ -50,12 +55,15 @@ class disk final : public gossip::storage {
   void damage(const std::string& key) { records_.at(key).clear(); }
 
  private:
+  void soon(std::function<void()> action);
+  void collect(std::uint64_t turns);
   void confirm();
 
   std::function<void(std::function<void()>)> later_;
   std::function<std::uint64_t()> random_;
   std::map<std::string, bytes> records_;
   std::deque<gossip::storage_write> waiting_;
+  std::size_t collected_ = 0;  // the last of `waiting_`, which the disk has not begun to write
   std::uint64_t confirmed_ = 0;
   std::uint64_t losses_ = 0;
   std::uint64_t process_ = 0;

@@ -299,6 +299,8 @@ void delivery::ask(replica_id who, std::span<const mark* const> marks, instant n
   const peer* const via = way_to(who);
   if (via == nullptr) return;
   if (with_.holders.of(who).next_question <= now) {
+    // If the holder had to request the batches, it could confirm them only in the answer to a later inquiry.
+    if (via->id == who) with_.rounds.send_own(who, with_.holders.of(who).kept.at(with_.identity.id()), now);
     with_.holders.ask(who, *via, marks, now);
     if (via->answers_inquiries == false) {
       with_.rounds.offer_to(*via, now);
@@ -341,10 +343,34 @@ void delivery::on_inquiry(replica_id sender, const inquiry& body, instant now) {
     return;
   }
   asked_at_ = now;
-  confirmation answer = with_.holders.answer(body);
-  answer.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
-  answer.leaving = leave_ || (stop_ && !with_.options.storage);
-  if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, answer);
+  // An asker that repeats its inquiry must not take this node for silent, if the disk is slow or hangs.
+  const bool repeated = unanswered_.erase(body.asker) != 0;
+  with_.durability.hurry();
+  if (repeated || unanswered_.size() >= most_unanswered || !is_saving(body)) return answer(sender, body);
+  unanswered_.emplace(body.asker, open_inquiry{sender, body});
+}
+
+// True if the answer would lack only what the storage is about to confirm. The asker would have to ask again.
+bool delivery::is_saving(const inquiry& asked) const {
+  const auto is_here = [&](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
+  return std::ranges::all_of(asked.batches, is_here) && !is_saved({asked.batches}) &&
+         with_.durability.is_writing();
+}
+
+void delivery::on_stored() {
+  wake();
+  std::erase_if(unanswered_, [this](const auto& each) {
+    if (is_saving(each.second.body)) return false;
+    answer(each.second.sender, each.second.body);
+    return true;
+  });
+}
+
+void delivery::answer(replica_id sender, const inquiry& asked) {
+  confirmation body = with_.holders.answer(asked);
+  body.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
+  body.leaving = leave_ || (stop_ && !with_.options.storage);
+  if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
 }
 
 // A member that has announced that it left is no peer any more, but waits for the confirmation of that.

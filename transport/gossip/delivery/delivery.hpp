@@ -70,6 +70,9 @@ class delivery {
   /// Without a timeout, `stop` ends after this time in any case.
   static constexpr duration stop_limit = std::chrono::minutes(5);
 
+  /// The most inquiries whose answers wait for the storage. Further ones are answered at once.
+  static constexpr std::size_t most_unanswered = 64;
+
   explicit delivery(const needs& with) : with_(with) {}
 
   /// @name See the functions of `engine` with the same names.
@@ -94,6 +97,10 @@ class delivery {
 
   /// Answers an inquiry, or passes it on.
   void on_inquiry(replica_id sender, const inquiry& body, instant now);
+  /// The storage has confirmed writes. Answers the inquiries that have waited for that.
+  void on_stored();
+  /// True while there are such inquiries.
+  bool owes_answers() const { return !unanswered_.empty(); }
   /// Takes a confirmation, or passes it on. Throws `decode_error`.
   void on_confirmation(replica_id sender, const confirmation& body, instant now);
   /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.
@@ -130,6 +137,10 @@ class delivery {
 
     instant deadline() const { return std::min(moved + patience, limit); }
   };
+  struct open_inquiry {
+    replica_id sender;  // the asker, or a hub
+    inquiry body;
+  };
 
   wait begin(instant now);
   last_wait begin_last(duration patience, duration limit, instant now);
@@ -146,6 +157,8 @@ class delivery {
             instant now);
   void ask(replica_id who, std::span<const mark* const> marks, instant now);
   const peer* way_to(replica_id who) const;
+  bool is_saving(const inquiry& asked) const;
+  void answer(replica_id sender, const inquiry& asked);
   const std::string* endpoint_of(replica_id who) const;
 
   const needs with_;
@@ -159,6 +172,7 @@ class delivery {
   instant asked_at_ = instant::min();     // when a peer has last sent one
   std::optional<std::uint64_t> closed_;   // `own_batches::sealed` when the node was closed
   std::map<replica_id, std::vector<const mark*>> wanted_;  // during `tick`
+  std::map<replica_id, open_inquiry> unanswered_;          // by asker
   instant next_ = instant::max();
 };
 

@@ -246,6 +246,10 @@ void group::probe(replica_id who, instant now) {
 
 void group::receive(const wire::frame& frame, instant now) {
   const auto which = static_cast<membership::kind>(frame.kind - first_watch);
+  // An earlier version probes again and again while it waits for copies.
+  if (const peer* const from = with_.peers.find(frame.sender);
+      from != nullptr && from->answers_inquiries != true)
+    with_.durability.hurry();
   const membership::known_batches batches{with_.durability.saved(frame.sender), with_.rounds.short_hash()};
   detector_.receive(known(), which, frame.sender, frame.body, batches, with_.options.wire, now);
 }

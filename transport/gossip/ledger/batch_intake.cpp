@@ -106,7 +106,8 @@ void batch_intake::commit(train whole, instant now) {
     with_.recorder->skipped(origin, first - 1);
   } else if (with_.recorder) {
     if (!refused.empty()) with_.recorder->note_refused(whole.first, refused);
-    with_.recorder->add(whole.first, whole.batches, with_.identity.time().last());
+    with_.recorder->add(whole.first, whole.batches, with_.identity.time().last(),
+                        recorder::urgency::can_wait);
   }
   if (origin == with_.identity.id()) with_.own.continue_after(whole.last());
   with_.origins.append(whole.first, whole.batches, now);

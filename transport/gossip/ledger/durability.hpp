@@ -61,6 +61,17 @@ class durability {
                           : with_.origins.reached(origin);
   }
 
+  /// Ends the time in which the storage collects the batches of other nodes, because a peer waits for them.
+  void hurry() {
+    if (with_.recorder) with_.recorder->hurry();
+  }
+  /// True if the storage has writes to confirm, and does not fail.
+  bool is_writing() const {
+    return with_.recorder && confirmed() < with_.recorder->writes() && storage_failure_.empty();
+  }
+  /// Rises with each write that the storage confirms.
+  std::uint64_t confirmed() const { return with_.recorder ? with_.recorder->confirmed() : 0; }
+
   /// Reports it if the storage has begun or ceased to fail.
   void report_failure();
   /// Why the storage fails, as last reported. Empty if it works.

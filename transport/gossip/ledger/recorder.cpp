@@ -31,16 +31,16 @@ records::content recorder::load() {
   return found;
 }
 
-std::uint64_t recorder::write(storage_write changes) {
+std::uint64_t recorder::write(storage_write changes, urgency how) {
   changes.losses = losses_;
   std::ranges::move(noted_.erased, std::back_inserter(changes.erased));
   std::ranges::move(noted_.records, std::back_inserter(changes.records));
   noted_ = {};
-  storage_.write(std::move(changes));
+  how == urgency::awaited ? storage_.write(std::move(changes)) : storage_.write_later(std::move(changes));
   return ++writes_;
 }
 
-std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp last) {
+std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp last, urgency how) {
   while (!unconfirmed_.empty() && unconfirmed_.front().second <= confirmed()) unconfirmed_.pop_front();
   storage_write changes;
   for (std::uint64_t sequence = first.counter; const bytes& body : batches) {
@@ -49,7 +49,7 @@ std::uint64_t recorder::add(dot first, std::span<const bytes> batches, timestamp
     layout_.batch_bytes += changes.records.back().value.size();
     if (offline_.contains(first.by)) offline_bytes_ += body.size();
   }
-  unconfirmed_.emplace_back(first, write(std::move(changes)));
+  unconfirmed_.emplace_back(first, write(std::move(changes), how));
   return writes_;
 }
 

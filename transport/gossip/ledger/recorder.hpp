@@ -21,10 +21,11 @@ namespace hearsay::gossip {
 
 /// Writes a ledger to a `storage`, and reads it back.
 ///
-/// Each batch is written at once. When the batches take half as much room as the objects, a *checkpoint*
-/// writes the objects that have changed, part by part, while they are in use. Its last write replaces the
-/// older parts and removes the batches that the new ones contain. The parts are read at different times, but
-/// together with the batches since the beginning of the checkpoint they yield a state that existed.
+/// Each batch goes to the storage at once. When the batches take half as much room as the objects, a
+/// *checkpoint* writes the objects that have changed, part by part, while they are in use. Its last write
+/// replaces the older parts and removes the batches that the new ones contain. The parts are read at
+/// different times, but together with the batches since the beginning of the checkpoint they yield a state
+/// that existed.
 ///
 /// > A write removes a batch only together with saving objects that contain it.
 class recorder {
@@ -38,9 +39,12 @@ class recorder {
 
   /// True if the storage has no room for the batches of other nodes.
   bool full() const { return storage_.full(); }
+  /// Whether somebody waits for a write; see `storage::write_later`.
+  enum class urgency : std::uint8_t { awaited, can_wait };
   /// Saves consecutive batches in one write, so that a crash leaves all of them or none. Returns the number
   /// of the write; see `storage::confirmed`.
-  std::uint64_t add(dot first, std::span<const bytes> batches, timestamp last);
+  std::uint64_t add(dot first, std::span<const bytes> batches, timestamp last,
+                    urgency how = urgency::awaited);
   /// Saves the list of a fold.
   void add_fold(const std::vector<version_vector::entry>& entries);
 
@@ -110,6 +114,8 @@ class recorder {
   bool lost() const { return losses_ != storage_.losses(); }
   /// The number of writes.
   std::uint64_t writes() const { return writes_; }
+  /// See `storage::hurry`.
+  void hurry() { storage_.hurry(); }
   /// The number of the last write that the storage has confirmed.
   std::uint64_t confirmed() const { return storage_.confirmed(); }
 
@@ -125,7 +131,7 @@ class recorder {
   };
 
   void prune_offline(const std::vector<records::saved_version>& replaced, storage_write& changes);
-  std::uint64_t write(storage_write changes);
+  std::uint64_t write(storage_write changes, urgency how = urgency::awaited);
 
   const options& limits_;
   storage& storage_;

@@ -15,7 +15,7 @@ constexpr duration time_per_byte = std::chrono::microseconds(16);  // on a slow 
 constexpr std::size_t run_overhead = 24;
 constexpr std::size_t batch_overhead = 8;
 constexpr std::size_t announcement_bytes = 64;  // of a frame that announces a large batch
-constexpr std::size_t most_unasked = 4096;      // bytes of a batch; half of the smallest demand
+constexpr std::size_t most_unasked = 4096;      // bytes; half of the smallest demand
 
 }  // namespace
 
@@ -64,7 +64,6 @@ bool batch_sender::add_run(exchange& body, const peer& to, const demand& demand,
   assert((run.batches.empty() || known + run.batches.size() <= with_.origins.reached(origin)) &&
          "a peer never gets a batch that the disk has not confirmed");
   if (run.batches.empty()) return true;
-  if (origin == with_.identity.id()) own_sent_ = {origin, std::max(own_sent(), known + run.batches.size())};
   body.runs.push_back(std::move(run));
   return true;
 }
@@ -79,26 +78,48 @@ void batch_sender::send(peer& to, const exchange& body, instant now) {
     const instant arrived = now + with_.peers.wait_for(to) + size * time_per_byte;
     to.sent = {run.origin, run.first + run.batches.size() - 1, arrived, run.first - 1};
   }
+  for (const origin_run& run : body.runs) {
+    if (run.origin != with_.identity.id()) continue;
+    to.own_sent = {run.origin, run.first + run.batches.size() - 1};
+    own_sent_ = {run.origin, std::max(own_sent(), to.own_sent.counter)};
+  }
   with_.out.send(to.endpoint, body);
 }
 
-// This saves the round trip of a digest, and no other node has the batch. Pushing every batch would repeat
-// data, and have no flow control.
-bool batch_sender::send_unasked(dot batch, std::uint64_t before, instant now) {
-  const bytes* const body = with_.log.find(batch.by, batch.counter);
-  if (with_.options.mode == mode::pull || body == nullptr || body->size() > most_unasked) return false;
+// This saves the round trip of a digest, and no other node has these batches. A peer gets the next ones only
+// when the last ones have arrived even on a slow link. Writers that are faster than that depend on the
+// rounds, which have flow control.
+bool batch_sender::send_unasked(instant now) {
   if (!with_.peers.knows_trip()) return false;  // only the answer to a digest measures it
+  const std::uint64_t before = hash_up_to(own_sent());
   const peer* const last =
       with_.peers.latest([&](const peer& each) { return each.agreed == before && each.sent.until <= now; });
-  if (last == nullptr ||
-      body->size() + run_overhead + batch_overhead > room_for(peer_table::demand_for(*last, now)))
-    return false;
-  peer* const to = with_.peers.find(last->id);
+  return last != nullptr && send_own(*with_.peers.find(last->id), own_sent(), now);
+}
+
+bool batch_sender::send_own(peer& to, std::uint64_t known, instant now) {
+  const replica_id self = with_.identity.id();
+  if (to.own_sent.by == self) known = std::max(known, to.own_sent.counter);
+  const std::uint64_t last = with_.versions.at(self);
+  if (with_.options.mode == mode::pull || known >= last || to.agreed == with_.versions.hash()) return false;
+  const std::size_t room = std::min(most_unasked, room_for(peer_table::demand_for(to, now)));
   exchange unasked;
-  unasked.runs.push_back({batch.by, batch.counter, {*body}});
-  send(*to, unasked, now);
-  to->agreed = with_.versions.hash();
+  origin_run& run = unasked.runs.emplace_back(origin_run{self, known + 1, {}});
+  for (std::size_t size = run_overhead; known + run.batches.size() < last;) {
+    const bytes* const next = with_.log.find(self, run.first + run.batches.size());
+    if (next == nullptr || (size += next->size() + batch_overhead) > room) return false;
+    run.batches.push_back(*next);
+  }
+  send(to, unasked, now);
+  if (to.agreed == hash_up_to(known)) to.agreed = with_.versions.hash();
   return true;
+}
+
+// The hash of the version vector without this node's later batches.
+std::uint64_t batch_sender::hash_up_to(std::uint64_t own) const {
+  const replica_id self = with_.identity.id();
+  return with_.versions.hash() - version_vector::hash_of(self, with_.versions.at(self)) +
+         version_vector::hash_of(self, own);
 }
 
 std::size_t payload(const exchange& body) {

@@ -49,13 +49,18 @@ class batch_sender {
                std::size_t& left);
   /// Sends an exchange.
   void send(peer& to, const exchange& body, instant now);
-  /// Sends the first batch after a pause to a peer that has had the version vector with the hash `before`.
-  /// Returns false if there is none, or the batch is large.
-  bool send_unasked(dot batch, std::uint64_t before, instant now);
+  /// Sends this node's batches that no peer has yet, to a peer that lacks nothing else. Returns false if
+  /// there is none, or the batches are large.
+  bool send_unasked(instant now);
+  /// Sends a peer this node's batches after the first `known`, except for those that it was sent before.
+  /// Returns false if there are none, or they are large.
+  bool send_own(peer& to, std::uint64_t known, instant now);
   /// See `engine::own_sent`.
   std::uint64_t own_sent() const { return own_sent_.by == with_.identity.id() ? own_sent_.counter : 0; }
 
  private:
+  std::uint64_t hash_up_to(std::uint64_t own) const;
+
   const needs with_;
   dot own_sent_{};  // the latest batch of this node that a peer has been sent
 };

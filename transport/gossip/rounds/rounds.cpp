@@ -12,6 +12,7 @@ namespace {
 
 constexpr duration clock_pause = std::chrono::seconds(2);  // between two digests with this node's clock
 constexpr int growth = 4;  // factor by which the pause between rounds grows when there are no changes
+constexpr int calm = 8;    // times `round_min`: the longest pause while batches travel without rounds
 
 constexpr std::size_t worth_a_round = 8192;  // bytes of new batches of this node
 
@@ -54,17 +55,40 @@ void rounds::notice(instant now) {
   const std::uint64_t before = std::exchange(noticed_, with_.versions.hash());
   if (before == noticed_) return;
   if (contact_ && !expects_answer(now)) contact_->until = now;
-  const dot own{with_.identity.id(), with_.versions.at(with_.identity.id())};
-  const std::uint64_t own_before = std::exchange(noticed_own_, own.counter);
-  const bool ends_pause = own.counter > own_before && interval_ > with_.options.round_min;
+  const std::uint64_t own = with_.versions.at(with_.identity.id());
+  const bool written = own > std::exchange(noticed_own_, own);
+  const bool sent = written && with_.sender.send_unasked(now);
+  if (all_agree()) return calm_down(sent, now);
+  const bool ends_pause = written && interval_ > with_.options.round_min;
   if (ends_pause) fresh_contacts_ = 2;
   if (ends_pause || fills_answer()) soonest_round_ = now;
   wake(now);
   // This takes the place of the first round, and leaves the updates that follow closely a round of their own.
-  if (ends_pause && own.counter == own_before + 1 && with_.sender.send_unasked(own, before, now)) {
+  if (ends_pause && sent) {
     next_round_ = now + with_.options.round_min;
     retries_left_ = 0;  // of the last round before the pause
   }
+}
+
+// True if all peers have this node's version vector, or have been sent what they lack. With two nodes, that
+// is the rule while they write at a moderate rate.
+bool rounds::all_agree() const {
+  return with_.peers.known() != 0 && std::ranges::all_of(with_.peers.all(), [this](const auto& each) {
+           return each.second.id == replica_id{} || each.second.agreed == with_.versions.hash();
+         });
+}
+
+// Rounds only have to find out whether the last batch was lost. The next one would show that, too.
+void rounds::calm_down(bool sent, instant now) {
+  spread_hash_ = with_.versions.hash();
+  acked_hash_ = 0;
+  calm_until_ = std::min(calm_until_, now + calm * with_.options.round_min);
+  next_round_ = std::min(sent ? now + with_.options.round_min : next_round_, calm_until_);
+  interval_ = std::min(interval_, (sent ? growth : calm) * with_.options.round_min);
+}
+
+void rounds::send_own(replica_id to, std::uint64_t known, instant now) {
+  if (peer* const remote = with_.peers.find(to)) with_.sender.send_own(*remote, known, now);
 }
 
 // The pause between rounds lets small batches share an answer. A peer would be idle while large ones wait.
@@ -85,6 +109,7 @@ void rounds::tick(instant now) {
   if (next_round_ <= now) {
     contacts_left_ = compared(now) ? 0 : std::max(1u, with_.options.fanout);
     retries_left_ = with_.options.retries;
+    calm_until_ = instant::max();
     // Jitter of up to an eighth in both directions, so that the nodes do not act in step.
     const auto jitter = static_cast<std::int64_t>(with_.random() % 1024);
     const auto after = [&](duration pause) { return now + pause * 7 / 8 + pause * jitter / 4096; };
@@ -104,7 +129,8 @@ void rounds::tick(instant now) {
 
 instant rounds::next() const {
   const bool changed = noticed_ != with_.versions.hash();
-  const instant soonest = fills_answer() || interval_ > with_.options.round_min ? instant{0} : soonest_round_;
+  const bool written = noticed_own_ != with_.versions.at(with_.identity.id());  // see `send_unasked`
+  const instant soonest = written || interval_ > with_.options.round_min ? instant{0} : soonest_round_;
   instant next = std::min(with_.audit.next(), changed ? std::min(next_round_, soonest) : next_round_);
   if (contacts_left_ > 0) {
     const instant free = std::max(contact_ ? contact_->until : instant{0}, with_.requests.all_due());
@@ -366,6 +392,8 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   with_.peers.on_answer(from, body.answers, size, now);
   std::vector<version_vector::entry> lacking, sent;
   bool usable = false;
+  const bool unasked = body.answers == 0 && body.demand.time == 0,
+             agreed = from.agreed == with_.versions.hash();
   for (origin_run& run : body.runs) {
     sent.push_back({run.origin, run.first});
     if (run.origin == with_.identity.id()) continue;
@@ -386,6 +414,9 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     // A peer that answers a digest begins at the version vector, so it repeats the beginning of a train.
     if (more || (in_train && outcome == batch_intake::outcome::known))
       lacking.push_back({run.origin, batch_requests::backlog});
+    // An earlier frame was lost, and the peer does not know that.
+    if (unasked && outcome == batch_intake::outcome::gap && run.origin == from.id)
+      lacking.push_back({run.origin, run.first});
     with_.requests.end(run.origin, more ? batch_requests::backlog : received);
   }
   // The peer sends nothing more for this request. It has had no room for the other origins, or lacks them.
@@ -394,7 +425,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   if (usable) with_.comparison.on_batches(now);
   // This node may never see the vector of a peer that only dials out.
   with_.folds.on_vector(from, sent, now);
-  from.agreed = with_.versions.hash();  // most likely, once the peer has the answer
+  if (agreed || !unasked) from.agreed = with_.versions.hash();  // most likely, once the peer has the answer
   exchange answer;
   answer.answers = body.demand.time;
   if (!lacking.empty()) {

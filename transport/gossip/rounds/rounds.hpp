@@ -89,6 +89,8 @@ class rounds {
 
   /// Sends a digest outside of a round, so that the peer can request what it lacks.
   void offer_to(const peer& to, instant now);
+  /// See `batch_sender::send_own`.
+  void send_own(replica_id to, std::uint64_t known, instant now);
   /// Makes rounds follow each other quickly, because there are changes to spread.
   void wake(instant now);
   /// Calls `wake` if the version vector has changed since the last call. `tick` does this by itself.
@@ -127,6 +129,8 @@ class rounds {
     bool fresh = false;      // true if hardly any peer can have the latest batch of this node
   };
 
+  bool all_agree() const;
+  void calm_down(bool sent, instant now);
   bool fills_answer() const;
   void offer_own(const peer& to, instant now);
   void begin_contact(instant now);
@@ -150,8 +154,9 @@ class rounds {
   duration interval_;
   unsigned quick_contacts_ = 0;  // contacts until the interval grows
   instant next_round_;
-  instant next_clock_;        // earliest digest with this node's wall clock
-  instant soonest_round_{0};  // earliest round because of changes
+  instant next_clock_;                   // earliest digest with this node's wall clock
+  instant soonest_round_{0};             // earliest round because of changes
+  instant calm_until_ = instant::max();  // latest round after changes that needed none
   instant introduce_until_{0};
   std::uint64_t flushed_bytes_ = 0;  // of this node, at the last round
   std::uint64_t noticed_own_ = 0;    // this node's sequence at the last `notice`

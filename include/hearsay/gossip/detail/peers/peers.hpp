@@ -44,6 +44,7 @@ struct peer {
   instant next_warning{0};                   ///< when it may be warned again that its clock is ahead
   instant busy_until{0};        ///< when the data sent to it so far is used up at `options::answer_rate`
   shipment sent{};              ///< the last one
+  dot own_sent{};               ///< the last batch of this node that it was sent
   replica_id served_first{};    ///< the first origin in the last answer to this peer
   std::uint64_t requested = 0;  ///< the sequence of this node after which it last requested batches
   std::optional<instant> last_digest{};  ///< when its last digest arrived

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The frames and the waits between an update and its confirmation.
+#include <string>
+
+#include <hearsay/crdt.hpp>
+
+#include "tests/catch.hpp"
+#include "tests/unit/gossip/network.hpp"
+#include "transport/gossip/delivery/delivery.hpp"
+
+namespace latency_test {
+
+using namespace test;
+using gossip::kind;
+using hearsay::g_counter;
+
+constexpr duration trip = 200us;
+
+hearsay::sim::link lan() {
+  hearsay::sim::link made;
+  made.latency_min = made.latency_max = trip;
+  return made;
+}
+
+struct members : network {
+  explicit members(std::size_t count, duration disk = {}) : network(1, lan()) {
+    if (disk != duration{}) use_disks(disk);
+    auto options = defaults(count);
+    options.members.emplace();
+    while (size() < count) add(options);
+    for (std::size_t i = 0; i < count; ++i) write(i), run_for(2s);
+  }
+  void write(std::size_t i) { (*this)[i].update((*this)[i].open<g_counter>("n"), one_more, now()); }
+  std::uint64_t count(std::size_t i) { return (*this)[i].open<g_counter>("n")->read(value); }
+  std::uint64_t frames(kind which) const { return totals().frames_out[static_cast<std::size_t>(which)]; }
+  bool sync(std::size_t i, std::size_t copies, duration within) {
+    return run_until(now() + within, [count = (*this)[i].sync(copies, now())] { return count->enough; });
+  }
+};
+
+TEST_CASE("between two nodes, each of 250 updates a second takes one frame and one trip") {
+  members both(2);
+  const std::size_t writers = GENERATE(1U, 2U);
+  const std::uint64_t exchanges = both.frames(kind::exchange), digests = both.frames(kind::digest);
+  for (std::size_t i = 0; i < 200; ++i, both.run_for(4ms - 2 * trip)) {
+    both.write(i % writers);
+    both.run_for(2 * trip);
+    REQUIRE(both.count(0) == both.count(1));
+  }
+  CHECK(both.frames(kind::exchange) - exchanges <= 205);
+  CHECK(both.frames(kind::digest) - digests <= 30);
+}
+
+TEST_CASE("an update whose only frame was lost arrives with the next one, or soon after") {
+  members both(2);
+  both.cut(0, 1);
+  both.write(0);
+  both.run_for(5ms);
+  both.heal();
+  const bool more = GENERATE(true, false);
+  if (more) both.write(0);
+  both.run_for(more ? 4 * trip : 11ms);
+  CHECK(both.count(1) == (more ? 4 : 3));
+}
+
+TEST_CASE("sync takes one inquiry, one round trip, and one write on each of the two disks") {
+  constexpr duration disk = 10ms;
+  members all(GENERATE(2U, 3U), disk);
+  all.write(0);
+  REQUIRE(all.sync(0, 2, 1s));
+  for (int i = 0; i < 20; ++i) {
+    CAPTURE(all.size(), i);
+    const std::uint64_t before = all.frames(kind::inquiry);
+    all.write(0);
+    REQUIRE(all.sync(0, 2, 3 * disk + 2 * trip));
+    CHECK(all.frames(kind::inquiry) - before < all.size());
+  }
+}
+
+TEST_CASE("a member whose disk hangs answers repeated inquiries, and confirms nothing") {
+  members both(2, 1ms);
+  both.disk_of(1).stuck = true;
+  both.write(0);
+  const std::uint64_t before = both.frames(kind::confirmation);
+  CHECK_FALSE(both.sync(0, 2, 1s));
+  CHECK(both.frames(kind::confirmation) - before > 10);
+}
+
+TEST_CASE("only so many inquiries wait for the disk") {
+  members both(2, 1ms);
+  both.disk_of(1).stuck = true;
+  both.write(0);
+  both.run_for(20ms);
+  const hearsay::replica_id hub = both[0].self().id();
+  const std::uint64_t before = both.frames(kind::confirmation);
+  for (std::uint64_t asker = 1; asker <= gossip::delivery::most_unanswered + 3; ++asker) {
+    const gossip::inquiry asked{1, {asker}, both[1].self().id(), {{hub, both[0].sealed()}}};
+    both[1].receive(
+        hearsay::wire::seal(static_cast<std::uint8_t>(kind::inquiry), hearsay::wire::cluster_tag("hearsay"),
+                            hub, hearsay::wire::encode(asked)),
+        both.now());
+  }
+  CHECK(both.frames(kind::confirmation) - before == 3);
+}
+
+}  // namespace latency_test
