@@ -137,6 +137,12 @@ if(HEARSAY_WITH_NODE)
   hearsay_program(bench_redis)
   target_link_libraries(bench_redis PRIVATE hearsay::node)
 
+  # For bench/production/run only.
+  add_executable(bench_production EXCLUDE_FROM_ALL production/main.cpp)
+  hearsay_program(bench_production)
+  target_include_directories(bench_production PRIVATE ${PROJECT_SOURCE_DIR})
+  target_link_libraries(bench_production PRIVATE hearsay::node SQLite::SQLite3)
+
   # For bench/serf/run only.
   add_executable(bench_serf EXCLUDE_FROM_ALL serf/main.cpp)
   hearsay_program(bench_serf)

@@ -4,7 +4,6 @@
 //   ROW  run only the types whose names begin with this, or with `rest` only the figures below the table
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <fmt/format.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,7 +13,6 @@
 #include <cstdio>
 #include <exception>
 #include <fstream>
-#include <functional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -24,9 +22,12 @@
 #include <hearsay/crdt.hpp>
 #include <hearsay/node.hpp>
 
+#include "isolated.hpp"
+
 namespace {
 
 using namespace std::chrono_literals;
+using bench::isolated;
 using hearsay::replica;
 using steady = std::chrono::steady_clock;
 
@@ -71,23 +72,6 @@ double microseconds(steady::duration time) { return std::chrono::duration<double
 double median(std::vector<double> all) {
   std::ranges::sort(all);
   return all[all.size() / 2];
-}
-
-// Runs a measurement in a process of its own, so that none gets memory that an earlier one has touched.
-double isolated(const std::function<double()>& measure) {
-  int ends[2];
-  if (pipe(ends) != 0) throw std::runtime_error("no pipe");
-  double result = 0;
-  if (fork() == 0) {
-    result = measure();
-    _exit(write(ends[1], &result, sizeof result) == sizeof result ? 0 : 1);
-  }
-  close(ends[1]);
-  const bool got = read(ends[0], &result, sizeof result) == sizeof result;
-  close(ends[0]);
-  wait(nullptr);
-  if (!got) throw std::runtime_error("a measurement has failed");
-  return result;
 }
 
 double time_per_key(const auto& write, const auto& finish) {

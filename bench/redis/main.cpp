@@ -2,33 +2,25 @@
 // Measures a map of hearsay beside Redis with a replica, one after the other. See run.
 //
 //     bench_redis REDIS_SERVER [ENTRIES]
-#include <arpa/inet.h>
 #include <fmt/format.h>
-#include <netinet/tcp.h>
-#include <spawn.h>
-#include <sys/socket.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <atomic>
 #include <chrono>
-#include <csignal>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <random>
 #include <stdexcept>
 #include <string>
-#include <string_view>
 #include <thread>
 #include <vector>
 
 #include <hearsay/crdt.hpp>
 #include <hearsay/node.hpp>
 
-extern char** environ;
+#include "server.hpp"
 
 namespace {
 
@@ -56,145 +48,41 @@ struct store {
   virtual std::unique_ptr<client> connect(bool copy) = 0;
 };
 
-/// Speaks RESP 2 (https://redis.io/docs/latest/develop/reference/protocol-spec/).
-class redis_client final : public store::client {
- public:
-  explicit redis_client(std::uint16_t port) {
-    sockaddr_in at{};
-    at.sin_family = AF_INET;
-    at.sin_port = htons(port);
-    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    for (const auto end = stopwatch::now() + 10s;; std::this_thread::sleep_for(5ms)) {
-      socket_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-      if (::connect(socket_, reinterpret_cast<sockaddr*>(&at), sizeof at) == 0) break;
-      ::close(socket_);
-      if (stopwatch::now() > end) throw std::runtime_error("redis-server does not answer");
-    }
-    const int on = 1;
-    ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  }
-  redis_client(const redis_client&) = delete;
-  redis_client& operator=(const redis_client&) = delete;
-  ~redis_client() override { ::close(socket_); }
-
-  std::optional<std::string> ask(const std::vector<std::string>& words) {
-    add(words);
-    send();
-    return reply();
-  }
-  std::optional<std::string> get(const std::string& key) override { return ask({"GET", key}); }
-  void set(const std::vector<std::string>& keys, const std::string& value) override {
-    for (const std::string& key : keys) add({"SET", key, value});
-    send();
-    for (std::size_t i = 0; i < keys.size(); ++i) reply();
-  }
-
- private:
-  void add(const std::vector<std::string>& words) {
-    out_ += fmt::format("*{}\r\n", words.size());
-    for (const std::string& each : words) out_ += fmt::format("${}\r\n{}\r\n", each.size(), each);
-  }
-  void send() {
-    for (std::string_view rest = out_; !rest.empty();) {
-      const ssize_t sent = ::send(socket_, rest.data(), rest.size(), MSG_NOSIGNAL);
-      if (sent <= 0) throw std::runtime_error("redis-server has closed the connection");
-      rest.remove_prefix(static_cast<std::size_t>(sent));
-    }
-    out_.clear();
-  }
-  void receive(std::size_t least) {
-    std::array<char, 65536> piece;
-    while (in_.size() < least) {
-      const ssize_t got = ::recv(socket_, piece.data(), piece.size(), 0);
-      if (got <= 0) throw std::runtime_error("redis-server has closed the connection");
-      in_.append(piece.data(), static_cast<std::size_t>(got));
-    }
-  }
-  std::string take(std::size_t size) {
-    std::string text = in_.substr(0, size);
-    in_.erase(0, size + 2);
-    return text;
-  }
-  // Nothing for a missing value, and for an error, such as that of a replica which is still loading.
-  std::optional<std::string> reply() {
-    std::size_t end = 0;
-    while ((end = in_.find("\r\n")) == std::string::npos) receive(in_.size() + 1);
-    const std::string head = take(end);
-    if (head[0] == '-' || head == "$-1") return std::nullopt;
-    if (head[0] != '$') return head.substr(1);
-    const std::size_t size = std::stoull(head.substr(1));
-    receive(size + 2);
-    return take(size);
-  }
-
-  int socket_ = -1;
-  std::string out_, in_;
-};
-
 class redis final : public store {
  public:
-  explicit redis(std::string program) : program_(std::move(program)) { start({}); }
-  redis(const redis&) = delete;
-  redis& operator=(const redis&) = delete;
-  ~redis() override {
-    for (const pid_t each : servers_) ::kill(each, SIGKILL), ::waitpid(each, nullptr, 0);
-  }
+  explicit redis(std::string program) : program_(std::move(program)) {}
 
   void fill(std::uint64_t entries) override {
-    if (!redis_client(port_).ask({"DEBUG", "POPULATE", std::to_string(entries), "key", "16"}))
+    if (!bench::redis_client(primary_.port())
+             .ask({"DEBUG", "POPULATE", std::to_string(entries), "key", "16"}))
       throw std::runtime_error("redis-server refuses DEBUG POPULATE");
   }
-  void start_copy() override { start({"--replicaof", "127.0.0.1", std::to_string(port_)}); }
+  void start_copy() override { replica_.emplace(program_, std::vector<std::string>(), &primary_); }
   bool copied() override {
-    if (!second_) second_.emplace(static_cast<std::uint16_t>(port_ + 1));
+    if (!second_) second_.emplace(replica_->port());
     const auto about = second_->ask({"INFO", "replication"});
     return about && about->find("master_link_status:up") != std::string::npos;
   }
   std::unique_ptr<client> connect(bool copy) override {
-    return std::make_unique<redis_client>(static_cast<std::uint16_t>(port_ + (copy ? 1 : 0)));
+    return std::make_unique<connection>(copy ? replica_->port() : primary_.port());
   }
 
  private:
-  // Without a disk, and without the pause in which a server waits for more replicas.
-  void start(const std::vector<std::string>& more) {
-    std::vector<std::string> words{program_,
-                                   "--port",
-                                   std::to_string(port_ + servers_.size()),
-                                   "--bind",
-                                   "127.0.0.1",
-                                   "--save",
-                                   "",
-                                   "--appendonly",
-                                   "no",
-                                   "--enable-debug-command",
-                                   "yes",
-                                   "--logfile",
-                                   "/dev/null",
-                                   "--repl-diskless-sync",
-                                   "yes",
-                                   "--repl-diskless-sync-delay",
-                                   "0",
-                                   "--repl-diskless-load",
-                                   "swapdb",
-                                   "--client-output-buffer-limit",
-                                   "replica",
-                                   "0",
-                                   "0",
-                                   "0"};
-    words.insert(words.end(), more.begin(), more.end());
-    std::vector<char*> argv;
-    for (std::string& each : words) argv.push_back(each.data());
-    argv.push_back(nullptr);
-    pid_t id = 0;
-    if (::posix_spawn(&id, argv[0], nullptr, nullptr, argv.data(), environ) != 0)
-      throw std::runtime_error("cannot start " + program_);
-    servers_.push_back(id);
-  }
+  struct connection final : client {
+    explicit connection(std::uint16_t port) : to(port) {}
+    std::optional<std::string> get(const std::string& key) override { return to.ask({"GET", key}); }
+    void set(const std::vector<std::string>& keys, const std::string& value) override {
+      std::vector<std::vector<std::string>> commands;
+      for (const std::string& key : keys) commands.push_back({"SET", key, value});
+      to.ask_all(commands);
+    }
+    bench::redis_client to;
+  };
 
   const std::string program_;
-  const std::uint16_t port_ = static_cast<std::uint16_t>(20'000 + std::random_device{}() % 10'000);
-  std::vector<pid_t> servers_;
-  std::optional<redis_client> second_;
+  bench::redis_server primary_{program_, {"--enable-debug-command", "yes"}};
+  std::optional<bench::redis_server> replica_;
+  std::optional<bench::redis_client> second_;
 };
 
 class nodes final : public store {
