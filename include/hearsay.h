@@ -31,7 +31,7 @@ extern "C" {
 #endif
 
 /** Rises whenever a release adds a function, a number or an option. No release removes or changes one. */
-#define HEARSAY_ABI 1
+#define HEARSAY_ABI 2
 
 /** As a size: the bytes end before the first zero. */
 #define HEARSAY_STRLEN SIZE_MAX
@@ -99,6 +99,10 @@ const char* hearsay_error(void);
 void hearsay_free(void* result);
 /** Creates a random secret for the option "secret". */
 hearsay_status hearsay_new_secret(char** secret);
+/** With 0, these calls of this thread return HEARSAY_TIMEOUT in place of waiting for another thread:
+ *  hearsay_counter_get, hearsay_counters_get, hearsay_map_get, hearsay_size and hearsay_contains. An event
+ * loop can then repeat the call elsewhere. The default is 1. */
+void hearsay_let_reads_wait(int32_t wait);
 
 /* Nodes */
 
@@ -176,6 +180,13 @@ hearsay_status hearsay_map_get(hearsay_object* map, const char* key, size_t key_
 /** The same, and removes the key. Another node can take the same value at the same time. */
 hearsay_status hearsay_map_take(hearsay_object* map, const char* key, size_t key_size, char** value,
                                 size_t* value_size);
+/** Like hearsay_map_put, unless the key has a value. Then copies the value that it has, like hearsay_map_get.
+ *  Another node can put a value at the same time. */
+hearsay_status hearsay_map_get_or_put(hearsay_object* map, const char* key, size_t key_size,
+                                      const char* fresh, size_t fresh_size, int64_t ttl_ms, char** value,
+                                      size_t* value_size);
+/** Removes the keys of these entries that are in a set, and adds the others, in one update. */
+hearsay_status hearsay_set_toggle(hearsay_object* set, const hearsay_entry* entries, size_t count);
 /** Writes entries to a set or a map in one update, of which every node sees all or nothing. An entry whose
  *  value is null removes its key. `ttl_ms` is that of hearsay_map_put. */
 hearsay_status hearsay_write_all(hearsay_object* object, const hearsay_entry* entries, size_t count,

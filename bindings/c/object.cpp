@@ -60,11 +60,17 @@ void read(hearsay_object* handle, const Look& look) {
   });
 }
 
+constinit thread_local bool reads_wait = true;  // see `hearsay_let_reads_wait`
+
 /// The same for a short function, which need not wait for a long one.
 template <class Kinds, class Look>
 void peek(hearsay_object* handle, const Look& look) {
   required(handle, "object")->state->require_own_process();
-  with_handle<Kinds>(handle->object, [&](const auto& typed) { detail::handle_access::peek(typed, look); });
+  with_handle<Kinds>(handle->object, [&](const auto& typed) {
+    if (reads_wait) return detail::handle_access::peek(typed, look);
+    if (!detail::handle_access::try_peek(typed, look))
+      throw failure(HEARSAY_TIMEOUT, "another thread is using the object");
+  });
 }
 
 /// Calls `change(state, me)` as one update.
@@ -171,6 +177,8 @@ std::pair<std::size_t, std::size_t> slice_of(std::size_t characters, std::int64_
 
 using namespace hearsay::c;
 namespace common = hearsay::common;
+
+void hearsay_let_reads_wait(int32_t wait) { reads_wait = wait != 0; }
 
 hearsay_status hearsay_open(hearsay_node* node, hearsay_kind kind, const char* name,
                             hearsay_object** object) {
@@ -299,6 +307,42 @@ hearsay_status hearsay_map_take(hearsay_object* map, const char* key, size_t key
     *value = taken.release();
     if (value_size != nullptr) *value_size = size;
     return found_if(*value != nullptr);
+  });
+}
+
+hearsay_status hearsay_map_get_or_put(hearsay_object* map, const char* key, size_t key_size,
+                                      const char* fresh, size_t fresh_size, int64_t ttl_ms, char** value,
+                                      size_t* value_size) {
+  reset(value, value_size);
+  return guarded([&] {
+    required(value, "value");
+    const operation wanted{.key = bytes_of(key, key_size, "key"),
+                           .value = bytes_of(fresh, fresh_size, "fresh"),
+                           .lifetime = lifetime_of(map, ttl_ms)};
+    std::unique_ptr<char, void (*)(void*)> copy(nullptr, hearsay_free);
+    std::size_t size = 0;
+    update<maps>(map, [&](auto& state, hearsay::replica& me) {
+      const auto* const found = state.get(wanted.key);
+      const std::string_view stays = found != nullptr ? std::string_view(value_of(*found)) : wanted.value;
+      copy.reset(copy_of(stays));
+      size = stays.size();
+      if (found == nullptr) carry_out(state, me, wanted);
+    });
+    *value = copy.release();
+    if (value_size != nullptr) *value_size = size;
+  });
+}
+
+hearsay_status hearsay_set_toggle(hearsay_object* set, const hearsay_entry* entries, size_t count) {
+  return guarded([&] {
+    std::vector<std::string_view> all;
+    for (const hearsay_entry& each : std::span(count != 0 ? required(entries, "entries") : entries, count))
+      all.push_back(bytes_of(each.key, each.key_size, "key"));
+    update<one_of<common::set>>(set, [&](common::set& state, hearsay::replica& me) {
+      for (const std::string_view each : all) require_sendable(state, std::string(each));
+      for (const std::string_view each : all)
+        carry_out(state, me, operation{.key = each, .removes = state.contains(each)});
+    });
   });
 }
 

@@ -2,9 +2,12 @@
 #include "options.hpp"
 
 #include <fmt/format.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -12,6 +15,8 @@
 #include <stdexcept>
 #include <string_view>
 #include <vector>
+
+#include <hearsay/node/detail/system_calls.hpp>
 
 #include "transport/settings/host.hpp"
 
@@ -42,6 +47,25 @@ std::int64_t number_of(const json& value, std::uint64_t least, std::uint64_t mos
   expect(value.is_number_unsigned() && value.get<std::uint64_t>() - least <= most - least,
          fmt::format("a whole number from {} to {}", least, most), value);
   return value.get<std::int64_t>();
+}
+
+std::string on_this_machine(const std::string& listen) {
+  for (const std::string_view any : {"tcp://0.0.0.0:", "tcp://[::]:", "tcp://*:"}) {
+    if (listen.starts_with(any)) return "tcp://127.0.0.1:" + listen.substr(any.size());
+  }
+  return listen;
+}
+
+// Finds that out without a connection, and without keeping another process from the port.
+bool has_listener(int port) {
+  const detail::descriptor probe = detail::close_on_exec(::socket(AF_INET, SOCK_STREAM, 0));
+  const int on = 1;
+  ::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  sockaddr_in at{};
+  at.sin_family = AF_INET;
+  at.sin_port = htons(static_cast<std::uint16_t>(port));
+  at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  return ::bind(probe.get(), reinterpret_cast<const sockaddr*>(&at), sizeof at) != 0 && errno == EADDRINUSE;
 }
 
 using hearsay::settings::node_settings;
@@ -75,6 +99,28 @@ membership::tag_map tags_of(const json& given) {
 open_options::open_options(const char* text)
     : given_(parse_object(text != nullptr ? text : "{}", "options")) {
   read();
+  const std::string& listen = settings.node.listen;
+  const auto is_given = [&](const char* option) { return given_.contains(option); };
+  shares_ports_ = !listen.ends_with('*') && !settings.node.key &&
+                  std::ranges::none_of(std::array{"listen", "advertise", "name", "data_dir"}, is_given);
+  if (!shares_ports_) return;
+  // Otherwise a process that gets the first port would know nobody, and could end before anybody has dialled
+  // it.
+  for (int port = default_port + 1; port < default_port + max_ports; ++port) {
+    if (has_listener(port)) add_seed(port);
+  }
+  read();
+}
+
+std::string open_options::at_port(int port) const {
+  const std::string& listen = settings.node.listen;
+  return fmt::format("{}:{}", listen.substr(0, listen.rfind(':')), port);
+}
+
+void open_options::add_seed(int port) {
+  const json seed = on_this_machine(at_port(port));
+  json& all = given_["seeds"];
+  if (std::find(all.begin(), all.end(), seed) == all.end()) all.push_back(seed);
 }
 
 void open_options::read() {
@@ -115,13 +161,13 @@ void open_options::read() {
 }
 
 bool open_options::use_next_port() {
-  const std::string taken = settings.node.listen;
-  const auto is_given = [&](const char* option) { return given_.contains(option); };
-  const bool single = taken.ends_with('*') || settings.node.key ||
-                      std::ranges::any_of(std::array{"listen", "advertise", "name", "data_dir"}, is_given);
-  if ((port_ == default_port && single) || ++port_ == default_port + max_ports) return false;
-  given_["seeds"].push_back(nearby(taken));
-  given_["listen"] = fmt::format("{}:{}", taken.substr(0, taken.rfind(':')), port_);
+  if (!shares_ports_ || port_ + 1 == default_port + max_ports) return false;
+  add_seed(port_);
+  given_["listen"] = at_port(++port_);
+  json& seeds = given_["seeds"];
+  // Its process may have ended since the first look. If not, the next call adds it again.
+  const auto own = std::find(seeds.begin(), seeds.end(), json(on_this_machine(at_port(port_))));
+  if (own != seeds.end()) seeds.erase(own);
   read();
   return true;
 }
@@ -131,10 +177,7 @@ std::string open_options::nearby(const std::string& endpoint) const {
   const std::string& listen = settings.node.listen;
   if (listen.starts_with("inproc:")) return {};
   if (listen.ends_with('*')) return endpoint.starts_with("out:") ? "" : endpoint;
-  for (const std::string_view any : {"tcp://0.0.0.0:", "tcp://[::]:", "tcp://*:"}) {
-    if (listen.starts_with(any)) return "tcp://127.0.0.1:" + listen.substr(any.size());
-  }
-  return listen;
+  return on_this_machine(listen);
 }
 
 // A worker only dials out, so it needs no port, and counts in no majority. It has this node as its only seed,

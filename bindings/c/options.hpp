@@ -15,9 +15,9 @@ class open_options {
   explicit open_options(const char* text);
 
   /// For a node that cannot bind the default port of a node with a secret. Several processes of one program
-  /// run with the same options, so each takes the first port that is free, and has those below as seeds. Of
-  /// any two of them, one then dials the other, in whatever order they start and end. Returns false if the
-  /// options belong to a single process, or if there have been `max_ports`.
+  /// run with the same options, so each takes the first port that is free, and has all other taken ones as
+  /// seeds. Of any two of them, one then dials the other, in whatever order they start and end. Returns false
+  /// if the options belong to a single process, or if there have been `max_ports`.
   bool use_next_port();
   /// The options for a worker process of a node with this endpoint. Null if a worker could not join.
   json for_worker(const std::string& endpoint) const;
@@ -27,11 +27,14 @@ class open_options {
 
  private:
   void read();
+  std::string at_port(int port) const;
+  void add_seed(int port);
   std::string nearby(const std::string& endpoint) const;
 
   static constexpr int default_port = 7400, max_ports = 64;
 
   json given_;
+  bool shares_ports_ = false;  // see `use_next_port`
   int port_ = default_port;
 };
 

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: BSL-1.0
  *
  * hearsay._native: the functions of hearsay.h for Python, whose types are in hearsay/_native.pyi. It uses the
- * stable ABI, so one build runs on every Python from 3.10 on.
+ * stable ABI, so one build runs on every Python from 3.10 on. It avoids Py_RETURN_NONE, which takes no
+ * reference in the headers of 3.12, even for that ABI.
  *
  * No thread of the library runs Python, and no Python runs under a lock of the library. So a short read can
- * keep the GIL. Everything else releases it. A handle is a capsule, which the caller's arguments keep alive.
+ * keep the GIL, unless it has to wait. Everything else releases it. A handle is a capsule, which the caller's
+ * arguments keep alive.
  */
 #define Py_LIMITED_API 0x030A0000
 #define PY_SSIZE_T_CLEAN
@@ -12,6 +14,7 @@
 #include <hearsay.h>
 #include <string.h>
 
+#include "forks.h"
 #include "sigterm.h"
 
 #define FUNCTION(name) static PyObject* name(PyObject* module, PyObject* const* args, Py_ssize_t count)
@@ -23,6 +26,13 @@
     PyThreadState* const saved = PyEval_SaveThread(); \
     statement;                                        \
     PyEval_RestoreThread(saved);                      \
+  } while (0)
+#define SHORT_READ(status, call)                                   \
+  do {                                                             \
+    hearsay_let_reads_wait(0);                                     \
+    (status) = call;                                               \
+    hearsay_let_reads_wait(1);                                     \
+    if ((status) == HEARSAY_TIMEOUT) WITHOUT_GIL((status) = call); \
   } while (0)
 
 /* Arguments */
@@ -122,13 +132,13 @@ static PyObject* bool_if(hearsay_status status, hearsay_status no) {
 
 /* This function and the next return None for a key that is not there. */
 static PyObject* int_if(hearsay_status status, int64_t number) {
-  if (status == HEARSAY_NOT_FOUND) Py_RETURN_NONE;
+  if (status == HEARSAY_NOT_FOUND) return Py_NewRef(Py_None);
   return status == HEARSAY_OK ? PyLong_FromLongLong(number) : fail(status);
 }
 
 /* Frees the data. */
 static PyObject* str_if(hearsay_status status, char* data, size_t size) {
-  if (status == HEARSAY_NOT_FOUND) Py_RETURN_NONE;
+  if (status == HEARSAY_NOT_FOUND) return Py_NewRef(Py_None);
   if (status != HEARSAY_OK) return fail(status);
   PyObject* const made = str_of(data, size == HEARSAY_STRLEN ? strlen(data) : size);
   hearsay_free(data);
@@ -188,7 +198,7 @@ FUNCTION(node_stop) {
   hearsay_node* node;
   ARGUMENTS("n", &node);
   WITHOUT_GIL(hearsay_node_stop(node));
-  Py_RETURN_NONE;
+  return Py_NewRef(Py_None);
 }
 
 FUNCTION(node_info) {
@@ -280,7 +290,8 @@ FUNCTION(counter_get) {
   hearsay_object* object;
   int64_t total;
   ARGUMENTS("o", &object);
-  const hearsay_status status = hearsay_counter_get(object, &total);
+  hearsay_status status;
+  SHORT_READ(status, hearsay_counter_get(object, &total));
   return int_if(status, total);
 }
 
@@ -299,7 +310,8 @@ FUNCTION(counters_get) {
   hearsay_object* object;
   int64_t total;
   ARGUMENTS("os", &object, &key);
-  const hearsay_status status = hearsay_counters_get(object, key.data, key.size, &total);
+  hearsay_status status;
+  SHORT_READ(status, hearsay_counters_get(object, key.data, key.size, &total));
   return int_if(status, total);
 }
 
@@ -329,7 +341,8 @@ FUNCTION(map_get) {
   char* value;
   size_t size;
   ARGUMENTS("os", &object, &key);
-  const hearsay_status status = hearsay_map_get(object, key.data, key.size, &value, &size);
+  hearsay_status status;
+  SHORT_READ(status, hearsay_map_get(object, key.data, key.size, &value, &size));
   return str_if(status, value, size);
 }
 
@@ -344,6 +357,20 @@ FUNCTION(map_take) {
   return str_if(status, value, size);
 }
 
+FUNCTION(map_get_or_put) {
+  STRING(key);
+  STRING(fresh);
+  hearsay_object* object;
+  int64_t ttl;
+  char* value;
+  size_t size;
+  hearsay_status status;
+  ARGUMENTS("ossi", &object, &key, &fresh, &ttl);
+  WITHOUT_GIL(status = hearsay_map_get_or_put(object, key.data, key.size, fresh.data, fresh.size, ttl, &value,
+                                              &size));
+  return str_if(status, value, size);
+}
+
 /* Takes a tuple of keys and values in turn. `texts` has room for all of them. */
 static int read_entries(PyObject* given, size_t size, string* texts, hearsay_entry* to) {
   for (size_t i = 0; i < 2 * size; ++i) {
@@ -355,11 +382,8 @@ static int read_entries(PyObject* given, size_t size, string* texts, hearsay_ent
   return 1;
 }
 
-FUNCTION(write_all) {
-  hearsay_object* object;
-  PyObject *given, *result = NULL;
-  int64_t ttl;
-  ARGUMENTS("oPi", &object, &given, &ttl);
+static PyObject* write_entries(hearsay_object* object, PyObject* given, int64_t ttl, int toggles) {
+  PyObject* result = NULL;
   if (PyTuple_Size(given) < 0) return NULL;
   const size_t size = (size_t)PyTuple_Size(given) / 2;
   string* const texts = PyMem_Calloc(2 * size, sizeof *texts);
@@ -368,7 +392,8 @@ FUNCTION(write_all) {
     PyErr_NoMemory();
   } else if (read_entries(given, size, texts, all)) {
     hearsay_status status;
-    WITHOUT_GIL(status = hearsay_write_all(object, all, size, ttl));
+    WITHOUT_GIL(status = toggles ? hearsay_set_toggle(object, all, size)
+                                 : hearsay_write_all(object, all, size, ttl));
     result = none_if(status);
   }
   for (size_t i = 0; texts != NULL && i < 2 * size; ++i) release(&texts[i]);
@@ -377,11 +402,27 @@ FUNCTION(write_all) {
   return result;
 }
 
+FUNCTION(write_all) {
+  hearsay_object* object;
+  PyObject* given;
+  int64_t ttl;
+  ARGUMENTS("oPi", &object, &given, &ttl);
+  return write_entries(object, given, ttl, 0);
+}
+
+FUNCTION(set_toggle) {
+  hearsay_object* object;
+  PyObject* given;
+  ARGUMENTS("oP", &object, &given);
+  return write_entries(object, given, 0, 1);
+}
+
 FUNCTION(size) {
   hearsay_object* object;
   size_t found;
   ARGUMENTS("o", &object);
-  const hearsay_status status = hearsay_size(object, &found);
+  hearsay_status status;
+  SHORT_READ(status, hearsay_size(object, &found));
   return int_if(status, (int64_t)found);
 }
 
@@ -389,7 +430,9 @@ FUNCTION(contains) {
   STRING(key);
   hearsay_object* object;
   ARGUMENTS("os", &object, &key);
-  return bool_if(hearsay_contains(object, key.data, key.size), HEARSAY_NOT_FOUND);
+  hearsay_status status;
+  SHORT_READ(status, hearsay_contains(object, key.data, key.size));
+  return bool_if(status, HEARSAY_NOT_FOUND);
 }
 
 FUNCTION(remove_key) {
@@ -526,16 +569,23 @@ FUNCTION(watch_stop) {
   hearsay_watch* watch;
   ARGUMENTS("w", &watch);
   hearsay_watch_stop(watch);
-  Py_RETURN_NONE;
+  return Py_NewRef(Py_None);
 }
 
-/* Signals */
+/* Processes */
 
 FUNCTION(divert_sigterm) {
   int64_t descriptor;
   ARGUMENTS("i", &descriptor);
   divert_sigterm_to((int)descriptor);
-  Py_RETURN_NONE;
+  return Py_NewRef(Py_None);
+}
+
+FUNCTION(call_after_forks) {
+  PyObject* function;
+  ARGUMENTS("P", &function);
+  call_in_children(function);
+  return Py_NewRef(Py_None);
 }
 
 /* The module */
@@ -543,27 +593,78 @@ FUNCTION(divert_sigterm) {
 #define ENTRY(name) \
   { #name, (PyCFunction)(void (*)(void))name, METH_FASTCALL, NULL }
 
-static PyMethodDef functions[] = {
-    ENTRY(version),      ENTRY(new_secret),      ENTRY(node_open),     ENTRY(node_leave),
-    ENTRY(node_stop),    ENTRY(node_info),       ENTRY(node_add_peer), ENTRY(node_set_tags),
-    ENTRY(node_forget),  ENTRY(node_erase),      ENTRY(node_export),   ENTRY(node_import),
-    ENTRY(node_restore), ENTRY(node_set_online), ENTRY(node_sync),     ENTRY(node_catch_up),
-    ENTRY(open_object),  ENTRY(counter_add),     ENTRY(counter_get),   ENTRY(counters_add),
-    ENTRY(counters_get), ENTRY(set_add),         ENTRY(map_put),       ENTRY(map_get),
-    ENTRY(map_take),     ENTRY(write_all),       ENTRY(size),          ENTRY(contains),
-    ENTRY(remove_key),   ENTRY(clear),           ENTRY(entries),       ENTRY(counts),
-    ENTRY(text_get),     ENTRY(text_splice),     ENTRY(document_set),  ENTRY(document_insert),
-    ENTRY(apply),        ENTRY(query),           ENTRY(watch_object),  ENTRY(watch_items),
-    ENTRY(watch_events), ENTRY(watch_log),       ENTRY(watch_fd),      ENTRY(watch_next),
-    ENTRY(watch_stop),   ENTRY(divert_sigterm),  {NULL, NULL, 0, NULL}};
+static PyMethodDef functions[] = {ENTRY(version),
+                                  ENTRY(new_secret),
+                                  ENTRY(node_open),
+                                  ENTRY(node_leave),
+                                  ENTRY(node_stop),
+                                  ENTRY(node_info),
+                                  ENTRY(node_add_peer),
+                                  ENTRY(node_set_tags),
+                                  ENTRY(node_forget),
+                                  ENTRY(node_erase),
+                                  ENTRY(node_export),
+                                  ENTRY(node_import),
+                                  ENTRY(node_restore),
+                                  ENTRY(node_set_online),
+                                  ENTRY(node_sync),
+                                  ENTRY(node_catch_up),
+                                  ENTRY(open_object),
+                                  ENTRY(counter_add),
+                                  ENTRY(counter_get),
+                                  ENTRY(counters_add),
+                                  ENTRY(counters_get),
+                                  ENTRY(set_add),
+                                  ENTRY(map_put),
+                                  ENTRY(map_get),
+                                  ENTRY(map_take),
+                                  ENTRY(write_all),
+                                  ENTRY(size),
+                                  ENTRY(contains),
+                                  ENTRY(remove_key),
+                                  ENTRY(clear),
+                                  ENTRY(entries),
+                                  ENTRY(counts),
+                                  ENTRY(text_get),
+                                  ENTRY(text_splice),
+                                  ENTRY(document_set),
+                                  ENTRY(document_insert),
+                                  ENTRY(apply),
+                                  ENTRY(query),
+                                  ENTRY(watch_object),
+                                  ENTRY(watch_items),
+                                  ENTRY(watch_events),
+                                  ENTRY(watch_log),
+                                  ENTRY(watch_fd),
+                                  ENTRY(watch_next),
+                                  ENTRY(watch_stop),
+                                  ENTRY(divert_sigterm),
+                                  ENTRY(call_after_forks),
+                                  ENTRY(map_get_or_put),
+                                  ENTRY(set_toggle),
+                                  {NULL, NULL, 0, NULL}};
 
-static PyModuleDef definition = {PyModuleDef_HEAD_INIT, .m_name = "hearsay._native", .m_size = -1,
-                                 .m_methods = functions};
-
-PyMODINIT_FUNC PyInit__native(void) {
+/* The module has one `error_for`, and the classes of one interpreter mean nothing to another. */
+static int import_into(PyObject* module) {
+  static int64_t first = -1;
+  const int64_t interpreter = PyInterpreterState_GetID(PyInterpreterState_Get());
+  (void)module;
+  if (first >= 0 && first != interpreter) {
+    PyErr_SetString(PyExc_ImportError,
+                    "hearsay works in one interpreter of a process. With mod_wsgi, give each application a "
+                    "WSGIDaemonProcess of its own, and set WSGIApplicationGroup %{GLOBAL}");
+    return -1;
+  }
   PyObject* const errors = PyImport_ImportModule("hearsay._errors");
-  if (errors == NULL) return NULL;
+  if (errors == NULL) return -1;
   error_for = PyObject_GetAttrString(errors, "error_for");
   Py_DECREF(errors);
-  return error_for != NULL ? PyModule_Create(&definition) : NULL;
+  first = interpreter;
+  return error_for != NULL ? 0 : -1;
 }
+
+static PyModuleDef_Slot steps[] = {{Py_mod_exec, __extension__(void*) import_into}, {0, NULL}};
+static PyModuleDef definition = {PyModuleDef_HEAD_INIT, .m_name = "hearsay._native", .m_methods = functions,
+                                 .m_slots = steps};
+
+PyMODINIT_FUNC PyInit__native(void) { return PyModuleDef_Init(&definition); }

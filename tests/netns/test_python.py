@@ -85,7 +85,9 @@ first = start(4)
 expect(7, first, second, third)
 first.close()
 second.close()
-expect(15, start(8), third)
+with hearsay.Node(secret=os.environ["SECRET"]) as script:  # gets the first port, and ends before anybody dials that
+    assert ":7400" in script.endpoint and script.counter("visits").add(16) == 23
+expect(31, start(8), third)
 """)
 
 

@@ -3,16 +3,48 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Mapping, MutableMapping
-from typing import Any, TypeVar, overload
+import sys
+from collections.abc import Iterator, KeysView, Mapping, MutableMapping
+from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from . import _native
 from ._keyed import Keyed
+from ._popping import pop_any
 from ._waiting import Seconds, ttl_ms
+
+if TYPE_CHECKING:
+    from ._node import Node
 
 T = TypeVar("T")
 M = TypeVar("M", bound="Map")
+Instruction = tuple[int, int, int]
 _REQUIRED: Any = object()
+
+
+def _caller() -> Instruction:
+    """The instruction that has called the calling function."""
+    frame = sys._getframe(2)
+    return id(frame), id(frame.f_code), frame.f_lasti
+
+
+class _Keys(KeysView[str]):
+    """`dict(map)` and `{**map}` list the keys, and then ask for each value. A key that expires in between would raise KeyError.
+
+    Only these expressions call `keys` and iterate over the result in one instruction. That instruction then gets the values of one copy.
+    """
+
+    def __init__(self, of: Map, made_by: Instruction) -> None:
+        super().__init__(of)
+        self._of, self._made_by = of, made_by
+
+    def __iter__(self) -> Iterator[str]:
+        copy = self._of.copy()
+        if copy and _caller() == self._made_by:
+            self._of._copies[self._made_by] = copy
+        return iter(copy)
+
+    def __repr__(self) -> str:
+        return f"KeysView({self._of!r})"
 
 
 class Map(Keyed[str], MutableMapping[str, str]):
@@ -22,11 +54,22 @@ class Map(Keyed[str], MutableMapping[str, str]):
     _find = staticmethod(_native.map_get)
     _ttl = 0  # in milliseconds
 
+    def __init__(self, node: Node, name: str) -> None:
+        super().__init__(node, name)
+        self._copies: dict[Instruction, dict[str, str]] = {}  # see _Keys
+
+    def keys(self) -> KeysView[str]:
+        return _Keys(self, _caller())
+
     def copy(self) -> dict[str, str]:
         """The entries at one moment."""
         return _native.entries(self._handle)
 
     def __getitem__(self, key: str) -> str:
+        if self._copies and key in (copy := self._copies.get(caller := _caller(), {})):
+            if len(copy) == 1:
+                del self._copies[caller]
+            return copy.pop(key)
         value = _native.map_get(self._handle, key)
         if value is None:
             raise KeyError(key)
@@ -53,6 +96,18 @@ class Map(Keyed[str], MutableMapping[str, str]):
         if value is None and default is _REQUIRED:
             raise KeyError(key)
         return default if value is None else value
+
+    def popitem(self) -> tuple[str, str]:
+        """Removes any entry, like `pop`."""
+        taken = pop_any(self, lambda key: None if (value := _native.map_take(self._handle, key)) is None else (key, value))
+        if taken is None:
+            raise KeyError("popitem from an empty map")
+        return taken
+
+    def setdefault(self, key: str, default: Any = None) -> str:
+        """All threads of this process get the same value, but another node can set the key at the same time."""
+        found = self.get(key)
+        return _native.map_get_or_put(self._handle, key, default, self._ttl) if found is None else found
 
     def update(self, other: Any = (), /, **more: str) -> None:
         """Takes what `dict.update` takes. Every node sees all of these writes or none."""

@@ -4,7 +4,7 @@
 The threads and sockets of a node stay in the parent. So at its first use, a child starts a *worker*: a node that only dials out, and
 whose seed is the parent. The child learns its options in one of three ways. After a fork, it has them in memory. The other start methods
 of multiprocessing either pickle a Node, or run `Node(...)` again when they import the main module. Such a Node finds the options in the
-settings that multiprocessing passes to each child.
+settings that multiprocessing passes to each child: under the text of its own options, or under its place in the program.
 """
 from __future__ import annotations
 
@@ -14,20 +14,23 @@ import multiprocessing
 import multiprocessing.util
 import os
 import signal
+import sys
 import threading
-from typing import Any
+from collections.abc import Callable
+from types import FrameType
+from typing import Any, NoReturn
 
 from . import _native
 from ._errors import ClosedError, ForkError
 from ._running import Options, Running
 from ._streams import log
-from ._waiting import interruptibly, start_thread
+from ._waiting import interruptibly, start_thread, wait_until_readable
 
 SEED_ANSWERS_MS = 2_000
 PARENT_ANSWERS_MS = 10_000
 
 _open: dict[str, Link] = {}  # by token
-_first_pid = os.getpid()
+_first_pid = _pid = os.getpid()
 
 
 class Link:
@@ -44,6 +47,7 @@ class Link:
         self._running: Running | None = None
         self._quiet_ms: int | None = None  # for catching up; None is the default
         self._setting = ""
+        self._place = self._module = ""  # see `_place_of_call`
 
     def open(self, quiet_ms: int | None) -> None:
         """Starts the node, unless multiprocessing is still preparing this process."""
@@ -51,6 +55,12 @@ class Link:
         text = json.dumps(self.options)
         taken = {each._setting for each in list(_open.values())}
         self._setting = next(name for number in range(len(taken) + 1) if (name := f"hearsay {number} {text}") not in taken)
+        if place := _place_of_call():
+            # A child that has seeds or an address finds its cluster by itself, and may be meant to have other options.
+            chain, self._module = place
+            chain += text if self.options.get("seeds") or "listen" in self.options else ""
+            taken = {each._place for each in list(_open.values()) if each._module == self._module}
+            self._place = next(name for number in range(len(taken) + 1) if (name := f"hearsay {number} at {chain}") not in taken)
         if _is_importing():
             self.keep()
         else:
@@ -70,6 +80,8 @@ class Link:
                     self._running = self._start()
                     if self._setting:
                         _settings()[self._setting] = self.worker
+                    if self._place:
+                        _settings().setdefault(self._place, (os.getpid(), self.token, self.worker))
                     self.keep()
                     _exit.renew()
         return self._running
@@ -77,6 +89,14 @@ class Link:
     def flush(self) -> None:
         if self._running is not None:
             self._running.flush()
+
+    def finish(self) -> None:
+        """Before `os._exit`, a worker leaves. Any other node only delivers its updates, since that call may stand for a crash."""
+        if self._running is not None and not self.closed:
+            if self.is_child:
+                self.close()
+            else:
+                self._running.deliver()
 
     def close(self, leaving: bool | None = None) -> bool:
         """By default, a node leaves unless it has a data folder, with which it will return."""
@@ -86,11 +106,16 @@ class Link:
         done = running is None or running.close(not running.stores if leaving is None else leaving)
         if _open.pop(self.token, None) and not self.is_child:
             _settings().pop(self._setting, None)
+            if self.token in _settings().get(self._place, ()):
+                del _settings()[self._place]
         return done
 
     def _start(self) -> Running:
         if self.closed:
             raise ClosedError("the node is closed")
+        creator, _, worker = _settings().get(self._place, (os.getpid(), None, None))
+        if not self.is_child and creator != os.getpid():
+            self.is_child, self.worker = True, worker
         if not self.is_child and self._setting in _settings():
             self.is_child, self.worker = True, _settings()[self._setting]
         if self.is_child:
@@ -149,6 +174,20 @@ def _settings() -> dict[str, Any]:
     return settings
 
 
+def _place_of_call() -> tuple[str, str] | None:
+    """The lines that lead from the code of a module to this call, and the name of that module. A child that imports the same file gets the
+    same lines, whatever it calls the module, and however it computes the options.
+    """
+    lines: list[str] = []
+    frame: FrameType | None = sys._getframe()
+    while frame is not None:
+        lines.append(f"{os.path.realpath(frame.f_code.co_filename)}:{frame.f_lineno}:{frame.f_lasti}")
+        if frame.f_code.co_name == "<module>":
+            return " ".join(lines), str(frame.f_globals.get("__name__"))
+        frame = frame.f_back
+    return None
+
+
 def _is_importing() -> bool:
     return bool(getattr(multiprocessing.current_process(), "_inheriting", False))
 
@@ -159,11 +198,20 @@ def _close_all() -> None:
 
 
 def _end_at_sigterm(descriptor: int) -> None:
-    os.read(descriptor, 1)
+    wait_until_readable(descriptor)
     try:
         _close_all()
     finally:
         os.kill(os.getpid(), signal.SIGTERM)
+
+
+def _exit_in_order(status: int) -> NoReturn:
+    """Takes the place of `os._exit`, with which servers such as RQ end the process of each job. The application never sees that call."""
+    try:
+        for each in reversed(list(_open.values())):
+            each.finish()
+    finally:
+        _exit.at_once(status)
 
 
 class _Exit:
@@ -171,12 +219,16 @@ class _Exit:
 
     def __init__(self) -> None:
         self.finalizer: multiprocessing.util.Finalize | None = None
+        self.at_once: Callable[[int], NoReturn] = os._exit
+        self.wraps = False
         self.diverted_in = 0  # the process whose SIGTERM closes its nodes
         multiprocessing.util.register_after_fork(self, _Exit.renew)
 
     def renew(self) -> None:
         if not any(each.is_running for each in list(_open.values())):
             return
+        if not self.wraps:
+            self.wraps, self.at_once, os._exit = True, os._exit, _exit_in_order
         if self.finalizer is None or not self.finalizer.still_active():
             self.finalizer = multiprocessing.util.Finalize(None, _close_all, exitpriority=-100)
         # A Pool ends its workers with SIGTERM, also at the end of a `with` block whose tasks are all done.
@@ -196,6 +248,10 @@ def _before_fork() -> None:
 
 
 def _in_child() -> None:
+    global _pid
+    if _pid == os.getpid():  # os.fork calls this in both ways
+        return
+    _pid = os.getpid()
     _exit.finalizer = None
     for each in list(_open.values()):
         each._enter_child()
@@ -208,4 +264,5 @@ def _at_exit() -> None:
 
 
 os.register_at_fork(before=_before_fork, after_in_child=_in_child)
+_native.call_after_forks(_in_child)
 atexit.register(_at_exit)

@@ -14,10 +14,11 @@ from typing import Any, TypeVar
 from . import _native
 from ._errors import ClosedError
 from ._streams import Listener, ListenerThread, Stream, log
-from ._waiting import interruptibly, start_thread
+from ._waiting import cooperatively, has_greenlets, interruptibly, start_thread
 
 T = TypeVar("T")
 Options = dict[str, Any]
+DELIVERY_MS = 2_000
 LISTENERS_END = 5.0  # seconds for which `close` waits for listeners that run
 
 
@@ -67,14 +68,27 @@ class Running:
         except (OSError, ClosedError, RuntimeError):
             pass  # a slow or broken disk does not matter for that
 
+    def deliver(self) -> None:
+        """Waits briefly until the last updates would survive this process."""
+        try:
+            if self.stores or self.info("stats")["peers"]:
+                _native.node_sync(self.handle, 1 if self.stores else 2, DELIVERY_MS)
+        except ClosedError:
+            pass
+        except OSError as error:
+            log.warning("the process ends before its last updates are safe: %s", error)
+
     def close(self, leaving: bool) -> bool:
         """Returns whether the node has left, and another member has confirmed its updates."""
         caller = threading.current_thread()
         try:
-            if self._closer.acquire(blocking=False):
+            if not self._closer.acquire(blocking=False):
+                if not isinstance(caller, ListenerThread):  # the first caller waits for those
+                    self._closed.wait()
+            elif has_greenlets():  # only a greenlet can wait for the listeners
+                self._end(leaving, caller)
+            else:
                 interruptibly(lambda: self._end(leaving, caller))
-            elif not isinstance(caller, ListenerThread):  # the first caller waits for those
-                self._closed.wait()
         except BaseException:
             start_thread(self._stop)  # after Ctrl-C, nobody wants to wait for a peer
             raise
@@ -96,7 +110,7 @@ class Running:
             for each in listeners:
                 each._join(end, caller)
             if leaving:
-                self._handed_over = _native.node_leave(self.handle)
+                self._handed_over = cooperatively(lambda: _native.node_leave(self.handle))
                 if not self._handed_over:
                     log.warning("no other member has confirmed the last updates of this node")
         except ClosedError:
@@ -105,6 +119,6 @@ class Running:
             self._stop()
 
     def _stop(self) -> None:
-        _native.node_stop(self.handle)
+        cooperatively(lambda: _native.node_stop(self.handle))
         self._logger._join(time.monotonic() + LISTENERS_END, threading.current_thread())
         self._closed.set()

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, MutableSet
 from typing import Any
 
 from . import _native
+from ._popping import pop_any
 from ._shared import Shared
 
 
@@ -56,10 +57,10 @@ class Set(Shared[SetChange], MutableSet[str]):
 
     def pop(self) -> str:
         """Only one thread of this process gets the element, but another node can pop it at the same time."""
-        for each in self:
-            if _native.remove_key(self._handle, each):
-                return each
-        raise KeyError("pop from an empty set")
+        taken = pop_any(self, lambda each: each if _native.remove_key(self._handle, each) else None)
+        if taken is None:
+            raise KeyError("pop from an empty set")
+        return taken
 
     def clear(self) -> None:
         """Removes the elements that this node knows."""
@@ -77,8 +78,7 @@ class Set(Shared[SetChange], MutableSet[str]):
         replace(self, now - now.intersection(*others), ())
 
     def symmetric_difference_update(self, other: Iterable[str]) -> None:
-        now, given = self.copy(), set(other)
-        replace(self, given & now, given - now)
+        _native.set_toggle(self._handle, tuple(itertools.chain.from_iterable((each, "") for each in set(other))))
 
     def union(self, *others: Iterable[str]) -> set[str]:
         return self.copy().union(*others)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import logging
-import select
 import threading
 import time
 from collections.abc import Callable
@@ -12,7 +11,7 @@ from typing import Any, Generic, TypeVar
 
 from . import _native
 from ._errors import ClosedError, ForkError
-from ._waiting import Seconds, seconds, start_thread
+from ._waiting import Seconds, seconds, start_thread, wait_until_readable
 
 T = TypeVar("T")
 log = logging.getLogger("hearsay")
@@ -35,9 +34,7 @@ class Stream(Generic[T]):
             left = end - time.monotonic()
             if left <= 0:
                 raise TimeoutError(f"nothing has happened within {timeout} s")
-            waiting = select.poll()
-            waiting.register(_native.watch_fd(watch), select.POLLIN)
-            waiting.poll(min(left, 86_400) * 1000)
+            wait_until_readable(_native.watch_fd(watch), min(left, 86_400))
         return self._convert(json.loads(item))
 
     def fileno(self) -> int:
@@ -131,7 +128,7 @@ class Listener:
             try:
                 try:
                     item = stream.get()
-                except ClosedError:
+                except (ClosedError, ForkError):  # a greenlet survives a fork
                     return
                 call(item)
             except Exception:

@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: BSL-1.0
-"""Times, and waits that Ctrl-C interrupts."""
+"""Times, and waits that Ctrl-C interrupts and that let other greenlets run."""
+import contextlib
 import datetime
 import math
+import os
+import select
+import sys
 import threading
 from collections.abc import Callable
-from typing import TypeVar
+from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
 Seconds = float | datetime.timedelta
@@ -42,25 +46,83 @@ def start_thread(work: Callable[[], object], kind: type[threading.Thread] = thre
     return thread
 
 
+def wait_until_readable(descriptor: int, timeout: float | None = None) -> None:
+    """Looks the functions up each time, since gevent and eventlet replace them."""
+    if not hasattr(select, "poll"):  # eventlet
+        select.select([descriptor], [], [], timeout)
+        return
+    waiting = select.poll()
+    waiting.register(descriptor, select.POLLIN)
+    waiting.poll(None if timeout is None else timeout * 1000)
+
+
+def _start_of_real_threads() -> Any:
+    """The original `start_new_thread` if gevent or eventlet has turned threads into greenlets, and otherwise None."""
+    gevent, eventlet = sys.modules.get("gevent.monkey"), sys.modules.get("eventlet.patcher")
+    if gevent and gevent.is_module_patched("threading"):
+        return gevent.get_original("_thread", "start_new_thread")
+    if eventlet and eventlet.is_monkey_patched("thread"):
+        return eventlet.original("_thread").start_new_thread
+    return None
+
+
+def has_greenlets() -> bool:
+    return _start_of_real_threads() is not None
+
+
+class _Call(Generic[T]):
+    """Carries the outcome of some work from one thread to another."""
+
+    def __init__(self, work: Callable[[], T], done: Callable[[], object]) -> None:
+        self._work, self._done = work, done
+        self._results: list[T] = []
+        self._errors: list[BaseException] = []
+
+    def run(self) -> None:
+        try:
+            self._results.append(self._work())
+        except BaseException as error:
+            self._errors.append(error)
+        self._done()
+
+    def outcome(self) -> T:
+        if self._errors:
+            raise self._errors.pop()
+        return self._results.pop()
+
+
+def cooperatively(work: Callable[[], T]) -> T:
+    """Calls the library. Other greenlets run meanwhile. The thread pool of eventlet would not do, since it hangs after a fork."""
+    start = _start_of_real_threads()
+    if start is None:
+        return work()
+    read, write = os.pipe()
+
+    def wake() -> None:
+        with contextlib.suppress(BrokenPipeError):  # the greenlet was killed
+            os.writev(write, [b"."])  # gevent and eventlet replace `write` and `close` by functions that need their loop
+        os.closerange(write, write + 1)
+
+    call = _Call(work, wake)
+    try:
+        try:
+            start(call.run, ())
+        except RuntimeError:  # the interpreter ends
+            call.run()
+        wait_until_readable(read)
+    finally:
+        os.close(read)
+    return call.outcome()
+
+
 def interruptibly(work: Callable[[], T]) -> T:
     """Python handles no signal while its main thread is in the library. So that thread only waits for another one."""
-    if threading.current_thread() is not threading.main_thread():
-        return work()
-    results: list[T] = []
-    errors: list[BaseException] = []
+    if has_greenlets() or threading.current_thread() is not threading.main_thread():
+        return cooperatively(work)
     done = threading.Lock()
     done.acquire()
-
-    def run() -> None:
-        try:
-            results.append(work())
-        except BaseException as error:
-            errors.append(error)
-        done.release()
-
-    if not start_thread(run):
+    call = _Call(work, done.release)
+    if not start_thread(call.run):
         return work()
     done.acquire()
-    if errors:
-        raise errors.pop()
-    return results.pop()
+    return call.outcome()
