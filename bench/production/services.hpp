@@ -162,8 +162,7 @@ class two_nodes {
     ::pthread_sigmask(SIG_BLOCK, &asked, nullptr);
     hearsay::node node(options("peer", {}));
     auto map = node.open<strings>("map");
-    const auto watching = with_.watch ? map.watch([&](const auto&) { shared_->called = steady::now(); })
-                                      : hearsay::subscription();
+    if (with_.watch) watching_ = map.watch([&](const auto&) { shared_->called = steady::now(); });
     node.endpoint().copy(shared_->endpoint.data(), shared_->endpoint.size() - 1);
     shared_->listens = true;
     for (int signal = 0; ::sigwait(&asked, &signal) == 0; shared_->waits = false)
