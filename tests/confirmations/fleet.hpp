@@ -26,6 +26,7 @@ class fleet : public sim::cluster {
     bool leaf = false;
   };
   static constexpr std::size_t few_objects = 8;  // the limit of stores, if `floods`
+  static constexpr gossip::duration slowest_disk = 30ms;
 
   explicit fleet(std::uint64_t seed) : cluster(seed), random_(seed * 7 + 1) {
     job = 3 + below(2);
@@ -34,7 +35,7 @@ class fleet : public sim::cluster {
     links_.latency_max = 1ms + up_to(one_in(2) ? 3ms : 40ms);
     links_.bytes_per_second = one_in(4) ? 30'000 : 0;
     set(links_);
-    use_disks(up_to(30ms));
+    use_disks(up_to(slowest_disk));
     options_.hello_max = 2s;
     options_.set_aside_bytes = 40'000 + below(20'000);
     options_.flush_bytes = 300 + below(3'000);

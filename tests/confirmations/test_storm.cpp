@@ -205,6 +205,8 @@ class storm {
       return all_[i].status(all_.now()).objects_only_here == 0;
     });
     all_.crash(i);
+    // Unlike a confirmation, the status says that a peer has the updates, and not that it has saved them yet.
+    all_.run_for(sim::disk::longest_collection * fleet::slowest_disk);
     return safe;
   }
   // Returns nothing if the node says that the export is incomplete.
@@ -362,6 +364,11 @@ class storm {
   std::array<std::uint64_t, tokens::names.size()> eras_{};
   std::optional<std::size_t> failed_leaver_;  // its data stay until the end of the check
 };
+
+TEST_CASE("a new node can leave although the peer that it has asked for the data has left") {
+  tally counts;
+  CHECK_NOTHROW(storm(604, counts).run());
+}
 
 TEST_CASE("what a node confirms in a storm is true, and stays true") {
   constexpr std::size_t most_failures = 30;

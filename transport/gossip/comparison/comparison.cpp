@@ -64,9 +64,19 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
 }
 
 void comparison::begin_all(const peer& with, bool lagging, instant now) {
-  if (run_ && run_->kind == scope::all) return;
+  const bool replaces = run_ && run_->kind == scope::all;
+  if (replaces && (with.id == run_->peer || !is_deserted(now))) return;
   begin(with.id, scope::all, now);
-  if (run_) run_->lagging = lagging;
+  if (run_) run_->lagging = lagging, run_->is_replacement = replaces;
+}
+
+// True if the peer has probably ended before its first answer. Its retries would take longer than a node
+// waits when it leaves. Only one other peer gets the turn early, or two slow ones would keep replacing each
+// other.
+bool comparison::is_deserted(instant now) const {
+  if (run_->first || run_->is_replacement || run_->tries == 0 || !with_.copies.empty()) return false;
+  const peer* const partner = with_.peers.find(run_->peer);
+  return partner == nullptr || now - partner->last_heard >= 2 * with_.options.max_wait;
 }
 
 bool comparison::follows_audit(const peer& of, instant now) {

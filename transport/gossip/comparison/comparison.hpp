@@ -136,6 +136,7 @@ class comparison {
     scope kind = scope::all;
     bool lagging = false;  // this node lacks batches of the peer; else the reason is an audit or a check
     bool missed = false;   // the peer has receipts that an object with content lacks here
+    bool is_replacement = false;  // see `is_deserted`
     phase now_in = phase::asking;
     std::uint32_t request = 0;               // in the scope merge; see `offer::number`
     std::vector<object_key> objects{};       // in the scopes repair, compact and merge
@@ -152,6 +153,7 @@ class comparison {
   };
 
   void begin_all(const peer& with, bool lagging, instant now);
+  bool is_deserted(instant now) const;
   void begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects = {});
   void begin_merge(instant now);
   void enter(phase next);
