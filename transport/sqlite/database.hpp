@@ -28,8 +28,8 @@ namespace hearsay::transport {
 ///
 /// A thread of its own writes everything that waits in one transaction, unless a caller of `sync` does so
 /// first. So one fsync serves all writes that were made during the last one. If a transaction fails, it is
-/// repeated until it succeeds. What came by `write_later` waits for `collect_time`, or until it fills
-/// `most_collected`.
+/// repeated until it succeeds. The thread delays the records of `write_later` for `collect_time`, or until
+/// they fill `most_collected`.
 ///
 /// The thread also notices within half a second that somebody has removed or changed the file. As soon as the
 /// folder is back, it begins a new file, and the engine writes everything again. What lies there by then is

@@ -25,7 +25,7 @@ struct folder {
   std::string path = socket_path();
 };
 
-TEST_CASE_METHOD(folder, "writes that can wait share a transaction, of which the node is told") {
+TEST_CASE_METHOD(folder, "the database commits delayed writes together, and notifies the node") {
   std::atomic<int> transactions = 0;
   database storage(path, 64 << 20);
   storage.load([](auto, auto) {});

@@ -49,7 +49,8 @@ class object_mutex {
   bool lock_at_once() { return !others_go_first() && mutex_.try_lock() && (own(), true); }
   /// Ends the visit of a guest.
   void leave() noexcept { guests_.fetch_sub(one_guest, std::memory_order_release); }
-  /// Admits guests. For the owner, who has to call `dismiss_guests` before it unlocks.
+  /// The thread that holds the lock lets short reads run beside it. It must call `dismiss_guests` before it
+  /// unlocks.
   void admit_guests() noexcept { guests_.store(admitting, std::memory_order_release); }
   /// Admits no more guests, and waits until all have left.
   void dismiss_guests() noexcept {
