@@ -2,6 +2,7 @@
 #pragma once
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -79,7 +80,11 @@ inline large_object use_large_object() {
   const auto copy = peer.open<strings>("map");
   peer.add_peer(node.endpoint());
   if (!peer.catch_up(std::chrono::minutes(1))) throw std::runtime_error("the peer has not caught up");
-  await([&] { return !peer.stats().transferring; });
+  await([] {  // the peer goes on merging batches that its copy already contains
+    const double before = processor_time({::getpid()});
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    return processor_time({::getpid()}) - before < 10'000;
+  });
 
   large_object found;
   pulse other(peer, node);
