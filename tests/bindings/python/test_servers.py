@@ -19,12 +19,14 @@ def patch(request):
 @pytest.mark.parametrize("fork", ["os.fork()", "ctypes.PyDLL(None).fork()"])
 def test_jobs_that_end_by_os_exit_lose_nothing(tmp_path, fork):
     assert output_of(*script(tmp_path, f"""
-    import ctypes, os, time
+    import ctypes, os, sys
     import hearsay
 
     node = hearsay.Node()
     jobs = node.counters("jobs")
-    time.sleep(0.2)  # the thread for the log has released the GIL by now, which a fork in C needs
+    # After a fork in C, Python hangs if another thread was waiting for the GIL.
+    while "wait_until_readable" not in [frame.f_code.co_name for frame in sys._current_frames().values()]:
+        os.sched_yield()
     for _ in range(10):
         if (child := {fork}) == 0:
             jobs.add("started")
@@ -73,13 +75,15 @@ def test_children_find_the_nodes_of_a_module_whatever_its_name_and_their_options
 def test_other_greenlets_run_during_a_wait(tmp_path, patch):
     assert output_of(*script(tmp_path, f"""
     {patch}
-    import threading, time
+    import threading
     import hearsay
 
     with hearsay.Node() as node:
         node.counter("visits").add()
-        later = threading.Thread(target=lambda: (time.sleep(0.2), hearsay.Node(seeds=node.endpoint)))
+        endpoint, waits = node.endpoint, threading.Event()
+        later = threading.Thread(target=lambda: (waits.wait(), hearsay.Node(seeds=endpoint)))
         later.start()
+        waits.set()
         node.sync(timeout=30)  # needs the peer that the other greenlet starts
         later.join()
         print(next(node.counter("visits").changes()))
@@ -89,18 +93,20 @@ def test_other_greenlets_run_during_a_wait(tmp_path, patch):
 def test_the_greenlets_of_listeners_end_in_a_child(tmp_path, patch):
     assert output_of(*script(tmp_path, f"""
     {patch}
-    import logging, os, time
+    import logging, os, threading
     import hearsay
 
     logging.basicConfig(stream=sys.stdout)
     node = hearsay.Node()
     flags = node.map("flags")
-    flags.on_change(lambda change: None)
-    time.sleep(0.1)
+    called = threading.Event()
+    flags.on_change(lambda change: called.set())
+    flags["version"] = "none"
+    called.wait()
     if (child := os.fork()) == 0:
         for i in range(5):
             flags["version"] = str(i)
-            time.sleep(0.02)
+            node.sync()  # lets other greenlets run
         os._exit(0)
     os.waitpid(child, 0)
     print(flags["version"])

@@ -82,7 +82,7 @@ def test_a_read_that_waits_lets_other_threads_run(node):
     clearing.start()
     while reading.is_alive():
         ticks.append(time.monotonic())
-        time.sleep(0.001)
+        reading.join(0.001)
     clearing.join()
     begin, end = max(zip(inside, inside[1:]), key=lambda pair: pair[1] - pair[0])
     assert sum(begin < each < end for each in ticks) > 3

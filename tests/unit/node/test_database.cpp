@@ -31,8 +31,7 @@ TEST_CASE_METHOD(folder, "the database commits delayed writes together, and noti
   storage.load([](auto, auto) {});
   storage.notify([&] { ++transactions; });
   const auto begin = steady::now();
-  for (int i = 0; i < 20; ++i, std::this_thread::sleep_for(2ms)) storage.write_later(record(i));
-  REQUIRE(eventually([&] { return storage.confirmed() == 20 && transactions > 0; }));
+  REQUIRE(eventually([&] { return storage.write_later(record(0)), transactions >= 2; }));
   CHECK(transactions <= (steady::now() - begin) / database::collect_time);
 }
 
