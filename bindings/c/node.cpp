@@ -198,6 +198,9 @@ hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t time
   return guarded([&] {
     const auto saved = running(node).sync(copies, timeout_of(timeout_ms));
     if (saved.enough) return;
+    if (copies != HEARSAY_MAJORITY && saved.members >= copies)
+      hearsay::c::give_up(node,
+                          "the updates are saved, but another process of the folder does not show them yet");
     hearsay::c::give_up(
         node, fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
                           copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies)));

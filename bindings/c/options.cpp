@@ -18,7 +18,7 @@
 
 #include <hearsay/node/detail/system_calls.hpp>
 
-#include "transport/settings/host.hpp"
+#include "transport/system/system.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -101,8 +101,9 @@ open_options::open_options(const char* text)
   read();
   const std::string& listen = settings.node.listen;
   const auto is_given = [&](const char* option) { return given_.contains(option); };
-  shares_ports_ = !listen.ends_with('*') && !settings.node.key &&
-                  std::ranges::none_of(std::array{"listen", "advertise", "name", "data_dir"}, is_given);
+  shares_ports_ =
+      !listen.ends_with('*') && !settings.node.key &&
+      std::ranges::none_of(std::array{"listen", "advertise", "name", "data_dir", "shared_dir"}, is_given);
   if (!shares_ports_) return;
   // Otherwise a process that gets the first port would know nobody, and could end before anybody has dialled
   // it.
@@ -153,11 +154,8 @@ void open_options::read() {
     throw std::invalid_argument("set only one of the options 'secret', 'secret_file' and 'key_dir'");
   settings.complete();
   // Under the name of its endpoint, a node with any free port would take its last run for another member.
-  if (node.name.empty() && !node.data_dir.empty() && node.listen.ends_with('*')) {
-    const std::string path = (std::filesystem::absolute(node.data_dir) / "").lexically_normal();
-    node.name = hearsay::settings::host_name() + ':' +
-                path.substr(path.size() - std::min<std::size_t>(path.size(), 180));
-  }
+  if (node.name.empty() && !node.data_dir.empty() && node.listen.ends_with('*'))
+    node.name = transport::name_for_folder(node.data_dir);
 }
 
 bool open_options::use_next_port() {
@@ -184,6 +182,13 @@ std::string open_options::nearby(const std::string& endpoint) const {
 // so that it begins with all that this node has.
 json open_options::for_worker(const std::string& endpoint) const {
   const node_options& node = settings.node;
+  if (!node.shared_dir
+           .empty()) {  // the child may have another working folder, and may not be allowed to read a file
+    json same = given_;
+    same["shared_dir"] = std::filesystem::absolute(node.shared_dir).string();
+    if (same.erase("secret_file") + same.erase("key_dir") != 0) same["secret"] = node.secret;
+    return same;
+  }
   const std::string parent = nearby(endpoint);
   if (node.key || (parent.empty() && node.seeds.empty())) return nullptr;
   json made{{"advertise", "none"}, {"listen", "tcp://127.0.0.1:*"}};

@@ -294,6 +294,11 @@ std::shared_ptr<const copy_count> engine::sync(std::size_t copies, instant now) 
   return parts_->delivery.sync(copies, now);
 }
 
+void engine::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
+  joined(*parts_);
+  parts_->delivery.call_roll(call, now);
+}
+
 bool engine::knows_members() const { return parts_->delivery.knows_members(); }
 
 const membership::detector* engine::detector() const {
@@ -363,6 +368,8 @@ bool engine::awaits_storage() const { return !published() || parts_->delivery.ow
 bool engine::pending() const { return parts_->ledger.flushes.pending() || !published(); }
 
 bool engine::transferring() const { return parts_->comparison.active(); }
+
+void engine::open_known_types(instant now) { parts_->ledger.opener.open_known_types(now); }
 
 bool engine::caught_up() const { return parts_->catching_up.done() && parts_->succession.has_chosen(); }
 

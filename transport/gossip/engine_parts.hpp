@@ -61,7 +61,7 @@ struct engine_parts {
 
   // rounds/
   gossip::catching_up catching_up{
-      {options, ledger.origins, ledger.gaps, ledger.notes, ledger.postponed, peers}};
+      {options, ledger.origins, ledger.objects, ledger.gaps, ledger.notes, ledger.postponed, peers}};
   auditor audit;
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};

@@ -15,6 +15,7 @@
 #include "transport/files/backup_reader.hpp"
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/node/runner.hpp"
+#include "transport/node/shared_folder.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
@@ -136,6 +137,20 @@ void await_names(transport::runner& here, const backup_report& imported) {
   }
 }
 
+// Only the keeper of a shared folder can read its database, so a temporary node copies the data.
+void export_copy(const node_options& options, const std::string& file) {
+  const std::shared_ptr<void> removed(nullptr, [&](void*) {
+    std::error_code ignored;
+    std::filesystem::remove_all(options.data_dir, ignored);
+  });
+  node copy(options);
+  if (!copy.catch_up(transport::shared_folder::patience, std::chrono::hours(24)))
+    throw gossip::storage_error(
+        "cannot export: the process that keeps the folder has not sent its data. Try again");
+  copy.export_to(file);
+  copy.leave();
+}
+
 void import_whole(const node& to, const std::string& file, const detail::import_plan& plan) {
   const backup_report done = detail::backup_access::import_from(to, source_of(file), plan);
   if (!done.flaws.empty())
@@ -203,6 +218,7 @@ backup_report detail::backup_access::import_from(const node& to, const backup_so
       service->check(each.first.key);  // the names may have been here already
   }
   if (here.disk() != nullptr && lock_count::held == 0) here.saving().save();
+  if (to.folder_ && lock_count::held == 0) to.sync();
   if (here.mail().closed())
     throw gossip::storage_error("the objects of the backup are not sent: the node has stopped");
   return std::move(found.report);
@@ -215,6 +231,7 @@ backup_report detail::verify_backup(const backup_source& from) {
 backup_report verify_backup(const std::string& file) { return detail::verify_backup(source_of(file)); }
 
 void node::export_to(const std::string& file) const {
+  if (folder_) return sync(), export_copy(folder_->options_for_copy(), file);
   require_export(*core_);
   std::vector<std::string> flaws;
   detail::write_backup(

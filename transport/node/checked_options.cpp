@@ -118,6 +118,31 @@ void check(const node_options& o) {
 
 }  // namespace
 
+node_options without_shared_dir(node_options options) {
+  const detail::wording shared = phrase::option("shared_dir");
+  const auto refuse = [&](bool given, const std::string& option, const detail::wording& what,
+                          const detail::wording& remedy) {
+    require(option, !given, shared + " does not go together with " + what + ": " + remedy);
+  };
+  const detail::wording use_secret = "set " + phrase::option("secret") + " instead";
+  refuse(!options.data_dir.empty() || options.gossip.storage, "data_dir", phrase::option("data_dir"),
+         "set only one of them");
+  refuse(options.keep_writer, "keep_writer", phrase::option("keep_writer"),
+         "each process has an id of its own");
+  refuse(options.key.has_value(), "key", "the key of a single node", use_secret);
+  refuse(options.allow_insecure_network, "allow_insecure_network", phrase::option("allow_insecure_network"),
+         use_secret);
+  unite_with_engine(options);
+  options.gossip.seeds.clear();
+  options.gossip.endpoint.clear();
+  options.farewell.move_to(options.stop_timeout);
+  require("seeds", options.seeds.empty() || !options.secret.empty(),
+          shared + " with " + phrase::option("seeds") + " needs " + phrase::option("secret") +
+              ", the same on all nodes");
+  options.shared_dir.clear();
+  return options;
+}
+
 node_options checked_options(node_options options) {
   options.pool.move_to(options.max_connections);
   options.farewell.move_to(options.stop_timeout);

@@ -6,22 +6,10 @@
 
 #include <hearsay/node/detail/core.hpp>
 
-#include "transport/node/checked_options.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay::detail {
-
-std::shared_ptr<transport::runner> start_node(node_options options) {
-  using transport::runner;
-  // A child process has no threads that could be stopped, and must not touch the parent's sockets and disk.
-  const std::shared_ptr<runner> started(new runner(transport::checked_options(std::move(options))),
-                                        [here = process_mark()](runner* ended) {
-                                          if (!here.inherited()) delete ended;
-                                        });
-  started->start();
-  return started;
-}
 
 void rest_after(std::size_t updates) {
   constexpr std::size_t few = 16, many = 100;  // a program that waits for each call makes few

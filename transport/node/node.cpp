@@ -10,6 +10,7 @@
 
 #include "transport/node/file_waits.hpp"
 #include "transport/node/runner.hpp"
+#include "transport/node/shared_folder.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
@@ -25,17 +26,37 @@ void set_earlier_names(std::vector<std::pair<replica_id, membership::member>>& m
   for (auto& [who, each] : members) each.about = each.profile, each.told = each.profile_time;
 }
 
+// The folder counts as one member, and its processes do not count.
+saved_copies sync_shared(transport::runner& here, transport::shared_folder& folder, std::size_t copies,
+                         gossip::instant end) {
+  saved_copies found = folder.sync(end);
+  const auto wait_for = [&](std::size_t wanted) {
+    if (found.enough) found = here.syncs().wait(wanted, end).value_or(saved_copies{found.members, false});
+  };
+  // A keeper that knows no member yet must not pass for the whole cluster.
+  if (copies == node::majority && folder.has_seeds()) wait_for(2);
+  if (copies != 1) wait_for(copies);
+  return found;
+}
+
 }  // namespace
 
-node::node(node_options options) : core_(detail::start_node(std::move(options))) {}
+node::node(node_options options)
+    : folder_(options.shared_dir.empty()
+                  ? nullptr
+                  : transport::of_this_process(new transport::shared_folder(std::exchange(options, {})))),
+      core_(folder_ ? folder_->mirror() : transport::runner::start(std::move(options))) {}
+
 node::~node() {
   if (core_.inherited()) return;
-  core_->stop(true);
+  folder_ ? void(folder_->stop()) : core_->stop(true);
   core_->out().join();
 }
 
 std::shared_ptr<gossip::object> node::open(const std::string& name, new_object* make) const {
-  return core_->objects().open(name, make);
+  return core_->objects().open(name, make, [&](const gossip::object& opened) {
+    if (folder_) folder_->prepare(opened, make);
+  });
 }
 
 void node::require_own(const detail::core_ptr& of_handle, const std::string& name) const {
@@ -56,6 +77,8 @@ node_stats node::stats() const { return core_->stats(); }
 std::vector<gossip::problem> node::health() const {
   std::vector<gossip::problem> all;
   core_->run([&](gossip::engine& engine) { all = engine.health(steady_now()); });
+  if (std::string why = folder_ ? folder_->failure() : ""; !why.empty())
+    all.push_back({gossip::problem::subject::storage, {}, std::move(why)});
   return all;
 }
 
@@ -105,12 +128,12 @@ void node::set_tags(const membership::tag_map& tags) {
 }
 
 void node::sync() const {
-  if (core_->disk() == nullptr)
+  if (core_->disk() == nullptr && !folder_)
     throw detail::worded<std::logic_error>(transport::phrase::about_call("sync") +
                                            "this node has no disk; set " +
                                            transport::phrase::option("data_dir"));
   require_no_lock();
-  core_->saving().save();
+  folder_ ? folder_->sync() : core_->saving().save();
 }
 
 saved_copies node::sync(std::size_t copies, time_limit timeout) const {
@@ -122,6 +145,7 @@ saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope
   const gossip::instant end = steady_now() + timeout.value();
   transport::file_census files;
   if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();
+  if (folder_) return sync_shared(*core_, *folder_, copies, end);
   if (const auto usual = files.left.empty() ? core_->syncs().wait(copies, end) : std::nullopt) return *usual;
   if (!core_->saving().save(end)) return {};
   std::shared_ptr<const gossip::copy_count> count;
@@ -146,6 +170,7 @@ saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope
 }
 
 bool node::leave() {
+  if (const auto folder = folder_; folder && !core_.inherited()) return folder->stop();
   const bool files_held = transport::hand_over_files(*core_);
   std::chrono::nanoseconds most{};
   core_->run([&](gossip::engine& engine) {
@@ -171,24 +196,19 @@ void node::forget(const std::string& name) {
 }
 
 bool node::catch_up(time_limit quiet, time_limit most) const {
-  const auto begin = std::chrono::steady_clock::now();
-  const auto left = [&] { return most.value() - (std::chrono::steady_clock::now() - begin); };
-  bool done = false;
-  std::uint64_t before = 0, received = 0;
-  const auto changed = [&] {
-    core_->run([&](const gossip::engine& engine) {
-      done = engine.caught_up();
-      received = engine.stats().payload_in +
-                 engine.stats().bytes_in[static_cast<std::size_t>(gossip::kind::fragment)];
-    });
-    return done || received != before;
-  };
-  while (!done && left().count() > 0 && wait_for(std::min(quiet.value(), left()), changed)) before = received;
-  return done;
+  return core_->catch_up(quiet.value(), most.value());
 }
 
 void node::add_peer(const std::string& endpoint) { core_->add_peer(endpoint); }
-void node::set_online(bool online) { core_->set_online(online); }
+
+void node::set_online(bool online) {
+  if (folder_ && !online)
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("set_online") + "a node with " +
+                                           transport::phrase::option("shared_dir") +
+                                           " needs its connection to the other processes");
+  core_->set_online(online);
+}
+
 bool node::online() const { return core_->online(); }
 void node::set_trusted(std::set<public_key> keys) { core_->set_trusted(std::move(keys)); }
 shared<key_list> node::keys() const { return shared<key_list>(core_, core_->keys()); }
@@ -197,7 +217,8 @@ bool node::wait_for(time_limit timeout, const std::function<bool()>& holds) cons
 }
 void node::stop() noexcept {
   const detail::core_ptr kept = core_;  // destroying a function of the program may destroy this node
-  if (!kept.inherited()) kept->stop();
+  const auto folder = folder_;
+  if (!kept.inherited()) folder ? void(folder->stop()) : kept->stop();
 }
 std::exception_ptr node::error() const { return core_->mail().error(); }
 

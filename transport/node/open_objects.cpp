@@ -5,7 +5,8 @@
 
 namespace hearsay::transport {
 
-std::shared_ptr<gossip::object> open_objects::open(const std::string& name, maker* make) {
+std::shared_ptr<gossip::object> open_objects::open(
+    const std::string& name, maker* make, detail::function_ref<void(const gossip::object&)> prepare) {
   std::unique_lock lock(mutex_);
   entry* known = nullptr;
   opened_.wait(lock, [&] { return !(known = &find(name, make))->opening; });
@@ -16,7 +17,9 @@ std::shared_ptr<gossip::object> open_objects::open(const std::string& name, make
   std::exception_ptr failure;
   try {
     found = engine_.open(make(name, limits_));
+    prepare(*found);
   } catch (...) {
+    found.reset();
     failure = std::current_exception();
   }
   lock.lock();

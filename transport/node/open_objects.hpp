@@ -25,8 +25,9 @@ class open_objects {
 
   open_objects(guarded_engine& engine, const wire::limits& limits) : engine_(engine), limits_(limits) {}
 
-  /// See `node::open`.
-  std::shared_ptr<gossip::object> open(const std::string& name, maker* make);
+  /// See `node::open`. If the object was not open, calls `prepare` before any thread gets it.
+  std::shared_ptr<gossip::object> open(const std::string& name, maker* make,
+                                       detail::function_ref<void(const gossip::object&)> prepare);
 
  private:
   struct entry {

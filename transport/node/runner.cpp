@@ -12,18 +12,33 @@
 
 #include "transport/gossip/delivery/delivery.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/node/checked_options.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
+namespace {
 
-runner::runner(node_options options)
+std::uint64_t received_by(const gossip::engine& engine) {
+  return engine.stats().payload_in +
+         engine.stats().bytes_in[static_cast<std::size_t>(gossip::kind::fragment)];
+}
+
+}  // namespace
+
+std::shared_ptr<runner> runner::start(node_options options, bool for_folder) {
+  const auto started = of_this_process(new runner(checked_options(std::move(options)), for_folder));
+  started->start_threads();
+  return started;
+}
+
+runner::runner(node_options options, bool for_folder)
     : options_(std::move(options)),
       keys_(options_.key ? std::make_unique<security>(*options_.key, options_.trusted) : nullptr),
       disk_(options_.data_dir.empty() ? nullptr
                                       : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
-                                                                   options_.key.has_value())),
+                                                                   options_.key && !for_folder)),
       engine_(engine_options(), replica(first_.id(), clock(options_.time, steady_milliseconds)),
               replica_id::random().value, steady_now(),
               first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),
@@ -59,7 +74,7 @@ gossip::options runner::engine_options() {
   return made;
 }
 
-void runner::start() {
+void runner::start_threads() {
   try {
     out_->start(options_.callback_queue, std::exchange(options_.log, nullptr),
                 std::exchange(options_.log_info, nullptr), std::exchange(options_.on_event, nullptr));
@@ -76,17 +91,38 @@ void runner::start() {
   if (disk_) saver_.take_found();  // the first read has to show what an earlier process has confirmed
 }
 
-void runner::stop(bool for_good) noexcept {
-  if (for_good && !options().storage) leaves_ = true;
-  // Listeners may write. They may also wait for the node, and only its end releases them.
+// Listeners may write. They may also wait for the node, and only its end releases them.
+void runner::drain() noexcept {
   out_->drain(std::min(options_.stop_timeout, gossip::delivery::stop_patience));
+}
+
+void runner::end_thread(bool for_good) noexcept {
+  if (for_good && !options().storage) leaves_ = true;
   mail_->stop();
-  {
-    const std::lock_guard lock(joining_);
-    if (thread_.joinable()) thread_.join();
-  }
-  // A listener often holds a handle of its node, so neither would be freed if the listener stayed.
-  out_->close(options_.stop_timeout);
+  const std::lock_guard lock(joining_);
+  if (thread_.joinable()) thread_.join();
+}
+
+// A listener often holds a handle of its node, so neither would be freed if the listener stayed.
+void runner::close_callbacks() noexcept { out_->close(options_.stop_timeout); }
+
+bool runner::catch_up(gossip::duration quiet, gossip::duration most) {
+  const instant end = steady_now() + most;
+  bool done = false;
+  std::uint64_t before = 0, now = 0;
+  const auto changed = [&] {
+    run([&](const gossip::engine& engine) { done = engine.caught_up(), now = received_by(engine); });
+    return done || now != before;
+  };
+  while (!done && steady_now() < end && mail_->wait_for(std::min(quiet, end - steady_now()), changed))
+    before = now;
+  return done;
+}
+
+std::uint64_t runner::received() {
+  std::uint64_t bytes = 0;
+  run([&](const gossip::engine& engine) { bytes = received_by(engine); });
+  return bytes;
 }
 
 void runner::pace_writer() {

@@ -37,10 +37,9 @@ namespace hearsay::transport {
 /// other threads, and reach the engine through the mailbox.
 class runner {
  public:
-  /// Opens the folder and binds the socket. Throws as `node` does.
-  explicit runner(node_options options);
-  /// Starts the thread.
-  void start();
+  /// Opens the folder, binds the socket and starts the thread. Throws as `node` does. Unless the key is only
+  /// `for_folder`, the data then belongs to a closed cluster; see `data_folder`.
+  static std::shared_ptr<runner> start(node_options options, bool for_folder = false);
 
   replica& self() const noexcept { return engine_.self(); }
   replica& writer() const noexcept { return engine_.writer(); }
@@ -49,6 +48,12 @@ class runner {
   const std::string& data_dir() const noexcept { return data_dir_; }
   /// See `node::endpoint`.
   const std::string& endpoint() const noexcept { return net_.endpoint(); }
+  /// The endpoint that is bound, with its port.
+  const std::string& listen() const noexcept { return options_.listen; }
+  /// Nothing without `node_options::key`.
+  std::optional<public_key> key() const {
+    return options_.key ? std::optional(options_.key->id()) : std::nullopt;
+  }
   mailbox& mail() const noexcept { return *mail_; }
   publisher& out() const noexcept { return *out_; }
   saver& saving() noexcept { return saver_; }
@@ -61,9 +66,14 @@ class runner {
 
   /// See `guarded_engine::run`.
   void run(const mailbox::work& what) { guarded_.run(what); }
+  guarded_engine& engine() noexcept { return guarded_; }
   /// Waits until the node's thread has taken all updates. Waits longer if peers are behind; see `pacer`.
   void pace_writer();
   node_stats stats();
+  /// See `node::catch_up`.
+  bool catch_up(gossip::duration quiet, gossip::duration most);
+  /// Rises while data arrives.
+  std::uint64_t received();
   void add_peer(const std::string& endpoint);
   void set_online(bool online);
   bool online();
@@ -73,11 +83,17 @@ class runner {
   /// node's thread.
   void retire(gossip::instant now);
   /// With `for_good`, a member without a disk also leaves, unless it has stopped before.
-  void stop(bool for_good = false) noexcept;
+  void stop(bool for_good = false) noexcept { drain(), end_thread(for_good), close_callbacks(); }
+  /// The steps of `stop`.
+  void drain() noexcept;
+  void end_thread(bool for_good) noexcept;
+  void close_callbacks() noexcept;
 
  private:
   using instant = gossip::instant;
 
+  runner(node_options options, bool for_folder);
+  void start_threads();
   std::function<void()> waker() const;
   gossip::options engine_options();
   void main();

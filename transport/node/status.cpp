@@ -15,6 +15,7 @@
 
 #include "transport/node/file_waits.hpp"
 #include "transport/node/runner.hpp"
+#include "transport/node/shared_folder.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay {
@@ -108,6 +109,8 @@ node_status node::status(time_limit patience) const {
     add_file_bytes(all, here.files()->sizes());
     add_storage_problems(all);
   }
+  if (std::string why = folder_ ? folder_->failure() : ""; !why.empty())
+    all.add({{gossip::problem::subject::storage, {}, std::move(why)}, gossip::problem_kind::cannot_save});
   if (const std::exception_ptr failure = error())
     all.add({{gossip::problem::subject::storage, {}, gossip::describe(failure)},
              gossip::problem_kind::node_failed});

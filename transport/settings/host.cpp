@@ -65,11 +65,6 @@ void write_file(const std::filesystem::path& path, std::string_view text) {
   detail::sync_to_disk(folder.get());
 }
 
-std::string host_name() {
-  std::array<char, 256> name{};
-  return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
-}
-
 bool has_ipv6() { return detail::descriptor(socket(AF_INET6, SOCK_DGRAM, 0)).get() >= 0; }
 
 bool is_address(const std::string& text) {

@@ -36,8 +36,6 @@ void create_private_folder(const std::filesystem::path& path, std::string_view o
 /// Throws `std::runtime_error`.
 void write_file(const std::filesystem::path& path, std::string_view text);
 
-/// The name of this machine.
-std::string host_name();
 /// Whether the system has IPv6 sockets.
 bool has_ipv6();
 /// Whether this is a numeric address. Those of IPv6 are in brackets.

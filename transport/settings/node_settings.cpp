@@ -16,6 +16,7 @@
 
 #include "transport/settings/host.hpp"
 #include "transport/settings/key_folder.hpp"
+#include "transport/system/system.hpp"
 
 namespace hearsay::settings {
 namespace {
@@ -118,6 +119,8 @@ std::span<const node_settings::option> node_settings::all_options() {
        },
        takes::number, inherited, option::range{1, 36'500, "days"}},
       // The options that only C has come last.
+      {"", "shared_dir", "", [](node_settings& to, const std::string& value) { to.node.shared_dir = value; },
+       takes::text},
       {"", "secret", "", [](node_settings& to, const std::string& value) { to.node.secret = value; },
        takes::text},
       {"", "stop_timeout_ms", "",
@@ -183,7 +186,7 @@ std::string node_settings::machine_name() const {
   if (std::string known = keys.empty() ? "" : key_folder(keys).name(); !known.empty()) return known;
   // Several nodes can share a machine, but no port. A machine has one agent with invitations.
   const bool agent = keys_optional && node.secret.empty();
-  return host_name() + (agent ? "" : listen.substr(std::min(listen.rfind(':'), listen.size())));
+  return transport::host_name() + (agent ? "" : listen.substr(std::min(listen.rfind(':'), listen.size())));
 }
 
 void node_settings::use_invitations() {

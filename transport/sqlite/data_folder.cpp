@@ -13,8 +13,7 @@
 #include <stdexcept>
 #include <system_error>
 
-#include <hearsay/node/detail/fork.hpp>
-
+#include "transport/system/locked_file.hpp"
 #include "transport/system/phrases.hpp"
 
 namespace hearsay::transport {
@@ -31,11 +30,15 @@ bool is_mounted(const fs::path& folder) {
 
 }  // namespace
 
-data_folder::data_folder(const std::string& path, bool closed) : path_(fs::absolute(path)), closed_(closed) {
+void create_private_folder(const std::string& path) {
   std::error_code failed;
-  if (fs::create_directories(path_, failed)) fs::permissions(path_, fs::perms::owner_all, failed);
+  if (fs::create_directories(path, failed)) fs::permissions(path, fs::perms::owner_all, failed);
   if (failed)
-    throw std::runtime_error(fmt::format("cannot create the folder {}: {}", path_, failed.message()));
+    throw std::runtime_error(fmt::format("cannot create the folder {}: {}", path, failed.message()));
+}
+
+data_folder::data_folder(const std::string& path, bool closed) : path_(fs::absolute(path)), closed_(closed) {
+  create_private_folder(path_);
   mounted_ = is_mounted(path_);
   enter();
 }
@@ -46,14 +49,7 @@ void data_folder::enter() {
   if (folder < 0)
     throw std::runtime_error(fmt::format("cannot use the folder {}: {}", path_,
                                          std::error_code(errno, std::generic_category()).message()));
-  std::shared_ptr<void> lock(nullptr, [folder, kept = detail::close_in_children(folder),
-                                       made = detail::process_mark()](void*) mutable {
-    if (made.inherited()) return;
-    // Closing is not enough: a child that is forked before or after the time of `kept` shares the lock.
-    ::flock(folder, LOCK_UN);
-    kept.reset();
-    ::close(folder);
-  });
+  std::shared_ptr<void> lock = own_lock(folder);
   if (mounted_ && !is_mounted(path_))
     throw std::runtime_error(fmt::format("nothing is mounted at {}", path_));
   if (::flock(folder, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)  // some file systems have no locks

@@ -7,6 +7,9 @@
 
 namespace hearsay::transport {
 
+/// Creates a folder that only this user can enter, unless it exists. Throws `std::runtime_error`.
+void create_private_folder(const std::string& path);
+
 /// The folder in which a node keeps its data. No other process can use it meanwhile.
 ///
 /// The lock is that of the folder itself (`flock`). SQLite's own lock, which earlier versions of hearsay look

@@ -11,13 +11,10 @@
 #include "transport/system/calls.hpp"
 
 namespace hearsay::transport {
-namespace {
 
-[[noreturn]] void refuse_file(const char* action, const std::filesystem::path& path) {
+void refuse_file(const char* action, const std::filesystem::path& path) {
   throw std::filesystem::filesystem_error(action, path, std::error_code(errno, std::generic_category()));
 }
-
-}  // namespace
 
 std::optional<open_file> open_file::existing(const std::filesystem::path& path) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);

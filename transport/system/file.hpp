@@ -12,6 +12,9 @@
 
 namespace hearsay::transport {
 
+/// Throws the `std::filesystem::filesystem_error` for `errno`.
+[[noreturn]] void refuse_file(const char* action, const std::filesystem::path& path);
+
 /// An open file. Every function throws `std::filesystem::filesystem_error` if the system refuses.
 class open_file {
  public:

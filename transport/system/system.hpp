@@ -5,9 +5,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <thread>
 #include <utility>
+
+#include <hearsay/node/detail/fork.hpp>
 
 #include "transport/system/calls.hpp"
 
@@ -59,8 +62,22 @@ class ipc_file {
 /// The time that nodes give their engine.
 inline std::chrono::nanoseconds steady_now() { return std::chrono::steady_clock::now().time_since_epoch(); }
 
+/// The name of this machine.
+std::string host_name();
+/// A name for the member that keeps this folder. It is the same after a restart, and differs for a copy.
+std::string name_for_folder(const std::string& path);
+
 /// The maximum number of open files of this process.
 std::size_t open_file_limit();
+
+/// Owns an object that a child process never destroys. A child has no threads that could be stopped, and must
+/// not touch the parent's sockets and files.
+template <class T>
+std::shared_ptr<T> of_this_process(T* made) {
+  return {made, [here = detail::process_mark()](T* ended) {
+            if (!here.inherited()) delete ended;
+          }};
+}
 
 /// Starts a thread that blocks all signals, so that the program's own threads receive them.
 std::thread start_quiet_thread(std::function<void()> body);

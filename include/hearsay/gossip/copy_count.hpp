@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
+#include <string>
 #include <vector>
 
 #include <hearsay/crdt/replica_id.hpp>
@@ -18,6 +20,12 @@ struct copy_count {
   std::vector<replica_id> others{};  ///< the members that keep the updates
   bool enough = false;               ///< true if these are enough; the wait has ended then
   std::size_t voters = 0;            ///< for a majority: the number of members of which it is one
+};
+
+/// The state of a wait for certain members, which the engine keeps current until it is complete.
+struct roll_call {
+  std::set<std::string> names{};  ///< of the members that have to confirm the updates
+  bool complete = false;          ///< true if all have done so, or there are no updates
 };
 
 }  // namespace hearsay::gossip

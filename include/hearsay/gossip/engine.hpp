@@ -101,6 +101,9 @@ class engine {
         open(std::make_shared<replicated<T, Mutex>>(name, options().wire), now));
   }
 
+  /// Merges the unopened objects for which `options::make_object` has begun to return a result.
+  void open_known_types(instant now);
+
   /// Updates an object. `change(state, writer())` must return the delta. This is for programs with one
   /// thread. Others call `replicated::update` and then `touched`.
   template <class T, class Mutex, class Change>
@@ -264,6 +267,9 @@ class engine {
   /// Begins to wait until so many members keep all earlier updates; see `node::sync`. The wait ends when the
   /// result says `enough`, or is destroyed. Throws `std::logic_error` without `options::members`.
   std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
+  /// Begins to wait until the members of `call` have confirmed all earlier updates. If it is passed again
+  /// with other names, it waits for the same updates. Throws `std::logic_error` without `options::members`.
+  void call_roll(const std::shared_ptr<roll_call>& call, instant now);
   /// False while a seed may still tell this node of other members.
   bool knows_members() const;
   /// The failure detector, or null without `options::members`.

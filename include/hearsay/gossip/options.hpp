@@ -185,6 +185,9 @@ struct options {
   /// Lets the node write what a merge has damaged in a document or a tree; see `merge_and_repair`. Without
   /// that, a state is exactly the join of the program's updates.
   bool repair_merges = true;
+  /// The node only shows data that another node keeps for it. It counts as no copy, and confirms a batch only
+  /// when its objects show it. `node_options::shared_dir` sets this.
+  bool mirror = false;
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.

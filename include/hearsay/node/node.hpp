@@ -23,6 +23,9 @@
 #include <hearsay/node/time_limit.hpp>
 
 namespace hearsay {
+namespace transport {
+class shared_folder;
+}
 
 /// A node of a cluster. It holds replicated objects and gossips with the other nodes until all copies are
 /// equal.
@@ -193,6 +196,9 @@ class node {
   /// does. Throws it also if an update cannot be encoded, because a `save` function of the program throws;
   /// everything else is saved then. Throws `std::logic_error` without `node_options::data_dir`, and within an
   /// update or a read, since it waits for those that run.
+  ///
+  /// With `node_options::shared_dir`, it waits until the updates are in that folder, and all its running
+  /// processes show them. It throws `gossip::storage_error` if that takes more than 30 s.
   void sync() const;
 
   /// Stands for more than half of the members that have not left, dead ones included. Members that only dial
@@ -284,6 +290,7 @@ class node {
   using new_object = std::shared_ptr<gossip::object>(const std::string& name, const wire::limits& most);
   std::shared_ptr<gossip::object> open(const std::string& name, new_object* make) const;
 
+  std::shared_ptr<transport::shared_folder> folder_;  // null without `node_options::shared_dir`
   detail::core_ptr core_;
 };
 

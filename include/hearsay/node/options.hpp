@@ -46,7 +46,7 @@ struct node_options {
   key_list keys{};
 
   /// The folder in which this node keeps its state. A new one is accessible to this user only. Only one
-  /// process can use it. Empty: the state is lost when the process ends. See `node::sync`.
+  /// process can use it; see `shared_dir`. Empty: the state is lost when the process ends. See `node::sync`.
   std::string data_dir{};
   /// The size of updates that may wait for the disk, in bytes. Beyond it, `shared::update` waits.
   std::size_t unsaved_bytes = std::size_t{16} << 20;
@@ -163,6 +163,11 @@ struct node_options {
   /// With a `data_dir`, the node fetches the bytes of all `files`, as if the program had
   /// opened each set of them.
   bool keep_all_files = false;
+
+  /// Like `data_dir`, for any number of processes of one machine. All that name this folder share their data,
+  /// in whatever order they start and end. Give all of them the same options. `node::sync` then also waits
+  /// until all of them show the updates. See docs/guide/processes.md.
+  std::string shared_dir{};
 };
 
 }  // namespace hearsay

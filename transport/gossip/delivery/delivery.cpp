@@ -59,6 +59,9 @@ bool delivery::all_kept(const mark& relayed, const std::vector<replica_id>& by) 
   });
 }
 
+// True if this node goes on keeping its data, so that it counts as a copy.
+bool delivery::stays() const { return !with_.options.mirror && !leave_ && (!stop_ || with_.options.storage); }
+
 std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, instant now) {
   auto result = std::make_shared<copy_count>();
   sync_wait made{begin(now), copies, result};
@@ -90,8 +93,7 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of)) return;
   const group& members = *with_.group;
   const bool saved = is_saved(*of.own);
-  const bool stays = !leave_ && (!stop_ || with_.options.storage);
-  const std::size_t itself = stays && !(vote && members.detector().is_leaf()) ? 1 : 0;
+  const std::size_t itself = stays() && !(vote && members.detector().is_leaf()) ? 1 : 0;
   result.own = saved ? itself : 0;
   // A member that has restarted has two ids for a moment, but one disk.
   std::set<std::string_view> names;
@@ -109,6 +111,33 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   const std::size_t found = itself + result.others.size();
   result.enough = saved && found >= result.wanted;
   if (saved && !result.enough) want(of, std::move(lacking), result.wanted - found, {&*of.own}, now);
+}
+
+void delivery::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
+  call->complete = false;
+  if (closed_) return;
+  if (std::ranges::none_of(rolls_, [&](const roll_wait& each) { return each.result.lock() == call; }))
+    rolls_.push_back({begin(now), call});
+  next_ = now;
+}
+
+void delivery::proceed_roll(roll_wait& of, roll_call& call, instant now) {
+  if (call.complete || !with_.own.unsent().empty() || !take_mark(of)) return;
+  // A member that has restarted has two ids for a moment. Either of them speaks for its name.
+  std::set<std::string> missing = with_.written.number > 1 ? call.names : std::set<std::string>();
+  std::vector<replica_id> lacking;
+  for (const replica_id who : with_.group->others()) {
+    const std::string& name = with_.group->known().find(who)->profile.name;
+    if (!missing.contains(name)) continue;
+    if (!with_.holders.holds(who, *of.own)) {
+      lacking.push_back(who);
+      continue;
+    }
+    missing.erase(name);
+    if (with_.holders.of(who).leaving == false) confirmed_ = std::max(confirmed_, of.own->writes);
+  }
+  call.complete = missing.empty();
+  if (!call.complete) want(of, std::move(lacking), call.names.size(), {&*of.own}, now);
 }
 
 void delivery::leave(instant now) {
@@ -321,10 +350,15 @@ void delivery::tick(instant now) {
   for (sync_wait& each : syncs_) {
     if (const auto result = each.result.lock()) count_copies(each, *result, now);
   }
+  std::erase_if(rolls_, [](const roll_wait& each) { return each.result.expired(); });
+  for (roll_wait& each : rolls_) {
+    if (const auto call = each.result.lock()) proceed_roll(each, *call, now);
+  }
   if (leave_ && !leave_->over) proceed_leave(now);
   if (stop_ && !stop_->over) proceed_stop(now);
   for (const auto& [who, marks] : std::exchange(wanted_, {})) ask(who, marks, now);
-  if (syncs_.empty() && (!leave_ || leave_->over) && (!stop_ || stop_->over)) next_ = instant::max();
+  if (syncs_.empty() && rolls_.empty() && (!leave_ || leave_->over) && (!stop_ || stop_->over))
+    next_ = instant::max();
 }
 
 bool delivery::awaits_eras(const peer& from, instant now) {
@@ -369,7 +403,10 @@ void delivery::on_stored() {
 void delivery::answer(replica_id sender, const inquiry& asked) {
   confirmation body = with_.holders.answer(asked);
   body.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
-  body.leaving = leave_ || (stop_ && !with_.options.storage);
+  body.leaving = !stays();
+  if (with_.options.mirror)
+    std::ranges::transform(asked.batches, body.kept.begin(),
+                           [this](const auto& each) { return with_.catching_up.show(each); });
   if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
 }
 

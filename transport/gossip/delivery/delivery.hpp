@@ -55,7 +55,7 @@ class delivery {
     peer_table& peers;
     outbox& out;
     const seed_list& seeds;
-    const gossip::catching_up& catching_up;
+    gossip::catching_up& catching_up;
     gossip::rounds& rounds;
     gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
@@ -78,6 +78,7 @@ class delivery {
   /// @name See the functions of `engine` with the same names.
   /// @{
   std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
+  void call_roll(const std::shared_ptr<roll_call>& call, instant now);
   void leave(instant now);
   bool handed_over() const { return leave_ && leave_->handed_over; }
   bool left(instant now) const { return leave_ && (leave_->over || leave_->deadline() <= now); }
@@ -127,6 +128,9 @@ class delivery {
     std::size_t copies = 0;
     std::weak_ptr<copy_count> result{};
   };
+  struct roll_wait : wait {
+    std::weak_ptr<roll_call> result{};
+  };
   struct last_wait : wait {  // before the end of the process
     mark relayed{};          // the batches of other nodes, of which this one may have the only copy
     instant moved{0};        // the last progress
@@ -145,11 +149,13 @@ class delivery {
   wait begin(instant now);
   last_wait begin_last(duration patience, duration limit, instant now);
   bool take_mark(wait& of);
+  bool stays() const;
   bool is_saved(const mark& updates) const;
   bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
   std::size_t majority() const;
   bool is_last_member() const;
   void count_copies(sync_wait& of, copy_count& result, instant now);
+  void proceed_roll(roll_wait& of, roll_call& call, instant now);
   void proceed_leave(instant now);
   void proceed_stop(instant now);
   void say_farewell();
@@ -163,6 +169,7 @@ class delivery {
 
   const needs with_;
   std::vector<sync_wait> syncs_;
+  std::vector<roll_wait> rolls_;
   std::optional<last_wait> leave_, stop_;
   bool stop_has_timeout_ = false;
   bool stop_leaves_ = false;              // true until `stop` has announced that

@@ -2,6 +2,7 @@
 #include "transport/gossip/rounds/catching_up.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace hearsay::gossip {
 namespace {
@@ -11,6 +12,14 @@ std::uint64_t sum_of_folds(std::span<const version_vector::entry> vector) {
   for (const auto& [origin, sequence] : vector)
     sum += sequence == version_vector::fold_sequence ? origin.value : 0;
   return sum;
+}
+
+// How many batches of an origin a reader sees. `locked` has the first ones that wait for the lock of an
+// object.
+std::uint64_t visible(const origins& all, const std::map<replica_id, std::uint64_t>& locked,
+                      replica_id origin) {
+  const auto waiting = locked.find(origin);
+  return waiting == locked.end() ? all.reached(origin) : std::min(all.reached(origin), waiting->second - 1);
 }
 
 }  // namespace
@@ -38,16 +47,23 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   check();
 }
 
+std::uint64_t catching_up::show(const version_vector::entry& batches) {
+  if (done_) return visible(with_.origins, with_.postponed.waiting_for_program(), batches.origin);
+  const auto listed = std::ranges::find(goal_, batches.origin, &version_vector::entry::origin);
+  version_vector::entry& wanted = listed != goal_.end() ? *listed : goal_.emplace_back(batches);
+  wanted.sequence = std::max(wanted.sequence, batches.sequence);
+  return batches.sequence;
+}
+
 void catching_up::check() {
   if (done_ || first_peer_ == replica_id{}) return;
   const auto locked = with_.postponed.waiting_for_program();
-  const auto here = [&](const version_vector::entry& each) {
-    const auto waiting = locked.find(each.origin);
-    return with_.origins.reached(each.origin) >= each.sequence &&
-           (waiting == locked.end() || waiting->second > each.sequence);
-  };
-  while (!goal_.empty() && here(goal_.back())) goal_.pop_back();
-  const auto refused = [](const auto& each) {
+  while (!goal_.empty() && visible(with_.origins, locked, goal_.back().origin) >= goal_.back().sequence)
+    goal_.pop_back();
+  const auto refused = [this](const auto& each) {
+    // The program of a mirror can open objects only afterwards, and until then they may not fit.
+    const object_table::entry* const entry = with_.objects.find(each.first);
+    if (with_.options.mirror && (entry == nullptr || !entry->state)) return false;
     return !each.second.shared_by_peer &&
            (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
   };

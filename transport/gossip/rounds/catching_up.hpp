@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <hearsay/gossip/detail/ledger/gaps.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/options.hpp>
 
@@ -21,6 +22,7 @@ class catching_up {
   struct needs {
     const gossip::options& options;
     const gossip::origins& origins;
+    const object_table& objects;
     const gossip::gaps& gaps;
     write_notes& notes;
     const postponed_deltas& postponed;
@@ -37,6 +39,10 @@ class catching_up {
   const peer* has_new_goal() const;
   /// Looks whether the node has caught up.
   void check();
+  /// For an `options::mirror`: how many batches of this origin its program will see. The program reads
+  /// nothing before the node has caught up. Until then, these batches become part of the goal, and all of
+  /// them count.
+  std::uint64_t show(const version_vector::entry& batches);
   /// The result of the last `check`.
   bool done() const { return done_; }
 

@@ -98,7 +98,4 @@ class core_ptr : public process_ptr<transport::runner> {
 /// otherwise take a whole core to contend with the writer for a few entries at a time.
 void rest_after(std::size_t updates);
 
-/// Binds the sockets and starts the thread.
-std::shared_ptr<transport::runner> start_node(node_options options);
-
 }  // namespace hearsay::detail

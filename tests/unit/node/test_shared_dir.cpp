@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <filesystem>
+#include <future>
+#include <thread>
+
+#include <hearsay/crdt/lww_map.hpp>
+
+#include "node_test.hpp"
+#include "tests/catch.hpp"
+
+namespace shared_dir_test {
+
+using namespace testing;
+using hearsay::g_counter;
+using hearsay::node;
+using strings = hearsay::lww_map<std::string, std::string>;
+namespace fs = std::filesystem;
+
+struct shared_folder_test {
+  ~shared_folder_test() { fs::remove_all(path), fs::remove_all(path + "-2"); }
+  hearsay::node_options options() {
+    hearsay::node_options made;
+    made.shared_dir = path;
+    made.log = log.sink();
+    return made;
+  }
+  std::unique_ptr<node> start() { return std::make_unique<node>(options()); }
+  static auto visits(node& of) { return of.open<g_counter>("visits"); }
+
+  std::string path = socket_path();
+  log_recorder log;
+};
+
+TEST_CASE_METHOD(shared_folder_test,
+                 "nodes of one folder show a write after sync, in whatever order they end") {
+  std::vector<std::unique_ptr<node>> all;
+  std::uint64_t total = 0;
+  const auto write_and_check = [&] {
+    for (const auto& writer : all) {
+      visits(*writer).update(plus(1));
+      writer->sync();
+      ++total;
+      for (const auto& reader : all) REQUIRE(visits(*reader).value() == total);
+    }
+  };
+  for (int i = 0; i < 3; ++i) all.push_back(start()), write_and_check();
+  for (const int ending : {0, 1, 0, 2, 0}) {
+    visits(*all[static_cast<std::size_t>(ending)]).update(plus(10));  // without sync
+    total += 10;
+    all.erase(all.begin() + ending);
+    all.push_back(start());
+    CHECK(visits(*all.back()).value() == total);
+    REQUIRE(eventually([&] {
+      return std::ranges::all_of(all, [&](auto& each) { return visits(*each).value() == total; });
+    }));
+    write_and_check();
+  }
+  all.clear();
+  CHECK(visits(*start()).value() == total);
+  CHECK(log.text() == "");
+  CHECK(std::distance(fs::directory_iterator(path), {}) == 2);  // the database and the secret
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a node that starts during writes shows all that were confirmed") {
+  const auto keeper = start(), writer = start();
+  std::atomic<std::uint64_t> confirmed = 0;
+  const std::jthread writing([&, count = visits(*writer)](const std::stop_token& stop) mutable {
+    for (; !stop.stop_requested(); ++confirmed) count.update(plus(1)), writer->sync();
+  });
+  for (int i = 0; i < 10; ++i) {
+    const auto late = start();
+    const auto count = visits(*late);
+    for (const std::uint64_t end = confirmed + 3; confirmed < end; std::this_thread::yield()) {
+      const std::uint64_t least = confirmed;
+      if (count.value() < least) FAIL("a confirmed write is missing");
+    }
+  }
+}
+
+TEST_CASE_METHOD(shared_folder_test, "sync waits for a node whose program keeps the object locked") {
+  const auto first = start(), second = start();
+  visits(*second).read([&](const auto&) {
+    std::async(std::launch::async, [&] {
+      visits(*first).update(plus(1));
+      const auto found = first->sync(1, 300ms);
+      CHECK(found.members == 1);
+      CHECK_FALSE(found.enough);
+    }).get();
+  });
+  CHECK(first->sync(1, deadline).enough);
+  CHECK(visits(*second).value() == 1);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a folder is one copy, however many nodes use it") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  node first(here), second(here);
+  visits(second).update(plus(1));
+  CHECK_FALSE(second.sync(2, 300ms).enough);
+
+  auto there = here;
+  there.shared_dir += "-2";
+  for (const auto& [id, member] : first.members()) {
+    if (!member.profile.endpoint.starts_with("out:")) there.seeds = {member.profile.endpoint};
+  }
+  node remote(there);
+  CHECK(visits(remote).value() == 1);
+  visits(remote).update(plus(1));
+  CHECK(remote.sync(node::majority, deadline).members == 2);
+  CHECK(second.sync(2, deadline).enough);
+  CHECK_FALSE(second.sync(3, 300ms).enough);
+  CHECK(eventually([&] { return visits(second).value() == 2; }));
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a folder whose seeds are silent is no majority") {
+  auto alone = options();
+  alone.secret = hearsay::key_pair().secret();
+  alone.seeds = {"tcp://127.0.0.1:1"};
+  if (GENERATE(false, true)) alone.advertise = "none";
+  node first(alone), second(alone);
+  visits(first).update(plus(1));
+  CHECK_FALSE(first.sync(node::majority, 300ms).enough);
+  first.sync();
+  CHECK(visits(second).value() == 1);
+  CHECK(log.await("begins empty") == 1);
+}
+
+TEST_CASE_METHOD(shared_folder_test,
+                 "objects beyond the limit for unopened ones are whole when a node opens them") {
+  auto small = options();
+  small.gossip.set_aside_bytes = 200'000;
+  const auto fill = [](node& through, int first) {
+    auto map = through.open<strings>("map");
+    for (int i = first; i < first + 100; ++i)
+      map.update([&](auto& all, auto& me) { all.put(me, std::to_string(i), std::string(10'000, 'x')); });
+    through.sync();
+  };
+  {
+    node writer(small), idle(small);
+    fill(writer, 0);
+    CHECK(idle.open<strings>("map").size() == 100);
+  }
+  node first(small), second(small);
+  CHECK(first.open<strings>("map").size() == 100);
+  CHECK(second.open<strings>("map").size() == 100);
+}
+
+TEST_CASE_METHOD(shared_folder_test,
+                 "an erasure and an import show at the other nodes, and any node can export") {
+  const auto first = start(), second = start();
+  visits(*first).update(plus(5));
+  first->sync();
+  second->export_to(path + "-2");
+  second->erase("visits");
+  second->sync();
+  CHECK(visits(*first).value() == 0);
+  second->restore_from(path + "-2");
+  CHECK(visits(*first).value() == 5);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a data_dir becomes a shared_dir and back, but is never both") {
+  hearsay::node_options single{.data_dir = path};
+  {
+    node before(single);
+    visits(before).update(plus(1));
+    CHECK_THROWS_WITH(start(), Catch::Contains("another process uses the folder"));
+  }
+  {
+    const auto shared = start();
+    visits(*shared).update(plus(1));
+    CHECK_THROWS_WITH(node(single), Catch::Contains("another process uses the folder"));
+  }
+  node after(single);
+  CHECK(visits(after).value() == 2);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "only nodes with the secret of the folder get in") {
+  fs::create_directory(path);
+  const auto first = start();
+  for (const auto& each : fs::directory_iterator(path))
+    CHECK((each.status().permissions() & (fs::perms::group_all | fs::perms::others_all)) == fs::perms::none);
+  auto other = options();
+  other.secret = hearsay::key_pair().secret();
+  CHECK_THROWS_WITH(node(other), Catch::Contains("another secret"));
+
+  visits(*first).update(plus(1));
+  other.shared_dir.clear();
+  other.name = "stranger";
+  for (const auto& [id, member] : first->members()) {
+    if (!member.profile.endpoint.starts_with("out:")) other.seeds = {member.profile.endpoint};
+  }
+  REQUIRE(other.seeds.at(0).starts_with("tcp://127.0.0.1:"));
+  node stranger(other);
+  CHECK_FALSE(stranger.catch_up(300ms));
+}
+
+TEST_CASE_METHOD(shared_folder_test,
+                 "options that processes cannot share are refused before the folder is made") {
+  auto wrong = options();
+  const int which = GENERATE(range(0, 5));
+  if (which == 0) wrong.data_dir = path;
+  if (which == 1) wrong.keep_writer = true;
+  if (which == 2) wrong.key = hearsay::key_pair();
+  if (which == 3) wrong.allow_insecure_network = true;
+  if (which == 4) wrong.seeds = {"tcp://127.0.0.1:1"};
+  CHECK_THROWS_WITH(node(wrong), Catch::Contains("node_options::shared_dir"));
+  CHECK_FALSE(fs::exists(path));
+  CHECK_THROWS_AS(start()->set_online(false), std::logic_error);
+}
+
+TEST_CASE_METHOD(shared_folder_test,
+                 "sync fails while the folder is gone, and everything is saved when it is back") {
+  {
+    const auto first = start(), second = start();
+    visits(*second).update(plus(1));
+    second->sync();
+    fs::remove_all(path);
+    visits(*second).update(plus(1));
+    CHECK_THROWS_AS(second->sync(), hearsay::gossip::storage_error);
+    CHECK_FALSE(second->health().empty());
+    fs::create_directory(path);
+    REQUIRE(eventually([&] {
+      return fs::exists(path + "/state.sqlite") && fs::exists(path + "/secret") && second->health().empty();
+    }));
+    second->sync();
+    CHECK(visits(*start()).value() == 2);
+  }
+  CHECK(visits(*start()).value() == 2);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a node reports the updates that come after its end") {
+  const auto only = start();
+  visits(*only).update(plus(1));
+  CHECK(only->leave());
+  only->sync();
+  visits(*only).update(plus(1));
+  CHECK_THROWS_AS(only->sync(), hearsay::gossip::storage_error);
+}
+
+}  // namespace shared_dir_test

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/node/folder_keeper.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <functional>
+#include <iomanip>
+#include <sstream>
+#include <utility>
+
+#include "transport/node/checked_options.hpp"
+#include "transport/zmq/endpoint.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+constexpr const char* note_name = "keeper";
+
+}  // namespace
+
+std::optional<keeper_note> keeper_note::read(const std::filesystem::path& folder) {
+  std::istringstream text(locked_file::text_of(folder / note_name));
+  keeper_note found;
+  text >> found.endpoint >> found.process >> std::quoted(found.name) >> std::quoted(found.failure);
+  return text ? std::optional(std::move(found)) : std::nullopt;
+}
+
+folder_keeper::folder_keeper(node_options options, bool for_folder)
+    : options_(std::move(options)),
+      for_folder_(for_folder),
+      note_(std::filesystem::path(options_.data_dir) / note_name) {
+  checked_options(options_);
+}
+
+void folder_keeper::start(publisher& out) {
+  const std::lock_guard alone(mutex_);
+  if (running_ && running_->mail().closed()) end();  // it has failed, and has logged why
+  if (running_ && !lock_->is_in_place()) {           // the folder was removed, and may be back
+    if (auto again = locked_file::try_lock(note_)) lock_ = std::move(again);
+  }
+  if (running_) return;
+  auto lock = locked_file::try_lock(note_);
+  if (!lock) return;
+  lock->write("");
+  node_options options = options_;
+  options.log = [&out](std::string_view line) { out.log().write(line); };
+  options.log_info = [&out](std::string_view line) { out.inform(std::string(line)); };
+  options.gossip.make_object = std::bind_front(&folder_keeper::make, this);
+  const bool is_new = !std::filesystem::exists(note_.parent_path() / database::file_name);
+  running_ = runner::start(std::move(options), for_folder_);
+  lock_ = std::move(lock);
+  if (is_new && !options_.seeds.empty()) await_seeds();
+}
+
+// The processes catch up with the keeper only. Without the data of its seeds, they would read empty objects,
+// and write to names that the cluster has erased.
+void folder_keeper::await_seeds() {
+  using namespace std::chrono_literals;
+  if (!running_->catch_up(2s, 1min))
+    running_->out().log().write(
+        fmt::format("no seed has sent its data, so the folder {} begins empty", options_.data_dir));
+}
+
+void folder_keeper::write_note() {
+  constexpr std::size_t longest_failure = 200;
+  const std::lock_guard alone(mutex_);
+  if (!running_) return;
+  const parsed_endpoint bound = parse_endpoint(running_->listen(), purpose::bind, reach::encrypted);
+  std::ostringstream text;
+  text << tcp_endpoint(bound.any_address ? "127.0.0.1" : bound.host, bound.port, running_->key()) << '\n'
+       << ::getpid() << '\n'
+       << std::quoted(options_.name) << '\n'
+       << std::quoted(running_->disk()->failing() ? running_->disk()->failure().substr(0, longest_failure)
+                                                  : "")
+       << '\n';
+  if (text.str() != locked_file::text_of(note_)) lock_->write(text.str());
+}
+
+void folder_keeper::stop() noexcept {
+  const std::lock_guard alone(mutex_);
+  end();
+}
+
+void folder_keeper::end() {
+  if (!running_) return;
+  running_->stop();
+  running_->out().join();
+  running_.reset();
+  lock_->remove();
+  lock_.reset();  // last, because the next keeper needs the folder and the port
+}
+
+void folder_keeper::learn(std::uint32_t type, open_objects::maker* make) {
+  if (const std::lock_guard lock(types_mutex_); !types_.emplace(type, make).second) return;
+  const std::lock_guard alone(mutex_);
+  if (running_) running_->run([](gossip::engine& engine) { engine.open_known_types(steady_now()); });
+}
+
+std::shared_ptr<gossip::object> folder_keeper::make(const std::string& name, std::uint32_t type,
+                                                    const wire::limits& most) {
+  if (auto made = options_.gossip.make_object ? options_.gossip.make_object(name, type, most) : nullptr)
+    return made;
+  const std::lock_guard lock(types_mutex_);
+  const auto known = types_.find(type);
+  return known != types_.end() ? known->second(name, most) : nullptr;
+}
+
+}  // namespace hearsay::transport

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include <hearsay/node/options.hpp>
+
+#include "transport/node/runner.hpp"
+#include "transport/system/locked_file.hpp"
+
+namespace hearsay::transport {
+
+/// What the keeper of a shared folder says about itself there.
+struct keeper_note {
+  std::string endpoint;  ///< on this machine, with the key
+  std::string name;      ///< among the members
+  std::string process;   ///< the id of its process
+  std::string failure;   ///< why it cannot save, or empty
+
+  /// Nothing while a keeper starts. The note of a killed one stays until the next one starts.
+  static std::optional<keeper_note> read(const std::filesystem::path& folder);
+};
+
+/// The keeper of a shared folder is an ordinary node that has the folder as its `data_dir`. It runs beside
+/// the program's node, in the process that holds the lock of the file `keeper`. This class starts it in this
+/// process when that lock is free.
+class folder_keeper {
+ public:
+  /// Throws if no node can have these options. For `for_folder`, see `runner::start`.
+  folder_keeper(node_options options, bool for_folder);
+  folder_keeper(const folder_keeper&) = delete;
+  folder_keeper& operator=(const folder_keeper&) = delete;
+  ~folder_keeper() { stop(); }
+
+  /// Starts the keeper unless some process runs one. It logs to `out`. Throws as `node` does.
+  void start(publisher& out);
+  /// Keeps the note current, if the keeper runs here.
+  void write_note();
+  void stop() noexcept;
+  /// Lets the keeper merge the objects of a type. It can keep only `set_aside_bytes` of the others.
+  void learn(std::uint32_t type, open_objects::maker* make);
+
+ private:
+  std::shared_ptr<gossip::object> make(const std::string& name, std::uint32_t type, const wire::limits& most);
+  void await_seeds();
+  void end();  // requires `mutex_`
+
+  const node_options options_;
+  const bool for_folder_;
+  const std::filesystem::path note_;
+
+  std::mutex types_mutex_;
+  std::map<std::uint32_t, open_objects::maker*> types_;
+
+  std::mutex mutex_;  // guards everything below
+  std::optional<locked_file> lock_;
+  std::shared_ptr<runner> running_;
+};
+
+}  // namespace hearsay::transport

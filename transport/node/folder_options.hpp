@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include <hearsay/node/options.hpp>
+
+#include "transport/node/folder_keeper.hpp"
+
+namespace hearsay::transport {
+
+/// Turns the options of a node with a `shared_dir` into those of the keeper and of the program's node.
+/// Without a secret of the program, both use one that lies in the folder. So only those who can read it get
+/// in.
+class folder_options {
+ public:
+  /// Creates the folder and its secret. Throws `option_error`, and `std::runtime_error` if that fails.
+  explicit folder_options(const node_options& given);
+
+  /// The absolute path of the folder.
+  const std::string& path() const { return path_; }
+  /// True if the secret is that of the folder.
+  bool has_own_secret() const { return own_secret_; }
+  bool has_seeds() const { return !common_.seeds.empty(); }
+  /// Nothing unless the program has set it.
+  std::optional<gossip::duration> stop_timeout() const;
+
+  node_options for_keeper() const;
+  /// Takes only the callbacks from `given`.
+  node_options for_mirror(const std::string& name, node_options given) const;
+
+  /// Writes the secret again if the folder has lost it.
+  void keep_secret() const;
+  /// Throws `std::runtime_error` if this keeper has another secret.
+  void require_trusted(const keeper_note& keeper) const;
+
+ private:
+  node_options common_;  // without callbacks
+  const std::string path_;
+  const bool own_secret_;
+};
+
+}  // namespace hearsay::transport

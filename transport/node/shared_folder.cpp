@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/node/shared_folder.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <exception>
+#include <limits>
+#include <stdexcept>
+#include <utility>
+
+#include <hearsay/gossip/detail/object/listeners.hpp>
+
+namespace hearsay::transport {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr gossip::duration watch_pause = 100ms;  // between two looks at the folder
+constexpr gossip::duration wait_pause = 10ms;    // the same while a thread waits
+constexpr gossip::duration failure_pause = 1s;   // after a keeper could not start
+
+}  // namespace
+
+shared_folder::shared_folder(node_options options)
+    : options_(options),
+      keeper_(options_.for_keeper(), options_.has_own_secret()),
+      roster_(options_.path()),
+      mirror_(runner::start(options_.for_mirror(roster_.name(), std::move(options)))) {
+  try {
+    join();
+    thread_ = start_quiet_thread([this] { watch(); });
+  } catch (...) {
+    roster_.leave();
+    keeper_.stop();
+    mirror_->stop(true);
+    mirror_->out().join();
+    throw;
+  }
+}
+
+void shared_folder::join() {
+  instant failing_since = instant::max();
+  for (instant end = steady_now() + patience; steady_now() < end;) {
+    try {
+      follow();
+    } catch (const std::runtime_error&) {
+      // The system frees the locks and the port of a killed keeper one after the other.
+      failing_since = std::min(failing_since, steady_now());
+      if (steady_now() - failing_since > failure_pause) throw;
+    }
+    const std::uint64_t before = mirror_->received();
+    if (mirror_->catch_up(wait_pause, wait_pause)) return void(roster_.others());
+    if (mirror_->received() != before) end = steady_now() + patience;
+  }
+  throw std::runtime_error(about_keeper());
+}
+
+void shared_folder::follow() {
+  if (mirror_->mail().closed()) return;
+  roster_.beat();
+  if (!ends_) keeper_.start(mirror_->out());
+  roster_.beat();  // the start may have taken long, and writers read the roster as soon as the keeper answers
+  options_.keep_secret();
+  keeper_.write_note();
+  const auto note = keeper_note::read(options_.path());
+  if (!note || note->endpoint == followed_) return;
+  options_.require_trusted(*note);
+  mirror_->run(
+      [&](gossip::engine& engine) { engine.set_seed(options_.path(), {note->endpoint}, steady_now()); });
+  followed_ = note->endpoint;
+}
+
+void shared_folder::watch() {
+  for (std::unique_lock lock(mutex_); !ends_;) {
+    lock.unlock();
+    bool failed = false;
+    try {
+      follow();
+    } catch (const std::exception& error) {
+      failed = true;
+      mirror_->out().log().write("shared_dir", error.what(), steady_now());
+    }
+    lock.lock();
+    if (failed) {
+      changed_.wait_for(lock, failure_pause, [this] { return ends_.load(); });
+    } else if (!ends_) {
+      changed_.wait_for(lock, watch_pause);
+    }
+  }
+}
+
+// Returns false after a short time, so that the caller can look at the folder again.
+bool shared_folder::call_roll(const std::shared_ptr<gossip::roll_call>& call, std::set<std::string> names,
+                              instant end) {
+  guarded_engine& guarded = mirror_->engine();
+  mailbox& mail = mirror_->mail();
+  {
+    const auto lock = guarded.lock();
+    mail.take_updates(guarded.get(lock));
+    call->names = std::move(names);
+    guarded.get(lock).call_roll(call, steady_now());
+  }
+  mail.wake();
+  return mail.wait_for(std::clamp<gossip::duration>(end - steady_now(), {}, wait_pause), [&] {
+    const auto lock = guarded.lock();
+    return call->complete;
+  });
+}
+
+// Waits until the keeper has the updates on the disk.
+bool shared_folder::save(const std::shared_ptr<gossip::roll_call>& call, instant end) {
+  for (;; changed_.notify_one()) {
+    const auto note = keeper_note::read(options_.path());
+    if (call_roll(call, {note ? note->name : std::string()}, end)) return true;
+    mirror_->run([](const gossip::engine& engine) { engine.require_sent(); });
+    if (const std::string why = failure(); !why.empty()) throw gossip::storage_error(why);
+    if (steady_now() >= end || mirror_->mail().closed()) return false;
+  }
+}
+
+saved_copies shared_folder::sync(instant end) {
+  if (mirror_->mail().closed()) {
+    mirror_->run([](const gossip::engine& engine) { engine.require_sent(); });
+    return {saved_ ? 1U : 0U, saved_};
+  }
+  const auto call = std::make_shared<gossip::roll_call>();
+  if (!save(call, end)) return {};
+  for (;;) {
+    std::set<std::string> others = roster_.others();
+    if (others.empty() || call_roll(call, std::move(others), end)) return {1, true};
+    if (steady_now() >= end || mirror_->mail().closed()) return {1, false};
+  }
+}
+
+void shared_folder::sync() {
+  const saved_copies found = sync(steady_now() + patience);
+  if (found.enough) return;
+  if (mirror_->mail().closed()) throw gossip::storage_error("updates are not saved: the node has stopped");
+  throw gossip::storage_error(found.members == 0
+                                  ? "updates are not saved yet: " + about_keeper()
+                                  : fmt::format("the updates are saved, but another process of the folder {} "
+                                                "does not show them. It may keep an object locked",
+                                                options_.path()));
+}
+
+void shared_folder::prepare(const gossip::object& opened, open_objects::maker* make) {
+  keeper_.learn(opened.key().type, make);
+  if (detail::lock_count::held != 0 || mirror_->mail().closed()) return;
+  const auto is_complete = [&] {
+    bool complete = false;
+    mirror_->run([&](const gossip::engine& engine) {
+      const auto found = engine.objects().incomplete().find(opened.key());
+      complete = found == engine.objects().incomplete().end() || found->second.shared_by_peer ||
+                 found->second.cause != gossip::gap_cause::no_room;
+    });
+    return complete;
+  };
+  for (std::uint64_t before = mirror_->received(); !mirror_->mail().wait_for(patience, is_complete);) {
+    if (std::exchange(before, mirror_->received()) == before)
+      throw std::runtime_error(fmt::format("cannot open '{}': {}", opened.key().name, about_keeper()));
+  }
+}
+
+std::string shared_folder::failure() const {
+  std::error_code ignored;
+  if (!std::filesystem::exists(options_.path(), ignored))
+    return fmt::format("updates cannot be saved: the folder {} is gone", options_.path());
+  const auto note = keeper_note::read(options_.path());
+  return !note || note->failure.empty() ? std::string() : "updates cannot be saved: " + note->failure;
+}
+
+std::string shared_folder::about_keeper() const {
+  const auto note = keeper_note::read(options_.path());
+  if (!note)
+    return fmt::format("no process has finished loading the folder {}. Look for one that is stopped",
+                       options_.path());
+  return fmt::format(
+      "process {} keeps the folder {}, but does not answer at {}. Check its log, and that it is not stopped, "
+      "has the same options, "
+      "and shares the network of this process",
+      note->process, options_.path(), note->endpoint.substr(0, note->endpoint.rfind('/')));
+}
+
+node_options shared_folder::options_for_copy() const {
+  const std::string name = fmt::format("{:016x}", replica_id::random().value);
+  node_options made = options_.for_mirror(roster_.name() + ':' + name, {});
+  made.data_dir = roster_.scratch() / name;
+  made.gossip.set_aside_bytes = std::numeric_limits<std::size_t>::max() / 4;
+  made.log = [](std::string_view) {};
+  if (const auto note = keeper_note::read(options_.path())) made.seeds = {note->endpoint};
+  return made;
+}
+
+bool shared_folder::stop() noexcept {
+  mirror_->drain();
+  if (const std::lock_guard alone(stopping_); !ends_) {
+    try {
+      saved_ =
+          detail::lock_count::held == 0 && save(std::make_shared<gossip::roll_call>(),
+                                                steady_now() + options_.stop_timeout().value_or(patience));
+    } catch (const std::exception& error) {
+      mirror_->out().log().write(error.what());
+    }
+    {
+      const std::lock_guard lock(mutex_);
+      ends_ = true;
+    }
+    changed_.notify_one();
+    thread_.join();
+  }
+  mirror_->end_thread(true);
+  roster_.leave();
+  keeper_.stop();
+  mirror_->close_callbacks();
+  return saved_;
+}
+
+}  // namespace hearsay::transport

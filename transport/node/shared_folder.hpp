@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string>
+#include <thread>
+
+#include <hearsay/node/options.hpp>
+#include <hearsay/node/stats.hpp>
+
+#include "transport/node/folder_keeper.hpp"
+#include "transport/node/folder_options.hpp"
+#include "transport/node/folder_roster.hpp"
+#include "transport/node/runner.hpp"
+
+namespace hearsay::transport {
+
+/// The part of one process in a `node_options::shared_dir`. The program's node is a mirror without a disk,
+/// which dials the keeper of the folder. A thread follows the keeper, and takes over when the keeper has
+/// ended.
+///
+/// > When `sync` has succeeded, every running process shows the updates, and so does every later one.
+///
+/// The writer first waits for the keeper, and then reads the roster. A new process first enters the roster,
+/// and then catches up with the keeper. So the writer waits for the process, or the process for the updates.
+class shared_folder {
+ public:
+  using instant = gossip::instant;
+
+  /// A call without a timeout gives up if the keeper sends nothing for this time.
+  static constexpr gossip::duration patience = std::chrono::seconds(30);
+
+  /// Starts the program's node, and returns when it has the data of the folder. Throws as `node` does.
+  explicit shared_folder(node_options options);
+  shared_folder(const shared_folder&) = delete;
+  shared_folder& operator=(const shared_folder&) = delete;
+
+  const std::shared_ptr<runner>& mirror() const { return mirror_; }
+  /// See `node::sync`.
+  void sync();
+  /// The same until `end`. The one copy is that in the folder.
+  saved_copies sync(instant end);
+  /// True if the keeper looks for nodes on other machines.
+  bool has_seeds() const { return options_.has_seeds(); }
+  /// Waits until an object that the program opens is complete.
+  void prepare(const gossip::object& opened, open_objects::maker* make);
+  /// Why updates cannot be saved at the moment, or empty.
+  std::string failure() const;
+  /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
+  node_options options_for_copy() const;
+  /// Saves the last updates, and stops the program's node and the keeper. Returns whether they are saved.
+  bool stop() noexcept;
+
+ private:
+  void join();
+  void follow();
+  void watch();
+  bool save(const std::shared_ptr<gossip::roll_call>& call, instant end);
+  bool call_roll(const std::shared_ptr<gossip::roll_call>& call, std::set<std::string> names, instant end);
+  std::string about_keeper() const;
+
+  const folder_options options_;
+  folder_keeper keeper_;
+  folder_roster roster_;
+  const std::shared_ptr<runner> mirror_;
+  std::string followed_;  // the endpoint of the keeper, for the thread that calls `follow`
+
+  std::mutex stopping_;
+  std::atomic<bool> saved_ = false;  // by `stop`
+  std::mutex mutex_;                 // for `changed_`
+  std::condition_variable changed_;
+  std::atomic<bool> ends_ = false;
+  std::thread thread_;
+};
+
+}  // namespace hearsay::transport

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/system/locked_file.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <span>
+#include <tuple>
+
+#include <hearsay/node/detail/fork.hpp>
+
+#include "transport/system/file.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+// As in SQLite, a script that root runs must not lock the service out of its own folder.
+void give_to_owner_of_folder(int file, const std::filesystem::path& path) {
+  struct stat folder {};
+  if (::geteuid() == 0 && ::stat(path.parent_path().c_str(), &folder) == 0)
+    std::ignore = ::fchown(file, folder.st_uid, folder.st_gid);
+}
+
+}  // namespace
+
+std::shared_ptr<void> own_lock(int descriptor) {
+  return {nullptr, [descriptor, kept = detail::close_in_children(descriptor),
+                    made = detail::process_mark()](void*) mutable {
+            if (made.inherited()) return;
+            // Closing is not enough: a child that is forked before or after the time of `kept` shares the
+            // lock.
+            ::flock(descriptor, LOCK_UN);
+            kept.reset();
+            ::close(descriptor);
+          }};
+}
+
+std::optional<locked_file> locked_file::try_lock(const std::filesystem::path& path, bool creates) {
+  constexpr int flags = O_RDWR | O_CLOEXEC | O_NOFOLLOW;
+  int file = ::open(path.c_str(), flags);
+  if (file < 0 && errno == ENOENT) {
+    if (!creates) return std::nullopt;
+    file = ::open(path.c_str(), flags | O_CREAT | O_EXCL, S_IRUSR | S_IWUSR);
+    if (file < 0 && errno == EEXIST) return std::nullopt;
+    if (file >= 0) give_to_owner_of_folder(file, path);
+  }
+  if (file < 0) refuse_file("cannot open", path);
+  locked_file made(path, file);
+  // The last holder may have removed the file after this process had opened it.
+  if (::flock(file, LOCK_EX | LOCK_NB) == 0) return made.is_in_place() ? std::optional(made) : std::nullopt;
+  if (errno != EWOULDBLOCK) refuse_file("cannot lock", path);
+  return std::nullopt;
+}
+
+std::string locked_file::text_of(const std::filesystem::path& path) {
+  std::array<char, 1024> text{};
+  const auto file = open_file::existing(path);
+  return {text.data(), file ? file->read(0, std::as_writable_bytes(std::span(text))).size() : 0};
+}
+
+void locked_file::write(std::string_view text) const {
+  const auto size = static_cast<off_t>(text.size());
+  errno = ENOSPC;  // the cause of a short write
+  if (::pwrite(file_, text.data(), text.size(), 0) != size ||
+      (::lseek(file_, 0, SEEK_END) != size && ::ftruncate(file_, size) != 0))
+    refuse_file("cannot write", path_);
+}
+
+bool locked_file::is_in_place() const {
+  struct stat mine {};
+  struct stat named {};
+  return ::fstat(file_, &mine) == 0 && ::stat(path_.c_str(), &named) == 0 && mine.st_dev == named.st_dev &&
+         mine.st_ino == named.st_ino;
+}
+
+void locked_file::remove() const noexcept {
+  if (is_in_place()) ::unlink(path_.c_str());
+}
+
+}  // namespace hearsay::transport
