@@ -82,7 +82,8 @@ struct record_file::statements {
 
 record_file::record_file(std::string path)
     : path_(std::move(path)),
-      db_(open_database(create(check_log(path_)), SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)) {
+      lock_(create(check_log(path_))),
+      db_(open_database(path_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, lock_.vfs())) {
   sqlite3* const db = db_.get();
   execute(db, "PRAGMA locking_mode = EXCLUSIVE");  // until the process ends, however that happens
   const int version = number(db, "PRAGMA user_version");

@@ -66,6 +66,7 @@ class record_file {
   struct statements;
 
   const std::string path_;
+  const child_lock lock_;
   sqlite_connection db_;
   std::array<trace, 2> last_;  // after the last write
   std::unique_ptr<statements> prepared_;

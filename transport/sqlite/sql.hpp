@@ -11,6 +11,8 @@
 #include <string>
 #include <string_view>
 
+#include "transport/sqlite/forks.hpp"
+
 /// What this folder needs of SQLite's interface.
 namespace hearsay::transport {
 
@@ -29,10 +31,11 @@ struct sqlite_closer {
 };
 using sqlite_connection = std::unique_ptr<sqlite3, sqlite_closer>;
 
-/// Opens a database. `flags` are those of `sqlite3_open_v2`.
-inline sqlite_connection open_database(const std::string& path, int flags) {
+/// Opens a database. `flags` and `vfs` are those of `sqlite3_open_v2`.
+inline sqlite_connection open_database(const std::string& path, int flags, const char* vfs = nullptr) {
+  guard_sqlite_at_forks();
   sqlite3* opened = nullptr;
-  const int result = sqlite3_open_v2(path.c_str(), &opened, flags | SQLITE_OPEN_NOMUTEX, nullptr);
+  const int result = sqlite3_open_v2(path.c_str(), &opened, flags | SQLITE_OPEN_NOMUTEX, vfs);
   sqlite_connection db(opened);
   if (result != SQLITE_OK) throw sqlite_error(opened, result);
   // Without this, a commit on macOS can stay in the cache of the disk. Other systems ignore it.
