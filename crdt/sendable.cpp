@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <hearsay/crdt/detail/sendable.hpp>
+#include <hearsay/crdt/detail/wording.hpp>
 
 namespace hearsay::detail {
 
@@ -19,31 +20,31 @@ void wire_size::refuse_empty_elements() {
 
 void component_limits::refuse(std::size_t string_bytes, std::size_t elements, std::size_t bytes,
                               std::size_t depth) const {
+  const auto too_long = [](const std::string& value, const std::string& option, std::size_t limit,
+                           const wording& remedy, const std::string& in_cpp = "raise the limit") {
+    return worded<std::length_error>(fmt::format("hearsay: {} cannot be sent, since the limit", value) +
+                                     only_in_cpp(option) +
+                                     fmt::format(" is {}. The value was not written. Store it ", limit) +
+                                     remedy + only_in_cpp(fmt::format(", or {} on all nodes", in_cpp)));
+  };
   if (string_bytes > most_->string_bytes) {
-    throw std::length_error(fmt::format(
-        "hearsay: a string of {} bytes cannot be sent, since the limit `gossip.wire.string_bytes` "
-        "is {}. The value was not written. Store it in several pieces, or raise the limit on all nodes",
-        string_bytes, most_->string_bytes));
+    throw too_long(fmt::format("a string of {} bytes", string_bytes), " `gossip.wire.string_bytes`",
+                   most_->string_bytes,
+                   "in several pieces" + wording("", ", or as a value in a map of bytes", ""));
   }
   if (depth > most_->depth) {
-    throw std::length_error(fmt::format(
-        "hearsay: a value that is nested {} levels deep in its object cannot be sent, since the "
-        "limit `gossip.wire.depth` "
-        "is {}. The value was not written. Store it with fewer levels, or raise the limit on all nodes",
-        depth, most_->depth));
+    throw too_long(fmt::format("a value that is nested {} levels deep in its object", depth),
+                   " `gossip.wire.depth`", most_->depth, "with fewer levels");
   }
   if (bytes > most_->value_bytes) {
-    throw std::length_error(
-        fmt::format("hearsay: a value of {} bytes, with its keys, cannot be sent, since the limit is {}. "
-                    "The value was not written. Store it in several "
-                    "pieces, or set `gossip.wire.frame_bytes` to at least {} and `gossip.wire.elements` to "
-                    "at least {} on all nodes",
-                    bytes, most_->value_bytes, 2 * (bytes + 128), bytes + 1024));
+    throw too_long(
+        fmt::format("a value of {} bytes, with its keys,", bytes), "", most_->value_bytes,
+        "in several pieces",
+        fmt::format("set `gossip.wire.frame_bytes` to at least {} and `gossip.wire.elements` to at least {}",
+                    2 * (bytes + 128), bytes + 1024));
   }
-  throw std::length_error(fmt::format(
-      "hearsay: a container of {} elements cannot be sent, since the limit `gossip.wire.elements` "
-      "is {}. The value was not written. Store it in several pieces, or raise the limit on all nodes",
-      elements, most_->elements));
+  throw too_long(fmt::format("a container of {} elements", elements), " `gossip.wire.elements`",
+                 most_->elements, "in several pieces");
 }
 
 }  // namespace hearsay::detail

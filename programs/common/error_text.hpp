@@ -3,7 +3,7 @@
 
 #include <exception>
 
-#include <hearsay/node/detail/wording.hpp>
+#include <hearsay/crdt/detail/wording.hpp>
 
 namespace program {
 

@@ -14,19 +14,20 @@ std::string limit_watch::table::describe() const {
 std::array<limit_watch::table, limit_watch::table_count> limit_watch::tables() const {
   using subject = problem::subject;
   const options& most = with_.options;
-  return {{{subject::peer, "peers", "Raise the option max_peers", with_.peers.ordinary(), most.max_peers},
-           {subject::member, "members as peers", "Raise the option members->max_peers", with_.peers.members(),
-            most.members ? most.members->max_peers : 0},
-           {subject::peer, "origins in its version vector",
-            "Upgrade all nodes before version 0.4, or raise the option max_origins",
-            with_.versions.entries().size(), most.max_origins},
-           {subject::object, "objects", "Erase some, or raise the option max_objects", with_.objects.size(),
-            most.max_objects},
-           {subject::object, "names of erased objects", "Raise the option max_erased_names",
-            with_.objects.erased_names(), most.max_erased_names},
-           {subject::object, "bytes of updates that are set aside",
-            "Open their objects, or raise the option set_aside_bytes", with_.objects.set_aside_bytes(),
-            with_.postponed.unopened_limit()}}};
+  return {
+      {{subject::peer, "peers", "In C++, raise the option max_peers", with_.peers.ordinary(), most.max_peers},
+       {subject::member, "members as peers", "In C++, raise the option members->max_peers",
+        with_.peers.members(), most.members ? most.members->max_peers : 0},
+       {subject::peer, "origins in its version vector",
+        "Upgrade all nodes before version 0.4, or in C++, raise the option max_origins",
+        with_.versions.entries().size(), most.max_origins},
+       {subject::object, "objects", "Erase some, or in C++, raise the option max_objects",
+        with_.objects.size(), most.max_objects},
+       {subject::object, "names of erased objects", "In C++, raise the option max_erased_names",
+        with_.objects.erased_names(), most.max_erased_names},
+       {subject::object, "bytes of updates that are set aside",
+        "Open their objects, or in C++, raise the option set_aside_bytes", with_.objects.set_aside_bytes(),
+        with_.postponed.unopened_limit()}}};
 }
 
 void limit_watch::check() {

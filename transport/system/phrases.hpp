@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include <hearsay/node/detail/wording.hpp>
+#include <hearsay/crdt/detail/wording.hpp>
 
 /// The parts of messages that differ between C++, C and the programs.
 namespace hearsay::transport::phrase {

@@ -2,7 +2,7 @@
 #include <string>
 #include <utility>
 
-#include <hearsay/node/detail/wording.hpp>
+#include <hearsay/crdt/detail/wording.hpp>
 
 #include "tests/catch.hpp"
 #include "tests/unit/node/node_test.hpp"

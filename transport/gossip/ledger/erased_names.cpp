@@ -49,9 +49,10 @@ void erased_names::report_forgotten(const std::string& name) {
   if (std::exchange(forgot_erased_, true)) return;
   with_.events.add(
       event_kind::no_room, {}, name,
-      fmt::format("this node begins to forget which objects were erased, so a node that was away can bring "
-                  "them back: it knows {} names already. Raise the option max_erased_names on all nodes",
-                  erased_.size()));
+      fmt::format(
+          "this node begins to forget which objects were erased, so a node that was away can bring "
+          "them back: it knows {} names already. In C++, raise the option max_erased_names on all nodes",
+          erased_.size()));
 }
 
 void erased_names::begin_era(const object_key& key, bool by_peer, instant now) {

@@ -15,11 +15,13 @@ std::string_view to_string(gap_cause cause) noexcept {
   switch (cause) {
     case gap_cause::no_room:
       return "updates are missing because there was no room for them, and peers are asked for them. Until "
-             "then, this node confirms no later updates of their writers. Open the object, or raise the "
+             "then, this node confirms no later updates of their writers. Open the object, or in C++, raise "
+             "the "
              "option set_aside_bytes";
     case gap_cause::too_many_objects:
       return "updates are missing because there were more objects than the option max_objects allows. This "
-             "node confirms no later updates of their writers. Erase some objects, or raise the option";
+             "node confirms no later updates of their writers. Erase some objects, or in C++, raise the "
+             "option";
     case gap_cause::unreadable:
       return "updates are missing because they could not be merged, and peers are asked for them. Check that "
              "all nodes agree on the type";

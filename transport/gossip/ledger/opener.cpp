@@ -8,6 +8,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include <hearsay/crdt/detail/wording.hpp>
+
 namespace hearsay::gossip {
 
 std::shared_ptr<object> opener::open(opening& steps, instant now) {
@@ -74,9 +76,11 @@ object_table::row* opener::make_for_program(const object_key& key, instant now) 
         (with_.objects.size() / 2 >= with_.options.max_objects ||
          std::cmp_greater_equal(std::ranges::count_if(with_.objects.all(), used),
                                 with_.options.max_objects))) {
-      throw std::length_error(
-          fmt::format("cannot open object '{}': {} objects are open already (option max_objects)", key.name,
-                      with_.objects.size()));
+      throw hearsay::detail::worded<std::length_error>(
+          fmt::format("cannot open object '{}': {} objects are open already", key.name,
+                      with_.objects.size()) +
+          hearsay::detail::only_in_cpp(" (option max_objects)") +
+          ". Erase some, or use keys of one map in place of many objects");
     }
     at = with_.objects.make(key, now);
     at->second.own_since = with_.identity.wall();

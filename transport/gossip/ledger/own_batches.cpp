@@ -81,7 +81,7 @@ void own_batches::seal(std::vector<object_delta> parts, instant now) {
       with_.events.add(
           event_kind::update_split, {}, contents.deltas.front().object.name,
           fmt::format("an update exceeds {} bytes (option update_bytes), so other nodes can see parts of "
-                      "it. Make smaller updates, or raise the option on all nodes",
+                      "it. Make smaller updates, or in C++, raise the option on all nodes",
                       with_.options.update_bytes));
     }
     if ((contents.train & batch::continues) == 0) train_start = sealed_ + 1;

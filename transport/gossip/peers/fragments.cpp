@@ -81,7 +81,7 @@ void fragments::pull(const peer& from, const fragment& announced, instant now) {
   const std::uint64_t most = std::uint64_t{largest_part(with_.options)} + with_.options.wire.frame_bytes;
   if (announced.total == 0 || announced.total > most)
     throw decode_error(
-        fmt::format("a peer has announced {} bytes, but the limit is {}: set the option update_bytes "
+        fmt::format("a peer has announced {} bytes, but the limit is {}: in C++, set the option update_bytes "
                     "to the same size on all nodes",
                     announced.total, most));
   auto known = arriving_.find(announced.of);

@@ -39,11 +39,13 @@ const explanation& explain(problem_kind kind) noexcept {
        "gone for good, remove it from the seeds."},
       {"unreadable_peer", "A peer sends frames that cannot be read", "Give all nodes the same wire limits."},
       {"object_incomplete", "An object lacks updates",
-       "Wait until peers have sent them. If the node is at a limit, open the object or raise the limit."},
+       "Wait until peers have sent them. If the node is at a limit, open the object or in C++, raise the "
+       "limit."},
       {"updates_set_aside", "Updates of an object cannot be merged yet",
        "Check the clocks of all nodes, and that all programs define the type in the same way. Updates from a "
        "clock that was ahead wait until their time has come, or until the object is restored or dropped."},
-      {"table_nearly_full", "A table is near its limit", "Raise the option that the description names."},
+      {"table_nearly_full", "A table is near its limit",
+       "In C++, raise the option that the description names."},
       {"tombstones", "The tombstones of an object outweigh its live data",
        "Set the option keep_removals, or copy the data to a new object."},
   }};

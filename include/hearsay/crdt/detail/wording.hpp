@@ -21,6 +21,9 @@ struct wording {
   std::string cpp, c, programs;
 };
 
+/// A part of a message about an option that only C++ has.
+inline wording only_in_cpp(std::string text) { return {std::move(text), "", ""}; }
+
 /// An `Error` that has its message in all wordings. `what` returns the one for C++.
 template <class Error>
 struct worded : Error, wording {
