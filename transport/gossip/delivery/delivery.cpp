@@ -278,7 +278,7 @@ std::string delivery::close(instant now) {
   const std::uint64_t safe = std::max(confirmed_, answered_at_ >= stop_->begun ? 1 : with_.holders.shown());
   const bool saved = with_.options.storage && with_.own.published();
   const bool single = !with_.options.storage && with_.seeds.empty() && !with_.catching_up.done();
-  if (single || (!with_.flushes.pending() && (saved || safe >= with_.written.number))) return {};
+  if (single || (!with_.flushes.pending() && (saved || safe >= with_.succession.last_update()))) return {};
   constexpr std::size_t most_names = 3;
   std::vector<std::string> names;
   for (const auto& [key, each] : with_.written.objects) {
@@ -286,9 +286,9 @@ std::string delivery::close(instant now) {
       names.push_back(names.size() < most_names ? "'" + key.name + "'" : "and others");
   }
   return fmt::format(
-      "the last updates{}{} are on no disk, and no peer has confirmed them. To keep such updates, set a "
-      "data_dir, or call sync first",
-      names.empty() ? "" : " of ", fmt::join(names, ", "));
+      "the last updates{}{} are on no disk, and no peer has confirmed them. To keep such updates, {}call "
+      "sync first",
+      names.empty() ? "" : " of ", fmt::join(names, ", "), with_.options.mirror ? "" : "set a data_dir, or ");
 }
 
 bool delivery::has_late_updates() const {

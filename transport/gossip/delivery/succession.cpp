@@ -155,6 +155,8 @@ void succession::bequeath(instant now) {
   std::erase(left, with_.identity.id());
   // The last node without a disk has nobody to tell, and would report these receipts as lost updates.
   if (!with_.options.storage && with_.peers.latest() == nullptr) left.clear();
+  with_.own.flush(now);
+  before_receipts_ = with_.written.number;
   for (const std::shared_ptr<object>& each : with_.objects.opened()) {
     bool changed = keeps_own && each->retire(with_.identity.id(), {});
     for (const replica_id id : left)
@@ -162,7 +164,12 @@ void succession::bequeath(instant now) {
     if (changed) with_.flushes.touched(each, now);
   }
   with_.own.flush(now);
+  after_receipts_ = with_.written.number;
   enter(phase::ended, now);
+}
+
+std::uint64_t succession::last_update() const {
+  return with_.written.number == after_receipts_ ? before_receipts_ : with_.written.number;
 }
 
 void succession::on_delivered(instant now) {

@@ -83,6 +83,8 @@ class succession {
 
   /// When `tick` must be called next.
   instant next() const { return next_; }
+  /// The `own_writes::number` of the last write, without the receipts at the end. Losing those loses no data.
+  std::uint64_t last_update() const;
 
  private:
   enum class phase : std::uint8_t {
@@ -104,6 +106,7 @@ class succession {
   void bequeath(instant now);
 
   const needs with_;
+  std::uint64_t before_receipts_ = 0, after_receipts_ = 0;  // see `last_update`
   phase phase_ = phase::joining;
   instant since_{0};  // of the phase
   instant next_ = instant::max();
