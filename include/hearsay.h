@@ -31,7 +31,7 @@ extern "C" {
 #endif
 
 /** Rises whenever a release adds a function, a number or an option. No release removes or changes one. */
-#define HEARSAY_ABI 2
+#define HEARSAY_ABI 3
 
 /** As a size: the bytes end before the first zero. */
 #define HEARSAY_STRLEN SIZE_MAX
@@ -75,7 +75,8 @@ enum {
   HEARSAY_TEXT = 5,         /**< a text that several people edit */
   HEARSAY_EXPIRING_MAP = 6, /**< strings by key, each with an optional TTL */
   HEARSAY_DOCUMENT = 7,     /**< any JSON value */
-  HEARSAY_TREE = 8          /**< JSON values with ordered children */
+  HEARSAY_TREE = 8,         /**< JSON values with ordered children */
+  HEARSAY_BYTES_MAP = 9     /**< an expiring map whose values can have 8 MiB; see docs/guide/c.md */
 };
 
 /** An entry of a set, of counters or of a map. */
@@ -100,8 +101,8 @@ void hearsay_free(void* result);
 /** Creates a random secret for the option "secret". */
 hearsay_status hearsay_new_secret(char** secret);
 /** With 0, these calls of this thread return HEARSAY_TIMEOUT in place of waiting for another thread:
- *  hearsay_counter_get, hearsay_counters_get, hearsay_map_get, hearsay_size and hearsay_contains. An event
- * loop can then repeat the call elsewhere. The default is 1. */
+ *  hearsay_counter_get, hearsay_counters_get, hearsay_map_get, hearsay_map_ttl, hearsay_size and
+ *  hearsay_contains. An event loop can then repeat the call elsewhere. The default is 1. */
 void hearsay_let_reads_wait(int32_t wait);
 
 /* Nodes */
@@ -132,11 +133,12 @@ hearsay_status hearsay_node_set_tags(hearsay_node* node, const char* json);
 /** Erases all objects with this name on every node. Their handles stay valid. */
 hearsay_status hearsay_node_erase(hearsay_node* node, const char* name);
 /** Waits until `copies` members, this one included, have the updates that this node has made so far. A member
- *  with a data folder counts when they are on its disk. */
+ *  with a data folder counts when they are on its disk. With "shared_dir", the folder is one member, and the
+ * call also waits until all its processes show the updates. */
 hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t timeout_ms);
 /** Waits until this node has all that its first peer had. Gives up when nothing arrives for `quiet_ms`. */
 hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64_t timeout_ms);
-/** Writes all objects to a new file. Needs the option "data_dir". */
+/** Writes all objects to a new file. Needs the option "data_dir" or "shared_dir". */
 hearsay_status hearsay_node_export(hearsay_node* node, const char* file);
 /** Merges the objects of such a file. */
 hearsay_status hearsay_node_import(hearsay_node* node, const char* file);
@@ -167,11 +169,11 @@ hearsay_status hearsay_counters_add(hearsay_object* counters, const char* key, s
 hearsay_status hearsay_counters_get(hearsay_object* counters, const char* key, size_t key_size,
                                     int64_t* total);
 
-/* Sets and maps. "map" stands for both HEARSAY_MAP and HEARSAY_EXPIRING_MAP. */
+/* Sets and maps. "map" stands for HEARSAY_MAP, HEARSAY_EXPIRING_MAP and HEARSAY_BYTES_MAP. */
 
 /** Adds an element. */
 hearsay_status hearsay_set_add(hearsay_object* set, const char* element, size_t element_size);
-/** Sets a value. With a `ttl_ms` of 0, it stays. Only an expiring map takes more. */
+/** Sets a value. With a `ttl_ms` of 0, it stays. HEARSAY_MAP takes no other. */
 hearsay_status hearsay_map_put(hearsay_object* map, const char* key, size_t key_size, const char* value,
                                size_t value_size, int64_t ttl_ms);
 /** Copies a value, and puts a zero after it. `value_size` may be null. */
@@ -185,6 +187,14 @@ hearsay_status hearsay_map_take(hearsay_object* map, const char* key, size_t key
 hearsay_status hearsay_map_get_or_put(hearsay_object* map, const char* key, size_t key_size,
                                       const char* fresh, size_t fresh_size, int64_t ttl_ms, char** value,
                                       size_t* value_size);
+/** The time that is left for a key, or 0 if it stays. Not for HEARSAY_MAP. */
+hearsay_status hearsay_map_ttl(hearsay_object* map, const char* key, size_t key_size, int64_t* ttl_ms);
+/** Writes the value of a key again, with another TTL. Not for HEARSAY_MAP. */
+hearsay_status hearsay_map_touch(hearsay_object* map, const char* key, size_t key_size, int64_t ttl_ms);
+/** If a HEARSAY_BYTES_MAP exceeds one of these limits, removes the keys that were written longest ago, until
+ * it is a tenth below both. An entry counts as its key, its value and 200 bytes. Looks at all entries.
+ *  `removed` gets the number of these keys, unless it is null. */
+hearsay_status hearsay_map_trim(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed);
 /** Removes the keys of these entries that are in a set, and adds the others, in one update. */
 hearsay_status hearsay_set_toggle(hearsay_object* set, const hearsay_entry* entries, size_t count);
 /** Writes entries to a set or a map in one update, of which every node sees all or nothing. An entry whose

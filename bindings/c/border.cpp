@@ -9,8 +9,8 @@
 #include <limits>
 #include <new>
 
+#include <hearsay/crdt/detail/wording.hpp>
 #include <hearsay/gossip/storage.hpp>
-#include <hearsay/node/detail/wording.hpp>
 #include <hearsay/node/keys.hpp>
 
 namespace hearsay::c {

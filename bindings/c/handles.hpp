@@ -28,4 +28,5 @@ struct hearsay_node {
 struct hearsay_object {
   std::shared_ptr<hearsay::c::node_state> state;
   hearsay::any_object object;
+  bool holds_bytes = false;  ///< it was opened as `HEARSAY_BYTES_MAP`
 };

@@ -201,9 +201,13 @@ hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t time
     if (copies != HEARSAY_MAJORITY && saved.members >= copies)
       hearsay::c::give_up(node,
                           "the updates are saved, but another process of the folder does not show them yet");
-    hearsay::c::give_up(
-        node, fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
-                          copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies)));
+    std::string why =
+        fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
+                    copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies));
+    for (const auto& each : node->node->health()) {
+      if (each.about == hearsay::gossip::problem::subject::storage) why += "; " + each.text;
+    }
+    hearsay::c::give_up(node, why);
   });
 }
 

@@ -6,7 +6,7 @@ if(NOT Python3_FOUND)
 endif()
 
 # backend.py puts it into a wheel.
-add_library(hearsay_python MODULE native.c forks.c sigterm.c)
+add_library(hearsay_python MODULE native.c calls.c objects.c forks.c sigterm.c)
 hearsay_warnings(hearsay_python)
 hearsay_exports(hearsay_python ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
 target_link_libraries(hearsay_python PRIVATE Python3::Module)

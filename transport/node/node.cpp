@@ -77,7 +77,7 @@ node_stats node::stats() const { return core_->stats(); }
 std::vector<gossip::problem> node::health() const {
   std::vector<gossip::problem> all;
   core_->run([&](gossip::engine& engine) { all = engine.health(steady_now()); });
-  if (std::string why = folder_ ? folder_->failure() : ""; !why.empty())
+  if (std::string why = folder_ ? folder_->problem() : ""; !why.empty())
     all.push_back({gossip::problem::subject::storage, {}, std::move(why)});
   return all;
 }

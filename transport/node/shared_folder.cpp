@@ -162,6 +162,16 @@ void shared_folder::prepare(const gossip::object& opened, open_objects::maker* m
   }
 }
 
+std::string shared_folder::problem() const {
+  bool answers = mirror_->mail().closed();
+  mirror_->run([&](const gossip::engine& engine) {
+    const gossip::peer* const keeper = engine.peers().latest();
+    answers |= keeper != nullptr && keeper->last_heard > steady_now() - folder_roster::stopped_after;
+  });
+  const std::string why = failure();
+  return !why.empty() || answers ? why : about_keeper();
+}
+
 std::string shared_folder::failure() const {
   std::error_code ignored;
   if (!std::filesystem::exists(options_.path(), ignored))
@@ -199,6 +209,7 @@ bool shared_folder::stop() noexcept {
       saved_ =
           detail::lock_count::held == 0 && save(std::make_shared<gossip::roll_call>(),
                                                 steady_now() + options_.stop_timeout().value_or(patience));
+      if (!saved_) mirror_->out().log().write("the last updates are not saved: " + about_keeper());
     } catch (const std::exception& error) {
       mirror_->out().log().write(error.what());
     }

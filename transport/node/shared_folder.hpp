@@ -50,7 +50,7 @@ class shared_folder {
   /// Waits until an object that the program opens is complete.
   void prepare(const gossip::object& opened, open_objects::maker* make);
   /// Why updates cannot be saved at the moment, or empty.
-  std::string failure() const;
+  std::string problem() const;
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
   node_options options_for_copy() const;
   /// Saves the last updates, and stops the program's node and the keeper. Returns whether they are saved.
@@ -62,6 +62,7 @@ class shared_folder {
   void watch();
   bool save(const std::shared_ptr<gossip::roll_call>& call, instant end);
   bool call_roll(const std::shared_ptr<gossip::roll_call>& call, std::set<std::string> names, instant end);
+  std::string failure() const;
   std::string about_keeper() const;
 
   const folder_options options_;

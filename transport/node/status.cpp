@@ -109,7 +109,7 @@ node_status node::status(time_limit patience) const {
     add_file_bytes(all, here.files()->sizes());
     add_storage_problems(all);
   }
-  if (std::string why = folder_ ? folder_->failure() : ""; !why.empty())
+  if (std::string why = folder_ ? folder_->problem() : ""; !why.empty())
     all.add({{gossip::problem::subject::storage, {}, std::move(why)}, gossip::problem_kind::cannot_save});
   if (const std::exception_ptr failure = error())
     all.add({{gossip::problem::subject::storage, {}, gossip::describe(failure)},

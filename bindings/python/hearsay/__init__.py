@@ -14,7 +14,7 @@ from ._document import Document, Tree, TreeItem
 from ._errors import ClosedError, Error, ForkError, StorageError
 from ._json_values import as_atom, as_counter, as_text
 from ._keyed import Change
-from ._maps import ExpiringMap, Map
+from ._maps import BytesMap, ExpiringMap, Map
 from ._merged import Merged
 from ._native import new_secret
 from ._node import Event, Member, Node, ObjectInfo, Problem
@@ -25,6 +25,7 @@ from ._streams import Listener, Stream
 from ._text import Text
 
 __version__ = _native.version()
-__all__ = ["Change", "ClosedError", "Counter", "Counters", "Document", "DocumentCounter", "DocumentList", "DocumentMap", "DocumentText",
-           "Error", "Event", "ExpiringMap", "ForkError", "Listener", "Map", "Member", "Merged", "Node", "ObjectInfo", "Problem", "Set",
-           "SetChange", "StorageError", "Stream", "Text", "Tree", "TreeItem", "as_atom", "as_counter", "as_text", "laws", "new_secret"]
+__all__ = ["BytesMap", "Change", "ClosedError", "Counter", "Counters", "Document", "DocumentCounter", "DocumentList", "DocumentMap",
+           "DocumentText", "Error", "Event", "ExpiringMap", "ForkError", "Listener", "Map", "Member", "Merged", "Node", "ObjectInfo",
+           "Problem", "Set", "SetChange", "StorageError", "Stream", "Text", "Tree", "TreeItem", "as_atom", "as_counter", "as_text", "laws",
+           "new_secret"]

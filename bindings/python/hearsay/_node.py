@@ -12,7 +12,7 @@ from typing import Any, Literal, TypeVar, cast
 from . import _native, _processes
 from ._counters import Counter, Counters
 from ._document import Document, Tree
-from ._maps import ExpiringMap, Map
+from ._maps import BytesMap, ExpiringMap, Map
 from ._merged import Merged
 from ._object_cache import ObjectCache
 from ._running import Options
@@ -84,8 +84,9 @@ class Node:
                  name: str | None = None, data_dir: Path | None = None, tags: Mapping[str, str] | None = None,
                  catch_up: Seconds | None = None, advertise: str | None = None, cluster: str | None = None,
                  secret_file: Path | None = None, key_dir: Path | None = None, allow_insecure_network: bool = False,
-                 keep_writer: bool = False, keep_removals_days: int | None = None, no_writer_reuse: bool = False) -> None:
-        paths = {"data_dir": data_dir, "secret_file": secret_file, "key_dir": key_dir}
+                 keep_writer: bool = False, keep_removals_days: int | None = None, no_writer_reuse: bool = False,
+                 shared_dir: Path | None = None) -> None:
+        paths = {"data_dir": data_dir, "secret_file": secret_file, "key_dir": key_dir, "shared_dir": shared_dir}
         options: Options = {"seeds": [seeds] if isinstance(seeds, str) else list(seeds), "secret": secret, "listen": listen, "name": name,
                             "tags": tags and dict(tags), "advertise": advertise, "cluster": cluster, "keep_writer": keep_writer,
                             "allow_insecure_network": allow_insecure_network, "keep_removals_days": keep_removals_days,
@@ -115,6 +116,10 @@ class Node:
     def expiring_map(self, name: str, ttl: Seconds | None = None) -> ExpiringMap:
         """Strings by key, each with an optional TTL. Assignments through the result get this one."""
         return self._object(ExpiringMap, name, ttl_ms(ttl))
+
+    def bytes_map(self, name: str, ttl: Seconds | None = None) -> BytesMap:
+        """The same for bytes of up to 8 MiB. For other languages, it is the expiring map of this name."""
+        return self._object(BytesMap, name, ttl_ms(ttl))
 
     def text(self, name: str) -> Text:
         """A text that several people edit."""
@@ -205,7 +210,8 @@ class Node:
     def sync(self, copies: int | Literal["majority"] | None = None, timeout: Seconds | None = 10) -> None:
         """Waits until so many members, this one included, have the updates of this process. Raises TimeoutError.
 
-        By default, the updates then survive this process: they are on its disk, or without `data_dir`, at one other member.
+        By default, the updates then survive this process: they are on its disk, or without `data_dir`, at one other member. With
+        `shared_dir`, they are in that folder, and all its processes show them.
         """
         if copies is None:
             copies = 1 if self._link.running().stores else 2
@@ -218,7 +224,7 @@ class Node:
         return self._call(_native.node_catch_up, timeout_ms(quiet), timeout_ms(timeout))
 
     def export_to(self, file: Path) -> None:
-        """Writes all objects to a new file. Needs `data_dir`. Raises StorageError if it had to leave something out."""
+        """Writes all objects to a new file. Needs a folder. Raises StorageError if it had to leave something out."""
         self._call(_native.node_export, os.fspath(file))
 
     def import_from(self, file: Path) -> None:
@@ -304,5 +310,5 @@ def _in_child(token: str, options: Options, worker: Options | None) -> Any:
 
 
 ForkingPickler.register(Node, _for_child)
-for _kind in (Counter, Counters, Set, Map, ExpiringMap, Text, Document, Tree, Merged):
+for _kind in (Counter, Counters, Set, Map, ExpiringMap, BytesMap, Text, Document, Tree, Merged):
     ForkingPickler.register(_kind, _object_for_child)

@@ -103,6 +103,7 @@ class lww_field_contents {
   }
 
  protected:
+  friend detail::causal_access;
   detail::dot_writes<detail::field_write<T>> store_;
 };
 

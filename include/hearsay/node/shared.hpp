@@ -43,6 +43,8 @@ struct handle_access {
   static auto peek(const auto& handle, const auto& look) { return handle.object_->peek(look); }
   /// See `gossip::replicated::try_peek`.
   static bool try_peek(const auto& handle, const auto& look) { return handle.object_->try_peek(look); }
+  /// The time at which the node ends entries, in milliseconds since the Unix epoch.
+  static std::uint64_t wall(const auto& handle) { return handle.core_.self().time().wall(); }
 };
 
 }  // namespace detail

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "bytes_map.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <stdexcept>
+#include <tuple>
+#include <vector>
+
+#include "transport/dynamic/carry_out.hpp"
+
+namespace hearsay::c::bytes_map {
+namespace {
+
+constexpr std::string_view long_mark = "\xffpieces ";
+constexpr std::size_t tag_size = 16, piece_bytes = 60'000;
+
+struct long_value {
+  std::string_view tag;
+  std::size_t size = 0;
+};
+
+std::optional<long_value> as_long(std::string_view entry) {
+  if (!entry.starts_with(long_mark) || entry.size() <= long_mark.size() + tag_size) return std::nullopt;
+  entry.remove_prefix(long_mark.size());
+  long_value found{entry.substr(0, tag_size)};
+  const auto [end, error] =
+      std::from_chars(entry.data() + tag_size + 1, entry.data() + entry.size(), found.size);
+  const bool valid =
+      error == std::errc() && end == entry.data() + entry.size() && found.size <= longest_value;
+  return valid ? std::optional(found) : std::nullopt;
+}
+
+std::string key_of_piece(std::string_view key, std::size_t index) {
+  return '\xff' + std::to_string(index) + ' ' + std::string(key);
+}
+
+const auto& writes_of(const lww_field_contents<std::string>& entry) {
+  return detail::causal_access::store(entry);
+}
+
+}  // namespace
+
+std::optional<std::string_view> get(const state& map, std::string_view key, std::string& joined) {
+  const auto* const entry = is_piece(key) ? nullptr : map.get(key);
+  if (entry == nullptr) return std::nullopt;
+  const std::optional<long_value> whole = as_long(*entry->get());
+  if (!whole) return *entry->get();
+  joined.reserve(whole->size);
+  for (std::size_t index = 0; joined.size() < whole->size; ++index) {
+    const std::size_t before = joined.size();
+    if (const auto* const piece = map.get(key_of_piece(key, index))) {
+      writes_of(*piece).for_each([&](dot, const auto& each) {
+        if (joined.size() == before && each.value.starts_with(whole->tag))
+          joined.append(each.value, tag_size);
+      });
+    }
+    if (joined.size() == before) return std::nullopt;
+  }
+  return joined;
+}
+
+std::size_t size(const state& map) {
+  std::size_t keys = 0;
+  for (const auto& each : map) keys += is_piece(each.first) ? 0 : 1;
+  return keys;
+}
+
+void require_fit(const state& map, const dynamic::operation& wanted) {
+  if (is_piece(wanted.key))
+    throw std::invalid_argument(
+        "a key in a map of bytes must not begin with the byte 0xff, which UTF-8 never has");
+  if (wanted.value.size() > longest_value) {
+    throw std::length_error(
+        fmt::format("the value has {} bytes, and a map of bytes takes at most {}: store it in parts",
+                    wanted.value.size(), longest_value));
+  }
+  require_sendable(map, key_of_piece(wanted.key, longest_value / piece_bytes));
+}
+
+void write(state& map, replica& me, const dynamic::operation& wanted) {
+  if (!wanted.removes) require_fit(map, wanted);
+  const deadline end = dynamic::end_of(wanted, me);
+  const auto put = [&](std::string key, std::string value) {
+    map.update(me, std::move(key), [&](auto& entry) { entry.set(me, std::move(value), end); });
+  };
+  std::size_t index = 0;
+  if (wanted.removes) {
+    map.erase(me, std::string(wanted.key));
+  } else if (wanted.value.size() <= piece_bytes && !as_long(wanted.value)) {
+    put(std::string(wanted.key), std::string(wanted.value));
+  } else {
+    const std::string tag = fmt::format("{:016x}", replica_id::random().value);
+    for (; index * piece_bytes < wanted.value.size(); ++index)
+      put(key_of_piece(wanted.key, index),
+          std::string(tag).append(wanted.value.substr(index * piece_bytes, piece_bytes)));
+    put(std::string(wanted.key), fmt::format("{}{} {}", long_mark, tag, wanted.value.size()));
+  }
+  for (std::string stale; map.contains(stale = key_of_piece(wanted.key, index)); ++index)
+    map.erase(me, stale);
+}
+
+std::size_t trim(state& map, replica& me, std::size_t most_keys, std::size_t most_bytes) {
+  std::vector<std::tuple<timestamp, const std::string*, std::size_t>> all;
+  std::size_t bytes = 0;
+  for (const auto& [key, entry] : map) {
+    if (is_piece(key)) continue;
+    std::size_t size = key.size() + entry_bytes;
+    writes_of(entry).for_each([&](dot, const auto& each) {
+      size += as_long(each.value).value_or(long_value{{}, each.value.size()}).size;
+    });
+    all.emplace_back(writes_of(entry).newest(), &key, size);
+    bytes += size;
+  }
+  if (all.size() <= most_keys && bytes <= most_bytes) return 0;
+  // All nodes choose the same keys, so those that trim at the same time do not remove twice as many.
+  std::ranges::sort(all, {},
+                    [](const auto& each) { return std::tie(std::get<0>(each), *std::get<1>(each)); });
+  std::vector<std::string> oldest;
+  for (const auto& [written, key, size] : all) {
+    if (all.size() - oldest.size() <= most_keys - most_keys / 10 && bytes <= most_bytes - most_bytes / 10)
+      break;
+    oldest.push_back(*key);
+    bytes -= size;
+  }
+  for (const std::string& key : oldest) write(map, me, {.key = key, .removes = true});
+  return oldest.size();
+}
+
+}  // namespace hearsay::c::bytes_map
