@@ -2,7 +2,9 @@
 """Lets a node go on in child processes, and closes it when its process ends.
 
 The threads and sockets of a node stay in the parent. So at its first use, a child starts a *worker*: a node that only dials out, and
-whose seed is the parent. The child learns its options in one of three ways. After a fork, it has them in memory. The other start methods
+whose seed is the parent. With `shared_dir`, it just opens the same folder.
+
+The child learns its options in one of three ways. After a fork, it has them in memory. The other start methods
 of multiprocessing either pickle a Node, or run `Node(...)` again when they import the main module. Such a Node finds the options in the
 settings that multiprocessing passes to each child: under the text of its own options, or under its place in the program.
 """
@@ -15,16 +17,15 @@ import multiprocessing.util
 import os
 import signal
 import sys
-import threading
 from collections.abc import Callable
 from types import FrameType
 from typing import Any, NoReturn
 
-from . import _native
+from . import _native, _uwsgi
 from ._errors import ClosedError, ForkError
 from ._running import Options, Running
 from ._streams import log
-from ._waiting import interruptibly, start_thread, wait_until_readable
+from ._waiting import Turns, interruptibly, start_thread, wait_until_readable
 
 SEED_ANSWERS_MS = 2_000
 PARENT_ANSWERS_MS = 10_000
@@ -42,7 +43,7 @@ class Link:
         self.is_child = token is not None
         self.worker: Options | None = None
         self.closed = False
-        self.starting = threading.RLock()  # a signal handler may close the node
+        self.starting = Turns()
         self.owner: Any = None  # the Node, which stays open when the program drops it
         self._running: Running | None = None
         self._quiet_ms: int | None = None  # for catching up; None is the default
@@ -91,7 +92,7 @@ class Link:
             self._running.flush()
 
     def finish(self) -> None:
-        """Before `os._exit`, a worker leaves. Any other node only delivers its updates, since that call may stand for a crash."""
+        """At `os._exit` or SIGTERM, a worker leaves. Any other node only delivers its updates, since that may stand for a crash."""
         if self._running is not None and not self.closed:
             if self.is_child:
                 self.close()
@@ -120,7 +121,7 @@ class Link:
             self.is_child, self.worker = True, _settings()[self._setting]
         if self.is_child:
             return self._start_worker()
-        if _is_importing() and not self.options.get("seeds"):
+        if _is_importing() and not self.options.get("seeds") and "shared_dir" not in self.options:
             raise ForkError("a child of multiprocessing cannot use the node of its parent while it imports the main module: "
                             "move this use below `if __name__ == '__main__':`")
         made = Running(self.options)
@@ -140,6 +141,8 @@ class Link:
             raise ForkError("a child process cannot join the node of its parent if that has the option key_dir, or cannot be dialled: "
                             "use a secret, or create a Node in the child")
         made = Running(self.worker)
+        if made.shares:
+            return made
         try:
             # Without the parent's data, the child would read empty objects, and nobody would get its updates.
             others = [seed for seed in self.options.get("seeds", []) if seed not in self.worker["seeds"] and seed != "lan"]
@@ -157,7 +160,7 @@ class Link:
             raise
 
     def _enter_child(self) -> None:
-        self.starting = threading.RLock()
+        self.starting = Turns()
         running, self._running = self._running, None
         if running is not None:
             self.is_child = True
@@ -197,10 +200,15 @@ def _close_all() -> None:
         each.close()
 
 
+def _finish_all() -> None:
+    for each in reversed(list(_open.values())):
+        each.finish()
+
+
 def _end_at_sigterm(descriptor: int) -> None:
     wait_until_readable(descriptor)
     try:
-        _close_all()
+        _close_all() if multiprocessing.parent_process() is not None else _finish_all()
     finally:
         os.kill(os.getpid(), signal.SIGTERM)
 
@@ -208,8 +216,7 @@ def _end_at_sigterm(descriptor: int) -> None:
 def _exit_in_order(status: int) -> NoReturn:
     """Takes the place of `os._exit`, with which servers such as RQ end the process of each job. The application never sees that call."""
     try:
-        for each in reversed(list(_open.values())):
-            each.finish()
+        _finish_all()
     finally:
         _exit.at_once(status)
 
@@ -231,8 +238,8 @@ class _Exit:
             self.wraps, self.at_once, os._exit = True, os._exit, _exit_in_order
         if self.finalizer is None or not self.finalizer.still_active():
             self.finalizer = multiprocessing.util.Finalize(None, _close_all, exitpriority=-100)
-        # A Pool ends its workers with SIGTERM, also at the end of a `with` block whose tasks are all done.
-        if multiprocessing.parent_process() is not None and self.diverted_in != os.getpid():
+        # Python runs no code at SIGTERM by default. A Pool ends its workers that way, also when their tasks are all done.
+        if self.diverted_in != os.getpid() and not _uwsgi.is_master():
             self.diverted_in = os.getpid()
             read, write = os.pipe()
             if start_thread(lambda: _end_at_sigterm(read)):

@@ -11,7 +11,7 @@ import weakref
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from . import _native
+from . import _native, _uwsgi
 from ._errors import ClosedError
 from ._streams import Listener, ListenerThread, Stream, log
 from ._waiting import cooperatively, has_greenlets, interruptibly, start_thread
@@ -33,13 +33,18 @@ class Running:
     """A node of the library, with its streams and their threads."""
 
     def __init__(self, options: Options) -> None:
-        text = json.dumps({**options, "log": "watch"})
+        text = json.dumps({**options, "log": "stderr" if _uwsgi.is_master() else "watch"})
         self.handle = handle = interruptibly(lambda: _native.node_open(text))
-        self.stores = "data_dir" in options
+        self.shares = "shared_dir" in options
+        self.stores = self.shares or "data_dir" in options
         self._streams: weakref.WeakSet[Stream[Any]] = weakref.WeakSet()
         self._listeners: weakref.WeakSet[Listener] = weakref.WeakSet()  # each is alive as long as its thread
         self._changing = threading.RLock()  # a signal handler may close the node
-        self._logger = Listener(self.stream(_native.watch_log(handle), lambda line: line), _log_line)
+        self._logger: Listener | None = None
+        if _uwsgi.is_master():
+            _uwsgi.prepare_master(handle, self.shares)
+        else:
+            self._logger = Listener(self.stream(_native.watch_log(handle), lambda line: line), _log_line)
         self._closer = threading.Lock()
         self._closed = threading.Event()
         self._handed_over = False
@@ -64,7 +69,7 @@ class Running:
     def flush(self) -> None:
         """Makes the last updates part of what a new peer asks for."""
         try:
-            _native.node_sync(self.handle, 1, 0)
+            _native.node_sync(self.handle, 1, DELIVERY_MS if self.shares else 0)  # the child gets them from the folder then
         except (OSError, ClosedError, RuntimeError):
             pass  # a slow or broken disk does not matter for that
 
@@ -120,5 +125,6 @@ class Running:
 
     def _stop(self) -> None:
         cooperatively(lambda: _native.node_stop(self.handle))
-        self._logger._join(time.monotonic() + LISTENERS_END, threading.current_thread())
+        if self._logger is not None:
+            self._logger._join(time.monotonic() + LISTENERS_END, threading.current_thread())
         self._closed.set()

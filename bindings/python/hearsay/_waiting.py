@@ -7,6 +7,7 @@ import os
 import select
 import sys
 import threading
+import time
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar
 
@@ -14,12 +15,12 @@ T = TypeVar("T")
 Seconds = float | datetime.timedelta
 
 
-def seconds(time: Seconds) -> float:
-    if isinstance(time, datetime.timedelta):
-        return time.total_seconds()
-    if not isinstance(time, (int, float)):
-        raise TypeError(f"expected a number of seconds or a timedelta, but got {time!r}")
-    return time
+def seconds(span: Seconds) -> float:
+    if isinstance(span, datetime.timedelta):
+        return span.total_seconds()
+    if not isinstance(span, (int, float)):
+        raise TypeError(f"expected a number of seconds or a timedelta, but got {span!r}")
+    return span
 
 
 def timeout_ms(timeout: Seconds | None) -> int:
@@ -44,6 +45,28 @@ def start_thread(work: Callable[[], object], kind: type[threading.Thread] = thre
     except RuntimeError:
         return None
     return thread
+
+
+class Turns:
+    """A lock whose holder may wait. One of `threading` would not do if it is older than the patches of gevent, as under gunicorn's --preload.
+
+    It is reentrant, because a signal handler may close a node.
+    """
+
+    def __init__(self) -> None:
+        self._holder: dict[None, int] = {}
+        self._depth = 0
+
+    def __enter__(self) -> None:
+        me = threading.get_ident()
+        while self._holder.setdefault(None, me) != me:
+            time.sleep(0.001)
+        self._depth += 1
+
+    def __exit__(self, *error: object) -> None:
+        self._depth -= 1
+        if self._depth == 0:
+            self._holder.clear()
 
 
 def wait_until_readable(descriptor: int, timeout: float | None = None) -> None:
