@@ -69,8 +69,9 @@ def test_the_two_processes_of_the_readme(tmp_path):
 
 def test_the_guide(tmp_path):
     """Runs each piece that has no wait without end, and compares what it prints with its comments."""
-    pieces = [each for each in programs_of("docs/guide/python.md") if "os.environ" not in each and ".changes()" not in each]
+    pieces = [each for page in ("python", "processes") for each in programs_of(f"docs/guide/{page}.md")
+              if "os.environ" not in each and ".changes()" not in each]
     assert len(pieces) >= 5
     for each in pieces:
         begin = "" if "hearsay.Node(" in each else "import hearsay\nnode = hearsay.Node()\n"
-        assert output_of(*script(tmp_path, begin + each)).splitlines() == re.findall(r"print\(.*  # (.*)", each)
+        assert output_of(*script(tmp_path, begin + each), cwd=tmp_path).splitlines() == re.findall(r"print\(.*  # (.*)", each)

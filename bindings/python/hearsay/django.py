@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: BSL-1.0
+"""A cache backend for Django; see docs/guide/django.md.
+
+    CACHES = {"default": {"BACKEND": "hearsay.django.Cache", "LOCATION": "/var/lib/mysite/cache"}}
+"""
+from __future__ import annotations
+
+import inspect
+import os
+import pickle
+import sys
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from asgiref.sync import sync_to_async
+from django.core.cache.backends.base import DEFAULT_TIMEOUT, BaseCache
+from django.core.exceptions import ImproperlyConfigured
+
+from ._cache_store import MISSING, Store, store_for
+from ._node import Node
+
+MAX_BYTES = 256 << 20
+_NODE_OPTIONS = sorted(inspect.signature(Node).parameters.keys() - {"shared_dir", "data_dir", "key_dir", "keep_writer", "catch_up",
+                                                                  "allow_insecure_network"})
+
+
+class Cache(BaseCache):  # type: ignore[misc]
+    """Every process reads its own copy. A write returns when it is in the folder, and all processes of that folder show it."""
+
+    def __init__(self, location: str | os.PathLike[str], params: dict[str, Any]) -> None:
+        super().__init__(params)
+        if not isinstance(location, (str, os.PathLike)) or not os.path.isabs(location):
+            raise ImproperlyConfigured(f"the LOCATION of a hearsay cache is the absolute path of a folder, not {location!r}")
+        options = dict(params.get("OPTIONS", {}))
+        self._limits = options.pop("MAX_ENTRIES", sys.maxsize), options.pop("MAX_BYTES", MAX_BYTES)
+        if not all(isinstance(each, int) and each > 0 for each in self._limits):
+            raise ImproperlyConfigured(f"MAX_ENTRIES and MAX_BYTES have to be whole numbers above 0, not {self._limits}")
+        if unknown := sorted(options.keys() - _NODE_OPTIONS):
+            raise ImproperlyConfigured(f"a hearsay cache has no option {unknown[0]!r}; its OPTIONS are MAX_BYTES, MAX_ENTRIES, "
+                                       + ", ".join(_NODE_OPTIONS))
+        self._location, self._options = os.path.normpath(location), options
+        self._opened: Store | None = None
+
+    @property
+    def node(self) -> Node:
+        """The node of this process, for further objects in the same folder."""
+        return self._store.node
+
+    def get(self, key: Any, default: Any = None, version: int | None = None) -> Any:
+        found = self._store.get(self._key(key, version))
+        return pickle.loads(found) if isinstance(found, bytes) else default if found is MISSING else found
+
+    def has_key(self, key: Any, version: int | None = None) -> bool:
+        return self._key(key, version) in self._store.entries
+
+    def ttl(self, key: Any, version: int | None = None) -> float | None:
+        """The seconds that are left. As in django-redis, None if the key stays, and 0 if it is not there."""
+        try:
+            return self._store.entries.ttl(self._key(key, version))
+        except KeyError:
+            return 0
+
+    def set(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> None:
+        self.set_many({key: value}, timeout, version)
+
+    def set_many(self, data: Mapping[Any, Any], timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> list[Any]:
+        ttl = self._seconds(timeout)
+        if ttl == 0:
+            self.delete_many(data, version)
+        else:
+            values = {self._key(key, version): _stored(value) for key, value in data.items()}
+            self._confirm(self._store.put(values, ttl, *self._limits))
+        return []
+
+    def add(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
+        ttl = self._seconds(timeout)
+        if ttl == 0:
+            return not self.has_key(key, version)
+        return self._confirm(self._store.add(self._key(key, version), _stored(value), ttl, *self._limits))
+
+    def touch(self, key: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
+        ttl = self._seconds(timeout)
+        return self.delete(key, version) if ttl == 0 else self._confirm(self._store.touch(self._key(key, version), ttl))
+
+    def incr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
+        total = self._store.add_to(self._key(key, version), delta)
+        if total is None:
+            raise ValueError(f"Key '{key}' not found")
+        self._confirm(True)
+        return total
+
+    async def aincr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
+        """That of the base class reads and then sets, which would lose counts."""
+        return int(await sync_to_async(self.incr, thread_sensitive=True)(key, delta, version))
+
+    def delete(self, key: Any, version: int | None = None) -> bool:
+        return self._confirm(self._store.remove([self._key(key, version)]))
+
+    def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
+        self._confirm(self._store.remove([self._key(key, version) for key in keys]))
+
+    def clear(self) -> None:
+        self._store.clear()
+        self._confirm(True)
+
+    @property
+    def _store(self) -> Store:
+        if self._opened is None:
+            self._opened = store_for(self._location, self._options)
+        return self._opened
+
+    def _key(self, key: Any, version: int | None) -> str:
+        made: str = self.make_key(key, version)
+        self.validate_key(made)
+        return made
+
+    def _seconds(self, timeout: Any) -> float | None:
+        seconds = self.default_timeout if timeout is DEFAULT_TIMEOUT else timeout
+        return None if seconds is None else max(float(seconds), 0)
+
+    def _confirm(self, changed: bool) -> bool:
+        if changed:
+            self._store.node.sync(timeout=30)
+        return changed
+
+
+def _stored(value: Any) -> bytes | int:
+    return value if type(value) is int else pickle.dumps(value, pickle.HIGHEST_PROTOCOL)

@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: BSL-1.0
+"""One Django site under the real servers of Debian: under load, while workers are replaced, reloaded and killed."""
+import collections
+import concurrent.futures
+import http.client
+import os
+import pathlib
+import shutil
+import signal
+import socket
+import sys
+import threading
+
+import pytest
+
+from support import PATIENCE, output_of, process, scaled, until
+
+SITE = pathlib.Path(__file__).parent / "site"
+PAGE_BYTES, VISITS = 500_000, 180  # more than the 64 MiB of a node's log
+GUNICORN = [sys.executable, "-m", "gunicorn", "--workers=3", "--max-requests=60", "--max-requests-jitter=30", "--bind=fd://{fd}"]
+SERVERS = {
+    "gunicorn": [*GUNICORN, "shop:application"],
+    "gunicorn-gevent-preload": [*GUNICORN, "--preload", "--worker-class=gevent", "shop:application"],
+    "uwsgi": ["uwsgi", "--plugin=python3", "--master", "--processes=3", "--max-requests=60", "--min-worker-lifetime=1", "--die-on-term",
+              "--disable-logging", "--http-socket=fd://{fd}", "--module=shop:application"],
+    "uvicorn": [sys.executable, "-m", "uvicorn", "--workers=3", "--lifespan=off", "--log-level=warning", "--fd={fd}", "shop:asgi"],
+}
+if scaled(100) == 100:
+    SERVERS |= {
+        "gunicorn-preload": [*GUNICORN, "--preload", "shop:application"],
+        "gunicorn-gevent": [*GUNICORN, "--worker-class=gevent", "shop:application"],
+        "gunicorn-uvicorn": [*GUNICORN, "--worker-class=uvicorn.workers.UvicornWorker", "shop:asgi"],
+        "uwsgi-lazy-threads": [*SERVERS["uwsgi"], "--lazy-apps", "--threads=2"],
+    }
+
+
+@pytest.fixture
+def settings(tmp_path):
+    pytest.importorskip("django")
+    return {"cwd": SITE, "env": {**os.environ, "SHOP_CACHE": str(tmp_path / "cache"), "SHOP_PAGE_BYTES": str(PAGE_BYTES)}}
+
+
+def visits_in(settings):
+    """As a management script."""
+    return int(output_of(sys.executable, "-c", "import shop; print(shop.cache.get('visits'))", **settings))
+
+
+def require(program):
+    if program[0] == sys.executable:
+        pytest.importorskip(program[2])
+    elif not shutil.which(program[0]):
+        pytest.skip(f"{program[0]} is missing")
+
+
+class Clients:
+    """Each of their visits is a login, a count and a logout, at whichever workers take the requests."""
+
+    def __init__(self, address):
+        self.address, self.lock = address, threading.Lock()
+        self.counts, self.workers = collections.Counter(), []
+
+    def get(self, action, cookie=""):
+        connection = http.client.HTTPConnection(*self.address, timeout=2 * PATIENCE)
+        try:
+            connection.request("GET", f"/{action}", headers={"Cookie": cookie, "Connection": "close"})
+            answer = connection.getresponse()
+            body = answer.read().decode()
+        finally:
+            connection.close()
+        assert answer.status == 200, body
+        if not body:
+            raise ConnectionError("the worker has ended after the headers")
+        self.workers.append(int(body.split()[0]))
+        return body.split()[1], answer.getheader("Set-Cookie", "").split(";")[0]
+
+    def visit(self):
+        unconfirmed = 0
+        try:
+            _, cookie = self.get("login")
+            unconfirmed = 1
+            user, _ = self.get("visit", cookie)
+            unconfirmed = 0
+            with self.lock:
+                self.counts["confirmed"] += 1
+            self.get("logout", cookie)
+            assert (user, self.get("who", cookie)[0]) == ("ann", "None")
+        except (ConnectionError, http.client.IncompleteRead):
+            with self.lock:
+                self.counts["unconfirmed"] += unconfirmed
+
+    def run(self, count, meanwhile=lambda: None):
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            visits = [pool.submit(self.visit) for _ in range(count)]
+            visits[count // 4].result()
+            meanwhile()
+            for each in visits:
+                each.result()
+
+
+@pytest.mark.parametrize("name", SERVERS)
+def test_a_site_counts_exactly_and_knows_its_users(settings, name):
+    require(SERVERS[name])
+    with socket.create_server(("127.0.0.1", 0)) as listening:
+        clients = Clients(listening.getsockname())
+
+        def serve():
+            return process(*(each.format(fd=listening.fileno()) for each in SERVERS[name]), pass_fds=[listening.fileno()], **settings)
+
+        def kill_a_worker():
+            keeper = int(pathlib.Path(settings["env"]["SHOP_CACHE"], "keeper").read_text().split()[1])
+            os.kill(keeper if keeper in clients.workers else clients.workers[-1], signal.SIGKILL)
+
+        with serve() as server:
+            clients.run(VISITS // 3)
+            assert 0 <= visits_in(settings) - clients.counts["confirmed"] <= clients.counts["unconfirmed"]
+            clients.run(VISITS // 3, kill_a_worker)
+            if name != "uvicorn":  # this version has no reload
+                clients.run(VISITS // 3, lambda: server.send_signal(signal.SIGHUP))
+            with serve() as successor:
+                clients.run(VISITS // 3, server.terminate)
+                server.wait(PATIENCE)
+                successor.terminate()
+                successor.wait(PATIENCE)
+    print(clients.counts, len(set(clients.workers)), "workers")
+    assert clients.counts["confirmed"] * PAGE_BYTES > 64 << 20
+    assert len(set(clients.workers)) > 3
+    assert 0 <= visits_in(settings) - clients.counts["confirmed"] <= clients.counts["unconfirmed"]
+
+
+def test_the_jobs_of_rq_count_exactly(tmp_path, settings):
+    rq, redis = pytest.importorskip("rq"), pytest.importorskip("redis")
+    require(["redis-server"])
+    settings["env"]["SHOP_PAGE_BYTES"] = str(2 << 20)
+    url = f"unix://{tmp_path}/redis"
+    worker = [sys.executable, "-c", f"import redis, rq, shop; rq.Worker(['default'], connection=redis.from_url({url!r})).work(burst=True)"]
+    with process("redis-server", "--port", 0, "--save", "", "--unixsocket", "redis", cwd=tmp_path):
+        until((tmp_path / "redis").exists)
+        queue = rq.Queue(connection=redis.from_url(url))
+        jobs = [queue.enqueue("shop.visit") for _ in range(40)]
+        with process(*worker, **settings) as first:
+            until(lambda: jobs[5].is_finished)
+            with process(*worker, **settings) as second:
+                until(lambda: jobs[15].is_finished)
+                os.killpg(first.pid, signal.SIGKILL)  # its process keeps the folder
+                assert second.wait(2 * PATIENCE) == 0
+        finished = sum(each.is_finished for each in jobs)
+    assert 39 <= finished <= visits_in(settings) <= 40

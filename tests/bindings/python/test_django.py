@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: BSL-1.0
+"""The cache backend for Django. test_deployments.py has it under real servers."""
+import asyncio
+import concurrent.futures
+import os
+import sys
+import threading
+
+import pytest
+
+from support import PATIENCE, scaled, until
+
+sys.path.append("/usr/lib/python3/dist-packages")
+pytest.importorskip("django")
+from django.core.exceptions import ImproperlyConfigured  # noqa: E402
+
+from hearsay import _cache_store  # noqa: E402
+from hearsay.django import Cache  # noqa: E402
+
+
+@pytest.fixture
+def worker(tmp_path):
+    """Makes a cache with a node of its own, as in another process."""
+    made = []
+
+    def make(**options):
+        _cache_store._stores.clear()
+        made.append(Cache(tmp_path / "cache", {"OPTIONS": options}))
+        made[-1].node
+        return made[-1]
+
+    yield make
+    for each in made:
+        each.node.close()
+
+
+def test_every_write_shows_at_the_next_worker(worker):
+    here, there = worker(), worker()
+    for value in (None, "", 0, True, -5, 10**30, 1.5, b"=1 0", {"a": [1]}, os.urandom(2 << 20)):
+        here.set("key", value)
+        found = there.get("key", "missing")
+        assert found == value and type(found) is type(value)
+        assert not there.add("key", 1) and there.delete("key")
+        assert here.get("key", "missing") == "missing" and not here.delete("key") and "key" not in here
+    assert here.set_many({"a": 1, "b": "2", "c": 3}) == [] and there.get_many(["a", "b", "x"]) == {"a": 1, "b": "2"}
+    there.delete_many(["a", "x"])
+    assert here.get_or_set("a", lambda: 4) == 4 and there.incr_version("a") == 2 and here.get("a", version=2) == 4
+    here.clear()
+    assert there.get_many("abc") == {}
+
+
+def test_timeouts(worker):
+    cache = worker()
+    cache.set("a", 1)
+    assert 300 - PATIENCE < cache.ttl("a") <= 300
+    assert cache.touch("a", None) and cache.ttl("a") is None and not cache.touch("b") and cache.ttl("b") == 0
+    for end in (lambda: cache.set("a", 2, 0), lambda: cache.touch("a", 0), lambda: cache.set_many({"a": 2}, -1)):
+        cache.set("a", 1)
+        end()
+        assert "a" not in cache
+    assert cache.add("a", 1, 0) and "a" not in cache
+    cache.set("a", 1, 0.05)
+    until(lambda: cache.get("a"), None)
+
+
+def test_workers_that_add_count_and_touch_at_once_lose_no_count(worker):
+    workers, keys, together = [worker() for _ in range(3)], scaled(60), threading.Barrier(3, timeout=PATIENCE)
+
+    def count(cache):
+        for key in range(keys):
+            together.wait()
+            cache.add(key, 0, 1000)
+            cache.incr(key, 3)
+            cache.touch(key, 2000)
+            asyncio.run(cache.aincr(key, -1))
+
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        list(pool.map(count, workers))
+    assert {cache.get(key) for cache in workers for key in range(keys)} == {6}
+
+
+def test_a_count_ends_with_its_entry_and_no_sooner(worker):
+    here, there = worker(), worker()
+    with pytest.raises(ValueError):
+        here.incr("n")
+    for end in (lambda: there.delete("n"), lambda: there.touch("n", 0.01), lambda: there.clear()) * 2:
+        assert here.add("n", 10) and here.incr("n", 5) == 15 and there.decr("n") == 14
+        end()
+        until(lambda: here.get("n"), None)
+    while not (here.add("n", 0, 0.5) and here.incr("n") == 1 and here.touch("n", 1000)):
+        pass
+    here.set("later", 1, 0.6)
+    until(lambda: there.get("later"), None)
+    assert there.get("n") == 1
+    there.set("n", 7)
+    assert here.get("n") == 7
+
+
+def test_counts_of_entries_that_are_gone_do_not_pile_up(worker):
+    cache = worker()
+    for key in range(400):
+        cache.add(key, 0)
+        cache.incr(key)
+        cache.delete(key)
+    assert len(cache.node.counters("cache counts")) < 200
+
+
+@pytest.mark.parametrize("limit", [{"MAX_ENTRIES": 100}, {"MAX_BYTES": 1_000_000}], ids=["entries", "bytes"])
+def test_the_oldest_entries_make_room(worker, limit):
+    workers = [worker(**limit), worker(**limit)]
+    for key in range(400):
+        workers[key % 2].set(key, bytes(9_700), None)
+    kept = sorted(workers[0].get_many(range(400)))
+    assert 80 <= len(kept) <= 130 and kept == list(range(400 - len(kept), 400))
+
+
+@pytest.mark.parametrize("location, options", [("redis://127.0.0.1:6379", {}), ("cache", {}), (["/a", "/b"], {}), ("/a", {"db": 1}),
+                                               ("/a", {"MAX_BYTES": "1G"}), ("/a", {"data_dir": "/b"})])
+def test_wrong_settings_are_refused(location, options):
+    with pytest.raises(ImproperlyConfigured):
+        Cache(location, {"OPTIONS": options})
