@@ -47,7 +47,7 @@ void folder_keeper::start(publisher& out) {
   node_options options = options_;
   options.log = [&out](std::string_view line) { out.log().write(line); };
   options.log_info = [&out](std::string_view line) { out.inform(std::string(line)); };
-  options.gossip.make_object = std::bind_front(&folder_keeper::make, this);
+  options.gossip.make_object = std::bind_front(&folder_keeper::make_object, this);
   const bool is_new = !std::filesystem::exists(note_.parent_path() / database::file_name);
   running_ = runner::start(std::move(options), for_folder_);
   lock_ = std::move(lock);
@@ -98,8 +98,8 @@ void folder_keeper::learn(std::uint32_t type, open_objects::maker* make) {
   if (running_) running_->run([](gossip::engine& engine) { engine.open_known_types(steady_now()); });
 }
 
-std::shared_ptr<gossip::object> folder_keeper::make(const std::string& name, std::uint32_t type,
-                                                    const wire::limits& most) {
+std::shared_ptr<gossip::object> folder_keeper::make_object(const std::string& name, std::uint32_t type,
+                                                           const wire::limits& most) {
   if (auto made = options_.gossip.make_object ? options_.gossip.make_object(name, type, most) : nullptr)
     return made;
   const std::lock_guard lock(types_mutex_);

@@ -47,7 +47,8 @@ class folder_keeper {
   void learn(std::uint32_t type, open_objects::maker* make);
 
  private:
-  std::shared_ptr<gossip::object> make(const std::string& name, std::uint32_t type, const wire::limits& most);
+  std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
+                                              const wire::limits& most);
   void await_seeds();
   void end();  // requires `mutex_`
 
