@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-"""measure.py PACKAGES [PART]; see `run`."""
+"""measure.py [PART]; see `run`."""
 import contextlib
 import os
 import pathlib
@@ -44,6 +44,12 @@ def worker(folder: str) -> Iterator[tuple[subprocess.Popen[str], str]]:
         yield process, f"{float(seconds):.2f} s, {int(kilobytes) / 1000:.0f} MB"
 
 
+def redis_backend() -> str:
+    import django
+
+    return "django.core.cache.backends.redis.RedisCache" if django.VERSION >= (4,) else "django_redis.cache.RedisCache"
+
+
 def requests_a_second(backend: str, location: str) -> float:
     with socket.create_server(("127.0.0.1", 0)) as server, running(
             sys.executable, "-m", "gunicorn", "--workers=4", "--log-level=warning", f"--bind=fd://{server.fileno()}", "blog",
@@ -55,19 +61,21 @@ def requests_a_second(backend: str, location: str) -> float:
 
 
 def compare_requests(folder: str, url: str) -> None:
-    runs = [(requests_a_second("hearsay.django.Cache", folder), requests_a_second("django.core.cache.backends.redis.RedisCache", url))
-            for _ in range(3)]
+    runs = [(requests_a_second("hearsay.django.Cache", folder), requests_a_second(redis_backend(), url)) for _ in range(3)]
     ours, theirs = map(statistics.median, zip(*runs))
     print(f"requests a second: {ours:.0f}; Redis {theirs:.0f}; ratio {ours / theirs:.2f}")
 
 
 def compare_calls(folder: str, url: str) -> None:
-    from django.core.cache.backends.redis import RedisCache
+    from django.conf import settings
+    from django.utils.module_loading import import_string
 
     from hearsay.django import Cache
 
-    with worker(folder), worker(folder), worker(folder):
-        for name, cache in (("hearsay", Cache(folder, {})), ("Redis", RedisCache(url, {}))):
+    settings.configure()
+    ours = Cache(folder, {})
+    with worker(folder), worker(folder), worker(folder), ours.node:
+        for name, cache in (("hearsay", ours), ("Redis", import_string(redis_backend())(url, {}))):
             write, read = (statistics.median(timeit.repeat(call, number=1, repeat=500)) * 1e6
                            for call in (lambda: cache.set("key", "x" * 200), lambda: cache.get("key")))
             print(f"{name}: get {read:.1f} µs, set {write:.0f} µs")
@@ -90,9 +98,11 @@ def measure_copies(folder: str) -> None:
             print(f"a new worker right after SIGKILL of the keeper: {time.monotonic() - begin:.2f} s")
 
 
-def main(packages: str, part: str | None = None) -> None:
-    sys.path.insert(0, packages)
-    os.environ["PYTHONPATH"] += os.pathsep + packages
+def main(part: str | None = None) -> None:
+    if packages := os.environ.get("DJANGO"):
+        sys.path.insert(0, packages)
+        os.environ["PYTHONPATH"] += os.pathsep + packages
+    print("beside", redis_backend())
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     with tempfile.TemporaryDirectory() as folder, running("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", cwd=folder):
