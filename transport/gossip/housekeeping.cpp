@@ -65,7 +65,7 @@ void housekeeping::stored(instant now) {
   const std::uint64_t before = std::exchange(confirmed_, with_.durability.confirmed());
   with_.durability.publish(now);
   with_.durability.report_failure();
-  if (confirmed_ != before) with_.delivery.on_stored();
+  if (confirmed_ != before) with_.delivery.wake();
   if (!with_.comparison.active()) with_.durability.checkpoint(expects_peers(), now);
 }
 

@@ -372,29 +372,35 @@ bool delivery::awaits_eras(const peer& from, instant now) {
 
 void delivery::on_inquiry(replica_id sender, const inquiry& body, instant now) {
   if (body.holder != with_.identity.id()) {
-    const peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
-    if (holder != nullptr) with_.out.send(holder->endpoint, body);
-    return;
+    peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
+    if (holder == nullptr) return;
+    // A leaf would hear of the batches only with the next of the `pushes`.
+    const std::uint64_t hash = with_.versions.hash();
+    if (with_.peers.one_way().contains(holder->id) && std::exchange(holder->pushed, hash) != hash)
+      with_.rounds.offer_to(*holder, now);
+    return with_.out.send(holder->endpoint, body);
   }
   asked_at_ = now;
   // An asker that repeats its inquiry must not take this node for silent, if the disk is slow or hangs.
   const bool repeated = unanswered_.erase(body.asker) != 0;
   with_.durability.hurry();
-  if (repeated || unanswered_.size() >= most_unanswered || !is_saving(body)) return answer(sender, body);
+  if (repeated || unanswered_.size() >= most_unanswered || !expects_more(body)) return answer(sender, body);
   unanswered_.emplace(body.asker, open_inquiry{sender, body});
 }
 
-// True if the answer would lack only what the storage is about to confirm. The asker would have to ask again.
-bool delivery::is_saving(const inquiry& asked) const {
+// True if the answer would lack only what the storage is about to confirm, or what a mirror is about to get.
+// The asker would have to ask again.
+bool delivery::expects_more(const inquiry& asked) const {
   const auto is_here = [&](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
+  if (with_.options.mirror) return with_.catching_up.done() && !std::ranges::all_of(asked.batches, is_here);
   return std::ranges::all_of(asked.batches, is_here) && !is_saved({asked.batches}) &&
          with_.durability.is_writing();
 }
 
-void delivery::on_stored() {
-  wake();
+void delivery::wake() {
+  if (active()) next_ = instant{0};
   std::erase_if(unanswered_, [this](const auto& each) {
-    if (is_saving(each.second.body)) return false;
+    if (expects_more(each.second.body)) return false;
     answer(each.second.sender, each.second.body);
     return true;
   });

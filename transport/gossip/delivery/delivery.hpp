@@ -70,7 +70,7 @@ class delivery {
   /// Without a timeout, `stop` ends after this time in any case.
   static constexpr duration stop_limit = std::chrono::minutes(5);
 
-  /// The most inquiries whose answers wait for the storage. Further ones are answered at once.
+  /// The most inquiries whose answers wait. Further ones are answered at once.
   static constexpr std::size_t most_unanswered = 64;
 
   explicit delivery(const needs& with) : with_(with) {}
@@ -98,18 +98,15 @@ class delivery {
 
   /// Answers an inquiry, or passes it on.
   void on_inquiry(replica_id sender, const inquiry& body, instant now);
-  /// The storage has confirmed writes. Answers the inquiries that have waited for that.
-  void on_stored();
-  /// True while there are such inquiries.
+  /// True while inquiries wait for the storage, or for their batches.
   bool owes_answers() const { return !unanswered_.empty(); }
   /// Takes a confirmation, or passes it on. Throws `decode_error`.
   void on_confirmation(replica_id sender, const confirmation& body, instant now);
   /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.
   void progressed(instant now);
-  /// Looks at the waits with the next `tick`, because something has happened.
-  void wake() {
-    if (active()) next_ = instant{0};
-  }
+  /// Looks at the waits with the next `tick`, because something has happened. Answers the inquiries that have
+  /// waited for it.
+  void wake();
 
   /// Decides, and asks the nodes that still lack updates.
   void tick(instant now);
@@ -163,7 +160,7 @@ class delivery {
             instant now);
   void ask(replica_id who, std::span<const mark* const> marks, instant now);
   const peer* way_to(replica_id who) const;
-  bool is_saving(const inquiry& asked) const;
+  bool expects_more(const inquiry& asked) const;
   void answer(replica_id sender, const inquiry& asked);
   const std::string* endpoint_of(replica_id who) const;
 
