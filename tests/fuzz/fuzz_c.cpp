@@ -28,6 +28,7 @@ class caller {
     for (hearsay_kind kind = 1; kind <= 6; ++kind)
       require(hearsay_open(node_, kind, "x", &objects_.at(static_cast<std::size_t>(kind))) == HEARSAY_OK,
               "it opens");
+    require(hearsay_open(node_, HEARSAY_BYTES_MAP, "y", &objects_[bytes_map]) == HEARSAY_OK, "it opens");
   }
   caller(const caller&) = delete;
   caller& operator=(const caller&) = delete;
@@ -48,10 +49,13 @@ class caller {
       hearsay_free(text_);
       for (const hearsay_kind each : {HEARSAY_SET, HEARSAY_MAP, HEARSAY_EXPIRING_MAP})
         compare(static_cast<std::size_t>(each));
+      compare(bytes_map);
     }
   }
 
  private:
+  static constexpr std::size_t bytes_map = 7;  // its place among the objects
+
   /// Bytes, and a pointer and a size that may be wrong in ways that the library can see.
   struct argument {
     std::string bytes;
@@ -182,7 +186,7 @@ class caller {
   hearsay_status call_object() {
     hearsay_object* const object = objects_.at(kind_);
     auto& model = models_.at(kind_);
-    const std::size_t which = below(16);
+    const std::size_t which = below(20);
     const argument key = bytes(), value = bytes();
     const auto then = [](hearsay_status status, const auto& follow) {
       if (status == HEARSAY_OK) follow();
@@ -236,9 +240,35 @@ class caller {
         return then(hearsay_clear(object), [&] { model.clear(); });
       case 14:
         return hearsay_text_get(object, number(), number(), maybe(&text_), maybe(&size_));
+      case 16:
+        return hearsay_map_ttl(object, key.data(), key.size(), maybe(&total_));
+      case 17:
+        return hearsay_map_touch(object, key.data(), key.size(), ttl());
+      case 18:
+        return then(hearsay_map_trim(object, 0, static_cast<std::size_t>(number()), maybe(&size_)),
+                    [&] { model.clear(); });
+      case 19:
+        return read_damaged_pieces();
       default:
         return hearsay_text_splice(object, number(), number(), value.data(), value.size());
     }
+  }
+
+  /// Another program can write any entries into a map of bytes.
+  hearsay_status read_damaged_pieces() {
+    hearsay_object *raw = nullptr, *whole = nullptr;
+    hearsay_open(node_, HEARSAY_EXPIRING_MAP, "z", &raw);
+    hearsay_open(node_, HEARSAY_BYTES_MAP, "z", &whole);
+    const std::string tag = "0123456789abcdef",
+                      head = "\xffpieces " + tag.substr(below(2)) + ' ' + bytes(24).bytes,
+                      piece = tag.substr(below(2)) + bytes().bytes;
+    hearsay_map_put(raw, "k", 1, head.data(), head.size(), 0);
+    hearsay_map_put(raw, below(2) == 0 ? "\3770 k" : "\3771 k", 4, piece.data(), piece.size(), 0);
+    const hearsay_status status = hearsay_map_get(whole, "k", 1, &text_, &size_);
+    hearsay_map_trim(whole, SIZE_MAX, 300, nullptr);
+    hearsay_close(raw);
+    hearsay_close(whole);
+    return status;
   }
 
   void compare(std::size_t kind) {
@@ -258,8 +288,8 @@ class caller {
 
   std::string_view in_;
   hearsay_node* node_ = nullptr;
-  std::array<hearsay_object*, 7> objects_{};  // by kind; the first is null
-  std::array<std::map<std::string, std::string>, 7> models_;
+  std::array<hearsay_object*, 8> objects_{};  // by kind; the first is null
+  std::array<std::map<std::string, std::string>, 8> models_;
   hearsay_watch* watch_ = nullptr;
   std::size_t kind_ = 0, size_ = 0;
   std::int64_t total_ = 0;
