@@ -16,9 +16,8 @@
 #include <string_view>
 #include <vector>
 
+#include <hearsay/node/detail/machine_names.hpp>
 #include <hearsay/node/detail/system_calls.hpp>
-
-#include "transport/system/system.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -155,7 +154,7 @@ void open_options::read() {
   settings.complete();
   // Under the name of its endpoint, a node with any free port would take its last run for another member.
   if (node.name.empty() && !node.data_dir.empty() && node.listen.ends_with('*'))
-    node.name = transport::name_for_folder(node.data_dir);
+    node.name = hearsay::detail::name_for_folder(node.data_dir);
 }
 
 bool open_options::use_next_port() {
@@ -182,8 +181,8 @@ std::string open_options::nearby(const std::string& endpoint) const {
 // so that it begins with all that this node has.
 json open_options::for_worker(const std::string& endpoint) const {
   const node_options& node = settings.node;
-  if (!node.shared_dir
-           .empty()) {  // the child may have another working folder, and may not be allowed to read a file
+  if (!node.shared_dir.empty()) {
+    // The child may have another working folder, and may not be allowed to read a file.
     json same = given_;
     same["shared_dir"] = std::filesystem::absolute(node.shared_dir).string();
     if (same.erase("secret_file") + same.erase("key_dir") != 0) same["secret"] = node.secret;

@@ -38,7 +38,9 @@ void folder_keeper::start(publisher& out) {
   const std::lock_guard alone(mutex_);
   if (running_ && running_->mail().closed()) end();  // it has failed, and has logged why
   if (running_ && !lock_->is_in_place()) {           // the folder was removed, and may be back
-    if (auto again = locked_file::try_lock(note_)) lock_ = std::move(again);
+    auto again = locked_file::try_lock(note_);
+    // The mirrors have the data, and pass it on to a keeper that has been faster.
+    again ? void(lock_ = std::move(again)) : end();
   }
   if (running_) return;
   auto lock = locked_file::try_lock(note_);
@@ -51,6 +53,7 @@ void folder_keeper::start(publisher& out) {
   const bool is_new = !std::filesystem::exists(note_.parent_path() / database::file_name);
   running_ = runner::start(std::move(options), for_folder_);
   lock_ = std::move(lock);
+  trusted_.clear();
   if (is_new && !options_.seeds.empty()) await_seeds();
 }
 
@@ -76,6 +79,11 @@ void folder_keeper::write_note() {
                                                   : "")
        << '\n';
   if (text.str() != locked_file::text_of(note_)) lock_->write(text.str());
+}
+
+void folder_keeper::trust(const std::set<public_key>& keys) {
+  const std::lock_guard alone(mutex_);
+  if (running_ && std::exchange(trusted_, keys) != keys) running_->set_trusted(keys);
 }
 
 void folder_keeper::stop() noexcept {

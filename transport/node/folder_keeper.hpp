@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 
 #include <hearsay/node/options.hpp>
@@ -42,6 +43,8 @@ class folder_keeper {
   void start(publisher& out);
   /// Keeps the note current, if the keeper runs here.
   void write_note();
+  /// Admits these keys, if the keeper runs here.
+  void trust(const std::set<public_key>& keys);
   void stop() noexcept;
   /// Lets the keeper merge the objects of a type. It can keep only `set_aside_bytes` of the others.
   void learn(std::uint32_t type, open_objects::maker* make);
@@ -62,6 +65,7 @@ class folder_keeper {
   std::mutex mutex_;  // guards everything below
   std::optional<locked_file> lock_;
   std::shared_ptr<runner> running_;
+  std::set<public_key> trusted_;
 };
 
 }  // namespace hearsay::transport

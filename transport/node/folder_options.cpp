@@ -3,29 +3,47 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <stdexcept>
 #include <thread>
 #include <utility>
 
+#include <hearsay/node/detail/machine_names.hpp>
+
 #include "transport/discovery/own_address.hpp"
 #include "transport/keys/secret.hpp"
 #include "transport/node/checked_options.hpp"
 #include "transport/sqlite/data_folder.hpp"
+#include "transport/system/locked_file.hpp"
 
 namespace hearsay::transport {
 namespace {
 
-// Returns the secret of a folder. If it has none, that becomes `fresh`.
-std::string secret_of(const std::filesystem::path& folder, const std::string& fresh) {
+// Returns the secrets of a folder, the first one for new processes. Adds `own` if there is none, or if it is
+// `in_use`. There are several only if the folder was made anew while processes ran.
+std::string secrets_of(const std::filesystem::path& folder, const std::string& own, bool in_use) try {
   const std::filesystem::path path = folder / "secret";
-  for (;; std::this_thread::yield()) {
-    const std::optional<locked_file> lock = locked_file::try_lock(path);
-    std::string found = locked_file::text_of(path);
-    if (found.size() == fresh.size() + 1 && found.back() == '\n') return found.pop_back(), found;
-    if (lock) lock->write(fresh + '\n');
+  const std::size_t line = own.size() + 1;
+  for (std::optional<locked_file> lock;; std::this_thread::yield()) {
+    // A copy of the file has another number. With the same secret, the copy of a folder would join the
+    // original.
+    const auto facts = facts_of(path);
+    const std::string head = std::to_string(facts ? facts->number : 0) + '\n',
+                      text = locked_file::text_of(path);
+    const bool valid = text.starts_with(head) && (text.size() - head.size()) % line == 0;
+    std::string found = valid ? text.substr(head.size()) : std::string();
+    if (in_use ? found.find(own) != std::string::npos || found.size() / line >= most_secrets : !found.empty())
+      return found;
+    if (lock) {
+      lock->write(std::string(head).append(found).append(own) + '\n');
+    } else {
+      lock = locked_file::try_lock(path);
+    }
   }
+} catch (const std::filesystem::filesystem_error& error) {
+  throw std::runtime_error(
+      fmt::format("cannot use the folder {}: {}. It has to exist, and to belong to the user of this process",
+                  folder.string(), error.code().message()));
 }
 
 }  // namespace
@@ -37,7 +55,9 @@ folder_options::folder_options(const node_options& given)
   common_.log = common_.log_info = nullptr;
   common_.on_event = nullptr;
   create_private_folder(path_);
-  if (own_secret_) common_.secret = secret_of(path_, key_pair().secret());
+  if (!own_secret_) return;
+  const std::string all = secrets_of(path_, key_pair().secret(), false);
+  common_.secret = all.substr(0, all.find('\n'));
 }
 
 std::optional<gossip::duration> folder_options::stop_timeout() const {
@@ -48,7 +68,7 @@ std::optional<gossip::duration> folder_options::stop_timeout() const {
 node_options folder_options::for_keeper() const {
   node_options made = common_;
   made.data_dir = path_;
-  if (made.name.empty()) made.name = name_for_folder(path_);
+  if (made.name.empty()) made.name = detail::name_for_folder(path_);
   return made;
 }
 
@@ -65,20 +85,8 @@ node_options folder_options::for_mirror(const std::string& name, node_options gi
   return made;
 }
 
-void folder_options::keep_secret() const {
-  if (own_secret_ && !std::filesystem::exists(std::filesystem::path(path_) / "secret"))
-    secret_of(path_, common_.secret);
-}
-
-void folder_options::require_trusted(const keeper_note& keeper) const {
-  const auto is_its_key = [&](const key_pair& each) {
-    return keeper.endpoint.ends_with('/' + each.id().text());
-  };
-  if (std::ranges::any_of(keys_in_secret(common_.secret), is_its_key)) return;
-  throw std::runtime_error(
-      fmt::format("process {} uses the folder {} with another secret. Give all processes the same secret, or "
-                  "none of them",
-                  keeper.process, path_));
+std::string folder_options::secrets() const {
+  return own_secret_ ? secrets_of(path_, common_.secret, true) : common_.secret;
 }
 
 }  // namespace hearsay::transport

@@ -6,8 +6,6 @@
 
 #include <hearsay/node/options.hpp>
 
-#include "transport/node/folder_keeper.hpp"
-
 namespace hearsay::transport {
 
 /// Turns the options of a node with a `shared_dir` into those of the keeper and of the program's node.
@@ -30,10 +28,9 @@ class folder_options {
   /// Takes only the callbacks from `given`.
   node_options for_mirror(const std::string& name, node_options given) const;
 
-  /// Writes the secret again if the folder has lost it.
-  void keep_secret() const;
-  /// Throws `std::runtime_error` if this keeper has another secret.
-  void require_trusted(const keeper_note& keeper) const;
+  /// The secrets to admit now, in the form of `node_options::secret`. Writes the own one again if the folder
+  /// has lost it.
+  std::string secrets() const;
 
  private:
   node_options common_;  // without callbacks

@@ -9,7 +9,7 @@
 #include <system_error>
 #include <utility>
 
-#include "transport/system/system.hpp"
+#include <hearsay/node/detail/machine_names.hpp>
 
 namespace hearsay::transport {
 namespace {
@@ -27,7 +27,7 @@ bool is_stopped(const std::filesystem::path& file) {
 
 folder_roster::folder_roster(std::filesystem::path folder)
     : folder_(std::move(folder)),
-      name_(fmt::format("{}:{}:{:08x}", host_name(), ::getpid(), replica_id::random().value >> 32)) {}
+      name_(fmt::format("{}:{}:{:08x}", detail::host_name(), ::getpid(), replica_id::random().value >> 32)) {}
 
 void folder_roster::leave() const noexcept {
   std::error_code ignored;

@@ -42,9 +42,8 @@ saved_copies sync_shared(transport::runner& here, transport::shared_folder& fold
 }  // namespace
 
 node::node(node_options options)
-    : folder_(options.shared_dir.empty()
-                  ? nullptr
-                  : transport::of_this_process(new transport::shared_folder(std::exchange(options, {})))),
+    : folder_(options.shared_dir.empty() ? nullptr
+                                         : transport::of_this_process(new transport::shared_folder(options))),
       core_(folder_ ? folder_->mirror() : transport::runner::start(std::move(options))) {}
 
 node::~node() {

@@ -11,6 +11,8 @@
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
+#include "transport/keys/secret.hpp"
+
 namespace hearsay::transport {
 namespace {
 
@@ -22,53 +24,100 @@ constexpr gossip::duration failure_pause = 1s;   // after a keeper could not sta
 
 }  // namespace
 
-shared_folder::shared_folder(node_options options)
-    : options_(options),
-      keeper_(options_.for_keeper(), options_.has_own_secret()),
-      roster_(options_.path()),
-      mirror_(runner::start(options_.for_mirror(roster_.name(), std::move(options)))) {
+shared_folder::shared_folder(const node_options& options)
+    : options_(options), keeper_(options_.for_keeper(), options_.has_own_secret()), roster_(options_.path()) {
   try {
-    join();
+    // Writers wait for a process in the roster, so one that does not reach the keeper drops out. If it then
+    // gets through after all, it may have missed a write, and begins again.
+    for (contact_limit_ = 1s; !mirror_ || !join(); contact_limit_ *= 2) {
+      end_nodes();
+      mirror_ = runner::start(options_.for_mirror(roster_.name(), options));
+      followed_ = {};
+      secrets_.clear();
+    }
+    contact_limit_ = folder_roster::stopped_after;
     thread_ = start_quiet_thread([this] { watch(); });
   } catch (...) {
-    roster_.leave();
-    keeper_.stop();
-    mirror_->stop(true);
-    mirror_->out().join();
+    end_nodes();
     throw;
   }
 }
 
-void shared_folder::join() {
+void shared_folder::end_nodes() noexcept {
+  if (!mirror_) return;
+  mirror_->end_thread(true);
+  roster_.leave();
+  keeper_.stop();
+  mirror_->close_callbacks();
+  mirror_->out().join();
+}
+
+// Returns false if this process has dropped out of the roster meanwhile.
+bool shared_folder::join() {
   instant failing_since = instant::max();
+  bool listed = true;
+  std::uint64_t received = 0;
   for (instant end = steady_now() + patience; steady_now() < end;) {
     try {
-      follow();
+      listed &= follow();
     } catch (const std::runtime_error&) {
       // The system frees the locks and the port of a killed keeper one after the other.
       failing_since = std::min(failing_since, steady_now());
       if (steady_now() - failing_since > failure_pause) throw;
     }
-    const std::uint64_t before = mirror_->received();
-    if (mirror_->catch_up(wait_pause, wait_pause)) return void(roster_.others());
-    if (mirror_->received() != before) end = steady_now() + patience;
+    if (!listed && followed_.answered) return false;
+    bool done = false;
+    mirror_->run([&](const gossip::engine& engine) { done = engine.caught_up(); });
+    if (done) return roster_.others(), listed;  // which also removes the files of ended processes
+    if (const std::uint64_t now = mirror_->received(); std::exchange(received, now) != now)
+      end = steady_now() + patience;
+    std::this_thread::sleep_for(wait_pause / 2);
   }
   throw std::runtime_error(about_keeper());
 }
 
-void shared_folder::follow() {
-  if (mirror_->mail().closed()) return;
-  roster_.beat();
+// Returns whether this process is in the roster.
+bool shared_folder::follow() {
+  if (mirror_->mail().closed()) return false;
   if (!ends_) keeper_.start(mirror_->out());
-  roster_.beat();  // the start may have taken long, and writers read the roster as soon as the keeper answers
-  options_.keep_secret();
+  if (std::string now = options_.secrets(); now != secrets_) {
+    trusted_.clear();
+    for (const key_pair& each : keys_in_secret(now)) trusted_.insert(each.id());
+    mirror_->set_trusted(trusted_);
+    secrets_ = std::move(now);
+  }
+  keeper_.trust(trusted_);
+  // The start may have taken long, and writers read the roster as soon as the keeper answers.
+  if (is_in_reach()) roster_.beat();
   keeper_.write_note();
   const auto note = keeper_note::read(options_.path());
-  if (!note || note->endpoint == followed_) return;
-  options_.require_trusted(*note);
-  mirror_->run(
-      [&](gossip::engine& engine) { engine.set_seed(options_.path(), {note->endpoint}, steady_now()); });
-  followed_ = note->endpoint;
+  if (!note) followed_.since = steady_now();
+  if (note && note->endpoint != followed_.endpoint) {
+    followed_ = {note->endpoint};
+    roster_.beat();
+    mirror_->run(
+        [&](gossip::engine& engine) { engine.set_seed(options_.path(), {note->endpoint}, steady_now()); });
+  }
+  followed_.answered = followed_.answered || (note && has_heard_since(followed_.since));
+  const bool listed = is_in_reach();
+  if (!listed) roster_.leave();
+  const auto is_its_key = [&](const public_key& each) { return note->endpoint.ends_with('/' + each.text()); };
+  if (note && std::ranges::none_of(trusted_, is_its_key)) {
+    throw std::runtime_error(
+        fmt::format("process {} uses the folder {} with another secret. Give all processes the same secret, "
+                    "or none of them",
+                    note->process, options_.path()));
+  }
+  return listed;
+}
+
+bool shared_folder::has_heard_since(instant time) const {
+  bool heard = false;
+  mirror_->run([&](const gossip::engine& engine) {
+    const gossip::peer* const keeper = engine.peers().latest();
+    heard = keeper != nullptr && keeper->last_heard >= time;
+  });
+  return heard;
 }
 
 void shared_folder::watch() {
@@ -163,11 +212,8 @@ void shared_folder::prepare(const gossip::object& opened, open_objects::maker* m
 }
 
 std::string shared_folder::problem() const {
-  bool answers = mirror_->mail().closed();
-  mirror_->run([&](const gossip::engine& engine) {
-    const gossip::peer* const keeper = engine.peers().latest();
-    answers |= keeper != nullptr && keeper->last_heard > steady_now() - folder_roster::stopped_after;
-  });
+  const bool answers =
+      mirror_->mail().closed() || has_heard_since(steady_now() - folder_roster::stopped_after);
   const std::string why = failure();
   return !why.empty() || answers ? why : about_keeper();
 }

@@ -36,7 +36,7 @@ class shared_folder {
   static constexpr gossip::duration patience = std::chrono::seconds(30);
 
   /// Starts the program's node, and returns when it has the data of the folder. Throws as `node` does.
-  explicit shared_folder(node_options options);
+  explicit shared_folder(const node_options& options);
   shared_folder(const shared_folder&) = delete;
   shared_folder& operator=(const shared_folder&) = delete;
 
@@ -57,8 +57,17 @@ class shared_folder {
   bool stop() noexcept;
 
  private:
-  void join();
-  void follow();
+  struct contact {  // with one keeper
+    std::string endpoint{};
+    instant since = steady_now();
+    bool answered = false;
+  };
+
+  bool join();
+  void end_nodes() noexcept;
+  bool follow();
+  bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
+  bool has_heard_since(instant time) const;
   void watch();
   bool save(const std::shared_ptr<gossip::roll_call>& call, instant end);
   bool call_roll(const std::shared_ptr<gossip::roll_call>& call, std::set<std::string> names, instant end);
@@ -68,8 +77,13 @@ class shared_folder {
   const folder_options options_;
   folder_keeper keeper_;
   folder_roster roster_;
-  const std::shared_ptr<runner> mirror_;
-  std::string followed_;  // the endpoint of the keeper, for the thread that calls `follow`
+  std::shared_ptr<runner> mirror_;
+
+  // For the thread that calls `follow`.
+  contact followed_;
+  gossip::duration contact_limit_{};  // for the first answer of a keeper
+  std::string secrets_;
+  std::set<public_key> trusted_;  // by these
 
   std::mutex stopping_;
   std::atomic<bool> saved_ = false;  // by `stop`

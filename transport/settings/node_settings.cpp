@@ -14,9 +14,10 @@
 #include <stdexcept>
 #include <utility>
 
+#include <hearsay/node/detail/machine_names.hpp>
+
 #include "transport/settings/host.hpp"
 #include "transport/settings/key_folder.hpp"
-#include "transport/system/system.hpp"
 
 namespace hearsay::settings {
 namespace {
@@ -186,7 +187,7 @@ std::string node_settings::machine_name() const {
   if (std::string known = keys.empty() ? "" : key_folder(keys).name(); !known.empty()) return known;
   // Several nodes can share a machine, but no port. A machine has one agent with invitations.
   const bool agent = keys_optional && node.secret.empty();
-  return transport::host_name() + (agent ? "" : listen.substr(std::min(listen.rfind(':'), listen.size())));
+  return detail::host_name() + (agent ? "" : listen.substr(std::min(listen.rfind(':'), listen.size())));
 }
 
 void node_settings::use_invitations() {

@@ -16,16 +16,12 @@
 #include "transport/system/file.hpp"
 
 namespace hearsay::transport {
-namespace {
 
-// As in SQLite, a script that root runs must not lock the service out of its own folder.
 void give_to_owner_of_folder(int file, const std::filesystem::path& path) {
   struct stat folder {};
   if (::geteuid() == 0 && ::stat(path.parent_path().c_str(), &folder) == 0)
     std::ignore = ::fchown(file, folder.st_uid, folder.st_gid);
 }
-
-}  // namespace
 
 std::shared_ptr<void> own_lock(int descriptor) {
   return {nullptr, [descriptor, kept = detail::close_in_children(descriptor),

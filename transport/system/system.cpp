@@ -14,7 +14,6 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
-#include <filesystem>
 #include <utility>
 
 namespace hearsay::transport {
@@ -82,17 +81,6 @@ ipc_file::ipc_file(std::string path) : path_(std::move(path)), inode_(inode_of(p
 
 ipc_file::~ipc_file() {
   if (inode_ != 0 && !path_.empty() && inode_of(path_) == inode_) ::unlink(path_.c_str());
-}
-
-std::string host_name() {
-  std::array<char, 256> name{};
-  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
-}
-
-std::string name_for_folder(const std::string& path) {
-  constexpr std::size_t longest = 180;
-  const std::string whole = (std::filesystem::absolute(path) / "").lexically_normal();
-  return host_name() + ':' + whole.substr(whole.size() - std::min(whole.size(), longest));
 }
 
 std::size_t open_file_limit() {

@@ -62,11 +62,6 @@ class ipc_file {
 /// The time that nodes give their engine.
 inline std::chrono::nanoseconds steady_now() { return std::chrono::steady_clock::now().time_since_epoch(); }
 
-/// The name of this machine.
-std::string host_name();
-/// A name for the member that keeps this folder. It is the same after a restart, and differs for a copy.
-std::string name_for_folder(const std::string& path);
-
 /// The maximum number of open files of this process.
 std::size_t open_file_limit();
 

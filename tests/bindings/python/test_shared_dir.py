@@ -164,8 +164,8 @@ def test_the_owner_of_a_folder_gets_in_beside_root_and_nobody_else(tmp_path):
     with tempfile.TemporaryDirectory(dir="/tmp") as folder:
         os.chown(folder, 4711, 4711)
         os.chmod(folder, 0o755)
-        visit_as(4711)
         with hearsay.Node(shared_dir=folder) as node:
             visit_as(4711)
             visit_as(4712)
-    """)).split() == ["1", "2", "refused"]
+        visit_as(4711)
+    """)).split() == ["1", "refused", "2"]

@@ -70,10 +70,12 @@ TEST_CASE_METHOD(shared_folder_test, "a node that starts during writes shows all
   for (int i = 0; i < 10; ++i) {
     const auto late = start();
     const auto count = visits(*late);
+    std::size_t stale_reads = 0;
     for (const std::uint64_t end = confirmed + 3; confirmed < end; std::this_thread::yield()) {
       const std::uint64_t least = confirmed;
-      if (count.value() < least) FAIL("a confirmed write is missing");
+      if (count.value() < least) ++stale_reads;
     }
+    CHECK(stale_reads == 0);
   }
 }
 
@@ -226,6 +228,51 @@ TEST_CASE_METHOD(shared_folder_test,
     CHECK(visits(*start()).value() == 2);
   }
   CHECK(visits(*start()).value() == 2);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "nodes find a new one that has made their folder anew") {
+  const auto first = start(), second = start();
+  visits(*second).update(plus(1));
+  second->sync();
+  auto elsewhere = options();
+  elsewhere.shared_dir += "-2";
+  visits(*std::make_unique<node>(elsewhere)).update(plus(0));
+  fs::rename(path, path + "-2/old");
+  fs::rename(path + "-2", path);
+  const auto third = start();
+  for (node* const each : {first.get(), second.get(), third.get()}) {
+    visits(*each).update(plus(1));
+    REQUIRE(eventually([&] { return each->health().empty(); }));
+    each->sync();
+  }
+  CHECK(eventually([&] { return visits(*third).value() == 4 && visits(*first).value() == 4; }));
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a copy of a folder that is in use stays apart") {
+  const auto original = start();
+  visits(*original).update(plus(1));
+  original->sync();
+  auto other = options();
+  fs::copy(path, other.shared_dir += "-2");
+  node copy(other);
+  visits(copy).update(plus(1));
+  CHECK_FALSE(copy.sync(2, 2s).enough);
+  CHECK(visits(copy).value() == 2);
+  CHECK(visits(*original).value() == 1);
+}
+
+TEST_CASE_METHOD(shared_folder_test,
+                 "a node that cannot join delays the others only briefly, and starts when it can") {
+  auto first = start();
+  auto other = options();
+  other.cluster = "other";
+  auto joining =
+      std::async(std::launch::async, [&] { return visits(*std::make_unique<node>(other)).value(); });
+  REQUIRE(log.await("cluster") > 0);
+  visits(*first).update(plus(1));
+  CHECK(first->sync(1, 15s).enough);
+  first.reset();
+  CHECK(joining.get() == 1);
 }
 
 TEST_CASE_METHOD(shared_folder_test, "a node reports the updates that come after its end") {
