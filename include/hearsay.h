@@ -101,8 +101,8 @@ void hearsay_free(void* result);
 /** Creates a random secret for the option "secret". */
 hearsay_status hearsay_new_secret(char** secret);
 /** With 0, these calls of this thread return HEARSAY_TIMEOUT in place of waiting for another thread:
- *  hearsay_counter_get, hearsay_counters_get, hearsay_map_get, hearsay_map_ttl, hearsay_size and
- *  hearsay_contains. An event loop can then repeat the call elsewhere. The default is 1. */
+ *  hearsay_counter_get, hearsay_counters_get, hearsay_map_get, hearsay_map_versions, hearsay_map_ttl,
+ *  hearsay_size and hearsay_contains. An event loop can then repeat the call elsewhere. The default is 1. */
 void hearsay_let_reads_wait(int32_t wait);
 
 /* Nodes */
@@ -187,6 +187,15 @@ hearsay_status hearsay_map_take(hearsay_object* map, const char* key, size_t key
 hearsay_status hearsay_map_get_or_put(hearsay_object* map, const char* key, size_t key_size,
                                       const char* fresh, size_t fresh_size, int64_t ttl_ms, char** value,
                                       size_t* value_size);
+/** Copies the values of a key as hearsay_entries does: the one that counts, and then those of concurrent
+ *  writes that have lost. A key that is not there has none. Not for HEARSAY_MAP. */
+hearsay_status hearsay_map_versions(hearsay_object* map, const char* key, size_t key_size,
+                                    hearsay_entry** versions, size_t* count);
+/** Like hearsay_map_put, if the key still has the values of these versions. Otherwise returns
+ *  HEARSAY_NOT_FOUND. Another node can write at the same time. Not for HEARSAY_MAP. */
+hearsay_status hearsay_map_put_if(hearsay_object* map, const char* key, size_t key_size, const char* value,
+                                  size_t value_size, int64_t ttl_ms, const hearsay_entry* versions,
+                                  size_t count);
 /** The time that is left for a key, or 0 if it stays. Not for HEARSAY_MAP. */
 hearsay_status hearsay_map_ttl(hearsay_object* map, const char* key, size_t key_size, int64_t* ttl_ms);
 /** Writes the value of a key again, with another TTL. Not for HEARSAY_MAP. */

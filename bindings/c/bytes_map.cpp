@@ -45,9 +45,13 @@ const auto& writes_of(const lww_field_contents<std::string>& entry) {
 
 std::optional<std::string_view> get(const state& map, std::string_view key, std::string& joined) {
   const auto* const entry = is_piece(key) ? nullptr : map.get(key);
-  if (entry == nullptr) return std::nullopt;
-  const std::optional<long_value> whole = as_long(*entry->get());
-  if (!whole) return *entry->get();
+  return entry != nullptr ? join(map, key, *entry->get(), joined) : std::nullopt;
+}
+
+std::optional<std::string_view> join(const state& map, std::string_view key, std::string_view entry,
+                                     std::string& joined) {
+  const std::optional<long_value> whole = as_long(entry);
+  if (!whole) return entry;
   joined.reserve(whole->size);
   for (std::size_t index = 0; joined.size() < whole->size; ++index) {
     const std::size_t before = joined.size();

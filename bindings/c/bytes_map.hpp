@@ -30,6 +30,9 @@ inline bool is_piece(std::string_view key) { return key.starts_with('\xff'); }
 
 /// The value of a key. A long one lies in `joined`. Nothing if one of its pieces is missing.
 std::optional<std::string_view> get(const state& map, std::string_view key, std::string& joined);
+/// The same for one of the concurrent writes to the entry of a key.
+std::optional<std::string_view> join(const state& map, std::string_view key, std::string_view entry,
+                                     std::string& joined);
 /// The number of keys. O(n).
 std::size_t size(const state& map);
 

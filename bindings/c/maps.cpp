@@ -75,6 +75,22 @@ std::vector<hearsay_entry> entries_of(const hearsay_object* of, const T& state,
   return all;
 }
 
+/// See `hearsay_map_versions`. The entries refer to the state, and to `joined`.
+std::vector<hearsay_entry> versions_of(const hearsay_object* of, const common::expiring_map& state,
+                                       std::string_view key, std::deque<std::string>& joined) {
+  std::vector<hearsay_entry> all;
+  if (!has(of, state, key)) return all;
+  const auto& writes = detail::causal_access::store(*state.get(key));
+  writes.for_each([&](dot, const auto& each) {
+    const auto value = of->holds_bytes ? bytes_map::join(state, key, each.value, joined.emplace_back())
+                                       : std::optional<std::string_view>(each.value);
+    if (value)
+      all.insert(&each == writes.winner() ? all.begin() : all.end(),
+                 {"", 0, value->data(), value->size(), 0});
+  });
+  return all;
+}
+
 /// Copies entries and their bytes into one block for `hearsay_free`.
 hearsay_entry* packed(const std::vector<hearsay_entry>& all) {
   std::size_t size = 0;
@@ -172,6 +188,43 @@ hearsay_status hearsay_map_get_or_put(hearsay_object* map, const char* key, size
     });
     *value = copy.release();
     if (value_size != nullptr) *value_size = size;
+  });
+}
+
+hearsay_status hearsay_map_versions(hearsay_object* map, const char* key, size_t key_size,
+                                    hearsay_entry** versions, size_t* count) {
+  reset(versions, count);
+  return guarded([&] {
+    required(versions, "versions");
+    required(count, "count");
+    const std::string_view wanted = bytes_of(key, key_size, "key");
+    peek<expiring>(map, [&](const auto& state) {
+      std::deque<std::string> joined;
+      const std::vector<hearsay_entry> all = versions_of(map, state, wanted, joined);
+      *versions = packed(all);
+      *count = all.size();
+    });
+  });
+}
+
+hearsay_status hearsay_map_put_if(hearsay_object* map, const char* key, size_t key_size, const char* value,
+                                  size_t value_size, int64_t ttl_ms, const hearsay_entry* versions,
+                                  size_t count) {
+  return guarded([&] {
+    const operation wanted{.key = bytes_of(key, key_size, "key"),
+                           .value = bytes_of(value, value_size, "value"),
+                           .lifetime = lifetime_of(map, ttl_ms)};
+    const std::span expected(count != 0 ? required(versions, "versions") : versions, count);
+    const auto content = [](const hearsay_entry& each) {
+      return bytes_of(each.value, each.value_size, "value");
+    };
+    bool same = false;
+    update<expiring>(map, [&](auto& state, hearsay::replica& me) {
+      std::deque<std::string> joined;
+      same = std::ranges::equal(versions_of(map, state, wanted.key, joined), expected, {}, content, content);
+      if (same) write(map, state, me, wanted);
+    });
+    return same ? hearsay_status{HEARSAY_OK} : failed(HEARSAY_NOT_FOUND, "the key has other values by now");
   });
 }
 

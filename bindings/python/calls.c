@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "sigterm.h"
+
 /* Arguments */
 
 const char node_name[] = "hearsay_node", object_name[] = "hearsay_object", watch_name[] = "hearsay_watch";
@@ -83,6 +85,7 @@ PyObject* str_of(const char* data, size_t size) {
 }
 
 PyObject* fail(hearsay_status status) {
+  if (status == HEARSAY_STOPPED) await_end_by_sigterm();
   const char* const why = hearsay_error();
   PyObject* const error = PyObject_CallFunction(
       error_for, "iN", status, PyUnicode_DecodeUTF8(why, (Py_ssize_t)strlen(why), "replace"));
@@ -122,7 +125,7 @@ PyObject* value_if(PyObject* map, hearsay_status status, char* data, size_t size
 }
 
 static void close_handle(void* handle, const char* name) {
-  if (name == node_name) hearsay_node_close(handle);
+  if (name == node_name) forget_at_sigterm(handle), hearsay_node_close(handle);
   if (name == object_name) hearsay_close(handle);
   if (name == watch_name) hearsay_watch_close(handle);
 }

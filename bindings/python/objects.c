@@ -153,25 +153,31 @@ static int read_entries(PyObject* map, PyObject* given, size_t size, string* tex
   return 1;
 }
 
-static PyObject* write_entries(PyObject* map, hearsay_object* object, PyObject* given, int64_t ttl,
-                               int toggles) {
-  PyObject* result = NULL;
-  if (PyTuple_Size(given) < 0) return NULL;
+typedef hearsay_status entries_call(hearsay_object* object, const hearsay_entry* all, size_t size,
+                                    const void* more);
+
+/* Calls the library with the entries of a tuple. Returns -1 if it has raised an exception before. */
+static hearsay_status with_entries(PyObject* map, hearsay_object* object, PyObject* given, entries_call* call,
+                                   const void* more) {
+  hearsay_status status = -1;
+  if (PyTuple_Size(given) < 0) return status;
   const size_t size = (size_t)PyTuple_Size(given) / 2;
   string* const texts = PyMem_Calloc(2 * size, sizeof *texts);
   hearsay_entry* const all = PyMem_Calloc(size, sizeof *all);
   if (texts == NULL || all == NULL) {
     PyErr_NoMemory();
   } else if (read_entries(map, given, size, texts, all)) {
-    hearsay_status status;
-    WITHOUT_GIL(status = toggles ? hearsay_set_toggle(object, all, size)
-                                 : hearsay_write_all(object, all, size, ttl));
-    result = none_if(status);
+    WITHOUT_GIL(status = call(object, all, size, more));
   }
   for (size_t i = 0; texts != NULL && i < 2 * size; ++i) release(&texts[i]);
   PyMem_Free(texts);
   PyMem_Free(all);
-  return result;
+  return status;
+}
+
+static hearsay_status call_write_all(hearsay_object* object, const hearsay_entry* all, size_t size,
+                                     const void* ttl) {
+  return hearsay_write_all(object, all, size, *(const int64_t*)ttl);
 }
 
 FUNCTION(write_all) {
@@ -179,14 +185,57 @@ FUNCTION(write_all) {
   PyObject* given;
   int64_t ttl;
   ARGUMENTS("oPi", &object, &given, &ttl);
-  return write_entries(args[0], object, given, ttl, 0);
+  const hearsay_status status = with_entries(args[0], object, given, call_write_all, &ttl);
+  return status < 0 ? NULL : none_if(status);
+}
+
+static hearsay_status call_toggle(hearsay_object* object, const hearsay_entry* all, size_t size,
+                                  const void* unused) {
+  (void)unused;
+  return hearsay_set_toggle(object, all, size);
 }
 
 FUNCTION(set_toggle) {
   hearsay_object* object;
   PyObject* given;
   ARGUMENTS("oP", &object, &given);
-  return write_entries(args[0], object, given, 0, 1);
+  const hearsay_status status = with_entries(args[0], object, given, call_toggle, NULL);
+  return status < 0 ? NULL : none_if(status);
+}
+
+/* The first entry is the new one, and the others are the versions. */
+static hearsay_status call_put_if(hearsay_object* object, const hearsay_entry* all, size_t size,
+                                  const void* ttl) {
+  if (size == 0) return HEARSAY_NOT_FOUND;
+  return hearsay_map_put_if(object, all->key, all->key_size, all->value, all->value_size,
+                            *(const int64_t*)ttl, all + 1, size - 1);
+}
+
+FUNCTION(map_put_if) {
+  hearsay_object* object;
+  PyObject* given;
+  int64_t ttl;
+  ARGUMENTS("oPi", &object, &given, &ttl);
+  const hearsay_status status = with_entries(args[0], object, given, call_put_if, &ttl);
+  return status < 0 ? NULL : bool_if(status, HEARSAY_NOT_FOUND);
+}
+
+FUNCTION(map_versions) {
+  STRING(key);
+  hearsay_object* object;
+  hearsay_entry* all;
+  size_t found;
+  hearsay_status status;
+  ARGUMENTS("os", &object, &key);
+  SHORT_READ(status, hearsay_map_versions(object, key.data, key.size, &all, &found));
+  if (status != HEARSAY_OK) return fail(status);
+  PyObject* made = PyList_New((Py_ssize_t)found);
+  for (size_t i = 0; made != NULL && i < found; ++i) {
+    PyObject* const value = value_of(args[0], all[i].value, all[i].value_size);
+    if (value == NULL || PyList_SetItem(made, (Py_ssize_t)i, value) != 0) Py_CLEAR(made);
+  }
+  hearsay_free(all);
+  return made;
 }
 
 FUNCTION(size) {
@@ -306,10 +355,11 @@ DOCUMENT_FUNCTION(document_set)
 DOCUMENT_FUNCTION(document_insert)
 
 PyMethodDef object_functions[] = {
-    ENTRY(open_object),  ENTRY(counter_add),    ENTRY(counter_get),     ENTRY(counters_add),
-    ENTRY(counters_get), ENTRY(set_add),        ENTRY(map_put),         ENTRY(map_get),
-    ENTRY(map_take),     ENTRY(map_get_or_put), ENTRY(map_ttl),         ENTRY(map_touch),
-    ENTRY(map_trim),     ENTRY(write_all),      ENTRY(set_toggle),      ENTRY(size),
-    ENTRY(contains),     ENTRY(remove_key),     ENTRY(clear),           ENTRY(entries),
-    ENTRY(counts),       ENTRY(text_get),       ENTRY(text_splice),     ENTRY(apply),
-    ENTRY(query),        ENTRY(document_set),   ENTRY(document_insert), {NULL, NULL, 0, NULL}};
+    ENTRY(open_object),     ENTRY(counter_add),    ENTRY(counter_get),  ENTRY(counters_add),
+    ENTRY(counters_get),    ENTRY(set_add),        ENTRY(map_put),      ENTRY(map_get),
+    ENTRY(map_take),        ENTRY(map_get_or_put), ENTRY(map_versions), ENTRY(map_put_if),
+    ENTRY(map_ttl),         ENTRY(map_touch),      ENTRY(map_trim),     ENTRY(write_all),
+    ENTRY(set_toggle),      ENTRY(size),           ENTRY(contains),     ENTRY(remove_key),
+    ENTRY(clear),           ENTRY(entries),        ENTRY(counts),       ENTRY(text_get),
+    ENTRY(text_splice),     ENTRY(apply),          ENTRY(query),        ENTRY(document_set),
+    ENTRY(document_insert), {NULL, NULL, 0, NULL}};

@@ -1,6 +1,19 @@
-/* SPDX-License-Identifier: BSL-1.0 */
+/* SPDX-License-Identifier: BSL-1.0
+ *
+ * Handles SIGTERM unless the program does. Python cannot do that, since only its main thread may set a
+ * handler, and only that thread runs it.
+ */
 #pragma once
 
-/* Lets the next SIGTERM write a byte to a descriptor, unless the program handles that signal itself. Python
- * cannot do that, since only its main thread may set a handler, and only that thread runs it. */
+#include <hearsay.h>
+
+/* SIGTERM writes a byte to the descriptor. A second one ends the process. */
 void divert_sigterm_to(int descriptor);
+/* SIGTERM stops the node, which saves or hands over its updates, and then ends the process. That needs no
+ * GIL. Returns 0 if the system refuses. */
+int stop_at_sigterm(hearsay_node* node);
+/* Call this before the node is closed. */
+void forget_at_sigterm(hearsay_node* node);
+/* Never returns if SIGTERM is stopping the nodes. The program would get an exception that is not its fault.
+ */
+void await_end_by_sigterm(void);

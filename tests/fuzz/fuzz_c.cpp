@@ -265,6 +265,13 @@ class caller {
     hearsay_map_put(raw, "k", 1, head.data(), head.size(), 0);
     hearsay_map_put(raw, below(2) == 0 ? "\3770 k" : "\3771 k", 4, piece.data(), piece.size(), 0);
     const hearsay_status status = hearsay_map_get(whole, "k", 1, &text_, &size_);
+    hearsay_entry* versions = nullptr;
+    std::size_t count = 0;
+    if (hearsay_map_versions(whole, "k", 1, &versions, &count) == HEARSAY_OK)
+      require(hearsay_map_put_if(whole, "k", 1, head.data(), head.size(), 0, versions, count) !=
+                  HEARSAY_NOT_FOUND,
+              "the versions stay");
+    hearsay_free(versions);
     hearsay_map_trim(whole, SIZE_MAX, 300, nullptr);
     hearsay_close(raw);
     hearsay_close(whole);

@@ -1,40 +1,34 @@
 # SPDX-License-Identifier: BSL-1.0
-"""The objects behind a cache: bytes, and numbers to which any process can add.
-
-Of two concurrent values for a key, one has to win, but of two concurrent increments, both have to count. So the entry of a number has its
-first value and a *generation*, and a counter under the key and that generation has the increments. `put` draws a new generation. `add` takes
-the first one that no expired number has used, so that processes which add a key at the same time count together.
-
-A counter has no TTL, because `touch` could not extend it. A second counter with a TTL marks it as *fresh*, since its entry may still be on its
-way. Those that are not fresh and have no entry are removed now and then.
-"""
+"""The objects behind a cache: bytes, and numbers to which any process can add."""
 from __future__ import annotations
 
+import contextlib
 import itertools
 import operator
 import os
 import random
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from . import _native
+from ._cache_number import LASTING, MARK, Number, age_of, new_counter
 from ._node import Node
 from ._waiting import Turns, ttl_ms
 
-MISSING = object()
-NUMBER = b"="  # no pickle begins with it
-FRESH_FOR = 60.0  # seconds at most
-FRESH_ENDS_EARLY = 0.25  # seconds before its entry, so that a new `add` never continues the old count
+SYNC_TIMEOUT = 30
+COUNTER_OUTLIVES = 5  # seconds after its entry, whose deadline differs a little between concurrent writes
+ENTRY_ARRIVES = 60  # seconds for which a counter may be here without its entry
 TRIMS = 64  # looks at the size of a cache while it is filled once
+SWEEPS = 4  # looks at a counter for each new one
 ENTRY_BYTES = 200  # see BytesMap.trim
 
 _stores: dict[str, Store] = {}
-_opening, _adding = Turns(), Turns()
+_opening = Turns()
 _random = random.SystemRandom()  # a forked child would repeat the numbers of any other
 
 
 class Store:
-    """The functions that change something return whether they have done so."""
+    """A function that changes something returns when all processes show that. `limits` are the arguments of BytesMap.trim."""
 
     def __init__(self, folder: str, options: Mapping[str, Any]) -> None:
         self.options = options
@@ -42,98 +36,119 @@ class Store:
         self.entries = self.node.bytes_map("cache")
         self._counts = self.node.counters("cache counts")
 
-    def get(self, key: str) -> object:
-        """Bytes, an int, or MISSING."""
+    def get(self, key: str) -> bytes | int | None:
         found = self.entries.get(key)
-        while found is not None and found.startswith(NUMBER):
-            first, generation = _parse(found)
-            count = self._counts.get(_count_key(key, generation))
-            # A counter goes when its entry is replaced. Without a second look, the number would seem to fall back.
-            if count is not None or found == (found := self.entries.get(key)):
-                return first + (count or 0)
-        return MISSING if found is None else found
+        if found is None or not found.startswith(MARK):
+            return found
+        versions = self._versions(key)
+        if number := Number.of(versions):
+            return self._value(key, number)
+        return versions[0] if versions else None
 
-    def put(self, values: Mapping[str, bytes | int], ttl: float | None, max_keys: int, max_bytes: int) -> bool:
-        entries = {key: _number(value, os.urandom(8).hex()) if isinstance(value, int) else value for key, value in values.items()}
+    def put(self, values: Mapping[str, bytes | int], ttl: float | None, limits: tuple[int, int]) -> None:
+        entries = {key: Number.fresh(value, added=False).encode() if isinstance(value, int) else value for key, value in values.items()}
+        _require_room(entries, limits)
         _native.write_all(self.entries._handle, tuple(itertools.chain.from_iterable(entries.items())), ttl_ms(ttl))
-        self._bound(entries, max_keys, max_bytes)
-        return bool(entries)
+        self._bound(entries, limits)
+        self._sync()
 
-    def add(self, key: str, value: bytes | int, ttl: float | None, max_keys: int, max_bytes: int) -> bool:
-        if isinstance(value, int):
-            value = _number(value, next(each for each in map(str, itertools.count()) if not self._is_used(key, each)))
-        with _adding:  # only one thread of a process succeeds
-            if key in self.entries or _native.map_get_or_put(self.entries._handle, key, value, ttl_ms(ttl)) != value:
-                return False
-        self._bound({key: value}, max_keys, max_bytes)
+    def add(self, key: str, value: bytes | int, ttl: float | None, limits: tuple[int, int]) -> bool:
+        entry = Number.fresh(value, added=True).encode() if isinstance(value, int) else value
+        _require_room({key: entry}, limits)
+        if not self._put_if(key, entry, ttl, []):
+            return False
+        self._bound({key: entry}, limits)
+        self._sync()
         return True
 
     def touch(self, key: str, ttl: float | None) -> bool:
-        if generation := self._generation(key):  # the mark must not outlive the entry
-            del self._counts[_fresh_key(key, generation)]
-        return self.entries.touch(key, ttl)
+        while versions := self._versions(key):
+            if number := Number.of(versions):
+                self._note_totals(key, number)
+                if not number.lasts:
+                    number.totals[new_counter(lasting=True)] = 0
+            if self._put_if(key, number.encode() if number else versions[0], ttl, versions):
+                self._settle(key)
+                return True
+        return False
 
-    def add_to(self, key: str, amount: int) -> int | None:
-        """Returns the new number, or None if the key is not there."""
-        amount, found = operator.index(amount), self.entries.get(key)
-        if found is None:
-            return None
-        if not found.startswith(NUMBER):
-            raise TypeError(f"the value of {key!r} is no int")
-        first, generation = _parse(found)
-        is_first = _count_key(key, generation) not in self._counts
-        self._mark_fresh(key, generation)
-        total = first + self._counts.add(_count_key(key, generation), amount)
-        if is_first:
-            self._sweep(key, generation)
+    def add_to(self, key: str, amount: int) -> int:
+        """Returns the new number. Raises KeyError."""
+        amount, versions = operator.index(amount), self._versions(key)
+        number = Number.of(versions)
+        if number is None:
+            raise TypeError(f"the value of {key!r} is no int") if versions else KeyError(key)
+        ttl = None if number.lasts else self.entries.ttl(key)
+        name = f"{number.counter} {key}"
+        is_new = name not in self._counts
+        self._counts.add(name, amount, ttl and ttl + COUNTER_OUTLIVES)
+        total = self._value(key, number)
+        if is_new and _random.random() * len(self._counts) < SWEEPS:
+            self._sweep()
+        self._settle(key)
         return total
 
-    def remove(self, keys: list[str]) -> bool:
+    def remove(self, keys: Iterable[str]) -> bool:
+        """Returns whether one of them was there."""
         found = [key for key in keys if key in self.entries]
-        marks = [_fresh_key(key, generation) for key in found if (generation := self._generation(key))]
-        for each in marks:
-            del self._counts[each]
         _native.write_all(self.entries._handle, tuple(itertools.chain.from_iterable((key, ...) for key in found)), 0)
+        self._sync()  # also without keys, since an earlier attempt may have timed out
         return bool(found)
 
     def clear(self) -> None:
         self.entries.clear()
         self._counts.clear()
+        self._sync()
 
-    def _generation(self, key: str) -> str | None:
-        found = self.entries.get(key, b"")
-        return _parse(found)[1] if found.startswith(NUMBER) else None
+    def _sync(self) -> None:
+        self.node.sync(timeout=SYNC_TIMEOUT)
 
-    def _is_used(self, key: str, generation: str) -> bool:
-        """True for the counter of an earlier entry. A writer sets the mark first, so this looks at the mark last."""
-        return _count_key(key, generation) in self._counts and _fresh_key(key, generation) not in self._counts
+    def _versions(self, key: str) -> list[bytes]:
+        return _native.map_versions(self.entries._handle, key)
 
-    def _mark_fresh(self, key: str, generation: str) -> None:
-        if _fresh_key(key, generation) in self._counts:
-            return
-        try:
-            seconds = min((self.entries.ttl(key) or FRESH_FOR) - FRESH_ENDS_EARLY, FRESH_FOR)
-        except KeyError:
-            return
-        if seconds > 0:
-            self._counts.add(_fresh_key(key, generation), 1, seconds)
+    def _put_if(self, key: str, entry: bytes, ttl: float | None, versions: Sequence[bytes]) -> bool:
+        keys_and_values: Iterable[str | bytes] = itertools.chain.from_iterable((key, each) for each in (entry, *versions))
+        return _native.map_put_if(self.entries._handle, tuple(keys_and_values), ttl_ms(ttl))
 
-    def _sweep(self, key: str, generation: str) -> None:
-        """Removes the counters of entries that have gone: always those that `add` would have to pass, and rarely all."""
-        earlier = range(int(generation) + 2) if len(generation) < 16 else ()
-        names = [_count_key(key, str(each)) for each in earlier]
-        if _random.random() * len(self._counts) < 8:
-            names = [name for name in self._counts if name.startswith("count ")]
-        for name in names:
-            _, its_generation, its_key = name.split(" ", 2)
-            if self._is_used(its_key, its_generation) and self._generation(its_key) != its_generation:
+    def _value(self, key: str, number: Number) -> int:
+        return number.first + sum(self._counts.get(f"{counter} {key}", kept) for counter, kept in number.totals.items())
+
+    def _note_totals(self, key: str, number: Number) -> None:
+        for counter, kept in number.totals.items():
+            number.totals[counter] = 0 if counter.startswith(LASTING) else self._counts.get(f"{counter} {key}", kept)
+
+    def _settle(self, key: str) -> None:
+        """Syncs until the entry keeps the increments that have met a `touch`. Of two processes that sync, one then sees both writes."""
+        while True:
+            self._sync()
+            versions = self._versions(key)
+            number = Number.of(versions)
+            if number is None or not number.lasts:
+                return
+            self._note_totals(key, number)
+            if number == Number.of(versions[:1]):  # the other versions expire earlier
+                return
+            with contextlib.suppress(KeyError):
+                self._put_if(key, number.encode(), self.entries.ttl(key), versions)
+
+    def _sweep(self) -> None:
+        """Removes the counters that no entry names."""
+        for name in self._counts:
+            counter, _, key = name.partition(" ")
+            if age_of(counter) > ENTRY_ARRIVES and not any(counter.encode() in each for each in self._versions(key)):
                 del self._counts[name]
 
-    def _bound(self, written: Mapping[str, bytes], max_keys: int, max_bytes: int) -> None:
+    def _bound(self, written: Mapping[str, bytes], limits: tuple[int, int]) -> None:
         """Trims by chance, so that it does not matter how many processes write, or how soon they end."""
         size = sum(len(key) + len(value) + ENTRY_BYTES for key, value in written.items())
-        if _random.random() < TRIMS * max(len(written) / max_keys, size / max_bytes):
-            self.entries.trim(max_keys, max_bytes)
+        if _random.random() < TRIMS * max(len(written) / limits[0], size / limits[1]):
+            self.entries.trim(*limits)
+
+
+def _require_room(entries: Mapping[str, bytes], limits: tuple[int, int]) -> None:
+    for key, value in entries.items():
+        if len(value) > limits[1] // 2:
+            raise ValueError(f"the value of {key!r} has {len(value)} bytes, more than half of the cache: raise MAX_BYTES from {limits[1]}")
 
 
 def store_for(folder: str, options: Mapping[str, Any]) -> Store:
@@ -146,26 +161,9 @@ def store_for(folder: str, options: Mapping[str, Any]) -> Store:
     return _stores[folder]
 
 
-def _number(first: int, generation: str) -> bytes:
-    return b"%s%x %s" % (NUMBER, first, generation.encode())
-
-
-def _parse(entry: bytes) -> tuple[int, str]:
-    first, generation = entry[1:].split()
-    return int(first, 16), generation.decode()
-
-
-def _count_key(key: str, generation: str) -> str:
-    return f"count {generation} {key}"
-
-
-def _fresh_key(key: str, generation: str) -> str:
-    return f"fresh {generation} {key}"
-
-
 def _after_fork() -> None:
-    global _opening, _adding
-    _opening, _adding = Turns(), Turns()
+    global _opening
+    _opening = Turns()
 
 
 os.register_at_fork(after_in_child=_after_fork)

@@ -83,7 +83,7 @@ class _Map(Keyed[V], MutableMapping[str, V]):
         if not _native.remove_key(self._handle, key):
             raise KeyError(key)
 
-    @overload
+    @overload  # type: ignore[override]  # mypy 1.0 rejects even the signature of the base class if V has constraints
     def pop(self, key: str, /) -> V:
         ...
 
@@ -174,5 +174,6 @@ class BytesMap(_Expiring[bytes]):
         return _native.map_trim(self._handle, max_keys, max_bytes)
 
     def _item(self, news: dict[str, Any]) -> Change[bytes]:
-        values = self.copy() if news["all"] else {key: self.get(key) for key in news["values"] if not key.startswith(_PIECE)}
-        return Change._of({"values": values, "all": news["all"]})
+        if news["all"]:
+            return Change._of({"values": self.copy(), "all": True})
+        return Change._of({"values": {key: self.get(key) for key in news["values"] if not key.startswith(_PIECE)}, "all": False})

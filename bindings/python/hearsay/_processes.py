@@ -92,9 +92,11 @@ class Link:
             self._running.flush()
 
     def finish(self) -> None:
-        """At `os._exit` or SIGTERM, a worker leaves. Any other node only delivers its updates, since that may stand for a crash."""
+        """Before `os._exit`, a worker, or a process of a shared folder, leaves. Any other node only delivers its updates, since that
+        call may stand for a crash.
+        """
         if self._running is not None and not self.closed:
-            if self.is_child:
+            if self.is_child or self._running.shares:
                 self.close()
             else:
                 self._running.deliver()
@@ -200,15 +202,13 @@ def _close_all() -> None:
         each.close()
 
 
-def _finish_all() -> None:
-    for each in reversed(list(_open.values())):
-        each.finish()
-
-
 def _end_at_sigterm(descriptor: int) -> None:
+    process = os.getpid()
     wait_until_readable(descriptor)
+    if os.getpid() != process:  # a greenlet survives a fork
+        return
     try:
-        _close_all() if multiprocessing.parent_process() is not None else _finish_all()
+        _close_all()
     finally:
         os.kill(os.getpid(), signal.SIGTERM)
 
@@ -216,7 +216,8 @@ def _end_at_sigterm(descriptor: int) -> None:
 def _exit_in_order(status: int) -> NoReturn:
     """Takes the place of `os._exit`, with which servers such as RQ end the process of each job. The application never sees that call."""
     try:
-        _finish_all()
+        for each in reversed(list(_open.values())):
+            each.finish()
     finally:
         _exit.at_once(status)
 
@@ -238,8 +239,8 @@ class _Exit:
             self.wraps, self.at_once, os._exit = True, os._exit, _exit_in_order
         if self.finalizer is None or not self.finalizer.still_active():
             self.finalizer = multiprocessing.util.Finalize(None, _close_all, exitpriority=-100)
-        # Python runs no code at SIGTERM by default. A Pool ends its workers that way, also when their tasks are all done.
-        if self.diverted_in != os.getpid() and not _uwsgi.is_master():
+        # A Pool ends its workers with SIGTERM, also at the end of a `with` block whose tasks are all done. So these leave in order.
+        if multiprocessing.parent_process() is not None and self.diverted_in != os.getpid():
             self.diverted_in = os.getpid()
             read, write = os.pipe()
             if start_thread(lambda: _end_at_sigterm(read)):
@@ -252,6 +253,12 @@ _exit = _Exit()
 def _before_fork() -> None:
     for each in list(_open.values()):
         each.flush()
+
+
+def _in_parent() -> None:
+    for each in list(_open.values()):
+        if _uwsgi.is_master() and "shared_dir" in each.options:  # the fork has stopped its node
+            each._enter_child()
 
 
 def _in_child() -> None:
@@ -270,6 +277,6 @@ def _at_exit() -> None:
         _close_all()
 
 
-os.register_at_fork(before=_before_fork, after_in_child=_in_child)
+os.register_at_fork(before=_before_fork, after_in_parent=_in_parent, after_in_child=_in_child)
 _native.call_after_forks(_in_child)
 atexit.register(_at_exit)

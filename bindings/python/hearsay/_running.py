@@ -44,6 +44,7 @@ class Running:
         if _uwsgi.is_master():
             _uwsgi.prepare_master(handle, self.shares)
         else:
+            _native.stop_before_sigterm(handle)
             self._logger = Listener(self.stream(_native.watch_log(handle), lambda line: line), _log_line)
         self._closer = threading.Lock()
         self._closed = threading.Event()

@@ -48,7 +48,8 @@ def start_thread(work: Callable[[], object], kind: type[threading.Thread] = thre
 
 
 class Turns:
-    """A lock whose holder may wait. One of `threading` would not do if it is older than the patches of gevent, as under gunicorn's --preload.
+    """A lock whose holder may wait. One of `threading` would not do if it is older than the patches of gevent, as under
+    gunicorn's --preload.
 
     It is reentrant, because a signal handler may close a node.
     """

@@ -16,12 +16,12 @@ from asgiref.sync import sync_to_async
 from django.core.cache.backends.base import DEFAULT_TIMEOUT, BaseCache
 from django.core.exceptions import ImproperlyConfigured
 
-from ._cache_store import MISSING, Store, store_for
+from ._cache_store import Store, store_for
 from ._node import Node
 
-MAX_BYTES = 256 << 20
-_NODE_OPTIONS = sorted(inspect.signature(Node).parameters.keys() - {"shared_dir", "data_dir", "key_dir", "keep_writer", "catch_up",
-                                                                  "allow_insecure_network"})
+MAX_BYTES = 128 << 20
+_FIXED_OPTIONS = {"shared_dir", "data_dir", "key_dir", "keep_writer", "catch_up", "allow_insecure_network"}
+_NODE_OPTIONS = sorted(inspect.signature(Node).parameters.keys() - _FIXED_OPTIONS)
 
 
 class Cache(BaseCache):  # type: ignore[misc]
@@ -48,7 +48,7 @@ class Cache(BaseCache):  # type: ignore[misc]
 
     def get(self, key: Any, default: Any = None, version: int | None = None) -> Any:
         found = self._store.get(self._key(key, version))
-        return pickle.loads(found) if isinstance(found, bytes) else default if found is MISSING else found
+        return pickle.loads(found) if isinstance(found, bytes) else default if found is None else found
 
     def has_key(self, key: Any, version: int | None = None) -> bool:
         return self._key(key, version) in self._store.entries
@@ -69,39 +69,37 @@ class Cache(BaseCache):  # type: ignore[misc]
             self.delete_many(data, version)
         else:
             values = {self._key(key, version): _stored(value) for key, value in data.items()}
-            self._confirm(self._store.put(values, ttl, *self._limits))
+            self._store.put(values, ttl, self._limits)
         return []
 
     def add(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
         ttl = self._seconds(timeout)
         if ttl == 0:
             return not self.has_key(key, version)
-        return self._confirm(self._store.add(self._key(key, version), _stored(value), ttl, *self._limits))
+        return self._store.add(self._key(key, version), _stored(value), ttl, self._limits)
 
     def touch(self, key: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
         ttl = self._seconds(timeout)
-        return self.delete(key, version) if ttl == 0 else self._confirm(self._store.touch(self._key(key, version), ttl))
+        return self.delete(key, version) if ttl == 0 else self._store.touch(self._key(key, version), ttl)
 
     def incr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
-        total = self._store.add_to(self._key(key, version), delta)
-        if total is None:
-            raise ValueError(f"Key '{key}' not found")
-        self._confirm(True)
-        return total
+        try:
+            return self._store.add_to(self._key(key, version), delta)
+        except KeyError:
+            raise ValueError(f"Key '{key}' not found") from None
 
     async def aincr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
         """That of the base class reads and then sets, which would lose counts."""
         return int(await sync_to_async(self.incr, thread_sensitive=True)(key, delta, version))
 
     def delete(self, key: Any, version: int | None = None) -> bool:
-        return self._confirm(self._store.remove([self._key(key, version)]))
+        return self._store.remove([self._key(key, version)])
 
     def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
-        self._confirm(self._store.remove([self._key(key, version) for key in keys]))
+        self._store.remove(self._key(key, version) for key in keys)
 
     def clear(self) -> None:
         self._store.clear()
-        self._confirm(True)
 
     @property
     def _store(self) -> Store:
@@ -117,11 +115,6 @@ class Cache(BaseCache):  # type: ignore[misc]
     def _seconds(self, timeout: Any) -> float | None:
         seconds = self.default_timeout if timeout is DEFAULT_TIMEOUT else timeout
         return None if seconds is None else max(float(seconds), 0)
-
-    def _confirm(self, changed: bool) -> bool:
-        if changed:
-            self._store.node.sync(timeout=30)
-        return changed
 
 
 def _stored(value: Any) -> bytes | int:

@@ -63,46 +63,55 @@ def test_timeouts(worker):
     until(lambda: cache.get("a"), None)
 
 
-def test_workers_that_add_count_and_touch_at_once_lose_no_count(worker):
-    workers, keys, together = [worker() for _ in range(3)], scaled(60), threading.Barrier(3, timeout=PATIENCE)
+@pytest.mark.parametrize("touches", [False, True])
+def test_workers_that_add_and_count_at_once_lose_no_count(worker, touches):
+    workers, keys, together = [worker() for _ in range(3)], scaled(120), threading.Barrier(3, timeout=PATIENCE)
 
     def count(cache):
         for key in range(keys):
             together.wait()
             cache.add(key, 0, 1000)
             cache.incr(key, 3)
-            cache.touch(key, 2000)
+            if touches and cache is workers[key % 3]:
+                cache.touch(key, 2000)
             asyncio.run(cache.aincr(key, -1))
 
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         list(pool.map(count, workers))
+    counts = workers[0].node.counters("cache counts")
+    for name in [name for name in counts if touches and not name.startswith("+")]:
+        del counts[name]  # as their TTL will do
+    workers[0].node.sync()
     assert {cache.get(key) for cache in workers for key in range(keys)} == {6}
 
 
-def test_a_count_ends_with_its_entry_and_no_sooner(worker):
+def test_a_count_ends_with_its_entry_and_no_sooner(worker, monkeypatch):
     here, there = worker(), worker()
     with pytest.raises(ValueError):
         here.incr("n")
-    for end in (lambda: there.delete("n"), lambda: there.touch("n", 0.01), lambda: there.clear()) * 2:
+    for end in (lambda: there.delete("n"), lambda: there.touch("n", 0.01), lambda: there.set("n", 0, 0.01), lambda: there.clear(),
+                lambda: there.node.bytes_map("cache").trim(0)):
         assert here.add("n", 10) and here.incr("n", 5) == 15 and there.decr("n") == 14
         end()
         until(lambda: here.get("n"), None)
-    while not (here.add("n", 0, 0.5) and here.incr("n") == 1 and here.touch("n", 1000)):
-        pass
-    here.set("later", 1, 0.6)
-    until(lambda: there.get("later"), None)
-    assert there.get("n") == 1
+    here.clear()
+    monkeypatch.setattr(_cache_store, "COUNTER_OUTLIVES", -999)
+    assert here.add("n", 10, 1000) and here.incr("n") == 11 and there.touch("n", None) and here.incr("n") == 12
+    until(lambda: len(there.node.counters("cache counts")), 1)
+    assert there.get("n") == 12
     there.set("n", 7)
     assert here.get("n") == 7
 
 
-def test_counts_of_entries_that_are_gone_do_not_pile_up(worker):
+def test_counts_of_entries_that_are_gone_do_not_pile_up(worker, monkeypatch):
+    monkeypatch.setattr(_cache_store, "ENTRY_ARRIVES", 0)
     cache = worker()
     for key in range(400):
-        cache.add(key, 0)
+        cache.add(key, 0, None)
         cache.incr(key)
-        cache.delete(key)
-    assert len(cache.node.counters("cache counts")) < 200
+        if key != 0:
+            cache.delete(key)
+    assert len(cache.node.counters("cache counts")) < 200 and cache.get(0) == 1
 
 
 @pytest.mark.parametrize("limit", [{"MAX_ENTRIES": 100}, {"MAX_BYTES": 1_000_000}], ids=["entries", "bytes"])
@@ -112,6 +121,9 @@ def test_the_oldest_entries_make_room(worker, limit):
         workers[key % 2].set(key, bytes(9_700), None)
     kept = sorted(workers[0].get_many(range(400)))
     assert 80 <= len(kept) <= 130 and kept == list(range(400 - len(kept), 400))
+    with pytest.raises(ValueError, match="bytes"):
+        workers[0].set("large", bytes(limit.get("MAX_BYTES", 9 << 20)))
+    assert 399 in workers[1]
 
 
 @pytest.mark.parametrize("location, options", [("redis://127.0.0.1:6379", {}), ("cache", {}), (["/a", "/b"], {}), ("/a", {"db": 1}),

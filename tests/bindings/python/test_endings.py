@@ -6,6 +6,7 @@ import subprocess
 
 import pytest
 
+import hearsay
 from support import PATIENCE, line_of, process, scaled, script
 
 BUSY = """
@@ -101,3 +102,49 @@ def test_ctrl_c_ends_a_wait(tmp_path, wait):
         assert line_of(running.stdout) == "waiting"
         running.send_signal(signal.SIGINT)
         assert running.wait(PATIENCE) == 7
+
+
+@pytest.mark.parametrize("patch", ["", "sys.path.append('/usr/lib/python3/dist-packages'); from gevent import monkey; monkey.patch_all()"],
+                         ids=["threads", "gevent"])
+def test_sigterm_saves_the_last_update_of_a_busy_program_and_spares_its_child(tmp_path, patch):
+    with process(*script(tmp_path, f"""
+    import sys; {patch}
+    import ctypes, os, signal
+    import hearsay
+
+    visits = hearsay.Node(data_dir={str(tmp_path / "data")!r}).counter("visits")
+    if os.fork() == 0:
+        import select
+        select.select([0], [], [])
+        print("the child lives", flush=True)
+        os._exit(0)
+    for _ in range(1000):
+        visits.add()
+    os.kill(os.getpid(), signal.SIGTERM)
+    while True:
+        ctypes.PyDLL(None).pause()  # keeps the GIL
+    """)) as running:
+        assert running.wait(PATIENCE) == -signal.SIGTERM
+        running.stdin.close()
+        assert line_of(running.stdout) == "the child lives"
+    with hearsay.Node(data_dir=tmp_path / "data") as node:
+        assert node.counter("visits") == 1000
+
+
+@pytest.mark.parametrize("then", ["while True: print(visits.add(), flush=True)", "pass"], ids=["writes", "ends"])
+def test_sigterm_saves_every_update_that_has_returned(tmp_path, then):
+    last = 0
+    for _ in range(scaled(20)):
+        with process(*script(tmp_path, f"""
+        import os, signal
+        import hearsay
+
+        visits = hearsay.Node(shared_dir={str(tmp_path / "data")!r}).counter("visits")
+        assert visits >= {last}
+        print(visits.add(), flush=True)
+        os.kill(os.getpid(), signal.SIGTERM)
+        {then}
+        """), stderr=subprocess.PIPE) as running:
+            printed, errors = running.communicate(timeout=PATIENCE)
+        assert errors == b"" and running.returncode in (0, -signal.SIGTERM)
+        last = int(printed.split()[-1])

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 """The site that test_deployments.py runs under each server. Only its settings name hearsay."""
 import os
+import subprocess
 
 from django.conf import settings
 from django.core.asgi import get_asgi_application
@@ -33,4 +34,6 @@ def view(request, action):
 
 urlpatterns = [path("<action>", view)]
 application, asgi = get_wsgi_application(), get_asgi_application()
+cache.get("visits")
+subprocess.run("true", preexec_fn=int)  # forks
 cache.add("visits", 0, None)  # so a server that imports the site before it forks has a node then
