@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 """measure.py [PART]; see `run`."""
 import contextlib
+import importlib.util
 import os
 import pathlib
 import re
@@ -45,24 +46,24 @@ def worker(folder: str) -> Iterator[tuple[subprocess.Popen[str], str]]:
 
 
 def redis_backend() -> str:
-    import django
-
-    return "django.core.cache.backends.redis.RedisCache" if django.VERSION >= (4,) else "django_redis.cache.RedisCache"
+    built_in = "django.core.cache.backends.redis"
+    return f"{built_in}.RedisCache" if importlib.util.find_spec(built_in) else "django_redis.cache.RedisCache"
 
 
 def requests_a_second(backend: str, location: str) -> float:
     with socket.create_server(("127.0.0.1", 0)) as server, running(
             sys.executable, "-m", "gunicorn", "--workers=4", "--log-level=warning", f"--bind=fd://{server.fileno()}", "blog",
             pass_fds=[server.fileno()], cwd=pathlib.Path(__file__).parent, env={**os.environ, "BACKEND": backend, "LOCATION": location}):
+        url = f"http://127.0.0.1:{server.getsockname()[1]}/"
         for seconds in (3, 5):  # the first run warms up
-            report = subprocess.check_output(["wrk", "-t1", "-c8", f"-d{seconds}", f"http://127.0.0.1:{server.getsockname()[1]}/"], text=True)
+            report = subprocess.check_output(["wrk", "-t1", "-c8", f"-d{seconds}", url], text=True)
     assert "Non-2xx" not in report, report
     return float(re.findall(r"Requests/sec:\s*([\d.]+)", report)[0])
 
 
 def compare_requests(folder: str, url: str) -> None:
     runs = [(requests_a_second("hearsay.django.Cache", folder), requests_a_second(redis_backend(), url)) for _ in range(3)]
-    ours, theirs = map(statistics.median, zip(*runs))
+    ours, theirs = (statistics.median(run[side] for run in runs) for side in (0, 1))
     print(f"requests a second: {ours:.0f}; Redis {theirs:.0f}; ratio {ours / theirs:.2f}")
 
 
