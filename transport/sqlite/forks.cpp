@@ -29,6 +29,21 @@ void free_mutexes() {
   for (const int each : global_mutexes) sqlite3_mutex_leave(sqlite3_mutex_alloc(each));
 }
 
+// Several modules of a program may share one SQLite, whose mutexes a fork must take only once. So the first
+// module leaves a mark in SQLite itself, as a second name of the default VFS.
+bool is_first_to_guard() {
+  constexpr const char* mark = "hearsay-guards-forks";
+  sqlite3_mutex* const outermost = sqlite3_mutex_alloc(global_mutexes.front());
+  sqlite3_mutex_enter(outermost);
+  const std::unique_ptr<sqlite3_mutex, void (*)(sqlite3_mutex*)> held(outermost, sqlite3_mutex_leave);
+  const sqlite3_vfs* const usual = sqlite3_vfs_find(nullptr);
+  if (usual == nullptr || sqlite3_vfs_find(mark) != nullptr) return false;
+  static auto& name = *new std::string(mark);  // SQLite keeps both, even if this module is unloaded
+  static auto& named = *new sqlite3_vfs(*usual);
+  named.zName = name.c_str();
+  return sqlite3_vfs_register(&named, 0) == SQLITE_OK;
+}
+
 #ifdef F_OFD_SETLK
 constexpr int set_lock = F_OFD_SETLK;  // which also keeps other connections of this process out
 #else
@@ -38,8 +53,8 @@ constexpr int set_lock = F_SETLK;
 }  // namespace
 
 void guard_sqlite_at_forks() {
-  [[maybe_unused]] static const bool guarded =
-      sqlite3_initialize() == SQLITE_OK && pthread_atfork(take_mutexes, free_mutexes, free_mutexes) == 0;
+  [[maybe_unused]] static const bool guarded = sqlite3_initialize() == SQLITE_OK && is_first_to_guard() &&
+                                               pthread_atfork(take_mutexes, free_mutexes, free_mutexes) == 0;
 }
 
 child_lock::child_lock(const std::string& path) {
