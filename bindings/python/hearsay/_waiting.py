@@ -72,12 +72,19 @@ class Turns:
 
 def wait_until_readable(descriptor: int, timeout: float | None = None) -> None:
     """Looks the functions up each time, since gevent and eventlet replace them."""
-    if not hasattr(select, "poll"):  # eventlet
-        select.select([descriptor], [], [], timeout)
+    if hasattr(select, "poll"):
+        _poll(select, descriptor, timeout)
         return
-    waiting = select.poll()
-    waiting.register(descriptor, select.POLLIN)
-    waiting.poll(None if timeout is None else timeout * 1000)
+    # This is eventlet, which can wake a greenlet for nothing after a fork.
+    select.select([descriptor], [], [], timeout)
+    while timeout is None and not _poll(sys.modules["eventlet.patcher"].original("select"), descriptor, 0):
+        select.select([descriptor], [], [])
+
+
+def _poll(module: Any, descriptor: int, timeout: float | None) -> bool:
+    waiting = module.poll()
+    waiting.register(descriptor, module.POLLIN)
+    return bool(waiting.poll(None if timeout is None else timeout * 1000))
 
 
 def _start_of_real_threads() -> Any:

@@ -25,7 +25,7 @@ def test_jobs_that_end_by_os_exit_lose_nothing(tmp_path, fork):
     node = hearsay.Node()
     jobs = node.counters("jobs")
     # After a fork in C, Python hangs if another thread was waiting for the GIL.
-    while "wait_until_readable" not in [frame.f_code.co_name for frame in sys._current_frames().values()]:
+    while "_poll" not in [frame.f_code.co_name for frame in sys._current_frames().values()]:
         os.sched_yield()
     for _ in range(10):
         if (child := {fork}) == 0:
@@ -88,6 +88,22 @@ def test_other_greenlets_run_during_a_wait(tmp_path, patch):
         later.join()
         print(next(node.counter("visits").changes()))
     """)) == "1"
+
+
+def test_a_wait_goes_on_if_eventlet_wakes_it_for_nothing(tmp_path):
+    assert output_of(*script(tmp_path, f"""
+    {DEBIAN}; {PATCHES["eventlet"]}
+    import itertools, select
+    import hearsay
+
+    node = hearsay.Node()
+    green, calls = select.select, itertools.count()
+    select.select = lambda *sets: green(*sets) if next(calls) > 2 else ([], [], [])
+    try:
+        node.sync(2, timeout=0.2)
+    except TimeoutError:
+        print("waited")
+    """)) == "waited"
 
 
 def test_the_greenlets_of_listeners_end_in_a_child(tmp_path, patch):
