@@ -33,6 +33,8 @@ shared_document::shared_document(const hearsay::any_object& of) : of_(of.as<hear
       const std::lock_guard lock(mutex_);
       json patch;
       if (again) {
+        // The first call can come when a page already has the value, which it need not load twice.
+        if (of_.read([&](const hearsay::document& now) { return now == copy_; })) return;
         copy_ = std::move(changes);
       } else {
         patch = hearsay::detail::apply_with_ids(copy_, changes);
