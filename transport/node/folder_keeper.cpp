@@ -38,9 +38,11 @@ void folder_keeper::start(publisher& out) {
   const std::lock_guard alone(mutex_);
   if (running_ && running_->mail().closed()) end();  // it has failed, and has logged why
   if (running_ && !lock_->is_in_place()) {           // the folder was removed, and may be back
-    auto again = locked_file::try_lock(note_);
-    // The mirrors have the data, and pass it on to a keeper that has been faster.
-    again ? void(lock_ = std::move(again)) : end();
+    if (auto again = locked_file::try_lock(note_)) {
+      lock_ = std::move(again);
+    } else {
+      end();  // the mirrors have the data, and pass it on to the keeper that has been faster
+    }
   }
   if (running_) return;
   auto lock = locked_file::try_lock(note_);

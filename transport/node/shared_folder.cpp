@@ -26,11 +26,16 @@ constexpr gossip::duration failure_pause = 1s;   // after a keeper could not sta
 
 shared_folder::shared_folder(const node_options& options)
     : options_(options), keeper_(options_.for_keeper(), options_.has_own_secret()), roster_(options_.path()) {
+  const auto give_up = [this] {
+    if (!mirror_) return;
+    end_nodes();
+    mirror_->out().join();
+  };
   try {
     // Writers wait for a process in the roster, so one that does not reach the keeper drops out. If it then
     // gets through after all, it may have missed a write, and begins again.
     for (contact_limit_ = 1s; !mirror_ || !join(); contact_limit_ *= 2) {
-      end_nodes();
+      give_up();
       mirror_ = runner::start(options_.for_mirror(roster_.name(), options));
       followed_ = {};
       secrets_.clear();
@@ -38,18 +43,16 @@ shared_folder::shared_folder(const node_options& options)
     contact_limit_ = folder_roster::stopped_after;
     thread_ = start_quiet_thread([this] { watch(); });
   } catch (...) {
-    end_nodes();
+    give_up();
     throw;
   }
 }
 
 void shared_folder::end_nodes() noexcept {
-  if (!mirror_) return;
   mirror_->end_thread(true);
   roster_.leave();
   keeper_.stop();
   mirror_->close_callbacks();
-  mirror_->out().join();
 }
 
 // Returns false if this process has dropped out of the roster meanwhile.
@@ -68,7 +71,10 @@ bool shared_folder::join() {
     if (!listed && followed_.answered) return false;
     bool done = false;
     mirror_->run([&](const gossip::engine& engine) { done = engine.caught_up(); });
-    if (done) return roster_.others(), listed;  // which also removes the files of ended processes
+    if (done) {
+      roster_.others();  // removes the files of ended processes
+      return listed;
+    }
     if (const std::uint64_t now = mirror_->received(); std::exchange(received, now) != now)
       end = steady_now() + patience;
     std::this_thread::sleep_for(wait_pause / 2);
@@ -266,10 +272,7 @@ bool shared_folder::stop() noexcept {
     changed_.notify_one();
     thread_.join();
   }
-  mirror_->end_thread(true);
-  roster_.leave();
-  keeper_.stop();
-  mirror_->close_callbacks();
+  end_nodes();
   return saved_;
 }
 
