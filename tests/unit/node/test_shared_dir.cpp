@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <filesystem>
+#include <fstream>
 #include <future>
 #include <thread>
 
@@ -246,6 +247,22 @@ TEST_CASE_METHOD(shared_folder_test, "nodes find a new one that has made their f
     each->sync();
   }
   CHECK(eventually([&] { return visits(*third).value() == 4 && visits(*first).value() == 4; }));
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a folder takes no fifth secret, and works once its owner has ended") {
+  auto first = start();
+  visits(*first).update(plus(1));
+  first->sync();
+  {  // In one write, so that the node never finds room for its own secret.
+    std::fstream file(path + "/secret");
+    std::string text;
+    std::getline(file, text);
+    for (int i = 0; i < 4; ++i) text += '\n' + hearsay::key_pair().secret();
+    file.seekp(0) << text + '\n';
+  }
+  CHECK_THROWS_WITH(start(), Catch::Contains("another secret"));
+  first.reset();
+  CHECK(visits(*start()).value() == 1);
 }
 
 TEST_CASE_METHOD(shared_folder_test, "a copy of a folder that is in use stays apart") {
