@@ -10,8 +10,9 @@ import random
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from . import _native
+from . import _native, _uwsgi
 from ._cache_number import LASTING, MARK, Number, age_of, new_counter
+from ._keyed import Change
 from ._node import Node
 from ._waiting import Turns, ttl_ms
 
@@ -35,6 +36,7 @@ class Store:
         self.node = Node(shared_dir=folder, **options)
         self.entries = self.node.bytes_map("cache")
         self._counts = self.node.counters("cache counts")
+        self._following_process = 0
 
     def get(self, key: str) -> bytes | int | None:
         found = self.entries.get(key)
@@ -42,6 +44,7 @@ class Store:
             return found
         versions = self._versions(key)
         if number := Number.of(versions):
+            self._follow_other_machines()
             return self._value(key, number)
         return versions[0] if versions else None
 
@@ -64,6 +67,7 @@ class Store:
     def touch(self, key: str, ttl: float | None) -> bool:
         while versions := self._versions(key):
             if number := Number.of(versions):
+                self._follow_other_machines()
                 self._note_totals(key, number)
                 if not number.lasts:
                     number.totals[new_counter(lasting=True)] = 0
@@ -78,6 +82,7 @@ class Store:
         number = Number.of(versions)
         if number is None:
             raise TypeError(f"the value of {key!r} is no int") if versions else KeyError(key)
+        self._follow_other_machines()
         ttl = None if number.lasts else self.entries.ttl(key)
         name = f"{number.counter} {key}"
         is_new = name not in self._counts
@@ -119,17 +124,33 @@ class Store:
 
     def _settle(self, key: str) -> None:
         """Syncs until the entry keeps the increments that have met a `touch`. Of two processes that sync, one then sees both writes."""
-        while True:
+        self._sync()
+        while self._rewrite(key):
             self._sync()
-            versions = self._versions(key)
-            number = Number.of(versions)
-            if number is None or not number.lasts:
-                return
-            self._note_totals(key, number)
-            if number == Number.of(versions[:1]):  # the other versions expire earlier
-                return
-            with contextlib.suppress(KeyError):
-                self._put_if(key, number.encode(), self.entries.ttl(key), versions)
+
+    def _rewrite(self, key: str) -> bool:
+        """Returns False if the entry needs nothing that expires before it."""
+        versions = self._versions(key)
+        number = Number.of(versions)
+        if number is None or not number.lasts:
+            return False
+        self._note_totals(key, number)
+        if number == Number.of(versions[:1]):  # the other versions expire earlier
+            return False
+        with contextlib.suppress(KeyError):
+            self._put_if(key, number.encode(), self.entries.ttl(key), versions)
+        return True
+
+    def _follow_other_machines(self) -> None:
+        """`sync` does not wait for them. So their increments can arrive after a `touch` has returned, and a thread has to settle those."""
+        if self.options and self._following_process != os.getpid() and not _uwsgi.is_master():
+            self._following_process = os.getpid()
+            self._counts.on_change(self._settle_counted)
+
+    def _settle_counted(self, counted: Change[int]) -> None:
+        keys = {name.partition(" ")[2] for name in counted.updated}
+        while keys := {key for key in keys if self._rewrite(key)}:
+            self._sync()
 
     def _sweep(self) -> None:
         """Removes the counters that no entry names."""

@@ -3,6 +3,7 @@
 import asyncio
 import concurrent.futures
 import os
+import random
 import sys
 import threading
 
@@ -14,6 +15,7 @@ sys.path.append("/usr/lib/python3/dist-packages")
 pytest.importorskip("django")
 from django.core.exceptions import ImproperlyConfigured  # noqa: E402
 
+import hearsay  # noqa: E402
 from hearsay import _cache_store  # noqa: E402
 from hearsay.django import Cache  # noqa: E402
 
@@ -23,9 +25,9 @@ def worker(tmp_path):
     """Makes a cache with a node of its own, as in another process."""
     made = []
 
-    def make(**options):
+    def make(folder="cache", **options):
         _cache_store._stores.clear()
-        made.append(Cache(tmp_path / "cache", {"OPTIONS": options}))
+        made.append(Cache(tmp_path / folder, {"OPTIONS": options}))
         made[-1].node
         return made[-1]
 
@@ -83,6 +85,67 @@ def test_workers_that_add_and_count_at_once_lose_no_count(worker, touches):
         del counts[name]  # as their TTL will do
     workers[0].node.sync()
     assert {cache.get(key) for cache in workers for key in range(keys)} == {6}
+
+
+def after_the_old_timeouts(cache, key):
+    """What will be left of a touched number: the entry that has won, and the counters without a TTL."""
+    key, counts = cache.make_key(key), cache.node.counters("cache counts")
+    number = _cache_store.Number.of(cache._store._versions(key)[:1])
+    return number.first + sum(counts[f"{name} {key}"] if counts_on(name) else kept for name, kept in number.totals.items())
+
+
+def counts_on(counter):
+    return counter.startswith(_cache_store.LASTING)
+
+
+@pytest.mark.parametrize("machines", [1, 2])
+def test_a_storm_of_increments_and_touches_gives_exact_totals(worker, tmp_path, machines):
+    seed = int(os.environ.get("HEARSAY_SEED", random.randrange(1 << 32)))
+    print("seed", seed)
+    draw, workers = random.Random(seed), []
+    options = {"secret": hearsay.new_secret(), "listen": "tcp://127.0.0.1:*"} if machines > 1 else {}
+    for machine in range(machines):
+        workers += [worker(f"cache-{machine}", **options) for _ in range(draw.randint(2, 3))]
+        options = {**options, "seeds": [(tmp_path / "cache-0/keeper").read_text().split()[0]]}
+    keys, together = range(scaled(160)), threading.Barrier(len(workers), timeout=PATIENCE)
+    # A number is an increment, and None is a touch.
+    plans = [[[draw.choice([None, draw.randint(-99, 99), draw.randrange(1 << 40)]) for _ in range(draw.randint(0, 3))] for _ in keys]
+             for _ in workers]
+
+    def work(cache, plan):
+        for key, steps in enumerate(plan):
+            together.wait()
+            cache.add(key, 7, 1000)
+            for step in steps:
+                cache.touch(key, 2000 + key) if step is None else cache.incr(key, step)
+
+    with concurrent.futures.ThreadPoolExecutor(len(workers)) as pool:
+        list(pool.map(work, workers, plans))
+    for key in keys:
+        steps = [step for plan in plans for step in plan[key]]
+        total = 7 + sum(filter(None, steps))
+        for cache in workers:
+            until(lambda: cache.get(key), total)
+            if None in steps:
+                until(lambda: after_the_old_timeouts(cache, key), total)
+
+
+def test_a_touch_keeps_the_increments_that_arrive_later(worker):
+    secret = hearsay.new_secret()
+    with hearsay.Node(secret=secret, listen="tcp://127.0.0.1:*") as between:
+        options = {"secret": secret, "listen": "tcp://127.0.0.1:*", "seeds": [between.endpoint]}
+        here, there = worker("here", **options), worker("there", **options)
+        assert here.add("n", 10, 1000)
+        until(lambda: there.get("n"), 10)
+        between.online = False
+        there.node.close()
+        assert here.incr("n", 5) == 15
+        here.node.close()
+        there = worker("there", **options)
+        assert there.touch("n", None) and there.get("n") == 10
+        between.online = True
+        worker("here", **options)
+        until(lambda: after_the_old_timeouts(there, "n"), 15)
 
 
 def test_a_count_ends_with_its_entry_and_no_sooner(worker, monkeypatch):
