@@ -133,7 +133,7 @@ std::vector<file_folder::stored> file_folder::list(const name_hash& object) cons
 open_file file_folder::begin(const file_id& id, state is) const {
   const std::filesystem::path file = path(id, is);
   for (const std::filesystem::path& folder : {root_, file.parent_path()}) {
-    if (std::filesystem::create_directory(folder)) sync_names(folder.parent_path());
+    if (create_folder(folder)) sync_names(folder.parent_path());
   }
   return open_file::for_appending(file);
 }

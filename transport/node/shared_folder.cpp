@@ -248,6 +248,8 @@ node_options shared_folder::options_for_copy() const {
   const std::string name = fmt::format("{:016x}", replica_id::random().value);
   node_options made = options_.for_mirror(roster_.name() + ':' + name, {});
   made.data_dir = roster_.scratch() / name;
+  create_folder(roster_.scratch());  // so that the owner can remove it after a SIGKILL of root
+  create_folder(made.data_dir);
   made.gossip.set_aside_bytes = std::numeric_limits<std::size_t>::max() / 4;
   made.log = [](std::string_view) {};
   if (const auto note = keeper_note::read(options_.path())) made.seeds = {note->endpoint};

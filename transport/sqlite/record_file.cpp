@@ -15,7 +15,7 @@
 
 #include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/calls.hpp"
-#include "transport/system/locked_file.hpp"
+#include "transport/system/file.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -67,10 +67,7 @@ const std::string& check_log(const std::string& path) {
 // Creates a file that only this user can read, also in a folder that others can enter. Its logs get the same
 // mode.
 const std::string& create(const std::string& path) {
-  if (const int made = ::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600); made >= 0) {
-    give_to_owner_of_folder(made, path);
-    ::close(made);
-  }
+  if (const int made = create_file(path, O_RDWR); made >= 0) ::close(made);
   return path;
 }
 

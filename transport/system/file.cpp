@@ -7,10 +7,46 @@
 
 #include <cerrno>
 #include <system_error>
+#include <tuple>
 
 #include "transport/system/calls.hpp"
 
 namespace hearsay::transport {
+namespace {
+
+// Calls `create(folder, name)`, which returns a descriptor or -1. The owner of the folder can replace any
+// name in it by a symbolic link at any time. So all steps use one descriptor of the folder.
+template <class Create>
+int create_for_owner(const std::filesystem::path& path, const Create& create) {
+  if (::geteuid() != 0) return create(AT_FDCWD, path.c_str());
+  const int folder = ::open((path.parent_path() / ".").c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (folder < 0) return -1;
+  const int made = create(folder, path.filename().c_str());
+  const int reason = errno;
+  if (struct stat owner{}; made >= 0 && ::fstat(folder, &owner) == 0)
+    std::ignore = ::fchown(made, owner.st_uid, owner.st_gid);
+  ::close(folder);
+  errno = reason;
+  return made;
+}
+
+}  // namespace
+
+int create_file(const std::filesystem::path& path, int flags) {
+  return create_for_owner(path, [flags](int folder, const char* name) {
+    return ::openat(folder, name, flags | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR);
+  });
+}
+
+bool create_folder(const std::filesystem::path& path) {
+  const int made = create_for_owner(path, [](int folder, const char* name) {
+    if (::mkdirat(folder, name, S_IRWXU | S_IRWXG | S_IRWXO) != 0) return -1;
+    return ::openat(folder, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+  });
+  if (made < 0 && errno != EEXIST) refuse_file("cannot create", path);
+  if (made >= 0) ::close(made);
+  return made >= 0;
+}
 
 void refuse_file(const char* action, const std::filesystem::path& path) {
   throw std::filesystem::filesystem_error(action, path, std::error_code(errno, std::generic_category()));
@@ -24,7 +60,8 @@ std::optional<open_file> open_file::existing(const std::filesystem::path& path) 
 }
 
 open_file open_file::for_appending(const std::filesystem::path& path) {
-  const int file = ::open(path.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
+  int file = create_file(path, O_RDWR | O_APPEND);
+  if (file < 0 && errno == EEXIST) file = ::open(path.c_str(), O_RDWR | O_APPEND | O_NOFOLLOW | O_CLOEXEC);
   if (file < 0) refuse_file("cannot create", path);
   return {path, file};
 }

@@ -15,6 +15,12 @@ namespace hearsay::transport {
 /// Throws the `std::filesystem::filesystem_error` for `errno`.
 [[noreturn]] void refuse_file(const char* action, const std::filesystem::path& path);
 
+/// Creates a file that only its owner can read. Returns what `open` returns for these flags and `O_EXCL`.
+/// If root creates it, it belongs to the owner of its folder: a script of root must not lock a service out.
+int create_file(const std::filesystem::path& path, int flags);
+/// Creates a folder with the same owner. Returns false if it exists. Throws as `refuse_file` does.
+bool create_folder(const std::filesystem::path& path);
+
 /// An open file. Every function throws `std::filesystem::filesystem_error` if the system refuses.
 class open_file {
  public:

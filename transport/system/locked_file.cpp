@@ -9,19 +9,12 @@
 #include <array>
 #include <cerrno>
 #include <span>
-#include <tuple>
 
 #include <hearsay/node/detail/fork.hpp>
 
 #include "transport/system/file.hpp"
 
 namespace hearsay::transport {
-
-void give_to_owner_of_folder(int file, const std::filesystem::path& path) {
-  struct stat folder {};
-  if (::geteuid() == 0 && ::stat(path.parent_path().c_str(), &folder) == 0)
-    std::ignore = ::fchown(file, folder.st_uid, folder.st_gid);
-}
 
 std::shared_ptr<void> own_lock(int descriptor) {
   return {nullptr, [descriptor, kept = detail::close_in_children(descriptor),
@@ -40,9 +33,8 @@ std::optional<locked_file> locked_file::try_lock(const std::filesystem::path& pa
   int file = ::open(path.c_str(), flags);
   if (file < 0 && errno == ENOENT) {
     if (!creates) return std::nullopt;
-    file = ::open(path.c_str(), flags | O_CREAT | O_EXCL, S_IRUSR | S_IWUSR);
+    file = create_file(path, flags);
     if (file < 0 && errno == EEXIST) return std::nullopt;
-    if (file >= 0) give_to_owner_of_folder(file, path);
   }
   if (file < 0) refuse_file("cannot open", path);
   locked_file made(path, file);

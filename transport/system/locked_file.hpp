@@ -12,16 +12,11 @@ namespace hearsay::transport {
 /// Owns a descriptor whose `flock` has to end with this process: child processes close their copies.
 std::shared_ptr<void> own_lock(int descriptor);
 
-/// If root has created this file, gives it to the owner of its folder. A script that root runs must not lock
-/// a service out.
-void give_to_owner_of_folder(int file, const std::filesystem::path& path);
-
 /// A small file that one process has locked, and that all others can read. The lock ends with this object or
 /// with the process. Every function throws `std::filesystem::filesystem_error` if the system refuses.
 class locked_file {
  public:
-  /// Returns nothing if the file is locked, or does not exist and is not to be created. A new file belongs to
-  /// the owner of its folder, if this process may give it away, and nobody else can read it.
+  /// Returns nothing if the file is locked, or does not exist and is not to be created. See `create_file`.
   static std::optional<locked_file> try_lock(const std::filesystem::path& path, bool creates = true);
   /// The first kilobyte of a file. Empty if there is none.
   static std::string text_of(const std::filesystem::path& path);

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -60,6 +63,25 @@ struct machines {
 
   testing::folder home;
 };
+
+TEST_CASE_METHOD(machines, "what root stores belongs to the owner of the folder") {
+  if (::geteuid() != 0) {
+    REPORT_SKIP("needs root");
+    return;
+  }
+  constexpr uid_t owner = 4711;
+  fs::create_directory(home.path("here"));
+  REQUIRE(::chown(home.path("here").c_str(), owner, owner) == 0);
+  node here(options("here"));
+  files photos = here.open_files("photos");
+  put(photos, "cat", "a cat");
+  REQUIRE(stored("here").size() == 1);
+  for (const auto& each : fs::recursive_directory_iterator(home.path("here"))) {
+    CAPTURE(each.path());
+    struct stat found {};
+    CHECK((::lstat(each.path().c_str(), &found) == 0 && found.st_uid == owner));
+  }
+}
 
 TEST_CASE_METHOD(machines,
                  "files of any size and name reach another node, and an erase deletes their bytes") {
