@@ -161,6 +161,11 @@ def nat(name, address):
     return router
 
 
+def slow(host, network, rate):
+    limit = [*host.enter, *f"tc qdisc add dev {network} root tbf rate {rate} burst 16kbit latency 2s".split()]
+    skip_unless(subprocess.run(limit).returncode == 0, "tbf in the kernel")
+
+
 def behind(router, name, address="198.51.100.2"):
     return Host(name, router.name, address, "198.51.100.1")
 

@@ -3,16 +3,10 @@
 import os
 import pathlib
 import signal
-import subprocess
 
-from hosts import SECRET, Host, behind, calm, main, nat, skip_unless, together, until
+from hosts import SECRET, Host, behind, calm, main, nat, slow, together, until
 
 SEED = ("--seed", "tcp://192.0.2.1:7400")
-
-
-def slow(host, network, rate):
-    limit = [*host.enter, *f"tc qdisc add dev {network} root tbf rate {rate} burst 16kbit latency 2s".split()]
-    skip_unless(subprocess.run(limit).returncode == 0, "tbf in the kernel")
 
 
 def start(host, *options):

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: BSL-1.0
 """An agent of an earlier release, which OLD_AGENT names, among nodes that use names, NATs and new addresses."""
+import importlib.util
 import os
+import sys
 
-from hosts import Host, behind, main, names, nat, together, until
+from hosts import SECRET, Host, behind, main, names, nat, site, skip_unless, start_member, together, until
 
 
 def test_an_old_agent_stays_a_member_and_restarts():
@@ -30,6 +32,18 @@ def test_an_old_agent_stays_a_member_and_restarts():
         each.start("--data-dir", "data")
         together(*everybody)
     assert not any("member 'old'" in each.log() for each in everybody)
+
+
+def test_an_old_agent_carries_bytes_between_two_shared_folders():
+    skip_unless(importlib.util.find_spec("hearsay"), "the package for Python")
+    old, writer, reader = site("old", "writer", "reader")
+    old.program = os.environ["OLD_AGENT"]
+    start_member(old)
+    for host, then in ((writer, "pages['a'] = page; node.sync(2, 60)"), (reader, "assert pages['a'] == page")):
+        host.sh(sys.executable, "-c", f"""import random, hearsay
+with hearsay.Node(shared_dir="{host.folder}/data", secret="{SECRET}", seeds=["tcp://192.0.2.1:7400"]) as node:
+    pages, page = node.bytes_map("pages"), random.Random(1).randbytes(2 << 20)
+    {then}""")
 
 
 if __name__ == "__main__":

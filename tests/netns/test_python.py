@@ -3,7 +3,7 @@
 import signal
 import sys
 
-from hosts import SECRET, Host, main, names, until
+from hosts import SECRET, Host, behind, main, names, nat, slow, until
 
 BEGIN = """import os, signal, time
 import hearsay
@@ -109,6 +109,33 @@ def test_a_node_with_the_keys_of_an_invitation():
     printed = run(beta, program)
     assert printed.startswith("7 tcp://192.0.2.2:7400/") and "use a secret" in printed
     until(lambda: alpha("get", "visits")["counter"], 7)
+
+
+def test_the_cache_of_a_machine_behind_a_nat_and_a_slow_link():
+    server = Host("server", "wan", "192.0.2.1")
+    router = nat("home", "192.0.2.10")
+    laptop = behind(router, "laptop")
+    slow(router, "wan", "1mbit"), slow(router, "home", "1mbit")
+
+    def site(host, then):
+        return f"""import os, random, time
+from hearsay.django import Cache
+
+cache = Cache("{host.folder}/cache", {{"OPTIONS": {{"secret": os.environ["SECRET"], "seeds": ["tcp://192.0.2.1:7400"]}}}})
+page = random.Random(1).randbytes(1 << 20)
+cache.add("visits", 0, None)
+cache.incr("visits")
+{then}
+"""
+
+    follow = "while not time.sleep(0.1): print('has', cache.get('visits'), cache.get('page') == page, flush=True)"
+    for each in (server, laptop):
+        each.launch(sys.executable, "-c", site(each, follow), SECRET=SECRET)
+        until(lambda: "has" in each.log())
+    run(laptop, site(laptop, "cache.set('page', page)"))
+    run(server, site(server, ""))
+    for each in (server, laptop):
+        until(lambda: "has 4 True" in each.log())
 
 
 if __name__ == "__main__":

@@ -29,8 +29,8 @@ if(TARGET hearsay_c)
 endif()
 if(TARGET hearsay_python)
   add_dependencies(project_tests hearsay_python)
-  hearsay_test(released.python COMMAND ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python>
-           ${check} python ${CMAKE_CURRENT_SOURCE_DIR}/python.txt)
+  set(with_package ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python>)
+  hearsay_test(released.python COMMAND ${with_package} ${check} python ${CMAKE_CURRENT_SOURCE_DIR}/python.txt)
 endif()
 
 # Each folder is a release, made by ./make. Its programs are compiled with the headers of today; a program that does not
@@ -96,8 +96,7 @@ foreach(release IN LISTS releases)
     endif()
   endforeach()
   if(TARGET hearsay_python AND EXISTS ${folder}/programs/python)
-    released_test(python ${PROJECT_SOURCE_DIR}/tests/bindings/python/installed $<TARGET_FILE:hearsay_python>
-                  python3 ${folder}/programs/python/main.py)
+    released_test(python ${with_package} python3 ${folder}/programs/python/main.py)
   endif()
   if(TARGET hearsay-pages AND HEARSAY_PYTHON AND EXISTS ${folder}/programs/pages)
     released_test(pages ${HEARSAY_PYTHON} ${folder}/programs/pages/main.py $<TARGET_FILE:hearsay-pages>)
@@ -112,7 +111,7 @@ foreach(release IN LISTS releases)
   if(commit AND TARGET hearsay AND HEARSAY_PYTHON AND with_longest)
     string(REPLACE "${release} " "" commit "${commit}")
     hearsay_test(released.${release}.mixed_cluster BUILDS_LIBRARY
-                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
+                 COMMAND ${with_package} ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
     set_tests_properties(released.${release}.mixed_cluster PROPERTIES COST 5
                          ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER};CMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}")
   endif()

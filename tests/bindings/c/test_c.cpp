@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <vector>
 
 #include "tests/catch.hpp"
 #include "tests/examples/program.hpp"
@@ -159,6 +160,42 @@ TEST_CASE("JSON keeps every byte") {
   CHECK(text_of(std::string("\"\\\0\n\xc3\xa4", 6)) == "[\"\\\"\\\\\\u0000\\u000a\xc3\xa4\"]");
   CHECK(text_of("\xff\xc0\x80\xed\xa0\x80\xe2\x82") ==
         R"(["\udcff\udcc0\udc80\udced\udca0\udc80\udce2\udc82"])");
+}
+
+TEST_CASE("a put that names the versions of a key fails once another value has arrived") {
+  const node_ptr here = start();
+  const node_ptr there = start({{"seeds", {info(here, "self")["endpoint"]}}});
+  const auto kind = GENERATE(HEARSAY_EXPIRING_MAP, HEARSAY_BYTES_MAP);
+  const object_ptr mine = open(here, kind), theirs = open(there, kind);
+  using values = std::vector<std::string>;
+  const auto versions = [](const object_ptr& of) {
+    hearsay_entry* found = nullptr;
+    std::size_t count = 0;
+    REQUIRE(hearsay_map_versions(of.get(), "k", 1, &found, &count) == HEARSAY_OK);
+    values all;
+    for (std::size_t i = 0; i < count; ++i) all.emplace_back(found[i].value, found[i].value_size);
+    hearsay_free(found);
+    return all;
+  };
+  const auto put_if = [](const object_ptr& to, const std::string& value, std::int64_t ttl,
+                         const values& seen) {
+    std::vector<hearsay_entry> all;
+    for (const std::string& each : seen) all.push_back({"k", 1, each.data(), each.size()});
+    return hearsay_map_put_if(to.get(), "k", 1, value.data(), value.size(), ttl, all.data(), all.size());
+  };
+  const std::string first(kind == HEARSAY_BYTES_MAP ? 200'000 : 5, 'a');
+  REQUIRE(hearsay_node_set_online(there.get(), 0) == HEARSAY_OK);
+  CHECK(versions(mine).empty());
+  CHECK(put_if(mine, first, 1'000'000, {}) == HEARSAY_OK);
+  CHECK(put_if(mine, "again", 0, {}) == HEARSAY_NOT_FOUND);
+  CHECK(put_if(theirs, "longer", 2'000'000, {}) == HEARSAY_OK);
+  REQUIRE(hearsay_node_set_online(there.get(), 1) == HEARSAY_OK);
+  const values both{"longer", first};
+  REQUIRE(testing::eventually([&] { return versions(mine) == both && versions(theirs) == both; }));
+  CHECK(put_if(mine, "stale", 0, {first}) == HEARSAY_NOT_FOUND);
+  CHECK(put_if(mine, "stale", 0, {"longer"}) == HEARSAY_NOT_FOUND);
+  CHECK(put_if(mine, "joined", 0, both) == HEARSAY_OK);
+  CHECK(testing::eventually([&] { return versions(theirs) == values{"joined"}; }));
 }
 
 TEST_CASE("an error names its cause, but no secret") {
