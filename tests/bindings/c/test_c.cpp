@@ -180,7 +180,7 @@ TEST_CASE("a put that names the versions of a key fails once another value has a
   const auto put_if = [](const object_ptr& to, const std::string& value, std::int64_t ttl,
                          const values& seen) {
     std::vector<hearsay_entry> all;
-    for (const std::string& each : seen) all.push_back({"k", 1, each.data(), each.size()});
+    for (const std::string& each : seen) all.push_back({"k", 1, each.data(), each.size(), 0});
     return hearsay_map_put_if(to.get(), "k", 1, value.data(), value.size(), ttl, all.data(), all.size());
   };
   const std::string first(kind == HEARSAY_BYTES_MAP ? 200'000 : 5, 'a');
