@@ -4,8 +4,11 @@
 Of two concurrent values for a key, one has to win, but of two concurrent increments, both have to count. So the entry has the first value,
 and names the *counters* that have the increments. No name is used twice. If two processes `add` a key at once, the counters of both count.
 
-A counter expires with its entry, and nothing can extend it. So `touch` adds a *lasting* counter without a TTL for all later increments,
-and the entry keeps the totals of the others.
+A counter expires with the entry that first named it, and nothing can extend it. So `touch` adds a *lasting* counter without a TTL for all
+later increments, and the entry keeps the totals of the others.
+
+Increments can meet that `touch`, or the `add` of an entry that lives longer. A *note* then keeps their totals. It is a second entry, since
+writing the first one again would undo a concurrent `delete`.
 """
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ from collections.abc import Sequence
 
 MARK = b"="  # no pickle begins with it
 LASTING = "+"  # begins the name of such a counter
+NOTE = "\n"  # begins the key of a note
 
 
 def new_counter(lasting: bool = False) -> str:
@@ -30,32 +34,37 @@ def age_of(counter: str) -> float:
 class Number:
     first: int
     family: str  # concurrent entries of one family count together
-    totals: dict[str, int]  # by counter, for the time after it has expired
+    counter: str  # for the next increment; it lives as long as the entry
+    totals: dict[str, int]  # of the other counters, for the time after they have expired
 
     @staticmethod
     def fresh(first: int, added: bool) -> Number:
         counter = new_counter()
-        return Number(first, "added" if added else counter, {counter: 0})
+        return Number(first, "added" if added else counter, counter, {})
 
     @staticmethod
-    def of(versions: Sequence[bytes]) -> Number | None:
-        """Joins the concurrent values of a key. None unless the first one, which has won, is a number."""
+    def of(versions: Sequence[bytes], notes: Sequence[bytes] = ()) -> Number | None:
+        """Joins the concurrent values of a key, and those of its note. None unless the first value, which has won, is a number."""
         if not versions or not versions[0].startswith(MARK):
             return None
-        first, family, *totals = versions[0][1:].decode().split()
-        made = Number(int(first, 16), family, dict(zip(totals[::2], map(int, totals[1::2]))))
+        first, family, counter, *totals = versions[0][1:].decode().split()
+        made = Number(int(first, 16), family, counter, dict(zip(totals[::2], map(int, totals[1::2]))))
         for each in versions[1:]:
             if (other := Number.of([each])) and other.family == family:
-                made.totals = other.totals | made.totals
+                made.totals = {other.counter: 0} | other.totals | made.totals
+        for each in reversed(notes):
+            # Any other note belongs to an earlier number with this key.
+            if (other := Number.of([each])) and other.counters() & made.counters():
+                made.totals = {other.counter: 0} | made.totals | other.totals
+        made.totals.pop(counter, None)
         return made
 
     def encode(self) -> bytes:
-        return MARK + " ".join([f"{self.first:x}", self.family, *(f"{name} {total}" for name, total in self.totals.items())]).encode()
+        totals = (f"{name} {total}" for name, total in self.totals.items())
+        return MARK + " ".join([f"{self.first:x}", self.family, self.counter, *totals]).encode()
 
-    @property
-    def counter(self) -> str:
-        """The one for the next increment. A lasting one sorts first."""
-        return min(self.totals)
+    def counters(self) -> set[str]:
+        return {self.counter, *self.totals}
 
     @property
     def lasts(self) -> bool:

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from . import _native, _uwsgi
-from ._cache_number import LASTING, MARK, Number, age_of, new_counter
+from ._cache_number import LASTING, MARK, NOTE, Number, age_of, new_counter
 from ._keyed import Change
 from ._node import Node
 from ._waiting import Turns, ttl_ms
@@ -43,8 +43,7 @@ class Store:
         if found is None or not found.startswith(MARK):
             return found
         versions = self._versions(key)
-        if number := Number.of(versions):
-            self._follow_other_machines()
+        if number := self._number(key, versions):
             return self._value(key, number)
         return versions[0] if versions else None
 
@@ -61,28 +60,26 @@ class Store:
         if not self._put_if(key, entry, ttl, []):
             return False
         self._bound({key: entry}, limits)
-        self._sync()
+        self._settle_new_entry(key) if isinstance(value, int) else self._sync()
         return True
 
     def touch(self, key: str, ttl: float | None) -> bool:
         while versions := self._versions(key):
-            if number := Number.of(versions):
-                self._follow_other_machines()
-                self._note_totals(key, number)
+            if number := self._number(key, versions):
                 if not number.lasts:
-                    number.totals[new_counter(lasting=True)] = 0
+                    number.totals[number.counter], number.counter = 0, new_counter(lasting=True)
+                self._note_totals(key, number)
             if self._put_if(key, number.encode() if number else versions[0], ttl, versions):
-                self._settle(key)
+                self._settle_new_entry(key) if number else self._sync()
                 return True
         return False
 
     def add_to(self, key: str, amount: int) -> int:
         """Returns the new number. Raises KeyError."""
         amount, versions = operator.index(amount), self._versions(key)
-        number = Number.of(versions)
+        number = self._number(key, versions)
         if number is None:
             raise TypeError(f"the value of {key!r} is no int") if versions else KeyError(key)
-        self._follow_other_machines()
         ttl = None if number.lasts else self.entries.ttl(key)
         name = f"{number.counter} {key}"
         is_new = name not in self._counts
@@ -96,7 +93,8 @@ class Store:
     def remove(self, keys: Iterable[str]) -> bool:
         """Returns whether one of them was there."""
         found = [key for key in keys if key in self.entries]
-        _native.write_all(self.entries._handle, tuple(itertools.chain.from_iterable((key, ...) for key in found)), 0)
+        notes = [NOTE + key for key in found if NOTE + key in self.entries]
+        _native.write_all(self.entries._handle, tuple(itertools.chain.from_iterable((key, ...) for key in found + notes)), 0)
         self._sync()  # also without keys, since an earlier attempt may have timed out
         return bool(found)
 
@@ -106,6 +104,7 @@ class Store:
         self._sync()
 
     def _sync(self) -> None:
+        self._follow_other_machines()
         self.node.sync(timeout=SYNC_TIMEOUT)
 
     def _versions(self, key: str) -> list[bytes]:
@@ -115,48 +114,68 @@ class Store:
         keys_and_values: Iterable[str | bytes] = itertools.chain.from_iterable((key, each) for each in (entry, *versions))
         return _native.map_put_if(self.entries._handle, tuple(keys_and_values), ttl_ms(ttl))
 
+    def _number(self, key: str, versions: Sequence[bytes]) -> Number | None:
+        return Number.of(versions, self._versions(NOTE + key))
+
     def _value(self, key: str, number: Number) -> int:
-        return number.first + sum(self._counts.get(f"{counter} {key}", kept) for counter, kept in number.totals.items())
+        kept = {number.counter: 0} | number.totals
+        return number.first + sum(self._counts.get(f"{counter} {key}", total) for counter, total in kept.items())
 
     def _note_totals(self, key: str, number: Number) -> None:
         for counter, kept in number.totals.items():
             number.totals[counter] = 0 if counter.startswith(LASTING) else self._counts.get(f"{counter} {key}", kept)
 
     def _settle(self, key: str) -> None:
-        """Syncs until the entry keeps the increments that have met a `touch`. Of two processes that sync, one then sees both writes."""
+        """Syncs until no increment expires before the entry. Of two processes that sync, one then sees both writes."""
         self._sync()
-        while self._rewrite(key):
+        while self._write_note(key):
             self._sync()
 
-    def _rewrite(self, key: str) -> bool:
-        """Returns False if the entry needs nothing that expires before it."""
-        versions = self._versions(key)
-        number = Number.of(versions)
-        if number is None or not number.lasts:
+    def _settle_new_entry(self, key: str) -> None:
+        if self.options:  # other machines follow only the counters, and this one counts for nothing
+            self._counts.add(f"{new_counter()} {key}", 1, ENTRY_ARRIVES)
+        self._settle(key)
+
+    def _write_note(self, key: str) -> bool:
+        """Returns False if the number needs nothing that expires before its entry."""
+        versions, notes = self._versions(key), self._versions(NOTE + key)
+        known, wanted = Number.of(versions, notes), Number.of(versions, notes)
+        if wanted is None or not wanted.totals:
             return False
-        self._note_totals(key, number)
-        if number == Number.of(versions[:1]):  # the other versions expire earlier
+        self._note_totals(key, wanted)
+        try:
+            ttl = self.entries.ttl(key)
+        except KeyError:
             return False
+        outlives = False
         with contextlib.suppress(KeyError):
-            self._put_if(key, number.encode(), self.entries.ttl(key), versions)
+            left = self.entries.ttl(NOTE + key)
+            outlives = left is None or (ttl is not None and left >= ttl)
+        # The versions that have lost expire earlier.
+        if wanted == known == Number.of(versions[:1], notes[:1] if outlives else []):
+            return False
+        self._put_if(NOTE + key, wanted.encode(), ttl and ttl + COUNTER_OUTLIVES, notes)
         return True
 
     def _follow_other_machines(self) -> None:
-        """`sync` does not wait for them. So their increments can arrive after a `touch` has returned, and a thread has to settle those."""
+        """`sync` does not wait for them. So their writes can meet those that have returned here, and a thread has to settle that."""
         if self.options and self._following_process != os.getpid() and not _uwsgi.is_master():
             self._following_process = os.getpid()
             self._counts.on_change(self._settle_counted)
 
     def _settle_counted(self, counted: Change[int]) -> None:
         keys = {name.partition(" ")[2] for name in counted.updated}
-        while keys := {key for key in keys if self._rewrite(key)}:
+        while keys := {key for key in keys if self._write_note(key)}:
             self._sync()
 
     def _sweep(self) -> None:
         """Removes the counters that no entry names."""
         for name in self._counts:
             counter, _, key = name.partition(" ")
-            if age_of(counter) > ENTRY_ARRIVES and not any(counter.encode() in each for each in self._versions(key)):
+            if age_of(counter) <= ENTRY_ARRIVES:
+                continue
+            versions = self._versions(key)
+            if not versions or not any(counter.encode() in each for each in versions + self._versions(NOTE + key)):
                 del self._counts[name]
 
     def _bound(self, written: Mapping[str, bytes], limits: tuple[int, int]) -> None:

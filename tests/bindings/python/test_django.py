@@ -88,14 +88,13 @@ def test_workers_that_add_and_count_at_once_lose_no_count(worker, touches):
 
 
 def after_the_old_timeouts(cache, key):
-    """What will be left of a touched number: the entry that has won, and the counters without a TTL."""
-    key, counts = cache.make_key(key), cache.node.counters("cache counts")
-    number = _cache_store.Number.of(cache._store._versions(key)[:1])
-    return number.first + sum(counts[f"{name} {key}"] if counts_on(name) else kept for name, kept in number.totals.items())
-
-
-def counts_on(counter):
-    return counter.startswith(_cache_store.LASTING)
+    """What will be left of a number just before it ends: the entry that has won, its note, its own counter and those without a TTL."""
+    key, counts, store = cache.make_key(key), cache.node.counters("cache counts"), cache._store
+    note = _cache_store.NOTE + key
+    outlives = note in store.entries and (store.entries.ttl(note) or 1e9) >= (store.entries.ttl(key) or 1e9)
+    number = _cache_store.Number.of(store._versions(key)[:1], store._versions(note)[:1] if outlives else [])
+    return number.first + counts[f"{number.counter} {key}"] + sum(
+        counts[f"{name} {key}"] if name.startswith(_cache_store.LASTING) else kept for name, kept in number.totals.items())
 
 
 @pytest.mark.parametrize("machines", [1, 2])
@@ -115,7 +114,7 @@ def test_a_storm_of_increments_and_touches_gives_exact_totals(worker, tmp_path, 
     def work(cache, plan):
         for key, steps in enumerate(plan):
             together.wait()
-            cache.add(key, 7, 1000)
+            cache.add(key, 7, 1000 + 100 * workers.index(cache))
             for step in steps:
                 cache.touch(key, 2000 + key) if step is None else cache.incr(key, step)
 
@@ -126,8 +125,7 @@ def test_a_storm_of_increments_and_touches_gives_exact_totals(worker, tmp_path, 
         total = 7 + sum(filter(None, steps))
         for cache in workers:
             until(lambda: cache.get(key), total)
-            if None in steps:
-                until(lambda: after_the_old_timeouts(cache, key), total)
+            until(lambda: after_the_old_timeouts(cache, key), total)
 
 
 def test_a_touch_keeps_the_increments_that_arrive_later(worker):
@@ -146,6 +144,19 @@ def test_a_touch_keeps_the_increments_that_arrive_later(worker):
         between.online = True
         worker("here", **options)
         until(lambda: after_the_old_timeouts(there, "n"), 15)
+
+
+def test_settling_increments_undoes_no_delete(worker):
+    here, there = worker(), worker()
+    assert here.add("n", 10, 1000)
+    key, store = here.make_key("n"), here._store
+    counter = _cache_store.Number.of(store._versions(key)).counter
+    assert there.touch("n", 2000)
+    here.node.counters("cache counts").add(f"{counter} {key}", 5, 1000)  # as an increment that has met the touch
+    versions = store._versions(key)
+    store._settle(key)
+    assert store._versions(key) == versions and after_the_old_timeouts(there, "n") == 15
+    assert there.delete("n") and here.add("n", 0) and here.get("n") == 0 and len(store.entries) == 1
 
 
 def test_a_count_ends_with_its_entry_and_no_sooner(worker, monkeypatch):
