@@ -161,6 +161,12 @@ FUNCTION(divert_sigterm) {
   return Py_NewRef(Py_None);
 }
 
+FUNCTION(die_of_sigterm) {
+  ARGUMENTS("", NULL);
+  end_by_sigterm();
+  return NULL;
+}
+
 FUNCTION(stop_before_sigterm) {
   hearsay_node* node;
   ARGUMENTS("n", &node);
@@ -184,34 +190,15 @@ FUNCTION(call_after_forks) {
 
 /* The module */
 
-static PyMethodDef functions[] = {ENTRY(version),
-                                  ENTRY(new_secret),
-                                  ENTRY(node_open),
-                                  ENTRY(node_leave),
-                                  ENTRY(node_stop),
-                                  ENTRY(node_info),
-                                  ENTRY(node_add_peer),
-                                  ENTRY(node_set_tags),
-                                  ENTRY(node_erase),
-                                  ENTRY(node_forget),
-                                  ENTRY(node_export),
-                                  ENTRY(node_import),
-                                  ENTRY(node_restore),
-                                  ENTRY(node_set_online),
-                                  ENTRY(node_sync),
-                                  ENTRY(node_catch_up),
-                                  ENTRY(watch_object),
-                                  ENTRY(watch_items),
-                                  ENTRY(watch_events),
-                                  ENTRY(watch_log),
-                                  ENTRY(watch_fd),
-                                  ENTRY(watch_next),
-                                  ENTRY(watch_stop),
-                                  ENTRY(divert_sigterm),
-                                  ENTRY(stop_before_sigterm),
-                                  ENTRY(stop_before_fork),
-                                  ENTRY(call_after_forks),
-                                  {NULL, NULL, 0, NULL}};
+static PyMethodDef functions[] = {
+    ENTRY(version),        ENTRY(new_secret),          ENTRY(node_open),        ENTRY(node_leave),
+    ENTRY(node_stop),      ENTRY(node_info),           ENTRY(node_add_peer),    ENTRY(node_set_tags),
+    ENTRY(node_erase),     ENTRY(node_forget),         ENTRY(node_export),      ENTRY(node_import),
+    ENTRY(node_restore),   ENTRY(node_set_online),     ENTRY(node_sync),        ENTRY(node_catch_up),
+    ENTRY(watch_object),   ENTRY(watch_items),         ENTRY(watch_events),     ENTRY(watch_log),
+    ENTRY(watch_fd),       ENTRY(watch_next),          ENTRY(watch_stop),       ENTRY(divert_sigterm),
+    ENTRY(die_of_sigterm), ENTRY(stop_before_sigterm), ENTRY(stop_before_fork), ENTRY(call_after_forks),
+    {NULL, NULL, 0, NULL}};
 
 /* The module has one `error_for`, and the classes of one interpreter mean nothing to another. */
 static int import_into(PyObject* module) {

@@ -9,13 +9,18 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-static volatile sig_atomic_t told_process, told_descriptor;
+static volatile sig_atomic_t told_process, told_descriptor, has_told;
 
 static void tell_of_signal(int number) {
   const int saved = errno;
-  /* A later child just ends. */
-  if (getpid() != told_process || write(told_descriptor, "", 1) != 1) raise(number);
-  alarm(30); /* ends a process in which some thread never releases the GIL */
+  const int is_own = getpid() == told_process; /* a later child just ends */
+  if (is_own && has_told) return;              /* `timeout` signals its child, and then the whole group */
+  has_told = 1;
+  if (!is_own || write(told_descriptor, "", 1) != 1) {
+    signal(number, SIG_DFL);
+    raise(number);
+  }
+  alarm(30); /* ends a process whose disk hangs, or in which some thread never releases the GIL */
   errno = saved;
 }
 
@@ -23,11 +28,22 @@ void divert_sigterm_to(int descriptor) {
   struct sigaction action;
   sigaction(SIGTERM, NULL, &action);
   if (action.sa_handler != SIG_DFL && action.sa_handler != tell_of_signal) return;
+  has_told = 0;
   told_process = getpid();
   told_descriptor = descriptor;
   action.sa_handler = tell_of_signal;
-  action.sa_flags = (int)(SA_RESETHAND | SA_RESTART);
+  action.sa_flags = SA_RESTART;
   sigaction(SIGTERM, &action, NULL);
+}
+
+void end_by_sigterm(void) {
+  sigset_t term;
+  sigemptyset(&term);
+  sigaddset(&term, SIGTERM);
+  signal(SIGTERM, SIG_DFL);
+  pthread_sigmask(SIG_UNBLOCK, &term, NULL);
+  raise(SIGTERM);
+  _exit(128 + SIGTERM); /* the first process of a container ignores that signal */
 }
 
 typedef struct watched {
@@ -49,13 +65,8 @@ static void* stop_nodes(void* unused) {
   pthread_mutex_lock(&nodes.mutex);
   __atomic_store_n(&nodes.ending, 1, __ATOMIC_SEQ_CST);
   for (const watched* each = nodes.first; each != NULL; each = each->next) hearsay_node_stop(each->node);
-  sigset_t term;
-  sigemptyset(&term);
-  sigaddset(&term, SIGTERM);
-  signal(SIGTERM, SIG_DFL);
-  pthread_sigmask(SIG_UNBLOCK, &term, NULL);
-  raise(SIGTERM);
-  _exit(128 + SIGTERM); /* the first process of a container ignores that signal */
+  end_by_sigterm();
+  return unused;
 }
 
 static int start_thread(void) {

@@ -7,8 +7,10 @@
 
 #include <hearsay.h>
 
-/* SIGTERM writes a byte to the descriptor. A second one ends the process. */
+/* SIGTERM writes a byte to the descriptor. Further ones do nothing. */
 void divert_sigterm_to(int descriptor);
+/* Ends the process as SIGTERM does by default. */
+void end_by_sigterm(void);
 /* SIGTERM stops the node, which saves or hands over its updates, and then ends the process. That needs no
  * GIL. Returns 0 if the system refuses. */
 int stop_at_sigterm(hearsay_node* node);

@@ -15,7 +15,6 @@ import json
 import multiprocessing
 import multiprocessing.util
 import os
-import signal
 import sys
 from collections.abc import Callable
 from types import FrameType
@@ -210,7 +209,7 @@ def _end_at_sigterm(descriptor: int) -> None:
     try:
         _close_all()
     finally:
-        os.kill(os.getpid(), signal.SIGTERM)
+        _native.die_of_sigterm()
 
 
 def _exit_in_order(status: int) -> NoReturn:

@@ -143,6 +143,7 @@ def test_sigterm_saves_every_update_that_has_returned(tmp_path, then):
         assert visits >= {last}
         print(visits.add(), flush=True)
         os.kill(os.getpid(), signal.SIGTERM)
+        os.kill(os.getpid(), signal.SIGTERM)  # as `timeout` does
         {then}
         """), stderr=subprocess.PIPE) as running:
             printed, errors = running.communicate(timeout=PATIENCE)
