@@ -2,6 +2,7 @@
 #include "transport/node/folder_options.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <stdexcept>
@@ -14,6 +15,7 @@
 #include "transport/keys/secret.hpp"
 #include "transport/node/checked_options.hpp"
 #include "transport/sqlite/data_folder.hpp"
+#include "transport/system/file.hpp"
 #include "transport/system/locked_file.hpp"
 
 namespace hearsay::transport {
@@ -54,6 +56,9 @@ folder_options::folder_options(const node_options& given)
       own_secret_(given.secret.empty()) {
   common_.log = common_.log_info = nullptr;
   common_.on_event = nullptr;
+  // The first process may be a script of root, in a folder of the service.
+  const std::filesystem::path folder = path_;
+  if (::geteuid() == 0 && std::filesystem::is_directory(folder.parent_path())) create_folder(folder, 0700);
   create_private_folder(path_);
   if (!own_secret_) return;
   const std::string all = secrets_of(path_, key_pair().secret(), false);

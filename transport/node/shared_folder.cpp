@@ -265,7 +265,7 @@ bool shared_folder::stop() noexcept {
                                                 steady_now() + options_.stop_timeout().value_or(patience));
       if (!saved_) mirror_->out().log().write("the last updates are not saved: " + about_keeper());
     } catch (const std::exception& error) {
-      mirror_->out().log().write(error.what());
+      mirror_->out().log().write(fmt::format("the last updates may not be saved: {}", error.what()));
     }
     {
       const std::lock_guard lock(mutex_);

@@ -38,9 +38,9 @@ int create_file(const std::filesystem::path& path, int flags) {
   });
 }
 
-bool create_folder(const std::filesystem::path& path) {
-  const int made = create_for_owner(path, [](int folder, const char* name) {
-    if (::mkdirat(folder, name, S_IRWXU | S_IRWXG | S_IRWXO) != 0) return -1;
+bool create_folder(const std::filesystem::path& path, unsigned mode) {
+  const int made = create_for_owner(path, [mode](int folder, const char* name) {
+    if (::mkdirat(folder, name, static_cast<mode_t>(mode)) != 0) return -1;
     return ::openat(folder, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
   });
   if (made < 0 && errno != EEXIST) refuse_file("cannot create", path);

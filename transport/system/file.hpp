@@ -19,7 +19,7 @@ namespace hearsay::transport {
 /// If root creates it, it belongs to the owner of its folder: a script of root must not lock a service out.
 int create_file(const std::filesystem::path& path, int flags);
 /// Creates a folder with the same owner. Returns false if it exists. Throws as `refuse_file` does.
-bool create_folder(const std::filesystem::path& path);
+bool create_folder(const std::filesystem::path& path, unsigned mode = 0777);
 
 /// An open file. Every function throws `std::filesystem::filesystem_error` if the system refuses.
 class open_file {

@@ -161,10 +161,12 @@ def test_the_owner_of_a_folder_gets_in_beside_root_and_nobody_else(tmp_path):
             os._exit(0)
         os.waitpid(child, 0)
 
-    with tempfile.TemporaryDirectory(dir="/tmp") as folder:
-        os.chown(folder, 4711, 4711)
-        os.chmod(folder, 0o755)
+    with tempfile.TemporaryDirectory(dir="/tmp") as home:
+        os.chown(home, 4711, 4711)
+        os.chmod(home, 0o755)
+        folder = home + "/data"
         with hearsay.Node(shared_dir=folder) as node:
+            os.chmod(folder, 0o755)
             visit_as(4711)
             visit_as(4712)
         visit_as(4711)
