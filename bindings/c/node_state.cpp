@@ -20,7 +20,8 @@ constexpr std::array event_names{
     "storage_failed",   "storage_recovered", "storage_damaged", "storage_old",  "member_joined",
     "member_suspected", "member_cleared",    "member_changed",  "member_died",  "member_left",
     "member_refused",   "other_version",     "clock_corrected", "clock_behind", "update_split",
-    "partial_copy",     "nearly_full"};
+    "partial_copy",     "nearly_full",       "server_joined",   "server_lost",  "server_refuses",
+    "space_deleted"};
 
 }  // namespace
 

@@ -11,6 +11,13 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration refusal_pause = std::chrono::minutes(1);  // between two reports of the same problem
+constexpr std::size_t most_reader_presences = 32;
+
+// A reader can ask for data, and publish its presence. Each other kind of frame can change this node.
+constexpr bool only_reads(kind frame) {
+  return frame == kind::hello || frame == kind::digest || frame == kind::vector || frame == kind::exchange ||
+         frame == kind::fetch || frame == kind::next || frame == kind::inquiry || frame == kind::presence;
+}
 
 }  // namespace
 
@@ -50,7 +57,8 @@ wire::fault dispatcher::receive(std::span<const std::byte> bytes, instant now,
       if (with_.contacts.heard()) come_back(now);
       dispatch(frame, now);
       note_arrival(frame.sender, how, now);
-    } else if (frame.kind == static_cast<std::uint8_t>(kind::hello)) {  // own endpoint among the seeds
+    } else if (frame.kind == static_cast<std::uint8_t>(kind::hello) && !with_.options.role) {
+      // This node's own endpoint is among the seeds.
       with_.peers.drop(read<hello>(frame.body, with_.options.wire).endpoint);
     }
   } catch (const decode_error& error) {
@@ -79,6 +87,17 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   peer* from = with_.peers.on_frame(frame.sender, now);
   if (!from && with_.group) from = with_.group->restore_peer(frame.sender, now);
   const auto kind = static_cast<gossip::kind>(frame.kind);
+  if (with_.options.role && (!from || (from->reads_only() && !only_reads(kind)))) {
+    ++with_.stats.unknown_sender;
+    return;
+  }
+  if (kind == kind::hello && with_.options.role) {
+    // The transport has introduced the peer, so only its question about the status counts.
+    const auto asked = read<hello>(frame.body, with_.options.wire);
+    const hello answer = with_.survey.on_hello(*from, asked, now);
+    if (!asked.answer) with_.out.answer(from->endpoint, answer);
+    return;
+  }
   if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, with_.options.wire), now);
   if (with_.group) with_.group->heard(frame.sender, now);
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
@@ -108,7 +127,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::chunk:
       return with_.comparison.on_chunk(*from, body(chunk()), now);
     case kind::presence:
-      return with_.presences.receive(from->id, body(presence()), now);
+      return on_presence(*from, body(presence()), now);
     case kind::fragment:
       return on_fragment(*from, body(fragment()), now);
     case kind::next:
@@ -116,7 +135,8 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::ahead:
       return with_.clocks.on_ahead(*from, body(ahead()), now);
     case kind::farewell:
-      if (!from->member) with_.peers.on_ended(*from, now);  // the list of members removes the others
+      // The list of members, or the transport, removes the others.
+      if (!from->member && !from->attached) with_.peers.on_ended(*from, now);
       return;
     case kind::fold:
       return with_.rounds.on_fold(*from, body(fold()), now);
@@ -140,7 +160,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
 }
 
 void dispatcher::note_arrival(replica_id sender, arrival how, instant now) {
-  if (const peer* const remote = with_.peers.find(sender))
+  if (const peer* const remote = with_.peers.find(sender); remote && !remote->attached)
     with_.peers.set_one_way(*remote, how == arrival::one_way);
   if (with_.group) with_.group->arrived(sender, how >= arrival::dialled, how == arrival::through_nat, now);
 }
@@ -179,15 +199,45 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   with_.contacts.found({}, body.endpoint);
   if (!fresh) return;
   with_.events.add(event_kind::peer_joined, sender, {}, body.endpoint);
-  with_.presences.greet(body.endpoint);
+  welcome(*remote, now);
+}
+
+void dispatcher::welcome(const peer& remote, instant now) {
+  with_.presences.greet(remote.endpoint);
   with_.comparison.on_new_peer(now);
-  with_.delivery.awaits_eras(*remote, now);
+  with_.delivery.awaits_eras(remote, now);
   with_.rounds.wake(now);
 }
 
+const peer& dispatcher::attach(const std::string& endpoint, replica_id id, role as, instant now) {
+  if (const peer* const before = with_.peers.at(endpoint); before && before->id != id)
+    with_.comparison.leave(before->id);
+  bool fresh = false;
+  peer& remote = with_.peers.attach(id, endpoint, as, now, fresh);
+  if (remote.reads_only()) with_.comparison.leave(id);
+  if (!fresh) return remote;
+  with_.seeds.on_hello(id, endpoint, now);
+  with_.delivery.wake();
+  welcome(remote, now);
+  return remote;
+}
+
+void dispatcher::on_presence(peer& from, presence body, instant now) {
+  // A reader must neither speak for others, nor fill the table.
+  std::erase_if(body.entries, [&](const presence::entry& each) {
+    if (!from.reads_only() || from.presences.contains({each.about, each.who})) return false;
+    const bool allowed = each.who == from.id && from.presences.size() < most_reader_presences;
+    if (allowed) from.presences.emplace(each.about, each.who);
+    return !allowed;
+  });
+  with_.presences.receive(from.id, body, now);
+}
+
 void dispatcher::on_digest(peer& from, const digest& body, instant now) {
-  from.last_digest = now;
-  if (body.time != 0) with_.clocks.on_time(from, body.time);
+  if (!from.reads_only()) {
+    from.last_digest = now;
+    if (body.time != 0) with_.clocks.on_time(from, body.time);
+  }
   with_.rounds.on_digest(from, body, now);
 }
 
@@ -198,6 +248,7 @@ void dispatcher::on_offer(peer& from, const offer& body, instant now) {
 }
 
 void dispatcher::on_exchange(peer& from, exchange body, instant now) {
+  if (from.reads_only()) body.runs.clear();
   // A member acknowledges a train only at its end. Until then, its requests show the progress.
   const auto own = std::ranges::find(body.missing, with_.identity.id(), &version_vector::entry::origin);
   if (own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)

@@ -71,6 +71,8 @@ class dispatcher {
   /// See `engine::receive`.
   wire::fault receive(std::span<const std::byte> frame, instant now, const std::optional<verified_peer>& from,
                       arrival how);
+  /// See `engine::attach`.
+  const peer& attach(const std::string& endpoint, replica_id id, role as, instant now);
   /// See `engine::on_files`.
   void on_files(std::function<void(replica_id from, engine::file_message)> take) {
     take_file_ = std::move(take);
@@ -81,6 +83,8 @@ class dispatcher {
   void note_arrival(replica_id sender, arrival how, instant now);
   void come_back(instant now);
   void on_hello(replica_id sender, const hello& body, instant now);
+  void welcome(const peer& remote, instant now);
+  void on_presence(peer& from, presence body, instant now);
   void on_digest(peer& from, const digest& body, instant now);
   void on_offer(peer& from, const offer& body, instant now);
   void on_exchange(peer& from, exchange body, instant now);

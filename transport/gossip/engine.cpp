@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -33,6 +34,10 @@ options within_limits(options all) {
   all.chunk_bytes = std::min(all.chunk_bytes, all.wire.elements / 2);
   all.update_bytes =
       std::min(all.update_bytes, std::numeric_limits<std::size_t>::max() / 4);  // no sum overflows
+  // The tickets that a server has taken would end when it sleeps, and their erased sums would stay for ever.
+  if (all.role) all.reuse_writers = false;
+  if (all.role && (all.members || !all.seeds.empty()))
+    throw option_error("role", "a node of a space has no members and no seeds: remove these options");
   return all;
 }
 
@@ -49,6 +54,7 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
     : options_(within_limits(with_current_names(std::move(options)))),
       identity_(std::move(self)),
       parts_(std::make_unique<engine_parts>(options_, identity_, seed, now, how)) {
+  set_reads_only(options_.role == role::reader);
   for (const std::string& each : options_.seeds) add_peer(each, now);
   parts_->join(now);
 }
@@ -73,6 +79,7 @@ std::shared_ptr<object> engine::open(opening& steps, instant now) {
 }
 
 void engine::erase(const std::string& name, instant now) {
+  require_writer();
   if (name.empty() || name.size() > options_.max_name_bytes || name.starts_with(reserved_names))
     throw std::invalid_argument(
         fmt::format("cannot erase '{}': the name is empty, too long or reserved", name));
@@ -80,6 +87,7 @@ void engine::erase(const std::string& name, instant now) {
 }
 
 void engine::import(std::vector<object_delta> parts, instant now) {
+  require_writer();
   // What a new process has from its disk may be erased by now, and the import has to outlive that.
   parts_->ledger.direct.import(std::move(parts), now, !parts_->catching_up.done());
 }
@@ -290,7 +298,7 @@ std::size_t engine::copies(std::uint64_t sequence) const {
 }
 
 std::shared_ptr<const copy_count> engine::sync(std::size_t copies, instant now) {
-  joined(*parts_);
+  if (!options_.is_client()) joined(*parts_);
   return parts_->delivery.sync(copies, now);
 }
 
@@ -303,6 +311,46 @@ bool engine::knows_members() const { return parts_->delivery.knows_members(); }
 
 const membership::detector* engine::detector() const {
   return parts_->group ? &parts_->group->detector() : nullptr;
+}
+
+void engine::attach(const std::string& endpoint, replica_id id, role as, instant now) {
+  assert(options_.role && "only the nodes of a space drop the frames of a reader");
+  if (id == replica_id{} || id == self().id()) return;
+  const bool known = parts_->peers.at(endpoint) != nullptr;
+  const peer& remote = parts_->dispatcher.attach(endpoint, id, as, now);
+  if (known || as == role::server) return;
+  hide_log(endpoint);  // it may have what was erased before this user got in
+  parts_->rounds.offer_to(remote, now);
+}
+
+void engine::detach(const std::string& endpoint, instant now) {
+  const peer* const remote = parts_->peers.at(endpoint);
+  if (remote == nullptr) return;
+  const replica_id id = remote->id;
+  const bool client = remote->attached != role::server;
+  parts_->peers.drop(endpoint);
+  parts_->comparison.leave(id);
+  if (client) parts_->presences.end(id, now);
+}
+
+void engine::hide_log(const std::string& endpoint) {
+  if (peer* const remote = parts_->peers.at(endpoint)) remote->hidden_batches = log().appended();
+}
+
+std::uint64_t engine::size(instant now) { return parts_->usage.size(now); }
+
+std::uint64_t engine::growth() const { return parts_->usage.growth(options_.max_name_bytes); }
+
+replica_id engine::copies_from() const { return parts_->comparison.partner(); }
+
+void engine::compact_storage() {
+  parts_->ledger.notes.eras_known(true);  // or the batches of offline writes would stay
+  if (parts_->ledger.recorder) parts_->ledger.recorder->copied();
+}
+
+bool engine::is_written() const {
+  const auto& records = parts_->ledger.recorder;
+  return !pending() && !transferring() && (!records || (!records->running() && records->has_written(records->copies())));
 }
 
 void engine::on_files(std::function<void(replica_id from, file_message)> take) {

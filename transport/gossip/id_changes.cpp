@@ -60,7 +60,8 @@ void id_changes::renew(instant now) {
 }
 
 void id_changes::retire(instant now) {
-  const peer* const latest = with_.peers.latest();  // it is the most likely to be running
+  // This peer is the most likely to be running. A server spends no rights, and its id ends when it sleeps.
+  const peer* const latest = with_.options.role ? nullptr : with_.peers.latest();
   const replica_id heir = latest != nullptr ? latest->id : replica_id{};
   const std::set<replica_id> ids{with_.identity.id(), with_.identity.writer().id()};
   const replica_id continued = with_.succession.hands_on_own_id() ? with_.identity.id() : replica_id{};

@@ -53,7 +53,8 @@ void publisher::start(std::size_t most, log_function log, log_function log_info,
 }
 
 void publisher::publish(const gossip::event& event, instant now) {
-  if (event.kind == gossip::event_kind::storage_recovered) {
+  if (event.kind == gossip::event_kind::storage_recovered ||
+      event.kind == gossip::event_kind::server_joined) {
     inform(event.text);
   } else if (const auto line = log_line(event)) {
     // Seeds have no id before they answer.

@@ -265,7 +265,8 @@ class engine {
   /// How many of these members have acknowledged the first `sequence` batches.
   std::size_t copies(std::uint64_t sequence) const;
   /// Begins to wait until so many members keep all earlier updates; see `node::sync`. The wait ends when the
-  /// result says `enough`, or is destroyed. Throws `std::logic_error` without `options::members`.
+  /// result says `enough`, or is destroyed. The client of a space counts itself and its server. Throws
+  /// `std::logic_error` for any other node without `options::members`.
   std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
   /// Begins to wait until the members of `call` have confirmed all earlier updates. If it is passed again
   /// with other names, it waits for the same updates. Throws `std::logic_error` without `options::members`.
@@ -274,6 +275,36 @@ class engine {
   bool knows_members() const;
   /// The failure detector, or null without `options::members`.
   const membership::detector* detector() const;
+  /// @}
+
+  /// @name Spaces, which need `options::role`. The classes in `hearsay::spaces` call these.
+  /// @{
+
+  /// Makes the node `id` the peer at `endpoint` until `detach`, or changes its role. The transport watches
+  /// the connection, so no hellos are needed. Frames of other nodes are ignored. No frame of a
+  /// `role::reader` changes anything but its own presence. The log is hidden from each new client.
+  void attach(const std::string& endpoint, replica_id id, role as, instant now);
+  /// Drops the peer at an endpoint, if there is one. The presence of a client ends with it.
+  void detach(const std::string& endpoint, instant now);
+  /// Lets this peer get none of the batches so far. It copies the objects instead, and so never sees what was
+  /// written and erased again.
+  void hide_log(const std::string& endpoint);
+  /// Makes a client a reader, or a writer again. The functions that write then throw `access_error`.
+  void set_reads_only(bool reads_only) { identity_.set_reads_only(reads_only); }
+  /// Throws `access_error` if this node is a reader. Any thread may call it.
+  void require_writer() const {
+    if (identity_.reads_only()) throw access_error();
+  }
+  /// The encoded size of all objects, with their names. Encodes the objects that have changed.
+  std::uint64_t size(instant now);
+  /// Rises at least by as much as merges and updates can have raised `size`. O(1).
+  std::uint64_t growth() const;
+  /// The peer whose objects this node copies at the moment, or 0.
+  replica_id copies_from() const;
+  /// Lets a checkpoint replace the stored batches soon.
+  void compact_storage();
+  /// True if the storage has got writes for all that the objects contain.
+  bool is_written() const;
   /// @}
 
   /// @name Files, whose bytes the caller keeps. A `node` does that.
@@ -326,6 +357,7 @@ class engine {
  private:
   // Runs an update, and again under a new id if the numbers of this one are used up.
   void with_id(const auto& update, instant now) {
+    require_writer();
     try {
       update();
     } catch (const exhausted_error&) {

@@ -101,6 +101,15 @@ enum class event_kind : std::uint8_t {
   /// A table is three quarters full, and will refuse data at its limit. `text` names the option.
   nearly_full,
 
+  /// A server has admitted this client. `text` names it.
+  server_joined,
+  /// The connection to a server has ended, or cannot be made. `text` says why. The client keeps trying.
+  server_lost,
+  /// The server refuses the token of this client, or its updates. `text` says why. The updates stay here,
+  /// and arrive once the server takes them.
+  server_refuses,
+  /// The space was deleted on the server. This client has erased its copy, and connects no more.
+  space_deleted,
   object_heard [[deprecated("it is called unopened_object")]] = unopened_object,  ///< an earlier name
   identity_taken [[deprecated("it is called id_in_use")]] = id_in_use,            ///< an earlier name
 };

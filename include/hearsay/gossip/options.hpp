@@ -15,6 +15,7 @@
 #include <hearsay/crdt/detail/engaging_optional.hpp>
 #include <hearsay/crdt/detail/renamed.hpp>
 #include <hearsay/crdt/replica_id.hpp>
+#include <hearsay/gossip/role.hpp>
 #include <hearsay/gossip/storage.hpp>
 #include <hearsay/membership/options.hpp>
 #include <hearsay/wire/limits.hpp>
@@ -188,6 +189,12 @@ struct options {
   /// The node only shows data that another node keeps for it. It counts as no copy, and confirms a batch only
   /// when its objects show it. `node_options::shared_dir` sets this.
   bool mirror = false;
+  /// Set if the node belongs to a space. It then has no members and no seeds; see `engine::attach`.
+  /// `node_options::server` sets this.
+  std::optional<gossip::role> role{};
+
+  /// True for a writer and a reader.
+  bool is_client() const { return role && role != gossip::role::server; }
 };
 
 /// Moves what a program has set under earlier names of options to the current ones. An engine does it itself.

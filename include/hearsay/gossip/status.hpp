@@ -34,9 +34,11 @@ enum class problem_kind : std::uint8_t {
   updates_set_aside,  ///< updates of an object cannot be merged yet
   table_nearly_full,  ///< a table is near its limit
   tombstones,         ///< the tombstones of an object outweigh its live data
+  server_silent,      ///< the client of a space reaches no server
+  server_refuses,     ///< the server refuses its token, or its updates
 };
 /// The number of these kinds.
-inline constexpr std::size_t problem_kinds = static_cast<std::size_t>(problem_kind::tombstones) + 1;
+inline constexpr std::size_t problem_kinds = static_cast<std::size_t>(problem_kind::server_refuses) + 1;
 
 /// What all problems of one kind have in common. None of the texts contains a name.
 struct explanation {

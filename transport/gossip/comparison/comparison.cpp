@@ -67,7 +67,7 @@ void comparison::begin_all(const peer& with, bool lagging, instant now) {
   const bool replaces = run_ && run_->kind == scope::all;
   if (replaces && (with.id == run_->peer || !is_deserted(now))) return;
   begin(with.id, scope::all, now);
-  if (run_) run_->lagging = lagging, run_->is_replacement = replaces;
+  if (partner() == with.id) run_->lagging = lagging, run_->is_replacement = replaces;
 }
 
 // True if the peer has probably ended before its first answer. Its retries would take longer than a node
@@ -87,6 +87,8 @@ bool comparison::follows_audit(const peer& of, instant now) {
 }
 
 void comparison::begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects) {
+  // It may have been a writer when it gave the reason for this.
+  if (const auto* const remote = with_.peers.find(peer); remote != nullptr && remote->reads_only()) return;
   if (run_ && run_->kind == scope::reverse) reverse_checks_.insert(run_->peer);  // it has to wait
   if (kind == scope::reverse) reverse_checks_.erase(peer);
   stop();
@@ -111,6 +113,12 @@ void comparison::stop() {
   with_.copies.clear();
   with_.questions.clear();
   with_.copied.abandon();
+}
+
+void comparison::leave(replica_id peer) {
+  if (partner() == peer) stop();
+  merges_.erase(peer);
+  reverse_checks_.erase(peer);
 }
 
 // The peer does not answer, or its batches do not come. A later round begins another comparison.

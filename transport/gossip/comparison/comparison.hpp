@@ -69,6 +69,10 @@ class comparison {
 
   /// True while this node compares its objects.
   bool active() const { return run_.has_value(); }
+  /// The peer of that comparison, or 0.
+  replica_id partner() const { return run_ ? run_->peer : replica_id{}; }
+  /// Takes nothing more from a peer that has gone, or has become a reader.
+  void leave(replica_id peer);
   /// Repairs incomplete objects at once, because the program has opened one.
   void hurry() { repair_at_ = repair_pause_ = {}; }
   /// See `compaction::on_new_peer`.

@@ -85,7 +85,22 @@ std::size_t delivery::majority() const {
   return std::max<std::size_t>(voters / 2 + 1, unsure && !with_.group->detector().is_leaf() ? 2 : 1);
 }
 
+// A client and its server are the only two copies that it can count.
+void delivery::count_at_server(sync_wait& of, copy_count& result, instant now) {
+  result = {.wanted = of.copies == copy_count::majority ? 2 : of.copies, .voters = 2};
+  if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of) || !is_saved(*of.own)) return;
+  result.own = stays() ? 1 : 0;
+  const peer* const server = with_.peers.latest();
+  if (server != nullptr && with_.holders.holds(server->id, *of.own)) {
+    result.others = {server->id};
+    confirmed_ = std::max(confirmed_, of.own->writes);
+  }
+  result.enough = result.own + result.others.size() >= result.wanted;
+  if (!result.enough && server != nullptr) want(of, {server->id}, 1, {&*of.own}, now);
+}
+
 void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
+  if (!with_.group) return count_at_server(of, result, now);
   const bool vote = of.copies == copy_count::majority;
   result = {.wanted = vote ? majority() : of.copies};
   if (vote)
@@ -363,7 +378,7 @@ void delivery::tick(instant now) {
 
 bool delivery::awaits_eras(const peer& from, instant now) {
   const holders::holder& known = with_.holders.of(from.id);
-  if (knows_eras_ || from.answers_inquiries == false) return false;
+  if (knows_eras_ || from.answers_inquiries == false || from.reads_only()) return false;
   knows_eras_ = known.checked != 0 || with_.catching_up.done();
   if (knows_eras_ || !with_.survivors.needs_eras(now)) return false;
   if (known.next_question <= now) with_.holders.ask(from.id, from, {}, now);
@@ -371,6 +386,8 @@ bool delivery::awaits_eras(const peer& from, instant now) {
 }
 
 void delivery::on_inquiry(replica_id sender, const inquiry& body, instant now) {
+  // In a space, nobody speaks for another node.
+  if (with_.options.role && (body.asker != sender || body.holder != with_.identity.id())) return;
   if (body.holder != with_.identity.id()) {
     peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
     if (holder == nullptr) return;
@@ -424,6 +441,7 @@ const std::string* delivery::endpoint_of(replica_id who) const {
 }
 
 void delivery::on_confirmation(replica_id sender, const confirmation& body, instant now) {
+  if (with_.options.role && (body.holder != sender || body.asker != with_.identity.id())) return;
   if (body.asker != with_.identity.id()) {
     const std::string* const to = sender == body.holder ? endpoint_of(body.asker) : nullptr;
     if (to != nullptr) with_.out.send(*to, body);

@@ -151,6 +151,7 @@ class delivery {
   bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
   std::size_t majority() const;
   bool is_last_member() const;
+  void count_at_server(sync_wait& of, copy_count& result, instant now);
   void count_copies(sync_wait& of, copy_count& result, instant now);
   void proceed_roll(roll_wait& of, roll_call& call, instant now);
   void proceed_leave(instant now);

@@ -12,7 +12,7 @@ void batch_log::append(replica_id origin, std::uint64_t sequence, bytes body, in
   static_cast<void>(sequence);
   own.bytes += body.size() + overhead;
   bytes_ += body.size() + overhead;
-  own.batches.push_back(order_.insert(order_.end(), {origin, std::move(body), time}));
+  own.batches.push_back(order_.insert(order_.end(), {origin, std::move(body), time, ++appended_}));
   if (own.bytes > budget_ / 2) busy_ = origin;
   while (bytes_ > budget_) {
     const auto busy = lanes_.find(busy_);

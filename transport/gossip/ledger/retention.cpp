@@ -65,6 +65,7 @@ void retention::sweep(const std::shared_ptr<object>& state, object_state& locked
   const auto tickets =
       with_.objects.is_current(state->key()) ? with_.tickets.ready() : std::vector<replica_id>();
   limits.tickets = tickets;
+  limits.may_write = !with_.identity.reads_only();
   const object_state::swept result = locked.sweep(limits, now);
   if (result.updated) {
     with_.flushes.touched(state, now);

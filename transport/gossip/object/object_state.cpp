@@ -325,7 +325,7 @@ object_state::swept object_state::sweep(const cutoffs& expired, instant now) {
   assert(arriving_.empty() && "nobody may see half a delta");
   state_.forget_tombstones(state_.expired_tombstones(expired));
   swept result;
-  if (sweeper_.due(expired, now)) {
+  if (expired.may_write && sweeper_.due(expired, now)) {
     cutoffs own = expired;
     own.writer = authors_.of(expired.writer);
     std::set<replica_id> mine{own.writer};

@@ -46,7 +46,8 @@ void object::adopt(const options& sizes) {
   part_bytes_ = sizes.flush_bytes;
   update_bytes_ = sizes.update_bytes;
   wire_ = sizes.wire;
-  repairs_ = sizes.repair_merges && state_.type().repairs;
+  rescues_ = sizes.repair_merges && state_.type().repairs;
+  repairs_ = rescues_ && !sizes.is_client();  // it may become a reader, and its server meets the same damage
   keep_removals_for(sizes.keep_removals);
 }
 
@@ -132,7 +133,7 @@ void object::erase(std::uint64_t era, std::optional<own_updates> own) {
       pending_.merge_into(*kept);
     }
     if (own && !own->whole_state) {
-      const value_ptr rescued = repairs_ ? state_.rescue_from_erasure(*kept) : nullptr;
+      const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*kept) : nullptr;
       std::vector<replica_id> writers = authors_.used();
       std::ranges::copy(authors_.continued(), std::back_inserter(writers));
       // The rescues that merges have caused concern the content that is erased now.

@@ -59,7 +59,8 @@ void fragments::on_request(const peer& from, const next_fragment& asked, instant
   const bool batch = asked.of.is == large_item::sort::batch;
   if (batch) {
     const dot name = batch_in(asked.of);
-    if (const bytes* const body = with_.log.find(name.by, name.counter)) whole = *body;
+    if (with_.log.shows(name.by, name.counter, from.hidden_batches))
+      whole = *with_.log.find(name.by, name.counter);
   } else if (const auto held = kept_.find(from.id); held != kept_.end() && held->second.name == asked.of) {
     held->second.used = now;
     whole = held->second.body;

@@ -110,6 +110,16 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
   return on_frame(id, now);
 }
 
+peer& peer_table::attach(replica_id id, const std::string& endpoint, role as, instant now, bool& fresh) {
+  peer& remote = by_endpoint_.try_emplace(endpoint, peer{.endpoint = endpoint, .id = {}}).first->second;
+  remote.attached = as;
+  on_hello(id, endpoint, now, fresh);
+  remote.takes_fragments = remote.answers_inquiries = remote.handles_churn = true;
+  if (remote.reads_only()) remote.last_digest.reset();  // its clock no longer counts
+  set_one_way(remote, as != role::server);
+  return remote;
+}
+
 peer* peer_table::on_frame(replica_id id, instant now) {
   peer* const remote = find(id);
   if (remote) on_reached(*remote, now);
@@ -122,7 +132,7 @@ void peer_table::on_reached(peer& remote, instant now) {
   remote.unanswered = 0;
   remote.closed = false;
   remote.failure.clear();
-  remote.next_hello = remote.member ? instant::max() : now + max_silence();
+  remote.next_hello = remote.member || remote.attached ? instant::max() : now + max_silence();
   hello_at_ = std::min(hello_at_, remote.next_hello);
 }
 
@@ -186,6 +196,8 @@ void peer_table::detach(peer& remote, instant now) {
 peer* peer_table::draw(generator& random, std::uint64_t hash, instant now) {
   bool must_answer = true;
   const auto fit = [&](const peer* remote) {
+    // A client makes rounds itself, and `pushes` tells it of each change.
+    if (remote && remote->attached.value_or(role::server) != role::server) return false;
     return remote && remote->demoted_until <= now && !(must_answer && remote->unanswered != 0);
   };
   must_answer = std::ranges::any_of(by_id_, [&](const auto& each) { return fit(each.second); });
@@ -232,7 +244,8 @@ void peer_table::shuffle(generator& random, const std::function<bool(const peer*
 const peer* peer_table::random_peer(generator& random, instant now) const {
   std::vector<const peer*> fit;
   for (const auto& [id, remote] : by_id_) {
-    if (remote->unanswered == 0 && remote->demoted_until <= now) fit.push_back(remote);
+    if (remote->unanswered == 0 && remote->demoted_until <= now && !remote->reads_only())
+      fit.push_back(remote);
   }
   return fit.empty() ? nullptr : fit[draw::index(random, fit.size())];
 }
@@ -240,7 +253,8 @@ const peer* peer_table::random_peer(generator& random, instant now) const {
 const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) const {
   const peer* found = nullptr;
   for (const auto& [id, remote] : by_id_) {
-    if (remote->unanswered != 0 || remote->closed || (fits && !fits(*remote))) continue;
+    if (remote->unanswered != 0 || remote->closed || remote->reads_only() || (fits && !fits(*remote)))
+      continue;
     if (!found || found->last_heard < remote->last_heard) found = remote;
   }
   return found;
@@ -295,7 +309,8 @@ std::vector<peer*> peer_table::due_for_hello(generator& random, instant now) {
   if (hello_at_ > now) return {};
   std::erase_if(by_endpoint_, [&](const auto& each) {
     const peer& remote = each.second;
-    const bool gone = !remote.seed && !remote.member && remote.last_heard + options_.forget_peer <= now;
+    const bool gone =
+        !remote.seed && !remote.member && !remote.attached && remote.last_heard + options_.forget_peer <= now;
     if (gone) forget(remote.id);
     return gone;
   });

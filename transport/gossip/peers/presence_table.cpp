@@ -99,6 +99,15 @@ void presence_table::remove(const std::function<bool(replica_id)>& gone) {
   }
 }
 
+void presence_table::end(replica_id who, instant now) {
+  presence withdrawn;
+  for (const auto& [name, stored] : others_) {
+    if (name.second == who && stored.content)
+      withdrawn.entries.push_back({name.first, who, stored.version + 1});
+  }
+  if (!withdrawn.entries.empty()) receive(who, withdrawn, now);
+}
+
 void presence_table::tick(instant now) {
   if (repeat_at_ <= now) {
     repeat_at_ = instant::max();

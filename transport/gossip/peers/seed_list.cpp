@@ -94,7 +94,9 @@ const peer* seed_list::other_at(const std::string& endpoint) const {
   return alias != aliases_.end() && alias->second == with_.identity.id() ? nullptr : with_.peers.at(endpoint);
 }
 
-bool seed_list::empty() const { return seeds_.empty() || (!greeted_ && !unanswered()); }
+bool seed_list::empty() const {
+  return !with_.options.is_client() && (seeds_.empty() || (!greeted_ && !unanswered()));
+}
 
 bool seed_list::unanswered() const {
   const auto unresolved = [](const auto& each) { return !each.second.failure.empty(); };
@@ -104,6 +106,7 @@ bool seed_list::unanswered() const {
 }
 
 bool seed_list::may_answer(bool patient) const {
+  if (with_.options.is_client()) return resolving_;  // it dials a server, maybe once more
   constexpr unsigned first_hellos = 3;
   const auto hopeful = [&](const auto& each) {
     const peer* const remote = other_at(each.first);

@@ -55,7 +55,7 @@ class seed_list {
   /// True if the program has named no seed, or only this node itself.
   bool empty() const;
   /// True if the program has named no seed at all.
-  bool none() const { return seeds_.empty() && !resolving_; }
+  bool none() const { return seeds_.empty() && !resolving_ && !with_.options.is_client(); }
   /// True once any peer has said hello.
   bool greeted() const { return greeted_; }
   /// True if a seed stands for another node, and no node has ever said hello.

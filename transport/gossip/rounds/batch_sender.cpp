@@ -41,7 +41,7 @@ bool batch_sender::add_run(exchange& body, const peer& to, const demand& demand,
                            std::size_t& left) {
   const auto [origin, known] = has;
   if (with_.folds.send_list(to, origin)) return true;
-  if (known < with_.log.floor(origin) || with_.log.last(origin) <= known) return false;
+  if (!with_.log.shows(origin, known + 1, to.hidden_batches)) return false;
   origin_run run{origin, known + 1, {}};
   if (const bytes* const first = with_.log.find(origin, run.first)) {
     // A large batch travels beside the exchange, so that it holds up no other origin.
@@ -102,6 +102,7 @@ bool batch_sender::send_own(peer& to, std::uint64_t known, instant now) {
   if (to.own_sent.by == self) known = std::max(known, to.own_sent.counter);
   const std::uint64_t last = with_.versions.at(self);
   if (with_.options.mode == mode::pull || known >= last || to.agreed == with_.versions.hash()) return false;
+  if (!with_.log.shows(self, known + 1, to.hidden_batches)) return false;
   const std::size_t room = std::min(most_unasked, room_for(peer_table::demand_for(to, now)));
   exchange unasked;
   origin_run& run = unasked.runs.emplace_back(origin_run{self, known + 1, {}});

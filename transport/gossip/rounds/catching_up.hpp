@@ -29,7 +29,10 @@ class catching_up {
     peer_table& peers;
   };
 
-  explicit catching_up(const needs& with) : with_(with) {}
+  /// The server of a space waits for nobody.
+  explicit catching_up(const needs& with) : with_(with), done_(with.options.role == role::server) {
+    if (done_) with_.notes.eras_known(true);
+  }
 
   /// Notes the entries in which the version vector of a peer may differ from this node's.
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
@@ -51,7 +54,7 @@ class catching_up {
   replica_id first_peer_{};
   std::vector<version_vector::entry> goal_;  // what it had, and this node still lacks
   std::uint64_t folds_ = 0;                  // the sum of the origins of its folds
-  bool done_ = false;
+  bool done_;
 };
 
 }  // namespace hearsay::gossip

@@ -59,7 +59,7 @@ void fold_gossip::on_vector(const peer& from, std::span<const version_vector::en
     if (found != with_.origins.all_folded().end()) stale.push_back({origin, found->second.sequence});
   }
   if (stale.empty()) return;
-  if (!is_held(now)) return send_cover(from, std::move(stale));
+  if (!is_held(now) || from.reads_only()) return send_cover(from, std::move(stale));
   for (const version_vector::entry& each : stale) with_.origins.unfold(each.origin, now);
 }
 

@@ -236,7 +236,7 @@ void rounds::on_digest(peer& from, const digest& body, instant now) {
   if (body.hash == with_.versions.hash()) {
     ++with_.stats.equal_digests;
     from.joining = false;
-    shown_(from, {});
+    if (!from.reads_only()) shown_(from, {});
     from.agreed = spread_hash_ = body.hash;
     if (body.states) with_.audit.check(from, *body.states, now);
     return;
@@ -255,6 +255,7 @@ void rounds::on_digest(peer& from, const digest& body, instant now) {
 // batches after those, but offers only what it claims to have.
 void rounds::send_vector(const peer& to, std::uint8_t wishes, instant now) {
   constexpr auto batches = static_cast<std::uint8_t>(wish::batches);
+  if (to.reads_only()) wishes &= ~batches;
   const auto tell = [&](std::uint8_t wanted, std::vector<version_vector::entry> entries) {
     if (wanted != 0)
       with_.out.send(to.endpoint, full_vector{wanted, std::move(entries), peer_table::demand_for(to, now)});
@@ -322,12 +323,13 @@ void rounds::add_batches(exchange& body, peer& to, const std::vector<version_vec
 // differ only in origins that an older member has dropped.
 bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                      const demand& demand, bool ranked, instant now) {
-  if (ranked || has(wishes, wish::request)) shown_(to, theirs);  // else see `send_vector`
+  const bool believed = !to.reads_only();
+  if (believed && (ranked || has(wishes, wish::request))) shown_(to, theirs);  // else see `send_vector`
   exchange body;
   body.answers = demand.time;
   std::vector<version_vector::entry> lacking;
   bool equal = to.handles_churn == false;
-  for (const auto& [origin, known] : theirs) {
+  for (const auto& [origin, known] : believed ? std::span(theirs) : std::span(theirs).first(0)) {
     if (known > with_.origins.reached(origin)) with_.origins.unfold(origin, now);
     if (ranked || has(wishes, wish::request))
       with_.trains.merged_by_peer(origin, known);  // else see `send_vector`

@@ -48,6 +48,11 @@ const explanation& explain(problem_kind kind) noexcept {
        "In C++, raise the option that the description names."},
       {"tombstones", "The tombstones of an object outweigh its live data",
        "Set the option keep_removals, or copy the data to a new object."},
+      {"server_silent", "No server answers",
+       "Check the address, the network and the certificate. Updates wait on this node until then."},
+      {"server_refuses", "The server refuses this client or its updates",
+       "Give it a valid token with the access 'write'. If the space is full, erase something, or raise the "
+       "claim 'bytes' of the token."},
   }};
   static_assert(!all.back().code.empty(), "each kind needs a row");
   return all[static_cast<std::size_t>(kind)];

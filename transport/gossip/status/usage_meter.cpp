@@ -142,6 +142,23 @@ bool usage_meter::measure_part(object_table::row& of, instant now) {
   return false;
 }
 
+std::uint64_t usage_meter::size(instant now) {
+  std::uint64_t sum = 0;
+  for (const auto& [key, each] : objects_.all()) {
+    // Entries with a TTL leave without any delta.
+    if (key.type != 0 &&
+        (each.usage.bound != each.usage.measured || (each.state && each.state->has_ttls()))) {
+      unfinished_.erase(key);
+      while (measure_part(*objects_.locate(key), now)) {
+      }
+    }
+    sum += object_bytes + key.name.size() + each.usage.bound;
+    if (const object::turn locked = each.state ? each.state->try_turn() : nullptr)
+      sum += encoded_bytes(locked->all_receipts());
+  }
+  return sum;
+}
+
 void usage_meter::report(engine_status& to, instant shared_until, instant now) const {
   std::vector<std::pair<double, const object_table::row*>> sizes, rates;
   for (const object_table::row& each : objects_.all()) {

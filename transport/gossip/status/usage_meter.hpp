@@ -23,6 +23,7 @@ class usage_meter {
   static constexpr std::size_t step_bytes = std::size_t{64} * 1024;
   /// A measurement encodes about this much. The next one continues the objects that it has not finished.
   static constexpr std::size_t most_bytes = std::size_t{1} << 20;
+  static constexpr std::size_t object_bytes = 64;       ///< what `size` adds for each object, beside its name
   static constexpr std::size_t most_candidates = 1024;  ///< of a measurement
 
   explicit usage_meter(object_table& objects) : objects_(objects) {}
@@ -36,6 +37,12 @@ class usage_meter {
   void begin(instant now);
   /// Does a step of it. Returns false if it is over.
   bool measure(instant now);
+  /// See `engine::size`.
+  std::uint64_t size(instant now);
+  /// See `engine::growth`.
+  std::uint64_t growth(std::size_t name_bytes) const {
+    return objects_.delta_bytes() + objects_.additions() * (object_bytes + name_bytes);
+  }
   /// Sets the facts about objects. Members have all updates from before `shared_until`. O(objects).
   void report(engine_status& to, instant shared_until, instant now) const;
 

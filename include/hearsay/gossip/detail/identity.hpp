@@ -42,7 +42,13 @@ class identity {
   /// True if the node has begun with such an id.
   bool has_continued() const { return continued_ != replica_id{}; }
 
+  /// True while this node is a `role::reader`. It then makes no batches.
+  bool reads_only() const { return reads_only_; }
+  /// Changes that.
+  void set_reads_only(bool reads_only) { reads_only_ = reads_only; }
+
  private:
+  std::atomic<bool> reads_only_ = false;
   std::list<replica> replicas_;
   std::atomic<replica*> self_, writer_;
   replica_id continued_{};

@@ -38,6 +38,13 @@ class batch_log {
   /// When this node has got that batch, or nothing. O(log origins).
   std::optional<instant> time_of(replica_id origin, std::uint64_t sequence) const;
 
+  /// Counts the calls of `append`.
+  std::uint64_t appended() const { return appended_; }
+  /// True if the log has this batch, and it is none of the first `hidden` that were appended. O(log origins).
+  bool shows(replica_id origin, std::uint64_t sequence, std::uint64_t hidden) const {
+    const stored* const found = locate(origin, sequence);
+    return found != nullptr && found->number > hidden;
+  }
   /// The log has every known batch of `origin` with a sequence above this one. O(log origins).
   std::uint64_t floor(replica_id origin) const;
 
@@ -65,6 +72,7 @@ class batch_log {
     replica_id origin;
     bytes body;
     instant time;
+    std::uint64_t number;  // see `appended`
   };
   struct lane {
     std::deque<std::list<stored>::iterator> batches;  // from floor + 1 on, without gaps
@@ -77,6 +85,7 @@ class batch_log {
 
   std::size_t budget_;
   std::size_t bytes_ = 0;
+  std::uint64_t appended_ = 0;
   std::list<stored> order_;  // oldest first
   std::map<replica_id, lane> lanes_;
   replica_id spared_;

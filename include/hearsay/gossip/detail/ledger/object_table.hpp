@@ -142,8 +142,11 @@ class object_table {
   /// Notes a delta for the status; see `usage_record::add`.
   void note_delta(row& of, std::size_t size, bool update, instant now) {
     of.second.usage.add(size, update, now);
+    delta_bytes_ += size;
     count_later(of);
   }
+  /// The sum of all these sizes.
+  std::uint64_t delta_bytes() const { return delta_bytes_; }
   /// Adds an object to the next result of `take_uncounted`.
   void count_later(row& which) {
     if (!std::exchange(which.second.usage.uncounted, true)) uncounted_.try_emplace(which.first);
@@ -161,6 +164,7 @@ class object_table {
   map objects_;
   std::size_t erased_names_ = 0;  // the keys with type 0
   std::uint64_t additions_ = 0;
+  std::uint64_t delta_bytes_ = 0;
   std::map<std::uint32_t, std::string> types_;
   std::set<object_key> conflicts_;  // already reported
   std::set<object_key> changed_;

@@ -196,6 +196,7 @@ class object_state {
   receipts receipts_;
   gossip::authors authors_;
   bool repairs_ = false;  // see `options::repair_merges`
+  bool rescues_ = false;  // likewise, for the writes that outlive an erasure
 
  private:
   // Calls `make(changes)`, which changes the state for another node or for a deadline.

@@ -27,6 +27,7 @@ struct cutoffs {
   std::uint64_t wall = 0;                                      ///< the time in milliseconds
   replica_id writer{};                                         ///< the id under which the node writes
   std::span<const replica_id> tickets{};  ///< further ids under which no other node can write
+  bool may_write = true;                  ///< false if the node must not make an update of what it removes
 };
 
 /// Tombstones of an lww_map before this time have expired at `wall`. It rises in steps, so that two nodes

@@ -55,7 +55,13 @@ struct peer {
   std::optional<bool> answers_inquiries{};  ///< likewise
   std::optional<bool> handles_churn{};      ///< likewise
   bool joining = true;                      ///< see `newcomers`
-  std::string failure{};  ///< why the transport has failed to connect to it since its last frame
+  std::string failure{};             ///< why the transport has failed to connect to it since its last frame
+  std::optional<role> attached{};    ///< see `engine::attach`; such a peer gets no regular hellos
+  std::uint64_t hidden_batches = 0;  ///< see `engine::hide_log` and `batch_log::shows`
+  std::set<std::pair<std::uint64_t, replica_id>> presences{};  ///< the topics and ids that a reader has used
+
+  /// True if this node must neither ask the peer for anything, nor believe what it says.
+  bool reads_only() const { return attached == role::reader; }
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
   /// it has forgotten out of its hashes, so these can differ although a comparison finds nothing.
@@ -82,6 +88,8 @@ class peer_table {
   /// full and all peers in it seem to be alive. `fresh` becomes true if the peer is new, or is a new
   /// process at a known endpoint.
   peer* on_hello(replica_id id, const std::string& endpoint, instant now, bool& fresh);
+  /// See `engine::attach`. `fresh` is that of `on_hello`.
+  peer& attach(replica_id id, const std::string& endpoint, role as, instant now, bool& fresh);
   /// Notes that a frame came from the peer `id`, and returns the peer. Returns null if it has not said hello.
   peer* on_frame(replica_id id, instant now);
   /// The peer with this id, or null.
@@ -115,10 +123,11 @@ class peer_table {
 
   /// True once any round trip has been measured.
   bool knows_trip() const { return usual_trip_ > duration{0}; }
-  /// A random peer that has answered its last hello, or null if there is none. O(n).
+  /// A random peer that has answered its last hello and is no reader, or null if there is none. O(n).
   const peer* random_peer(generator& random, instant now) const;
 
-  /// The peer that has sent a frame last, of those that answer and `fits` accepts, or null. O(n).
+  /// The peer that has sent a frame last, of those that answer, are no readers, and `fits` accepts, or null.
+  /// O(n).
   const peer* latest(const std::function<bool(const peer&)>& fits = {}) const;
 
   /// The latest time that most clocks have passed: `own`, and those of the peers that have sent a digest in

@@ -72,6 +72,8 @@ class presence_table {
   void greet(const std::string& endpoint);
   /// Withdraws the values of every node for which `gone(id)` is true.
   void remove(const std::function<bool(replica_id)>& gone);
+  /// Withdraws the values of a node whose only connection has ended, and tells the peers.
+  void end(replica_id who, instant now);
   /// Does all work that is due.
   void tick(instant now);
   /// When `tick` must be called next.
