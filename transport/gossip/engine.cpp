@@ -348,6 +348,8 @@ void engine::compact_storage() {
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();
 }
 
+bool engine::is_confirmed() const { return !pending() && parts_->delivery.is_confirmed(); }
+
 bool engine::is_written() const {
   const auto& records = parts_->ledger.recorder;
   return !pending() && !transferring() && (!records || (!records->running() && records->has_written(records->copies())));

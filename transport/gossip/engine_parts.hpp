@@ -72,7 +72,7 @@ struct engine_parts {
       {options, stats, identity, ledger.log, ledger.origins, ledger.versions, peers, out, fragments, folds}};
   batch_requests requests{{options, ledger.origins, ledger.versions, peers, fragments}};
   gossip::rounds rounds;
-  gossip::pushes pushes{{options, ledger.versions, peers, rounds}};
+  gossip::pushes pushes{{options, ledger.versions, peers, rounds, sender}};
 
   // delivery/
   gossip::holders holders{{options, identity, ledger.origins, ledger.versions, ledger.objects, ledger.written,

@@ -303,6 +303,8 @@ class engine {
   replica_id copies_from() const;
   /// Lets a checkpoint replace the stored batches soon.
   void compact_storage();
+  /// True if a peer has confirmed all updates that this process has made.
+  bool is_confirmed() const;
   /// True if the storage has got writes for all that the objects contain.
   bool is_written() const;
   /// @}

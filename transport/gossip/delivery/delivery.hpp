@@ -85,6 +85,8 @@ class delivery {
   void stop(std::optional<duration> timeout, bool for_good, instant now);
   bool stopped() const { return stop_ && stop_->over; }
   std::string close(instant now);
+  /// See `engine::is_confirmed`.
+  bool is_confirmed() const { return confirmed_ >= with_.written.number; }
   bool knows_members() const;
   /// @}
 

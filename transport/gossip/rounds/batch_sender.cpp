@@ -116,6 +116,26 @@ bool batch_sender::send_own(peer& to, std::uint64_t known, instant now) {
   return true;
 }
 
+bool batch_sender::send_since(peer& to, const version_vector& known, instant now) {
+  exchange unasked;
+  std::size_t size = 0;
+  for (const version_vector::entry& own : with_.versions.entries()) {
+    const std::uint64_t first = known.at(own.origin) + 1;
+    if (own.sequence < first) continue;
+    if (own.is_fold() || !with_.log.shows(own.origin, first, to.hidden_batches)) return false;
+    origin_run& run = unasked.runs.emplace_back(origin_run{own.origin, first, {}});
+    for (size += run_overhead; first + run.batches.size() <= own.sequence;) {
+      const bytes* const next = with_.log.find(own.origin, first + run.batches.size());
+      if (next == nullptr || (size += next->size() + batch_overhead) > most_unasked) return false;
+      run.batches.push_back(*next);
+    }
+  }
+  if (unasked.runs.empty()) return false;
+  send(to, unasked, now);
+  to.agreed = with_.versions.hash();
+  return true;
+}
+
 // The hash of the version vector without this node's later batches.
 std::uint64_t batch_sender::hash_up_to(std::uint64_t own) const {
   const replica_id self = with_.identity.id();

@@ -55,6 +55,9 @@ class batch_sender {
   /// Sends a peer this node's batches after the first `known`, except for those that it was sent before.
   /// Returns false if there are none, or they are large.
   bool send_own(peer& to, std::uint64_t known, instant now);
+  /// Sends the batches of all origins that a peer with this vector lacks, if they are few. Returns whether it
+  /// has.
+  bool send_since(peer& to, const version_vector& known, instant now);
   /// See `engine::own_sent`.
   std::uint64_t own_sent() const { return own_sent_.by == with_.identity.id() ? own_sent_.counter : 0; }
 

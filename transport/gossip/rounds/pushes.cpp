@@ -22,13 +22,16 @@ void pushes::tick(instant now) {
     peer* const to = with_.peers.find(*next);
     assert(to != nullptr && "the table removes a peer from this set when it forgets the peer");
     if (to->closed || to->unanswered != 0 || to->pushed == hash) continue;
+    if (to->attached && to->agreed == hash) continue;  // it has sent the change
     if (sent++ == most_at_once) return;
     to->pushed = hash;
     last_ = to->id;
     earliest_ = now + with_.options.round_min;
-    with_.rounds.offer_to(*to, now);
+    if (!to->attached || to->agreed != done_ || !with_.sender.send_since(*to, told_, now))
+      with_.rounds.offer_to(*to, now);
   }
   done_ = hash;
+  if (with_.options.role) told_ = with_.versions;
 }
 
 }  // namespace hearsay::gossip

@@ -17,6 +17,8 @@ namespace hearsay::gossip {
 /// Rounds rely on each node passing an update on to a few others. Peers that only dial out cannot reach each
 /// other, so the node to which they are connected sends a digest to every one of them. A leaf with three hubs
 /// thus gets three digests. If only the first hub sent one, updates would be late while that hub is failing.
+///
+/// The client of a space has no other source, so its server sends it small batches in place of the digest.
 class pushes {
  public:
   struct needs {
@@ -24,6 +26,7 @@ class pushes {
     const version_vector& versions;
     peer_table& peers;
     gossip::rounds& rounds;
+    batch_sender& sender;
   };
 
   /// The most digests in the time `options::round_min`.
@@ -39,6 +42,7 @@ class pushes {
  private:
   const needs with_;
   std::uint64_t done_ = 0;  // the hash of the last version vector that all of them were told
+  version_vector told_;     // that vector, on a server
   replica_id last_{};       // the peer that was told last
   instant earliest_{0};
 };

@@ -13,6 +13,7 @@ namespace {
 constexpr duration clock_pause = std::chrono::seconds(2);  // between two digests with this node's clock
 constexpr int growth = 4;  // factor by which the pause between rounds grows when there are no changes
 constexpr int calm = 8;    // times `round_min`: the longest pause while batches travel without rounds
+constexpr int longest_postponement = 5;  // times `round_max`
 
 constexpr std::size_t worth_a_round = 8192;  // bytes of new batches of this node
 
@@ -58,6 +59,8 @@ void rounds::notice(instant now) {
   const std::uint64_t own = with_.versions.at(with_.identity.id());
   const bool written = own > std::exchange(noticed_own_, own);
   const bool sent = written && with_.sender.send_unasked(now);
+  if (with_.options.role && (all_agree() || with_.peers.one_way().size() == with_.peers.all().size()))
+    return postpone(now);
   if (all_agree()) return calm_down(sent, now);
   const bool ends_pause = written && interval_ > with_.options.round_min;
   if (ends_pause) fresh_contacts_ = 2;
@@ -85,6 +88,15 @@ void rounds::calm_down(bool sent, instant now) {
   calm_until_ = std::min(calm_until_, now + calm * with_.options.round_min);
   next_round_ = std::min(sent ? now + with_.options.round_min : next_round_, calm_until_);
   interval_ = std::min(interval_, (sent ? growth : calm) * with_.options.round_min);
+}
+
+// The connections of a space hardly ever lose a frame, and each frame costs its server a wakeup. A server
+// without partners has nobody to contact anyway.
+void rounds::postpone(instant now) {
+  spread_hash_ = with_.versions.hash();
+  if (interval_ < with_.options.round_max) return;  // something else has woken the rounds
+  calm_until_ = std::min(calm_until_, now + longest_postponement * with_.options.round_max);
+  next_round_ = std::min(now + 2 * with_.options.round_max, calm_until_);
 }
 
 void rounds::send_own(replica_id to, std::uint64_t known, instant now) {
@@ -417,7 +429,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     if (more || (in_train && outcome == batch_intake::outcome::known))
       lacking.push_back({run.origin, batch_requests::backlog});
     // An earlier frame was lost, and the peer does not know that.
-    if (unasked && outcome == batch_intake::outcome::gap && run.origin == from.id)
+    if (unasked && outcome == batch_intake::outcome::gap && (run.origin == from.id || with_.options.role))
       lacking.push_back({run.origin, run.first});
     with_.requests.end(run.origin, more ? batch_requests::backlog : received);
   }
@@ -427,7 +439,9 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   if (usable) with_.comparison.on_batches(now);
   // This node may never see the vector of a peer that only dials out.
   with_.folds.on_vector(from, sent, now);
-  if (agreed || !unasked) from.agreed = with_.versions.hash();  // most likely, once the peer has the answer
+  // Most likely, once the peer has the answer. That is not enough for a client, which `pushes` would skip.
+  if (agreed || (!unasked && from.attached.value_or(role::server) == role::server))
+    from.agreed = with_.versions.hash();
   exchange answer;
   answer.answers = body.demand.time;
   if (!lacking.empty()) {

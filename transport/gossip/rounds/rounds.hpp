@@ -131,6 +131,7 @@ class rounds {
 
   bool all_agree() const;
   void calm_down(bool sent, instant now);
+  void postpone(instant now);
   bool fills_answer() const;
   void offer_own(const peer& to, instant now);
   void begin_contact(instant now);
