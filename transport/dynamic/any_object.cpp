@@ -15,6 +15,7 @@
 #include "carry_out.hpp"
 #include "operation.hpp"
 #include "structured.hpp"
+#include "whole_value.hpp"
 
 namespace hearsay {
 namespace dynamic {
@@ -226,6 +227,15 @@ subscription watch_as_json(shared<T>& object, news_listener listen) {
 subscription follow(shared<document>& object, std::function<void(document& changes, bool again)> listen) {
   return object.watch(copy_listener<document>{
       [listen = std::move(listen)](auto& news) { listen(news.changes, news.again); }});
+}
+
+std::optional<std::pair<kind, json>> whole_value(const gossip::object& of) {
+  const std::optional<kind> found = kind_of_type(of.type_name());
+  if (!found) return std::nullopt;
+  return with_type(*found, [&]<class T>(std::type_identity<T>) {
+    const auto look = [](const T& state) { return whole_json(state); };
+    return std::pair(*found, static_cast<const detail::node_object<T>&>(of).read(look));
+  });
 }
 
 }  // namespace dynamic

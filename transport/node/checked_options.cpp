@@ -87,6 +87,28 @@ void check_endpoints(node_options& o) {
               " is none, but only tcp connections carry frames back: use seeds with tcp://");
 }
 
+// Any other peer could pass data on without a token.
+void apply_server(node_options& o) {
+  if (!o.server) return;
+  const auto refuse = [](bool given, const std::string& option) {
+    require(option, !given,
+            phrase::option("server") + " does not go together with " + phrase::option(option) +
+                ": a client has no other peers. Remove it");
+  };
+  const node_options unset;
+  refuse(!o.seeds.empty() || !o.gossip.seeds.empty(), "seeds");
+  refuse(!o.name.empty() || o.gossip.members, "name");
+  refuse(!o.secret.empty() || o.key, "secret");
+  refuse(o.listen != unset.listen, "listen");
+  refuse(!o.advertise.empty() || !o.gossip.endpoint.empty(), "advertise");
+  refuse(o.cluster != unset.cluster || o.gossip.cluster != unset.cluster, "cluster");
+  require("gossip.wire",
+          o.gossip.wire == unset.gossip.wire && o.gossip.update_bytes == unset.gossip.update_bytes,
+          "a server has the default gossip.wire and gossip.update_bytes, so its clients need them, too");
+  o.advertise = no_address;
+  o.gossip.role = gossip::role::writer;
+}
+
 void check(const node_options& o) {
   constexpr auto longest = std::chrono::hours(24);
   const gossip::options& g = o.gossip;
@@ -127,6 +149,8 @@ node_options without_shared_dir(node_options options) {
   const detail::wording use_secret = "set " + phrase::option("secret") + " instead";
   refuse(!options.data_dir.empty() || options.gossip.storage, "data_dir", phrase::option("data_dir"),
          "set only one of them");
+  refuse(static_cast<bool>(options.server), "server", phrase::option("server"),
+         "give each process a data_dir of its own");
   refuse(options.keep_writer, "keep_writer", phrase::option("keep_writer"),
          "each process has an id of its own");
   refuse(options.key.has_value(), "key", "the key of a single node", use_secret);
@@ -154,6 +178,7 @@ node_options checked_options(node_options options) {
   }
   require("name", options.name.size() <= membership::max_name_bytes,
           fmt::format("a member's name may have at most {} bytes", membership::max_name_bytes));
+  apply_server(options);
   apply_secret(options);
   unite_with_engine(options);
   check_library();

@@ -14,12 +14,13 @@ connectivity::connectivity(node_options& options, const security* keys, transpor
       keys_(keys),
       counters_(counters),
       out_(out),
-      network_(std::in_place, options, keys, counters, out.log()),
+      network_(options.server ? std::optional<network>()
+                              : std::optional<network>(std::in_place, options, keys, counters, out.log())),
       seeds_(with_port(options), keys, wake),
       address_(options, seeds_, out.log(), wake) {}
 
 const node_options& connectivity::with_port(node_options& options) const {
-  options.listen = network_->endpoint();
+  if (network_) options.listen = network_->endpoint();
   return options;
 }
 
@@ -52,6 +53,7 @@ void connectivity::go_offline(gossip::duration linger) {
 }
 
 bool connectivity::follow_network(gossip::engine& engine, instant now) {
+  if (options_.server) return false;  // its uplink tells the engine whether a peer may still answer
   seeds_.tick(engine, now);
   if (!network_) return false;
   const bool new_network = address_.tick(now);

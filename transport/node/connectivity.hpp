@@ -23,7 +23,8 @@ namespace hearsay::transport {
 /// The place of a node in the network. Owns its sockets, its seeds and the endpoint that it announces, and
 /// reports their changes to the engine. All functions but `endpoint` need the engine's lock.
 ///
-/// Sockets and searches for seeds exist only while the node is online. The node keeps its first port.
+/// Sockets and searches for seeds exist only while the node is online. The node keeps its first port. The
+/// client of a space is never online in this sense; see `uplink`.
 class connectivity {
  public:
   using instant = gossip::instant;

@@ -28,7 +28,8 @@ void copy_waits::begin(gossip::engine& engine, gossip::instant now) {
   lock.unlock();                                            // a flush can take long
   if (begun_.size() != before) mail_.take_updates(engine);  // those that came before these waits
   for (std::size_t i = before; i < begun_.size(); ++i) {
-    if (engine.options().members) begun_[i]->count = engine.sync(begun_[i]->copies, now);
+    if (engine.options().members || engine.options().is_client())
+      begun_[i]->count = engine.sync(begun_[i]->copies, now);
   }
 }
 

@@ -23,6 +23,7 @@ void core_ptr::renew_identity() const {
 }
 
 void core_ptr::wait_to_update(const gossip::object& object) const {
+  (*this)->require_writer();
   transport::database* const disk = (*this)->disk();
   if (disk != nullptr && disk->full() && lock_count::held == 0) disk->wait_for_room();
   if (!object.flush_waits() || lock_count::held != 0) return;

@@ -75,7 +75,10 @@ node_stats node::stats() const { return core_->stats(); }
 
 std::vector<gossip::problem> node::health() const {
   std::vector<gossip::problem> all;
-  core_->run([&](gossip::engine& engine) { all = engine.health(steady_now()); });
+  core_->run([&](gossip::engine& engine) {
+    all = engine.health(steady_now());
+    if (const auto found = core_->server_problem()) all.push_back(*found);
+  });
   if (std::string why = folder_ ? folder_->problem() : ""; !why.empty())
     all.push_back({gossip::problem::subject::storage, {}, std::move(why)});
   return all;
@@ -141,6 +144,10 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
 
 saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope) const {
   require_no_lock();
+  if (copies > 2 && core_->options().is_client())
+    throw std::invalid_argument(fmt::format(
+        "the client of a space counts only itself and its server, so it never has {} copies: wait for 2",
+        copies));
   const gossip::instant end = steady_now() + timeout.value();
   transport::file_census files;
   if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();
@@ -170,6 +177,12 @@ saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope
 
 bool node::leave() {
   if (const auto folder = folder_; folder && !core_.inherited()) return folder->stop();
+  if (core_->options().is_client()) {
+    bool saved = false;  // a storage may have the writes of an earlier process
+    core_->run([&](gossip::engine& engine) { saved = !engine.options().storage && engine.is_confirmed(); });
+    saved = saved || sync(2, std::chrono::seconds(10)).enough;
+    return stop(), saved;
+  }
   const bool files_held = transport::hand_over_files(*core_);
   std::chrono::nanoseconds most{};
   core_->run([&](gossip::engine& engine) {

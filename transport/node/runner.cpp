@@ -45,6 +45,7 @@ runner::runner(node_options options, bool for_folder)
       admission_(options_.cluster_key ? std::make_unique<admission>(engine_, *keys_, options_, steady_now())
                                       : nullptr) {
   if (options_.keep_writer) engine_.keep_writer();
+  if (options_.server) server_ = options_.server.connect({options_, engine_, counters_, mail_, *out_});
   if (disk_)
     files_ = std::make_shared<file_service>(guarded_, engine_.options().wire, saver_, *mail_, *out_,
                                             data_dir_, options_.keep_all_files);
@@ -155,6 +156,9 @@ node_stats runner::stats() {
 }
 
 void runner::add_peer(const std::string& endpoint) {
+  if (server_)
+    throw detail::worded<std::logic_error>(phrase::about_call("add_peer") + "a node with " +
+                                           phrase::option("server") + " has no other peers");
   run([&](gossip::engine& engine) {
     net_.seeds().add(endpoint);
     if (!mail_->closed()) net_.seeds().tick(engine, steady_now());
@@ -163,6 +167,7 @@ void runner::add_peer(const std::string& endpoint) {
 
 void runner::set_online(bool online) {
   run([&](gossip::engine& engine) {
+    if (server_ && !mail_->closed()) return server_->set_online(online, steady_now());
     if (online == net_.online()) return;
     if (!online) return net_.go_offline(gossip::duration::zero());
     if (mail_->closed())
@@ -174,7 +179,7 @@ void runner::set_online(bool online) {
 
 bool runner::online() {
   bool answer = false;
-  run([&](gossip::engine&) { answer = net_.online(); });
+  run([&](gossip::engine&) { answer = is_online(); });
   return answer;
 }
 
@@ -218,11 +223,13 @@ void runner::main() {
   if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
   if (const std::string lost = engine_.close(steady_now()); !lost.empty()) out_->log().write(lost);
   net_.go_offline(linger);
+  if (server_) server_->close();
 }
 
 void runner::warn() {
   if (const std::string why = first_.why_not_continued(self().id()); !why.empty())
     out_->log().write(fmt::format("this node takes a new id despite keep_writer, because {}", why));
+  if (server_) return;
   if (options_.allow_insecure_network) {
     out_->log().write(fmt::format(
         "allow_insecure_network is set: nothing is encrypted, and anyone who reaches {} can read, "
@@ -258,11 +265,11 @@ gossip::duration runner::loop() {
     if (found.stop && !end) {
       end = now + options_.stop_timeout;
       retire(now);
-      const bool limited = options_.stop_timeout != node_options::while_progressing || !net_.online();
+      const bool limited = options_.stop_timeout != node_options::while_progressing || !is_online();
       engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now, leaves_);
     }
     syncs_.begin(engine_, now);
-    busy |= pump_.receive();
+    busy |= server_ ? server_->receive(now) : pump_.receive();
     if (options().storage) engine_.stored(now);
     net_.report_connections(engine_, now);
     if (engine_.next_tick() <= now) {
@@ -279,19 +286,20 @@ gossip::duration runner::loop() {
     pump_.apply_keys(now);
     if (files_) files_->tick(engine_, now);
     if (net_.online()) net_.sockets().tick(now);
-    busy |= pump_.send(now);
+    busy |= server_ ? server_->send(now) : pump_.send(now);
     busy |= publish_events(now);
     syncs_.report(engine_);
     if (busy) mail_->notify();
-    if (engine_.stopped() || (end && !net_.online() && !engine_.pending())) {
+    if (engine_.stopped() || (end && !is_online() && !engine_.pending())) {
       engine_.flush(now);  // the disk still gets what came after the call of `stop`
       return std::clamp(*end - now, {}, gossip::delivery::stop_courtesy);
     }
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
     const bool polls = !disk_ && engine_.awaits_storage();  // a storage of the program wakes nobody
     const instant saved_soon = polls ? now + options_.gossip.flush_delay : instant::max();
-    const instant due = std::min({engine_.next_tick(), net_.next(), invitations_end, saved_soon,
-                                  engine_.count_entries(now), files_ ? files_->next() : instant::max()});
+    const instant due =
+        std::min({engine_.next_tick(), server_ ? server_->next() : net_.next(), invitations_end, saved_soon,
+                  engine_.count_entries(now), files_ ? files_->next() : instant::max()});
     busy = net_.sleep(*mail_, due, engine_.collects_until(), engine);
   }
 }

@@ -27,6 +27,7 @@
 #include "transport/node/pacer.hpp"
 #include "transport/node/publisher.hpp"
 #include "transport/node/saver.hpp"
+#include "transport/node/uplink.hpp"
 #include "transport/sqlite/database.hpp"
 
 namespace hearsay::transport {
@@ -77,6 +78,12 @@ class runner {
   void add_peer(const std::string& endpoint);
   void set_online(bool online);
   bool online();
+  /// See `uplink::problem`. Needs the engine's lock.
+  std::optional<gossip::diagnosis> server_problem() const {
+    return server_ ? server_->problem() : std::nullopt;
+  }
+  /// See `gossip::engine::require_writer`.
+  void require_writer() const { engine_.require_writer(); }
   void set_trusted(std::set<public_key> keys);
   std::shared_ptr<admission::list_object> keys() const;
   /// Prepares the end of this process, unless the next one continues its id; see `engine::retire`. For the
@@ -99,6 +106,7 @@ class runner {
   void main();
   /// Runs until the node stops. Returns how long sent frames may still linger.
   gossip::duration loop();
+  bool is_online() const { return server_ ? server_->online() : net_.online(); }
   void warn();
   bool publish_events(instant now);
   void report_shared_key(replica_id member, instant now);
@@ -121,6 +129,7 @@ class runner {
   copy_waits syncs_{*mail_};
   std::shared_ptr<file_service> files_;
   const std::unique_ptr<admission> admission_;  // null without `node_options::cluster_key`
+  std::unique_ptr<uplink> server_;              // null without `node_options::server`
   pacer pacer_;
   frame_pump pump_{engine_, net_, admission_.get(), pacer_, counters_, out_->log()};
 

@@ -66,6 +66,9 @@ class sql_statement {
     check(sqlite3_bind_text(made_, place, value.c_str(), -1, SQLITE_STATIC));
   }
   void bind(int place, const std::string& value) { bind(place, std::as_bytes(std::span(value))); }
+  void bind_number(int place, std::int64_t value) { check(sqlite3_bind_int64(made_, place, value)); }
+  /// Ends the statement before its last row.
+  void reset() { sqlite3_reset(made_); }
   /// Runs the statement up to its next row. Returns false if there is none.
   bool next() {
     const int result = sqlite3_step(made_);
@@ -77,6 +80,10 @@ class sql_statement {
   std::span<const std::byte> column(int index) {
     const auto* const data = static_cast<const std::byte*>(sqlite3_column_blob(made_, index));
     return {data, static_cast<std::size_t>(sqlite3_column_bytes(made_, index))};
+  }
+  std::string text(int index) {
+    const auto found = column(index);
+    return {reinterpret_cast<const char*>(found.data()), found.size()};
   }
   std::int64_t large_number(int index) { return sqlite3_column_int64(made_, index); }
   int number() { return sqlite3_column_int(made_, 0); }

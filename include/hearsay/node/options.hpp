@@ -16,6 +16,7 @@
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/node/key_list.hpp>
 #include <hearsay/node/keys.hpp>
+#include <hearsay/node/server_link.hpp>
 
 namespace hearsay {
 
@@ -168,6 +169,9 @@ struct node_options {
   /// in whatever order they start and end. Give all of them the same options. `node::sync` then also waits
   /// until all of them show the updates. See docs/guide/processes.md.
   std::string shared_dir{};
+  /// Makes this node the client of one space on a sync server. It then has no seeds, no members and no
+  /// listening socket. Its `data_dir` belongs to that space and to one user. See docs/guide/spaces.md.
+  server_link server{};
 };
 
 }  // namespace hearsay

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include <hearsay/gossip/engine.hpp>
+#include <hearsay/node/options.hpp>
+#include <hearsay/node/stats.hpp>
+
+#include "transport/node/mailbox.hpp"
+#include "transport/node/publisher.hpp"
+
+namespace hearsay::transport {
+
+/// The parts of a node that its uplink uses. They outlive it.
+struct uplink_needs {
+  const node_options& options;
+  gossip::engine& engine;
+  transport_counters& counters;
+  std::shared_ptr<mailbox> mail;
+  publisher& out;
+};
+
+/// The way of a node to the server of its space. `hearsay::client` has the only implementation. All functions
+/// need the engine's lock.
+class uplink {
+ public:
+  using instant = gossip::instant;
+
+  uplink() = default;
+  uplink(const uplink&) = delete;
+  uplink& operator=(const uplink&) = delete;
+  virtual ~uplink() = default;
+
+  /// Passes what has arrived to the engine. Returns whether there was anything.
+  virtual bool receive(instant now) = 0;
+  /// Sends the frames of the engine, does all work that is due, and publishes events. Returns whether there
+  /// were any.
+  virtual bool send(instant now) = 0;
+  /// When that is due.
+  virtual instant next() const = 0;
+  virtual bool online() const = 0;
+  virtual void set_online(bool online, instant now) = 0;
+  /// Ends the connection and its thread.
+  virtual void close() = 0;
+  /// See `spaces::client::problem`.
+  virtual std::optional<gossip::diagnosis> problem() const = 0;
+};
+
+}  // namespace hearsay::transport

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/server/admin_requests.hpp"
+
+#include <fmt/format.h>
+#include <strings.h>
+
+#include <charconv>
+
+#include "transport/server/operations.hpp"
+#include "transport/websocket/target.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t changes_at_once = 1000;
+
+struct http_error : std::runtime_error {
+  http_error(unsigned code, const std::string& text) : std::runtime_error(text), status(code) {}
+  unsigned status;
+};
+
+websocket::response reply(const json& body, unsigned status = 200) {
+  return {status, body.dump(-1, ' ', false, json::error_handler_t::replace) + '\n'};
+}
+
+void require_admin(server_thread& server, const websocket::request& asked, const std::string& spaces) {
+  const std::string header = asked.header("authorization");
+  constexpr std::string_view scheme = "Bearer ";
+  const bool has_token = ::strncasecmp(header.c_str(), scheme.data(), scheme.size()) == 0;
+  if (!has_token && !server.options().local_only)
+    throw http_error(401, "send a token in the header 'Authorization: Bearer TOKEN'");
+  spaces::grant allowed;
+  try {
+    allowed = server.options().authorize(has_token ? header.substr(scheme.size()) : "", spaces);
+    server.call([&](const spaces::server& of, auto) { of.check(allowed); });
+  } catch (const spaces::refusal& why) {
+    throw http_error(why.cause() == spaces::reason::busy ? 503 : 401,
+                     fmt::format("the token is refused: {}", why.what()));
+  } catch (...) {  // its text may be a secret of the server
+    server.log("a token cannot be checked: " + gossip::describe(std::current_exception()));
+    throw http_error(503, "the server cannot check tokens at the moment");
+  }
+  if (allowed.access != spaces::right::admin) throw http_error(403, "the token needs the access 'admin'");
+}
+
+json list_changes(server_thread& server, const std::string& since, const std::string& prefix) {
+  std::int64_t cursor = 0;
+  const auto [end, error] = std::from_chars(since.data(), since.data() + since.size(), cursor);
+  if (!since.empty() && (error != std::errc() || end != since.data() + since.size()))
+    throw std::invalid_argument(
+        fmt::format("{:?} is no cursor: send that of the last answer, or none", since));
+  const changed_spaces found = server.disk().reader()->changes(cursor, prefix, changes_at_once);
+  auto page = json::array();
+  for (const auto& [space, deleted] : found.page)
+    page.push_back({{"name", space.name}, {"bytes", space.bytes}, {"deleted", deleted}});
+  return {{"spaces", std::move(page)}, {"cursor", std::to_string(found.cursor)}, {"more", found.more}};
+}
+
+json read_space(server_thread& server, const std::string& space) {
+  if (server.call([&](const spaces::server& of, auto) { return of.is_erased(space); }))
+    throw http_error(410, fmt::format("the space '{}' was deleted", space));
+  std::optional<json> objects = contents_of(server, space);
+  if (!objects) throw http_error(404, fmt::format("nobody has written to the space '{}'", space));
+  return {{"name", space}, {"objects", std::move(*objects)}};
+}
+
+json route(server_thread& server, const websocket::request& asked) {
+  websocket::target to(asked.target);
+  const std::string name = to.path.substr(std::min(to.path.size(), std::string_view("/spaces/").size()));
+  if (asked.method == "GET" && to.path == "/spaces") {
+    const std::string& prefix = to.query["prefix"];
+    if (!prefix.empty()) spaces::check_name(prefix);
+    require_admin(server, asked, prefix + '*');
+    return list_changes(server, to.query["since"], prefix);
+  }
+  if ((asked.method == "GET" || asked.method == "DELETE") && to.path.starts_with("/spaces/")) {
+    spaces::check_name(name);
+    require_admin(server, asked, name);
+    if (asked.method == "GET") return read_space(server, name);
+    erase_space(server, name);
+    return {{"deleted", name}};
+  }
+  if (asked.method == "POST" && to.path.starts_with("/revoke/")) {
+    require_admin(server, asked, "*");  // the user loses all spaces
+    revoke_user(server, name);
+    return {{"revoked", name}};
+  }
+  throw http_error(404,
+                   "this server has WebSockets, GET /spaces, GET /spaces/NAME, DELETE /spaces/NAME and POST "
+                   "/revoke/USER. A proxy has to pass the header Upgrade on");
+}
+
+}  // namespace
+
+websocket::response answer_admin(server_thread& server, const websocket::request& asked) try {
+  return reply(route(server, asked));
+} catch (const http_error& error) {
+  return reply({{"error", error.what()}}, error.status);
+} catch (const std::invalid_argument& error) {
+  return reply({{"error", error.what()}}, 400);
+} catch (const std::exception& error) {
+  return reply({{"error", error.what()}}, 503);
+}
+
+}  // namespace hearsay::transport

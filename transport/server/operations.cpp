@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/server/operations.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+#include "transport/dynamic/whole_value.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+nlohmann::json describe_object(const gossip::object_table& objects, const gossip::object_table::row& of) {
+  const auto& [key, entry] = of;
+  nlohmann::json made{{"name", key.name},
+                      {"type", entry.state ? entry.state->type_name() : objects.type_name(key.type)},
+                      {"kind", nullptr},
+                      {"value", nullptr}};
+  try {
+    if (auto found = entry.state ? dynamic::whole_value(*entry.state) : std::nullopt)
+      made["kind"] = to_string(found->first), made["value"] = std::move(found->second);
+  } catch (const std::overflow_error& error) {  // one writer must not make the other objects unreadable
+    made["error"] = error.what();
+  }
+  return made;
+}
+
+}  // namespace
+
+std::optional<nlohmann::json> contents_of(server_thread& server, const std::string& space) {
+  const auto load =
+      server.call([&](spaces::server& of, gossip::instant now) { return of.copy_of(space, now); });
+  if (!server.disk().find(space)) return std::nullopt;
+  const std::unique_ptr<gossip::engine> copy = load();
+  const std::vector<gossip::object_info> filled = copy->objects().list();
+  auto all = nlohmann::json::array();
+  for (const auto& each : copy->objects().all()) {
+    if (each.first.type != 0 &&
+        std::ranges::binary_search(filled, each.first.name, {}, &gossip::object_info::name))
+      all.push_back(describe_object(copy->objects(), each));
+  }
+  return std::optional<nlohmann::json>(std::in_place, std::move(all));
+}
+
+void erase_space(server_thread& server, const std::string& space) {
+  server.await(server.call([&](spaces::server& of, gossip::instant now) { return of.erase(space, now); }));
+}
+
+void revoke_user(server_thread& server, const std::string& user) {
+  server.await(server.call([&](spaces::server& of, gossip::instant now) { return of.revoke(user, now); }));
+}
+
+server_status status_of(server_thread& server) {
+  server_status all;
+  try {
+    static_cast<spaces::server_stats&>(all) =
+        server.call([](spaces::server& of, auto) { return of.stats(); });
+    all.problems = server.follow_problems();
+    if (const std::string why = server.disk().failure(); !why.empty())
+      throw std::runtime_error("the server cannot save updates: " + why);  // reading could hang, too
+    all.stored = server.disk().reader()->count();
+    all.disk_bytes = std::filesystem::file_size(server.disk().path());
+  } catch (const std::exception& error) {
+    all.saves = false;
+    all.problems.insert(all.problems.begin(), error.what());
+  }
+  if (!all.unknown_type.empty())
+    all.problems.push_back(fmt::format(
+        "clients write objects of the type {:?}, which this server cannot compact: call serve<T>() for it",
+        all.unknown_type));
+  return all;
+}
+
+}  // namespace hearsay::transport

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/server/space_file.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sodium.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+#include <hearsay/wire.hpp>
+
+#include "transport/system/file.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+constexpr int spaces_format = 1;
+constexpr int spaces_application = 0x68737276;  // "hsrv"
+constexpr int reader_patience_ms = 10'000;
+
+using space_key = std::array<std::byte, crypto_aead_xchacha20poly1305_ietf_KEYBYTES>;
+constexpr std::size_t nonce_size = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
+constexpr std::size_t seal_size = nonce_size + crypto_aead_xchacha20poly1305_ietf_ABYTES;
+
+const unsigned char* raw(const void* data) { return static_cast<const unsigned char*>(data); }
+unsigned char* raw(std::byte* data) { return reinterpret_cast<unsigned char*>(data); }
+
+void seal(bytes& to, const space_key& key, const std::string& record, const bytes& content) {
+  to.resize(seal_size + content.size());
+  randombytes_buf(to.data(), nonce_size);
+  crypto_aead_xchacha20poly1305_ietf_encrypt(raw(to.data() + nonce_size), nullptr, raw(content.data()),
+                                             content.size(), raw(record.data()), record.size(), nullptr,
+                                             raw(to.data()), raw(key.data()));
+}
+
+// The tag of the cipher is also the checksum of the record.
+bool unseal(bytes& to, const space_key& key, const std::string& record, std::span<const std::byte> stored) {
+  if (stored.size() < seal_size) return false;
+  to.reserve(1);  // without an address, libsodium would only check the tag
+  to.resize(stored.size() - seal_size);
+  return crypto_aead_xchacha20poly1305_ietf_decrypt(
+             raw(to.data()), nullptr, nullptr, raw(stored.data() + nonce_size), stored.size() - nonce_size,
+             raw(record.data()), record.size(), raw(stored.data()), raw(key.data())) == 0;
+}
+
+space_key key_in(std::span<const std::byte> column) {
+  space_key key{};
+  std::copy_n(column.begin(), std::min(column.size(), key.size()), key.begin());
+  return key;
+}
+
+// Without a fingerprint, the server loads the space to learn one.
+spaces::stored_space about(std::string name, std::span<const std::byte> column) try {
+  auto found = wire::decode<spaces::stored_space>(column, {}, wire::rest::ignored);
+  return found.name == name ? found : spaces::stored_space{std::move(name)};
+} catch (const decode_error&) {
+  return {std::move(name)};
+}
+
+bool is_reserved(const std::string& space) { return space.starts_with("hearsay."); }
+
+void check_format(sqlite3* db, const std::string& path) {
+  if (number(db, "PRAGMA application_id") != spaces_application)
+    throw std::runtime_error(fmt::format("{} is no file of a sync server", path));
+  if (const int found = number(db, "PRAGMA user_version"); found > spaces_format)
+    throw std::runtime_error(fmt::format(
+        "{} has format {}, and this version of hearsay reads formats up to {}: use a later version", path,
+        found, spaces_format));
+}
+
+void create_tables(sqlite3* db) {
+  execute(db, fmt::format(R"(
+      BEGIN IMMEDIATE;
+      CREATE TABLE spaces (id INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, about BLOB, change INTEGER NOT NULL);
+      CREATE INDEX by_change ON spaces (change);
+      CREATE TABLE keys (space INTEGER PRIMARY KEY, key BLOB NOT NULL);
+      CREATE TABLE records (space INTEGER, key BLOB, value BLOB NOT NULL, PRIMARY KEY (space, key)) WITHOUT ROWID;
+      PRAGMA application_id = {};
+      PRAGMA user_version = {};
+      COMMIT)",
+                          spaces_application, spaces_format));
+}
+
+/// Ends a statement at the end of a scope, so that it holds no snapshot.
+struct resetting {
+  sql_statement& statement;
+  ~resetting() { statement.reset(); }
+};
+
+}  // namespace
+
+// A deleted space keeps its row, without `about`.
+struct space_file::statements {
+  sqlite3* db;
+  sql_statement find{db, "SELECT about, id, key FROM spaces LEFT JOIN keys ON id = space WHERE name = ?"};
+  sql_statement load{db,
+                     "SELECT records.key, value, keys.key FROM spaces JOIN records ON id = records.space "
+                     "LEFT JOIN keys ON id = keys.space WHERE name = ? ORDER BY records.key"};
+  sql_statement add{db, "INSERT INTO spaces (name, change) VALUES (?, 0)"};
+  sql_statement describe{db, "UPDATE spaces SET about = nullif(?2, x'') WHERE id = ?1"};
+  sql_statement touch{db, "UPDATE spaces SET change = ?2 WHERE id = ?1"};
+  sql_statement set_key{db, "INSERT INTO keys VALUES (?1, ?2) ON CONFLICT (space) DO UPDATE SET key = ?2"};
+  sql_statement erase{db, "DELETE FROM records WHERE space = ? AND key >= ? AND key < ?"};
+  sql_statement erase_all{db, "DELETE FROM records WHERE space = ?"};
+  sql_statement put{db, "INSERT OR REPLACE INTO records VALUES (?, ?, ?)"};
+};
+
+space_file::space_file(std::string path, bool writes) : path_(std::move(path)) {
+  if (sodium_init() < 0) throw std::runtime_error("libsodium cannot start");
+  if (const int made = writes ? create_file(path_, O_RDWR) : -1; made >= 0) ::close(made);
+  db_ = open_database(path_, writes ? SQLITE_OPEN_READWRITE : SQLITE_OPEN_READONLY);
+  sqlite3* const db = db_.get();
+  sqlite3_busy_timeout(db, reader_patience_ms);
+  if (writes && number(db, "SELECT count(*) FROM sqlite_master") == 0) create_tables(db);
+  check_format(db, path_);
+  if (writes) {
+    execute(db,
+            "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON; "
+            "PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -8192");
+    sql_statement last(db, "SELECT max(change) FROM spaces");
+    if (last.next()) last_change_ = last.large_number(0);
+  }
+  prepared_.reset(new statements{db});
+}
+
+space_file::~space_file() {
+  // SQLite would remove whatever has the name of the log by now.
+  if (is_gone()) sqlite3_db_config(db_.get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+}
+
+std::optional<spaces::stored_space> space_file::find(const std::string& space) {
+  const resetting row{prepared_->find};
+  row.statement.bind_text(1, space);
+  if (!row.statement.next() || row.statement.column(0).empty()) return std::nullopt;
+  return about(space, row.statement.column(0));
+}
+
+std::vector<spaces::stored_space> space_file::list(const std::string& prefix, const std::string& after,
+                                                   std::size_t most) {
+  const std::string first = std::max(prefix, after);
+  sql_statement rows(db_.get(),
+                     "SELECT name, about FROM spaces WHERE name >= ? AND about NOT NULL ORDER BY name");
+  rows.bind_text(1, first);
+  std::vector<spaces::stored_space> page;
+  while (page.size() < most && rows.next() && rows.text(0).starts_with(prefix)) {
+    if (rows.text(0) != after) page.push_back(about(rows.text(0), rows.column(1)));
+  }
+  return page;
+}
+
+void space_file::load(const std::string& space, const gossip::storage::reader& take) {
+  const resetting rows{prepared_->load};
+  rows.statement.bind_text(1, space);
+  for (bytes content; rows.statement.next();) {
+    const std::string record = rows.statement.text(0);
+    const bool whole = unseal(content, key_in(rows.statement.column(2)), record, rows.statement.column(1));
+    take(record, whole ? std::optional<std::span<const std::byte>>(content) : std::nullopt);
+  }
+}
+
+changed_spaces space_file::changes(std::int64_t cursor, const std::string& prefix, std::size_t most) {
+  sql_statement rows(db_.get(), "SELECT name, about, change FROM spaces WHERE change > ? ORDER BY change");
+  rows.bind_number(1, cursor);
+  changed_spaces found{.page = {}, .cursor = cursor};
+  for (std::size_t seen = 0; (found.more = rows.next()) && seen < most; ++seen) {
+    found.cursor = rows.large_number(2);
+    if (const std::string name = rows.text(0); name.starts_with(prefix) && !is_reserved(name))
+      found.page.push_back({about(name, rows.column(1)), rows.column(1).empty()});
+  }
+  return found;
+}
+
+std::uint64_t space_file::count() {
+  return static_cast<std::uint64_t>(
+      number(db_.get(), "SELECT count(*) FROM spaces WHERE about NOT NULL AND name NOT GLOB 'hearsay.*'"));
+}
+
+void space_file::write(std::span<const spaces::space_write> changes) {
+  execute(db_.get(), "BEGIN IMMEDIATE");
+  try {
+    for (const spaces::space_write& each : changes) apply(each);
+    execute(db_.get(), "COMMIT");
+  } catch (...) {
+    sqlite3_exec(db_.get(), "ROLLBACK", nullptr, nullptr, nullptr);
+    throw;
+  }
+}
+
+void space_file::apply(const spaces::space_write& change) {
+  statements& sql = *prepared_;
+  const std::string& name = change.space.name;
+  sql.find.bind_text(1, name);
+  const bool known = sql.find.next();
+  const bool lives = known && !sql.find.column(0).empty();
+  std::int64_t id = known ? sql.find.large_number(1) : 0;
+  space_key key = lives && !change.erases ? key_in(sql.find.column(2)) : space_key();
+  sql.find.reset();
+  if (change.erases && known && !lives) return;
+  if (!known) {
+    sql.add.bind_text(1, name);
+    sql.add.next();
+    id = sqlite3_last_insert_rowid(db_.get());
+  }
+  const auto run = [id](sql_statement& statement, const auto&... values) {
+    int place = 1;
+    statement.bind_number(place, id);
+    (statement.bind(++place, values), ...);
+    statement.next();
+  };
+  if (!lives && !change.erases) randombytes_buf(key.data(), key.size());
+  if (!lives || change.erases) run(sql.set_key, key);
+  run(sql.describe, change.erases ? bytes() : wire::encode(change.space));
+  if (change.erases) run(sql.erase_all);
+  for (const auto& [first, end] : change.changes.erased) run(sql.erase, first, end);
+  bytes sealed;
+  for (const auto& [record, content] : change.changes.records) {
+    seal(sealed, key, record, content);
+    run(sql.put, record, sealed);
+  }
+  if (!change.erases && change.changes.records.empty()) return;
+  // With the time in it, a cursor stays valid after the server was restored from a backup.
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  last_change_ = std::max<std::int64_t>(last_change_ + 1, now / std::chrono::microseconds(1));
+  sql.touch.bind_number(2, last_change_);
+  run(sql.touch);
+}
+
+bool space_file::empty_log(std::chrono::milliseconds patience) {
+  sqlite3_busy_timeout(db_.get(), static_cast<int>(patience.count()));
+  const int result =
+      sqlite3_wal_checkpoint_v2(db_.get(), nullptr, SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
+  sqlite3_busy_timeout(db_.get(), reader_patience_ms);
+  return result == SQLITE_OK;
+}
+
+bool space_file::is_gone() const {
+  int moved = 0;
+  sqlite3_file_control(db_.get(), nullptr, SQLITE_FCNTL_HAS_MOVED, &moved);
+  std::error_code unknown;
+  return moved != 0 || (!std::filesystem::exists(path_ + "-wal", unknown) && !unknown);
+}
+
+void space_file::copy(const std::string& from, const std::string& to) {
+  namespace fs = std::filesystem;
+  if (!fs::exists(from)) throw std::runtime_error(fmt::format("there is no file {}", from));
+  if (fs::exists(to) || fs::exists(to + "-wal"))
+    throw std::runtime_error(fmt::format("{} exists already: move it away, or name another place", to));
+  const std::string draft = fs::absolute(to + ".part");
+  fs::remove(draft);
+  try {
+    const sqlite_connection db = open_database(fs::absolute(from), SQLITE_OPEN_READONLY);
+    sqlite3_busy_timeout(db.get(), reader_patience_ms);
+    check_format(db.get(), from);
+    const int made = create_file(draft, O_RDWR);
+    if (made < 0) refuse_file("create", draft);
+    ::close(made);
+    sql_statement vacuum(db.get(), "VACUUM INTO ?");
+    vacuum.bind_text(1, draft);
+    vacuum.next();
+    open_file::for_appending(draft).sync();
+    fs::rename(draft, to);
+    sync_names(fs::path(draft).parent_path());
+  } catch (const sqlite_error& error) {
+    fs::remove(draft);
+    throw std::runtime_error(fmt::format("cannot copy {} to {}: {}", from, to, error.what()));
+  }
+}
+
+}  // namespace hearsay::transport

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/spaces/channels.hpp"
+
+#include <fmt/format.h>
+
+#include <hearsay/version.hpp>
+
+namespace hearsay::spaces {
+
+std::pair<channels::iterator, channels::iterator> channels::of_connection(server::connection which) const {
+  return {all_.lower_bound({which}), all_.lower_bound({which + 1})};
+}
+
+bool channels::has_open(server::connection of) const {
+  const auto [first, last] = of_connection(of);
+  return std::any_of(first, last, [](const auto& each) { return each.second.allowed.has_value(); });
+}
+
+void channels::on_join(server::connection from, join body, instant now) {
+  const link at{from, body.channel};
+  if (at.is_partner()) throw decode_error("a channel has the number 0");
+  try {
+    check_name(body.space);
+  } catch (const std::invalid_argument& error) {
+    return close(at, reason::forbidden, error.what(), now);
+  }
+  const auto [first, last] = of_connection(from);
+  if (const std::size_t most = with_.options.limits.connection_channels;
+      !all_.contains(at) && std::cmp_greater_equal(std::distance(first, last), most))
+    return close(at, reason::busy, fmt::format("a connection may have {} channels", most), now);
+  channel& which = all_.try_emplace(at, channel{body.space}).first->second;
+  if (which.space != body.space)
+    return close(at, reason::forbidden, "a channel cannot change its space", now);
+  which.check = ++checks_;
+  with_.tokens.check(std::move(body.token), std::move(body.space),
+                     [this, at, number = checks_](const token_checks::verdict& found, instant then) {
+                       const auto still = all_.find(at);
+                       if (still != all_.end() && still->second.check == number)
+                         on_verdict(at, still->second, found, then);
+                     });
+}
+
+std::optional<refusal> channels::over_limit(const channel& which, const token_checks::verdict& found,
+                                            instant now) {
+  const server_limits& most = with_.options.limits;
+  const auto busy = [](const std::string& text) { return refusal(text, reason::busy); };
+  if (with_.table.clients_of(which.space) >= most.space_channels)
+    return busy(fmt::format("a space may have {} clients", most.space_channels));
+  if (found.allowed.access == right::admin) return std::nullopt;
+  if (const auto known = by_user_.find(found.allowed.user);
+      known != by_user_.end() && known->second.size() >= most.user_channels)
+    return busy(fmt::format("a user may have {} channels", most.user_channels));
+  if (hour_ends_ <= now) created_.clear(), hour_ends_ = now + std::chrono::hours(1);
+  if (found.creates && created_[found.allowed.user]++ >= most.new_spaces)
+    return busy(fmt::format("a user may open {} new spaces in an hour", most.new_spaces));
+  return std::nullopt;
+}
+
+void channels::on_verdict(link at, channel& which, const token_checks::verdict& found, instant now) {
+  std::optional<refusal> refused = found.refused;
+  // Only who has a token for a space learns that it was deleted.
+  if (!refused && with_.registry.is_erased(which.space))
+    refused = refusal("the space was deleted", reason::deleted);
+  if (!refused && which.allowed && which.allowed->user != found.allowed.user)
+    refused = refusal("a channel cannot change its user");
+  if (!refused && !which.allowed) refused = over_limit(which, found, now);
+  if (refused) return close(at, refused->cause(), refused->what(), now);
+
+  const grant& allowed = found.allowed;
+  if (!std::exchange(which.allowed, allowed)) ++with_.stats.channels;
+  by_user_[allowed.user].insert(at);
+  expiries_.erase({which.expires, at});
+  which.expires = with_.tokens.end_of(allowed, now);
+  expiries_.emplace(which.expires, at);
+  const bool may_write = allowed.access != right::read;
+  with_.host.trust(at.connection);
+  with_.out.send(
+      at, joined{at.channel, allowed.user, may_write,
+                 static_cast<std::uint64_t>((which.expires - now) / std::chrono::milliseconds(1)),
+                 with_.options.time(),
+                 HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH});
+  with_.table.admit(
+      which.space, at,
+      {allowed.user, may_write, allowed.bytes != 0 ? allowed.bytes : with_.options.limits.space_bytes}, now);
+}
+
+void channels::on_frame(server::connection from, carried body, instant now) {
+  const auto found = all_.find({from, body.channel});
+  // The channel may have been closed while the frame was on its way.
+  if (found != all_.end() && found->second.allowed && now < found->second.expires)
+    with_.table.receive(found->second.space, found->first, std::move(body.frame), now);
+}
+
+void channels::on_retry(link from, instant now) {
+  const auto found = all_.find(from);
+  if (found != all_.end() && found->second.allowed) with_.table.on_retry(found->second.space, from, now);
+}
+
+void channels::close(link which, reason cause, std::string text, instant now) {
+  if (cause == reason::busy) ++with_.stats.busy;
+  drop(which, now);
+  with_.out.send(which, end_of(which.channel, cause, std::move(text)));
+}
+
+void channels::drop(link which, instant now) {
+  const auto gone = all_.extract(which);
+  if (gone.empty() || !gone.mapped().allowed) return;
+  const channel& was = gone.mapped();
+  --with_.stats.channels;
+  expiries_.erase({was.expires, which});
+  const auto user = by_user_.find(was.allowed->user);
+  user->second.erase(which);
+  if (user->second.empty()) by_user_.erase(user);
+  with_.table.remove(was.space, which, now);
+}
+
+void channels::drop_all(server::connection of, instant now) {
+  for (auto [next, last] = of_connection(of); next != last;) drop(next++->first, now);
+}
+
+void channels::check_user(const std::string& user, instant now) {
+  const auto found = by_user_.find(user);
+  if (found == by_user_.end()) return;
+  for (const link each : std::set(found->second)) {
+    try {
+      with_.registry.check(*all_.at(each).allowed);
+    } catch (const refusal& why) {
+      close(each, why.cause(), why.what(), now);
+    }
+  }
+}
+
+void channels::tick(instant now) {
+  while (next() <= now) close(expiries_.begin()->second, reason::expired, "it has expired", now);
+}
+
+}  // namespace hearsay::spaces

@@ -1,0 +1,292 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <random>
+
+#include <hearsay/spaces/client.hpp>
+
+#include "transport/spaces/client_channel.hpp"
+
+namespace hearsay::spaces {
+namespace {
+
+using namespace std::chrono_literals;
+using gossip::duration;
+using gossip::event_kind;
+using gossip::problem_kind;
+
+constexpr duration least_dial_pause = 250ms;  // after all servers have failed; it doubles
+constexpr duration most_dial_pause = 10s;
+constexpr duration most_refused_pause = 1min;  // the same if a server has refused the token
+constexpr duration answer_time = 10s;          // for `dial` and `join`
+constexpr duration silence_time = 2500ms;      // for an inquiry, if there are other servers
+constexpr duration stable_after = 10s;         // a connection that ends sooner does not reset the pause
+constexpr duration renewal_lead = 1min;        // before a token expires, but at most half of its time
+
+}  // namespace
+
+/// Owns the connection, the token and the channel.
+class client::parts {
+ public:
+  parts(options given, gossip::engine& engine, host& around, std::uint64_t seed, instant now)
+      : options_(std::move(given)),
+        engine_(engine),
+        host_(around),
+        random_(static_cast<std::uint32_t>(seed)),
+        dial_at_(now) {
+    check_name(options_.space);
+    if (options_.servers.empty()) throw std::invalid_argument("a client needs the address of a server");
+    if (!engine.options().is_client())
+      throw std::invalid_argument("the engine of a client needs the role of a writer or a reader");
+    engine_.resolving_seeds(true);
+  }
+
+  void on_token(std::string token, instant now) {
+    if (token.empty() || token.size() > max_token_bytes)
+      return on_no_token(fmt::format("it has {} bytes, not 1 to {}", token.size(), max_token_bytes), now);
+    fetching_ = false;
+    token_ = std::move(token);
+    if (channel_) send_join(now);
+  }
+
+  void on_no_token(const std::string& why, instant now) {
+    fetching_ = false;
+    if (channel_) return void(renew_at_ = now + std::max<duration>((expires_ - now) / 4, 1s));
+    report(event_kind::server_refuses, "this client has no token: " + why);
+    engine_.resolving_seeds(false);
+    pause(most_dial_pause, now);
+  }
+
+  void on_open(instant now) { send_join(now); }
+
+  void on_message(std::span<const std::byte> data, instant now) try {
+    if (const auto found = decode(data)) std::visit([&](const auto& body) { on(body, now); }, *found);
+  } catch (const decode_error& error) {
+    give_up(fmt::format("its message cannot be read: {}", error.what()), now);
+  }
+
+  void on_close(const std::string& why, instant now) {
+    report(event_kind::server_lost, fmt::format("no connection to {}: {}", server(), why));
+    try_next(most_dial_pause, now);
+  }
+
+  void set_online(bool wanted, instant now) {
+    online_ = wanted;
+    if (!online_ && dialled_) host_.hang_up(), disconnect(now);
+    engine_.resolving_seeds(online_ && !channel_ && !deleted_);
+    dial_at_ = now;
+    failures_ = 0;
+  }
+
+  void tick(instant now) {
+    if (deadline() <= now) give_up("it does not answer", now);
+    if (channel_ && renew_at_ <= now) renew_at_ = instant::max(), fetch_token();
+    if (wants_to_dial() && dial_at_ <= now) dial(now);
+    if (channel_) channel_->tick(now);
+    while (engine_.poll()) {  // for a server that is gone
+    }
+    if (!channel_) return;
+    if (const auto allowed = channel_->lacks_room()) {
+      report(event_kind::server_refuses,
+             fmt::format("the space '{}' is full: the server refuses updates that take it beyond {} bytes. "
+                         "Erase something, or get a token with a higher claim 'bytes'",
+                         options_.space, *allowed));
+    } else if (channel_->has_refused_writes()) {
+      report(event_kind::server_refuses,
+             fmt::format("the token only allows to read '{}', so earlier updates of this client stay here",
+                         options_.space));
+    } else {
+      problem_.reset();
+    }
+  }
+
+  instant next_tick() const {
+    if (channel_) return std::min({deadline(), renew_at_, channel_->next()});
+    return wants_to_dial() ? dial_at_ : deadline();
+  }
+
+  bool online() const { return online_; }
+  bool is_admitted() const { return channel_.has_value(); }
+  const std::optional<gossip::diagnosis>& problem() const { return problem_; }
+  std::vector<gossip::event> take_events() { return events_.take(); }
+
+ private:
+  const std::string& server() const { return options_.servers[server_]; }
+  bool wants_to_dial() const { return online_ && !deleted_ && !dialled_ && !fetching_; }
+
+  // A machine that loses its power closes no connection. The pings of the server show that only late.
+  instant deadline() const {
+    const instant asked = channel_ && options_.servers.size() > 1 ? channel_->asked_at() : instant::max();
+    return asked == instant::max()
+               ? answer_by_
+               : std::min(answer_by_, asked + silence_time * (1 << std::min(silences_, 4U)));
+  }
+
+  void fetch_token() {
+    if (!std::exchange(fetching_, true)) host_.fetch_token();
+  }
+
+  void dial(instant now) {
+    if (expires_ <= now) token_.clear(), expires_ = instant::max();
+    if (token_.empty()) return fetch_token();
+    dialled_ = true;
+    answer_by_ = now + answer_time;
+    host_.dial(server());
+  }
+
+  void send_join(instant now) {
+    answer_by_ = now + answer_time;
+    host_.send(encode(join{client_channel::number, options_.space, token_}));
+  }
+
+  void on(const joined& body, instant now) {
+    try {
+      if (!options_.user.empty() && options_.user != body.user) {
+        throw std::runtime_error(
+            fmt::format("the data of this client belong to the user {:?}, but the token is for "
+                        "{:?}. Give each user a folder of their own",
+                        options_.user, body.user));
+      }
+      host_.admit(body.user, body.may_write);
+    } catch (const std::exception& error) {
+      return on_refusal(error.what(), now);
+    }
+    options_.user = body.user;
+    const duration valid =
+        std::chrono::milliseconds(std::min<std::uint64_t>(body.valid_ms, gossip::for_ever / 1ms));
+    expires_ = now + valid;
+    renew_at_ = now + std::max<duration>({valid / 2, valid - renewal_lead, 250ms});
+    answer_by_ = instant::max();
+    was_expired_ = false;
+    engine_.set_reads_only(!body.may_write);
+    if (!channel_) {
+      channel_.emplace(engine_, host_, server());
+      joined_at_ = now;
+      events_.add(event_kind::server_joined, {}, {}, fmt::format("connected to {}", server()));
+    }
+    channel_->on_joined(body, now);
+  }
+
+  void on(const carried& body, instant now) {
+    if (channel_) channel_->on_frame(body.frame, now), engine_.resolving_seeds(false);
+  }
+  void on(const resting& body, instant now) {
+    if (channel_) channel_->on_resting(body.with, now), engine_.resolving_seeds(false);
+  }
+  void on(const no_room& body, instant now) {
+    if (channel_) channel_->on_no_room(body.allowed, now);
+  }
+  void on(const channel_end& body, instant now) {
+    const auto cause = static_cast<reason>(body.cause);
+    if (cause == reason::deleted) return on_deleted(now);
+    if (cause != reason::expired && cause != reason::forbidden) return give_up(body.text, now);
+    if (cause == reason::forbidden || std::exchange(was_expired_, true))
+      return on_refusal(fmt::format("{} refuses the token: {}", server(), body.text), now);
+    // The process may have been asleep. That is no problem, unless the next token has expired, too.
+    host_.hang_up();
+    disconnect(now);
+    token_.clear();
+    dial_at_ = now;
+  }
+  template <class Other>
+  void on(const Other&, instant) {}  // only for servers
+
+  void on_refusal(std::string text, instant now) {
+    host_.hang_up();
+    token_.clear();
+    report(event_kind::server_refuses, std::move(text));
+    try_next(most_refused_pause, now);
+  }
+
+  void on_deleted(instant now) {
+    host_.hang_up();
+    disconnect(now);
+    deleted_ = true;
+    engine_.resolving_seeds(false);
+    engine_.set_reads_only(false);
+    for (const gossip::object_info& each : engine_.objects().list()) engine_.erase(each.name, now);
+    engine_.flush(now);
+    engine_.compact_storage();
+    engine_.set_reads_only(true);
+    report(event_kind::space_deleted, fmt::format("the space '{}' was deleted", options_.space));
+  }
+
+  void give_up(const std::string& why, instant now) {
+    if (answer_by_ > now && deadline() <= now) ++silences_;  // the link may only be slow
+    host_.hang_up();
+    on_close(why, now);
+  }
+
+  void disconnect(instant now) {
+    if (channel_ && now - joined_at_ >= stable_after) failures_ = 0;
+    if (channel_) channel_->end(now);
+    channel_.reset();
+    dialled_ = false;
+    answer_by_ = instant::max();
+    engine_.resolving_seeds(true);
+  }
+
+  void try_next(duration longest, instant now) {
+    disconnect(now);
+    server_ = (server_ + 1) % options_.servers.size();
+    pause(longest, now);
+    // `stop` waits for the other servers, but not for another turn.
+    engine_.resolving_seeds(failures_ < options_.servers.size());
+  }
+
+  // The jitter keeps the clients of a server that has failed from arriving together.
+  void pause(duration longest, instant now) {
+    const std::size_t turns = ++failures_ / options_.servers.size();
+    const duration whole =
+        failures_ % options_.servers.size() != 0
+            ? least_dial_pause
+            : std::min(least_dial_pause * (1 << std::min<std::size_t>(turns - 1, 16)), longest);
+    dial_at_ = now + whole / 2 + whole / 2048 * static_cast<std::int64_t>(random_() % 1024);
+  }
+
+  // Each problem is an event once, however often the client tries.
+  void report(event_kind kind, std::string text) {
+    const auto is =
+        kind == event_kind::server_lost ? problem_kind::server_silent : problem_kind::server_refuses;
+    if (!problem_ || problem_->kind != is || kind == event_kind::space_deleted)
+      events_.add(kind, {}, {}, text);
+    problem_ = {{gossip::problem::subject::peer, server(), std::move(text)}, is};
+  }
+
+  options options_;
+  gossip::engine& engine_;
+  host& host_;
+  std::minstd_rand random_;
+  gossip::event_list events_;
+  std::optional<gossip::diagnosis> problem_;
+  bool online_ = true, deleted_ = false;
+
+  std::string token_;
+  bool fetching_ = false, was_expired_ = false;
+  instant expires_ = instant::max(), renew_at_ = instant::max();
+
+  std::size_t server_ = 0, failures_ = 0;
+  unsigned silences_ = 0;
+  bool dialled_ = false;
+  instant dial_at_, answer_by_ = instant::max(), joined_at_{0};
+  std::optional<client_channel> channel_;
+};
+
+client::client(options given, gossip::engine& engine, host& around, std::uint64_t seed, instant now)
+    : parts_(std::make_unique<parts>(std::move(given), engine, around, seed, now)) {}
+client::~client() = default;
+
+void client::on_token(std::string token, instant now) { parts_->on_token(std::move(token), now); }
+void client::on_no_token(const std::string& why, instant now) { parts_->on_no_token(why, now); }
+void client::on_open(instant now) { parts_->on_open(now); }
+void client::on_message(std::span<const std::byte> data, instant now) { parts_->on_message(data, now); }
+void client::on_close(const std::string& why, instant now) { parts_->on_close(why, now); }
+void client::set_online(bool online, instant now) { parts_->set_online(online, now); }
+bool client::online() const { return parts_->online(); }
+void client::tick(instant now) { parts_->tick(now); }
+gossip::instant client::next_tick() const { return parts_->next_tick(); }
+bool client::is_admitted() const { return parts_->is_admitted(); }
+std::optional<gossip::diagnosis> client::problem() const { return parts_->problem(); }
+std::vector<gossip::event> client::take_events() { return parts_->take_events(); }
+
+}  // namespace hearsay::spaces

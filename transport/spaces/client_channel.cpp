@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/spaces/client_channel.hpp"
+
+#include "transport/gossip/ledger/own_writes.hpp"
+
+namespace hearsay::spaces {
+namespace {
+
+constexpr gossip::duration look_pause = std::chrono::seconds(1);  // a look encodes the objects
+
+}  // namespace
+
+void client_channel::on_joined(const joined& body, instant now) {
+  // The server tries refused updates again with each token, since it may allow more.
+  if (body.may_write != admitted_.may_write || refused_) differs_for_good_ = false, last_rest_.reset();
+  if (body.may_write) {
+    earlier_writes_.reset();
+    refused_writes_ = false;
+  } else if ((admitted_.may_write || admitted_.user.empty()) && !engine_.written().origins.empty()) {
+    earlier_writes_ = engine_.sync(2, now);
+    confirmations_ = confirmations();
+  }
+  admitted_ = body;
+  server_ahead_ = static_cast<std::int64_t>(body.time - engine_.self().time().wall());
+  asked_at_ = instant::max();
+  engine_.reconnect(now);
+}
+
+void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
+  const auto opened = open_frame(frame);
+  if (!opened) return;
+  asked_at_ = instant::max();
+  rests_with_.reset();
+  const auto kind = static_cast<gossip::kind>(opened->kind);
+  if (kind == gossip::kind::offer || kind == gossip::kind::exchange || kind == gossip::kind::fold)
+    last_rest_.reset();
+  if (std::exchange(server_id_, opened->sender) != opened->sender)  // each load has a new id
+    engine_.attach(server_, server_id_, gossip::role::server, now);
+  // The refused batches may be larger than any space, although the objects fit by now.
+  if (refused_) engine_.hide_log(server_);
+  engine_.receive(frame, now);
+}
+
+void client_channel::on_resting(const fingerprint& with, instant now) {
+  asked_at_ = instant::max();
+  rests_with_ = with;
+  // If the server had nothing to offer during a whole waking time, it refuses what this client has.
+  const std::pair both(with.vector, engine_.versions().hash());
+  differs_for_good_ = std::exchange(last_rest_, both) == both && (!admitted_.may_write || refused_);
+  if (server_id_ != replica_id{}) return;
+  server_id_ = {std::max<std::uint64_t>(~engine_.self().id().value, 1)};  // any other id will do
+  engine_.attach(server_, server_id_, gossip::role::server, now);
+}
+
+void client_channel::on_no_room(std::uint64_t allowed, instant now) {
+  asked_at_ = instant::max();
+  if (allowed == 0) return refused_.reset();
+  if (!refused_) refused_ = {.size = std::numeric_limits<std::uint64_t>::max()};
+  refused_->allowed = allowed;
+  refused_->certain |= refused_->tried;
+  look_for_room(now);
+}
+
+// Each attempt that fails makes the server load the space again. So the client asks only when it has shrunk.
+void client_channel::look_for_room(instant now) {
+  refused_updates& my = *refused_;
+  if (my.next_look > now || my.seen == engine_.versions().hash()) return;
+  my.next_look = now + look_pause;
+  my.seen = engine_.versions().hash();
+  const std::uint64_t before = std::exchange(my.size, engine_.size(now));
+  const bool first = before == std::numeric_limits<std::uint64_t>::max();
+  // The deltas of an unopened object take more room than its state, so any decrease may be enough.
+  if (my.size > my.allowed && (first || my.size >= before)) return void(my.certain = true);
+  my.tried = true;
+  differs_for_good_ = false;
+  last_rest_.reset();
+  host_.send(encode(retry{number}));
+}
+
+std::optional<std::uint64_t> client_channel::lacks_room() const {
+  return refused_ && refused_->certain ? std::optional(refused_->allowed) : std::nullopt;
+}
+
+template <class Body>
+void client_channel::answer(const Body& body, instant now) {
+  engine_.receive(wire::seal(static_cast<std::uint8_t>(Body::id),
+                             wire::cluster_tag(engine_.options().cluster), server_id_, wire::encode(body)),
+                  now);
+}
+
+// Returns true if the frame need not wake the space.
+bool client_channel::stands_in(std::span<const std::byte> frame, instant now) {
+  const wire::frame opened = open_frame(frame).value();
+  const auto kind = static_cast<gossip::kind>(opened.kind);
+  if (kind == gossip::kind::inquiry) asked_at_ = std::min(asked_at_, now);
+  if (kind == gossip::kind::farewell) return true;  // the end of the connection says that
+  if (!rests_with_) return false;
+  if (kind == gossip::kind::hello) {
+    const auto asked = gossip::read<gossip::hello>(opened.body, {});
+    if (!asked.answer) {
+      answer(gossip::hello{.endpoint = server_,
+                           .answer = true,
+                           .abilities = gossip::hello::is_ready,
+                           .asked_at = asked.asked_at,
+                           .time = engine_.self().time().wall() + static_cast<std::uint64_t>(server_ahead_),
+                           .release = admitted_.release},
+             now);
+    }
+    return true;
+  }
+  const auto told = digest_in(opened);
+  if (!told) return false;
+  // The hash in a digest is wrong on purpose if the engine asks for a vector.
+  const fingerprint own{engine_.versions().hash(), told->states};
+  if (own.vector == rests_with_->vector && own.matches(*rests_with_))
+    return answer(gossip::digest{.hash = own.vector}, now), true;
+  return differs_for_good_ && last_rest_ && own.vector == last_rest_->second;
+}
+
+std::uint64_t client_channel::confirmations() const {
+  return engine_.stats().frames_in[static_cast<std::size_t>(gossip::kind::confirmation)];
+}
+
+void client_channel::tick(instant now) {
+  // Further inquiries would keep the space awake. The first answers may lack what the disk is about to
+  // confirm.
+  constexpr std::uint64_t enough_answers = 16;
+  if (earlier_writes_ && (earlier_writes_->enough || confirmations() >= confirmations_ + enough_answers))
+    refused_writes_ = !std::exchange(earlier_writes_, nullptr)->enough;
+  if (refused_) look_for_room(now);
+  while (auto next = engine_.poll()) {
+    if (!stands_in(next->frame, now) && host_.unsent() < most_unsent)
+      host_.send(encode(carried{number, std::move(next->frame)}));
+  }
+}
+
+gossip::instant client_channel::next() const {
+  return refused_ && refused_->seen != engine_.versions().hash() ? refused_->next_look : instant::max();
+}
+
+}  // namespace hearsay::spaces

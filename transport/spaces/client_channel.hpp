@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <optional>
+
+#include <hearsay/spaces/client.hpp>
+
+#include "transport/spaces/message.hpp"
+
+namespace hearsay::spaces {
+
+/// The open channel of a client: it moves frames between the engine and the server.
+///
+/// > While the space sleeps and the client has nothing new, no frame leaves. The channel answers the engine.
+class client_channel {
+ public:
+  using instant = gossip::instant;
+
+  /// The only channel of a connection.
+  static constexpr std::uint32_t number = 1;
+  /// Further frames are dropped while so many bytes wait. The engine repeats them.
+  static constexpr std::size_t most_unsent = std::size_t{2} << 20;
+
+  /// `server` becomes the endpoint of the engine's peer.
+  client_channel(gossip::engine& engine, client::host& around, std::string server)
+      : engine_(engine), host_(around), server_(std::move(server)) {}
+
+  void on_joined(const joined& body, instant now);
+  void on_frame(std::span<const std::byte> frame, instant now);
+  void on_resting(const fingerprint& with, instant now);
+  void on_no_room(std::uint64_t allowed, instant now);
+  /// Drops the peer.
+  void end(instant now) { engine_.detach(server_, now); }
+
+  /// Sends the frames of the engine, and asks for room again if that may succeed.
+  void tick(instant now);
+  /// When `tick` must be called next.
+  instant next() const;
+
+  /// The size that the space may have, if the server has refused updates and only erasing can help.
+  std::optional<std::uint64_t> lacks_room() const;
+  /// True if this client is a reader, and the server lacks updates that it has made before.
+  bool has_refused_writes() const { return refused_writes_; }
+  /// When the oldest inquiry was sent since the last message of the server. `instant::max()` without one.
+  instant asked_at() const { return asked_at_; }
+
+ private:
+  struct refused_updates {
+    std::uint64_t allowed = 0;
+    std::uint64_t size = 0;               // at the last look
+    std::optional<std::uint64_t> seen{};  // the hash of the vector then
+    instant next_look{0};
+    bool tried = false;    // `retry` was sent
+    bool certain = false;  // the updates do not fit
+  };
+
+  bool stands_in(std::span<const std::byte> frame, instant now);
+  template <class Body>
+  void answer(const Body& body, instant now);
+  void look_for_room(instant now);
+  std::uint64_t confirmations() const;
+
+  gossip::engine& engine_;
+  client::host& host_;
+  const std::string server_;
+  replica_id server_id_{};  // 0 until the server has said whether the space sleeps
+  joined admitted_{};
+  std::int64_t server_ahead_ = 0;  // in milliseconds
+  std::optional<fingerprint> rests_with_;
+  // The hashes of the server's vector and of this client's when the space last went to sleep.
+  std::optional<std::pair<std::uint64_t, std::uint64_t>> last_rest_;
+  bool differs_for_good_ = false;
+  std::optional<refused_updates> refused_;
+  std::shared_ptr<const gossip::copy_count> earlier_writes_;  // of a reader, until the server has answered
+  std::uint64_t confirmations_ = 0;                           // before that wait
+  bool refused_writes_ = false;
+  instant asked_at_ = instant::max();
+};
+
+}  // namespace hearsay::spaces

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/spaces/partners.hpp"
+
+#include <fmt/format.h>
+
+namespace hearsay::spaces {
+
+bool partners::has(server::connection which) const {
+  const auto found = all_.find(which);
+  return found != all_.end() && found->second.admitted;
+}
+
+// A partner may not know yet that a space was deleted, for example after it was restored from a backup.
+bool partners::shares(server::connection with, const std::string& space) const try {
+  check_name(space);
+  return has(with) && space.starts_with(all_.at(with).prefix) && !with_.registry.is_erased(space);
+} catch (const std::invalid_argument&) {
+  return false;
+}
+
+void partners::on_dialled(server::connection to, const std::string& prefix, const std::string& token) {
+  all_[to] = {.prefix = prefix, .dialled = true};
+  with_.out.send({to}, follow{prefix, token});
+}
+
+void partners::on(server::connection from, follow body, instant now) {
+  const auto [at, fresh] = all_.try_emplace(from, partner{std::move(body.prefix)});
+  if (at->second.dialled && !at->second.admitted) return admit(from, at->second, now);
+  if (!fresh) return;
+  // A partner can delete any space and revoke any user, whatever the prefix is.
+  with_.tokens.check(std::move(body.token), "*",
+                     [this, from](const token_checks::verdict& found, instant then) {
+                       const auto still = all_.find(from);
+                       if (still == all_.end()) return;
+                       if (found.refused) return refuse(from, *found.refused);
+                       if (found.allowed.access != right::admin)
+                         return refuse(from, refusal("a server needs the access 'admin'"));
+                       still->second.allowed = found.allowed;
+                       still->second.expires = with_.tokens.end_of(found.allowed, then);
+                       with_.out.send({from}, follow{still->second.prefix, {}});
+                       admit(from, still->second, then);
+                     });
+}
+
+void partners::admit(server::connection which, partner& at, instant now) {
+  at.admitted = true;
+  at.next_page = "";
+  ++with_.stats.partners;
+  with_.host.trust(which);
+  with_.table.add_partner(which, at.prefix, now);
+}
+
+void partners::refuse(server::connection which, const refusal& why) {
+  all_.at(which).expires = instant::max();
+  with_.out.send({which}, end_of(0, why.cause(), why.what()));
+  with_.out.stuck.push_back(which);
+}
+
+void partners::on_refused(server::connection by, const std::string& why) {
+  const auto found = all_.find(by);
+  if (found == all_.end()) return;
+  if (found->second.dialled)
+    with_.host.log(fmt::format("the server that this one follows refuses its token: {:?}", why));
+  with_.out.stuck.push_back(by);
+}
+
+void partners::on(server::connection from, const list& body, instant) {
+  if (!has(from) || std::exchange(all_.at(from).listing, true)) return;
+  const auto page = std::make_shared<std::optional<listed>>();
+  with_.host.defer(
+      server::host::work_kind::disk,
+      [&disk = with_.disk, prefix = all_.at(from).prefix, after = body.after, page] {
+        try {
+          *page = listed{disk.list(prefix, after, page_size)};
+        } catch (const std::exception&) {  // the partner dials again, and loading reports the cause
+          page->reset();
+        }
+      },
+      [this, from, page](instant) {
+        if (!has(from)) return;
+        all_.at(from).listing = false;
+        *page ? with_.out.send({from}, **page) : with_.out.stuck.push_back(from);
+      });
+}
+
+void partners::on(server::connection from, const listed& body, instant now) {
+  if (!has(from) || body.page.empty()) return;
+  all_.at(from).next_page = body.page.back().name;
+  for (const stored_space& each : body.page) {
+    if (shares(from, each.name)) with_.table.compare(each.name, each.rests_with, now);
+  }
+}
+
+void partners::on(server::connection from, relayed body, instant now) {
+  if (body.space == registry::space_name ? has(from) : shares(from, body.space))
+    with_.table.receive(body.space, {from}, std::move(body.frame), now);
+}
+
+// Each server has hashed the states at its own time, and both have just had the time for an audit.
+void partners::on(server::connection from, const rested& body, instant now) {
+  if (shares(from, body.space)) with_.table.compare(body.space, fingerprint{body.with.vector}, now);
+}
+
+void partners::drop(server::connection which, instant now) {
+  if (has(which)) --with_.stats.partners;
+  all_.erase(which);
+  with_.table.remove_partner(which, now);
+}
+
+void partners::check_user(const std::string& user) {
+  for (const auto& [which, each] : all_) {
+    try {
+      if (each.allowed && each.allowed->user == user) with_.registry.check(*each.allowed);
+    } catch (const refusal& why) {
+      refuse(which, why);
+    }
+  }
+}
+
+void partners::tick(instant now) {
+  for (auto& [which, each] : all_) {
+    if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));
+    if (each.next_page && with_.stats.comparing < most_compared)
+      with_.out.send({which}, list{*std::exchange(each.next_page, std::nullopt)});
+  }
+}
+
+instant partners::next() const {
+  instant first = instant::max();
+  for (const auto& [which, each] : all_)
+    first =
+        std::min(first, each.next_page && with_.stats.comparing < most_compared ? instant{0} : each.expires);
+  return first;
+}
+
+}  // namespace hearsay::spaces

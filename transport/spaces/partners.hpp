@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "transport/spaces/token_checks.hpp"
+
+namespace hearsay::spaces {
+
+/// The other servers that share spaces with this one. It does not matter which of two has dialled.
+///
+/// A space that is awake has all partners as peers. For the others, each server goes through the list of its
+/// partner once, and is then told of each space that goes to sleep there.
+///
+/// > A difference wakes the space, however it came about.
+class partners {
+ public:
+  struct needs {
+    store& disk;
+    server::host& host;
+    post& out;
+    server_stats& stats;
+    space_table& table;
+    const spaces::registry& registry;
+    token_checks& tokens;
+  };
+
+  /// The next page is requested when fewer spaces than this wait to be compared.
+  static constexpr std::size_t most_compared = 256;
+
+  explicit partners(const needs& with) : with_(with) {}
+
+  /// See `server::on_dialled`.
+  void on_dialled(server::connection to, const std::string& prefix, const std::string& token);
+  void on(server::connection from, follow body, instant now);
+  void on(server::connection from, const list& body, instant now);
+  void on(server::connection from, const listed& body, instant now);
+  void on(server::connection from, relayed body, instant now);
+  void on(server::connection from, const rested& body, instant now);
+  /// Logs why a partner has refused this server. The connection is added to `post::stuck`.
+  void on_refused(server::connection by, const std::string& why);
+  void drop(server::connection which, instant now);
+  /// Ends the connections of a user whose tokens no longer count.
+  void check_user(const std::string& user);
+  /// True if a connection belongs to a partner that has been admitted.
+  bool has(server::connection which) const;
+
+  /// Requests pages, and ends the connections whose tokens have expired.
+  void tick(instant now);
+  instant next() const;
+
+ private:
+  struct partner {
+    std::string prefix;
+    bool dialled = false, admitted = false;
+    std::optional<grant> allowed{};  // of a partner that has dialled this server
+    instant expires = instant::max();
+    std::optional<std::string> next_page{};  // to request
+    bool listing = false;                    // while this server reads a page for it
+  };
+
+  void admit(server::connection which, partner& at, instant now);
+  void refuse(server::connection which, const refusal& why);
+  bool shares(server::connection with, const std::string& space) const;
+
+  const needs with_;
+  std::map<server::connection, partner> all_;
+};
+
+}  // namespace hearsay::spaces

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/spaces/space.hpp"
+
+#include <fmt/format.h>
+
+namespace hearsay::spaces {
+namespace {
+
+// Stands for a peer that has sent no frame yet. Its first one replaces this id.
+replica_id placeholder(link at) { return {wire::hash(at.endpoint()) | 1}; }
+
+const gossip::peer* peer_at(const gossip::engine& engine, const std::string& endpoint) {
+  const auto found = engine.peers().all().find(endpoint);
+  return found == engine.peers().all().end() ? nullptr : &found->second;
+}
+
+}  // namespace
+
+std::vector<link> space::links() const {
+  std::vector<link> all;
+  for (const auto& each : clients_) all.push_back(each.first);
+  return all;
+}
+
+void space::attach(link at, client& which, instant now) {
+  if (!live_) return;
+  const bool writes =
+      which.may_write && (which.has == client::room::enough || which.has == client::room::tried);
+  live_->engine().attach(at.endpoint(), which.id == replica_id{} ? placeholder(at) : which.id,
+                         writes ? gossip::role::writer : gossip::role::reader, now);
+}
+
+void space::admit(link at, terms allowed, instant now) {
+  client& which = clients_[at];
+  const bool raised = allowed.limit > which.limit;
+  static_cast<terms&>(which) = std::move(allowed);
+  if (raised) on_retry(at);
+  attach(at, which, now);
+}
+
+void space::admit_partner(link partner, instant now) {
+  if (live_) live_->engine().attach(partner.endpoint(), placeholder(partner), gossip::role::server, now);
+}
+
+void space::remove(link which, instant now) {
+  clients_.erase(which);
+  if (live_) live_->engine().detach(which.endpoint(), now);
+}
+
+void space::on_retry(link at) {
+  client& which = clients_.at(at);
+  if (which.has != client::room::lacking) return;
+  which.has = client::room::wanted;
+  trial_wanted_ = true;
+}
+
+void space::wake(std::unique_ptr<loaded_space> loaded, instant now) {
+  live_ = std::move(loaded);
+  used_at_ = now;
+  moved_ = 0;
+  for (auto& [at, each] : clients_) attach(at, each, now);
+}
+
+void space::tell_resting(const fingerprint& with) const {
+  for (const auto& each : clients_) with_.out.send(each.first, resting{each.first.channel, with});
+}
+
+// One id has one channel. A client that has dialled again takes the place of its old channel, and a writer
+// that of anybody. Otherwise a reader could lock others out by taking their ids.
+bool space::identify(link at, client& which, replica_id id, instant now) {
+  if (id == which.id) return true;
+  if (id == live_->engine().self().id()) return false;
+  for (const auto& [endpoint, each] : live_->engine().peers().all()) {
+    if (each.id != id || endpoint == at.endpoint()) continue;
+    const auto holder = clients_.find(link::at(endpoint));
+    if (holder == clients_.end() || (!which.may_write && holder->second.user != which.user)) return false;
+    holder->second.id = {};
+  }
+  which.id = id;
+  attach(at, which, now);
+  return true;
+}
+
+bool space::receive(link from, std::span<const std::byte> frame, instant now) {
+  const auto opened = open_frame(frame);
+  if (!opened || live_->on_trial().value_or(from) != from) return true;
+  gossip::engine& engine = live_->engine();
+  if (from.is_partner()) {
+    const gossip::peer* const known = peer_at(engine, from.endpoint());
+    if (known == nullptr || known->id != opened->sender) {
+      for (auto& each : clients_) {
+        if (each.second.id == opened->sender) each.second.id = {};
+      }
+      engine.attach(from.endpoint(), opened->sender, gossip::role::server, now);
+    }
+    return step(
+        from, [&] { engine.receive(frame, now); }, now);
+  }
+  const auto found = clients_.find(from);
+  if (found == clients_.end()) return true;  // it was dismissed while the frame waited
+  client& which = found->second;
+  if (!identify(from, which, opened->sender, now)) return true;
+  if (which.has != client::room::enough && !live_->on_trial()) {
+    // Another process of this client may have brought the updates.
+    if (const auto told = digest_in(*opened); told && told->vector == engine.versions().hash()) {
+      which.has = client::room::enough;
+      attach(from, which, now);
+      with_.out.send(from, no_room{from.channel, 0});
+    }
+  }
+  return step(
+      from, [&] { engine.receive(frame, now); }, now);
+}
+
+bool space::tick(instant now) {
+  if (trial_wanted_ && next_trial_ <= now) {
+    trial_wanted_ = false;
+    used_at_ = now;
+    for (auto& [at, each] : clients_) {
+      if (each.has == client::room::wanted) each.has = client::room::tried, attach(at, each, now);
+    }
+  }
+  gossip::engine& engine = live_->engine();
+  std::optional<link> source;
+  if (const replica_id id = engine.copies_from(); id != replica_id{}) {
+    for (const auto& [at, each] : clients_) source = each.id == id ? at : source;
+  }
+  return step(
+      source, [&] { engine.tick(now); }, now);
+}
+
+bool space::step(std::optional<link> source, const std::function<void()>& work, instant now) try {
+  // A partner has confirmed its data to a client, so this server has to take them.
+  std::optional<loaded_space::writer> by;
+  if (source && !source->is_partner()) {
+    const client& which = clients_.at(*source);
+    if (which.may_write) by = {*source, which.limit, which.has == client::room::tried};
+  }
+  const auto refused = live_->step(by, work, now);
+  if (!refused) return true;
+  ++with_.stats.refused_updates;
+  if (const auto found = clients_.find(refused->by); found != clients_.end()) {
+    if (found->second.has == client::room::tried) next_trial_ = now + trial_pause;
+    found->second.has = client::room::lacking;
+    with_.out.send(refused->by, no_room{refused->by.channel, refused->allowed});
+  }
+  return false;
+} catch (const std::exception& error) {  // for example, memory has run out
+  with_.host.log(fmt::format("the space '{}' is loaded again after an error: {}", name_, error.what()));
+  return false;
+}
+
+void space::serve(instant now) {
+  gossip::engine& engine = live_->engine();
+  live_->hand_over();
+  while (auto next = engine.poll()) {
+    const link to = link::at(next->endpoint);
+    if (live_->on_trial().value_or(to) == to) with_.out.send_frame(to, name_, std::move(next->frame));
+  }
+  const gossip::counters& stats = engine.stats();
+  const std::uint64_t moved = stats.payload_in + stats.payload_out +
+                              stats.frames_in[static_cast<std::size_t>(gossip::kind::presence)];
+  if (std::exchange(moved_, moved) != moved) used_at_ = now;
+  report_events();
+}
+
+// A client can cause events without end, so each kind is logged once.
+void space::report_events() {
+  using gossip::event_kind;
+  for (const gossip::event& each : live_->engine().take_events()) {
+    const std::uint64_t bit = std::uint64_t{1} << static_cast<unsigned>(each.kind) % 64;
+    if (each.kind == event_kind::unopened_object) {
+      const auto& all = live_->engine().objects().all();
+      for (auto at = all.lower_bound({each.object}); at != all.end() && at->first.name == each.object; ++at) {
+        if (!at->second.state && at->first.type != 0 && !each.text.empty())
+          with_.stats.unknown_type = each.text.substr(0, 256);
+      }
+    } else if (each.kind != event_kind::erased && each.kind != event_kind::storage_failed &&
+               each.kind != event_kind::storage_recovered && (reported_ & bit) == 0) {
+      reported_ |= bit;
+      with_.host.log(fmt::format("in the space '{}', object {:?}: {:?}", name_, each.object, each.text));
+    }
+  }
+}
+
+instant space::next() const { return std::min(live_->next(), trial_wanted_ ? next_trial_ : instant::max()); }
+
+}  // namespace hearsay::spaces

@@ -1,0 +1,363 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/spaces/space_table.hpp"
+
+#include <fmt/format.h>
+
+#include <cassert>
+
+namespace hearsay::spaces {
+namespace {
+
+constexpr duration settle_pause =
+    std::chrono::milliseconds(100);                       // between looks at a space that should sleep
+constexpr duration least_idle = std::chrono::seconds(1);  // before a space makes room for another one
+constexpr std::size_t spaces_at_once = 64;                // in a `tick`
+
+}  // namespace
+
+space_table::entry& space_table::entry_for(const std::string& name) {
+  std::shared_ptr<entry>& found = all_[name];
+  if (!found) found = std::make_shared<entry>(space::needs{with_.out, with_.host, with_.stats}, name);
+  return *found;
+}
+
+gossip::engine& space_table::pin(const std::string& name, std::function<void(instant)> after_step,
+                                 instant now) {
+  pinned_ = &entry_for(name);
+  after_step_ = std::move(after_step);
+  wake(*pinned_, std::make_unique<loaded_space>(name, with_.options, with_.disk, with_.random(), now), now);
+  schedule(*pinned_, now);
+  return pinned_->live()->engine();
+}
+
+std::uint64_t space_table::serve_pinned(instant now) {
+  serve(*pinned_, now);
+  return pinned_->live()->storage().last_write();
+}
+
+std::size_t space_table::clients_of(const std::string& name) const {
+  const auto found = all_.find(name);
+  return found == all_.end() ? 0 : found->second->clients();
+}
+
+void space_table::admit(const std::string& name, link client, space::terms allowed, instant now) {
+  entry& of = entry_for(name);
+  const std::size_t before = of.clients();
+  of.admit(client, std::move(allowed), now);
+  of.brief = false;
+  if (of.clients() != before && of.is == phase::resting && of.known.rests_with)
+    with_.out.send(client, resting{client.channel, *of.known.rests_with});
+  advance(of, now);
+}
+
+void space_table::remove(const std::string& name, link client, instant now) {
+  const auto found = all_.find(name);
+  if (found == all_.end()) return;  // it was erased
+  entry& of = *found->second;
+  of.remove(client, now);
+  std::erase_if(of.waiting, [&](const auto& each) { return each.first == client; });
+  advance(of, now);
+}
+
+void space_table::on_retry(const std::string& name, link client, instant now) {
+  entry& of = *all_.at(name);
+  of.on_retry(client);
+  of.wanted = of.is != phase::awake;
+  advance(of, now);
+}
+
+void space_table::receive(const std::string& name, link from, bytes frame, instant now) {
+  entry& of = entry_for(name);
+  take(of, from, std::move(frame), now);
+  advance(of, now);
+}
+
+void space_table::take(entry& of, link from, bytes frame, instant now) {
+  if (of.is == phase::awake) {
+    if (!of.receive(from, frame, now)) unload(of, false);
+    return;
+  }
+  if (of.is == phase::resting) {
+    const auto opened = open_frame(frame);
+    const auto told = opened ? digest_in(*opened) : std::nullopt;
+    // A partner makes rounds until the space sleeps there, too. Each would wake the other for ever.
+    if (!opened || (told && of.known.rests_with && told->matches(*of.known.rests_with))) return;
+    of.wanted = true;
+  }
+  if (of.waiting_bytes >= most_waiting) return;
+  of.waiting_bytes += frame.size() + sizeof(of.waiting.front());
+  of.waiting.emplace_back(from, std::move(frame));
+}
+
+void space_table::take_waiting(entry& of, instant now) {
+  of.waiting_bytes = 0;
+  for (auto& [from, frame] : std::exchange(of.waiting, {})) {
+    if (from.is_partner() && !partners_.contains(from.connection)) continue;
+    take(of, from, std::move(frame), now);
+    if (of.is == phase::awake) serve(of, now);  // or the next frame could take this one back
+  }
+}
+
+bool space_table::shares(const std::string& prefix, const entry& of) const {
+  return &of == pinned_ || of.name().starts_with(prefix);
+}
+
+void space_table::add_partner(server::connection partner, const std::string& prefix, instant now) {
+  partners_[partner] = prefix;
+  for (entry* const each : by_use_) {
+    if (shares(prefix, *each)) each->admit_partner({partner}, now), schedule(*each, now);
+  }
+}
+
+void space_table::remove_partner(server::connection partner, instant now) {
+  if (partners_.erase(partner) == 0) return;
+  for (entry* const each : by_use_) each->remove({partner}, now);
+}
+
+void space_table::compare(const std::string& name, const std::optional<fingerprint>& theirs, instant now) {
+  entry& of = entry_for(name);
+  if (of.is == phase::awake) return;  // its rounds find any difference
+  set_compared(of, true);
+  of.theirs = theirs;
+  advance(of, now);
+}
+
+void space_table::advance(entry& of, instant now) {
+  if (of.is == phase::unknown) return look_up(of);
+  if (of.is == phase::awake) serve(of, now);
+  if (of.is == phase::closing && with_.disk.confirmed() >= of.last_write) rest(of, now);
+  if (of.is != phase::resting) return;
+  const auto& own = of.known.rests_with;
+  if (of.compared && own && of.theirs && own->matches(*of.theirs)) set_compared(of, false);
+  of.wanted |= !own && of.clients() != 0;  // nobody can tell them that they have everything
+  if (!stopping_ && (of.wanted || of.compared)) return load(of, now);
+  if (of.clients() == 0) forget(of);
+}
+
+void space_table::read(entry& of, std::function<void()> work, std::function<void(entry&, instant)> done) {
+  of.is = phase::reading;
+  schedule(of, instant::max());
+  const auto failure = std::make_shared<std::optional<std::string>>();
+  with_.host.defer(
+      server::host::work_kind::disk,
+      [work = std::move(work), failure] {
+        try {
+          work();
+        } catch (const std::exception& error) {
+          *failure = error.what();
+        }
+      },
+      [this, which = std::weak_ptr(all_.at(of.name())), done = std::move(done), failure](instant now) {
+        const std::shared_ptr<entry> still = which.lock();
+        if (!still) return;  // it was erased
+        if (!*failure) return done(*still, now), advance(*still, now);
+        with_.host.log(fmt::format("the space '{}' cannot be loaded: {}", still->name(), **failure));
+        dismiss(*still, reason::busy, "the server cannot read this space from its disk", now);
+        forget(*still);
+      });
+}
+
+void space_table::look_up(entry& of) {
+  const auto found = std::make_shared<std::optional<stored_space>>();
+  read(
+      of, [&disk = with_.disk, name = of.name(), found] { *found = disk.find(name); },
+      [this, found](entry& still, instant now) {
+        still.exists = found->has_value();
+        still.known = found->value_or(stored_space{still.name(), fingerprint()});
+        rest(still, now);
+      });
+}
+
+void space_table::rest(entry& of, instant now) {
+  // The partners have to hear of it only if the space has been awake.
+  const bool was_awake = std::exchange(of.is, phase::resting) == phase::closing;
+  writing_.erase(of.name());
+  if (const auto& content = of.known.rests_with) {
+    of.tell_resting(*content);
+    for (const auto& [partner, prefix] : partners_) {
+      if (was_awake && shares(prefix, of)) with_.out.send({partner}, rested{of.name(), *content});
+    }
+  }
+  take_waiting(of, now);
+}
+
+void space_table::load(entry& of, instant now) {
+  const std::uint64_t needed = loaded_space::memory_for(of.known.bytes);
+  if (!make_room(needed, of, now)) {
+    if (of.wanted) dismiss(of, reason::busy, "the server has no memory for this space at the moment", now);
+    of.wanted = false;
+    of.waiting = {}, of.waiting_bytes = 0;
+    if (of.compared) return schedule(of, now + least_idle);
+    if (of.clients() == 0) forget(of);
+    return;
+  }
+  set_memory(of, needed);
+  // Only an audit finds a difference of the states alone, and that takes its time.
+  of.brief = !of.wanted && of.clients() == 0 &&
+             !(of.known.rests_with && of.theirs && of.known.rests_with->vector == of.theirs->vector);
+  const auto loaded = std::make_shared<std::unique_ptr<loaded_space>>();
+  read(
+      of,
+      [&with = with_, name = of.name(), seed = with_.random(), now, loaded] {
+        *loaded = std::make_unique<loaded_space>(name, with.options, with.disk, seed, now);
+      },
+      [this, loaded](entry& still, instant then) { wake(still, std::move(*loaded), then); });
+}
+
+void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now) {
+  of.is = phase::awake;
+  of.wanted = false;
+  of.woke_at = now;
+  of.rank = by_use_.insert(by_use_.end(), &of);
+  ++with_.stats.loads, ++with_.stats.loaded;
+  of.wake(std::move(loaded), now);
+  for (const auto& [partner, prefix] : partners_) {
+    if (shares(prefix, of)) of.admit_partner({partner}, now);
+  }
+  take_waiting(of, now);
+}
+
+void space_table::serve(entry& of, instant now) {
+  assert(of.is == phase::awake);
+  if (&of == pinned_) after_step_(now);
+  of.serve(now);
+  loaded_space& live = *of.live();
+  if (live.storage().is_writing()) writing_.insert(of.name());
+  if (std::exchange(of.ranked_at, of.used_at()) != of.used_at())
+    by_use_.splice(by_use_.end(), by_use_, of.rank);
+  if (&of == pinned_ && !stopping_) return schedule(of, std::max(now, of.next()));
+  // A space that is in use may never sleep, and must not hold up the comparison of the others.
+  if (of.woke_at + brief_time <= now) set_compared(of, false);
+  const std::uint64_t before = of.memory;
+  set_memory(of, live.memory());
+  const bool too_large = of.memory > before && of.clients() != 0 && !make_room(0, of, now);
+  if (too_large)
+    dismiss(of, reason::busy, "the server has no memory for this space at the moment", now), of.brief = true;
+  const instant sleeps =
+      stopping_ ? now
+                : of.used_at() + (of.brief ? std::min(brief_time, with_.options.limits.sleep_after)
+                                           : with_.options.limits.sleep_after);
+  if (sleeps <= now && live.is_settled()) return unload(of, true);
+  schedule(of, std::max(now, std::min(of.next(), std::max(sleeps, now + settle_pause))));
+}
+
+// Unless the engine is `whole`, the store has an earlier state than it.
+void space_table::unload(entry& of, bool whole) {
+  // Its lists are the only protection of deleted spaces, and no client writes to them.
+  if (&of == pinned_ && !whole) throw std::runtime_error("the list of deletions and revocations has failed");
+  std::shared_ptr<loaded_space> live = of.sleep();
+  const std::uint64_t written = live->storage().last_write();
+  of.is = phase::closing;
+  of.exists |= written != 0;
+  of.last_write = std::max(of.last_write, written);
+  const bool had_content = written == 0 && of.known.rests_with;
+  if (whole) of.known = {of.name(), live->content(), live->size_bound()};
+  if (!whole) of.known.rests_with.reset();
+  if (of.exists && of.known.rests_with && !had_content)
+    of.last_write = with_.disk.write({.space = of.known, .urgent = stopping_});
+  if (!whole) with_.disk.hurry();
+  writing_.insert(of.name());
+  by_use_.erase(of.rank);
+  --with_.stats.loaded;
+  set_memory(of, 0);
+  set_compared(of, false);
+  schedule(of, instant{0});  // the store may have confirmed everything
+  // Destroying a large space takes as long as loading it.
+  with_.host.defer(
+      server::host::work_kind::disk, [live = std::move(live)]() mutable { live.reset(); }, [](instant) {});
+}
+
+bool space_table::make_room(std::uint64_t needed, const entry& spared, instant now) {
+  const auto fits = [&] {
+    return with_.stats.memory_bytes == spared.memory ||  // one space always does
+           with_.stats.memory_bytes + needed <= with_.options.limits.memory_bytes;
+  };
+  for (auto next = by_use_.begin(); !fits() && next != by_use_.end();) {
+    entry& each = **next++;
+    if (&each == pinned_ || &each == &spared) continue;
+    if (each.used_at() + least_idle > now) break;
+    if (each.live()->is_settled()) unload(each, true);
+  }
+  return fits();
+}
+
+void space_table::dismiss(entry& of, reason cause, const std::string& text, instant now) {
+  for (const link each : of.links()) {
+    dismissed.push_back({each, cause, text});
+    of.remove(each, now);
+  }
+  std::erase_if(of.waiting, [](const auto& each) { return !each.first.is_partner(); });
+}
+
+void space_table::erase(const std::string& name, instant now) {
+  if (const auto found = all_.find(name); found != all_.end()) {
+    entry& of = *found->second;
+    dismiss(of, reason::deleted, "the space was deleted", now);
+    if (of.is == phase::awake) unload(of, false);
+    forget(of);
+  }
+  with_.disk.write({.space = {name}, .erases = true});
+}
+
+void space_table::forget(entry& of) {
+  assert(of.is != phase::awake && of.clients() == 0);
+  schedule(of, instant::max());
+  set_memory(of, 0);
+  set_compared(of, false);
+  writing_.erase(of.name());
+  if (&of == pinned_) pinned_ = nullptr;
+  all_.erase(all_.find(of.name()));
+}
+
+void space_table::set_memory(entry& of, std::uint64_t memory) {
+  with_.stats.memory_bytes += memory - std::exchange(of.memory, memory);
+}
+
+void space_table::set_compared(entry& of, bool compared) {
+  if (std::exchange(of.compared, compared) != compared)
+    compared ? ++with_.stats.comparing : --with_.stats.comparing;
+}
+
+void space_table::schedule(entry& of, instant due) {
+  if (of.due == due) return;
+  auto place = due_.extract({of.due, &of});
+  of.due = due;
+  if (due == instant::max()) return;
+  if (place.empty()) return void(due_.emplace(due, &of));
+  place.value().first = due;
+  due_.insert(std::move(place));
+}
+
+void space_table::stop(instant now) {
+  stopping_ = true;
+  with_.disk.hurry();
+  for (const auto& each : all_) schedule(*each.second, now);
+}
+
+void space_table::stored(instant now) {
+  const std::uint64_t confirmed = with_.disk.confirmed();
+  for (const std::string& name : std::exchange(writing_, {})) {
+    const auto found = all_.find(name);
+    if (found == all_.end()) continue;
+    entry& of = *found->second;
+    if (of.is == phase::awake) of.live()->engine().stored(now);
+    if (of.is == phase::closing && confirmed < of.last_write) writing_.insert(name);
+    advance(of, now);
+  }
+}
+
+void space_table::tick(instant now) {
+  // A space with much work is due again at once. It then comes after all others that are due.
+  std::vector<std::shared_ptr<entry>> due;
+  for (auto each = due_.begin(); each != due_.end() && each->first <= now && due.size() < spaces_at_once;
+       ++each)
+    due.push_back(all_.at(each->second->name()));
+  for (const std::shared_ptr<entry>& each : due) {
+    if (each->due > now) continue;  // it has been unloaded or erased meanwhile
+    schedule(*each, instant::max());
+    if (each->is == phase::awake && each->next() <= now && !each->tick(now)) unload(*each, false);
+    advance(*each, now);
+  }
+}
+
+}  // namespace hearsay::spaces
