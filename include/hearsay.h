@@ -31,7 +31,7 @@ extern "C" {
 #endif
 
 /** Rises whenever a release adds a function, a number or an option. No release removes or changes one. */
-#define HEARSAY_ABI 3
+#define HEARSAY_ABI 4
 
 /** As a size: the bytes end before the first zero. */
 #define HEARSAY_STRLEN SIZE_MAX
@@ -62,7 +62,8 @@ enum {
   HEARSAY_STOPPED = 10,    /**< the node or the watch has stopped */
   HEARSAY_FORKED = 11,     /**< the handle belongs to the parent of this process */
   HEARSAY_NO_MEMORY = 12,  /**< an allocation has failed */
-  HEARSAY_FAILED = 13      /**< anything else */
+  HEARSAY_FAILED = 13,     /**< anything else */
+  HEARSAY_FORBIDDEN = 14   /**< the node may only read its space, or that was deleted */
 };
 
 /** The kind of an object; see docs/guide/kinds.md. */
@@ -130,6 +131,9 @@ hearsay_status hearsay_node_add_peer(hearsay_node* node, const char* endpoint);
 hearsay_status hearsay_node_set_online(hearsay_node* node, int32_t online);
 /** Replaces the tags that the other members see by those of a JSON object with strings. */
 hearsay_status hearsay_node_set_tags(hearsay_node* node, const char* json);
+/** Gives the client of a space its next token, in place of the option "token". Null reports that there is
+ * none at the moment; the node then asks again later. */
+hearsay_status hearsay_node_set_token(hearsay_node* node, const char* token);
 /** Erases all objects with this name on every node. Their handles stay valid. */
 hearsay_status hearsay_node_erase(hearsay_node* node, const char* name);
 /** Waits until `copies` members, this one included, have the updates that this node has made so far. A member
@@ -263,6 +267,10 @@ hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch);
 /** Takes the log of a node with the option "log": "watch", from its start. Each item has "text", and "info"
  * if it reports no problem. A node has one such watch. */
 hearsay_status hearsay_watch_log(hearsay_node* node, hearsay_watch** watch);
+/** Takes the requests of a node with the option "token": "watch". An item appears before the node first
+ *  connects, and before each token expires. Answer it with hearsay_node_set_token. A node has one such watch.
+ */
+hearsay_status hearsay_watch_tokens(hearsay_node* node, hearsay_watch** watch);
 /** A descriptor for poll or any event loop. It is readable while an item waits, and after the watch has
  *  stopped. Do not read or close it. Returns -1 for null, and in a child process. */
 int hearsay_watch_fd(hearsay_watch* watch);

@@ -10,6 +10,7 @@
 #include <new>
 
 #include <hearsay/crdt/detail/wording.hpp>
+#include <hearsay/gossip/role.hpp>
 #include <hearsay/gossip/storage.hpp>
 #include <hearsay/node/keys.hpp>
 
@@ -42,6 +43,8 @@ hearsay_status failed_by_exception() noexcept {
     return failed(HEARSAY_NO_MEMORY, "there is no memory left");
   } catch (const gossip::storage_error& error) {
     return failed_with(HEARSAY_STORAGE, error);
+  } catch (const gossip::access_error& error) {
+    return failed_with(HEARSAY_FORBIDDEN, error);
   } catch (const std::overflow_error& error) {
     return failed_with(HEARSAY_OVERFLOW, error);
   } catch (const std::runtime_error& error) {

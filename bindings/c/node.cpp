@@ -121,6 +121,8 @@ hearsay_status hearsay_node_open(const char* options, hearsay_node** node) {
     hearsay::c::open_options given(options);
     auto made = std::make_unique<hearsay_node>();
     if (given.watches_log) made->log = made->state->new_queue(false);
+    made->tokens = given.tokens;
+    if (given.watches_tokens) made->tokens->ask_in(made->token_requests = made->state->new_queue(false));
     while (!made->node) {
       try {
         hearsay::c::start(*made, given);
@@ -128,6 +130,7 @@ hearsay_status hearsay_node_open(const char* options, hearsay_node** node) {
         if (!given.use_next_port()) throw;
       }
     }
+    made->is_client = static_cast<bool>(given.settings.node.server);
     made->seeds = given.settings.node.seeds;
     made->keys = given.settings.keep_keys(*made->node);
     made->worker = given.for_worker(made->node->endpoint());
@@ -190,6 +193,14 @@ hearsay_status hearsay_node_set_tags(hearsay_node* node, const char* json) {
       [&] { running(node).set_tags(hearsay::c::tags_of(hearsay::c::parse_object(json, "tags"))); });
 }
 
+hearsay_status hearsay_node_set_token(hearsay_node* node, const char* token) {
+  return guarded([&] {
+    required(node, "node")->state->require_own_process();  // a node that stops may still need one
+    if (!node->tokens) throw std::logic_error(R"(the node lacks the option "token")");
+    node->tokens->put(token == nullptr ? "" : token);
+  });
+}
+
 hearsay_status hearsay_node_erase(hearsay_node* node, const char* name) {
   return guarded([&] { running(node).erase(required(name, "name")); });
 }
@@ -205,7 +216,8 @@ hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t time
         fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
                     copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies));
     for (const auto& each : node->node->health()) {
-      if (each.about == hearsay::gossip::problem::subject::storage) why += "; " + each.text;
+      const bool of_server = node->is_client && each.about == hearsay::gossip::problem::subject::peer;
+      if (of_server || each.about == hearsay::gossip::problem::subject::storage) why += "; " + each.text;
     }
     hearsay::c::give_up(node, why);
   });

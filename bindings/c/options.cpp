@@ -135,6 +135,13 @@ void open_options::read() {
     watches_log = string_of(value) == "watch";
     expect(watches_log || value == "stderr", R"("stderr" or "watch")", value);
   };
+  readers["token"] = [this](const json& value) {
+    watches_tokens = string_of(value) == "watch";
+    tokens = std::make_shared<token_box>(string_of(value));
+    settings.client.token = [box = tokens] { return box->take(); };
+  };
+  if (given_.contains("server") && given_["server"].is_string())
+    given_["server"] = json::array({given_["server"]});
   for (auto each = given_.begin(); each != given_.end(); ++each) {
     const auto found = readers.find(each.key());
     if (found == readers.end()) {
@@ -151,7 +158,10 @@ void open_options::read() {
   }
   if (given_.count("secret") + given_.count("secret_file") + given_.count("key_dir") > 1)
     throw std::invalid_argument("set only one of the options 'secret', 'secret_file' and 'key_dir'");
+  if (given_.count("token") + given_.count("token_file") > 1)
+    throw std::invalid_argument("set only one of the options 'token' and 'token_file'");
   settings.complete();
+  if (node.server) return;
   // Under the name of its endpoint, a node with any free port would take its last run for another member.
   if (node.name.empty() && !node.data_dir.empty() && node.listen.ends_with('*'))
     node.name = hearsay::detail::name_for_folder(node.data_dir);
@@ -186,6 +196,14 @@ json open_options::for_worker(const std::string& endpoint) const {
     json same = given_;
     same["shared_dir"] = std::filesystem::absolute(node.shared_dir).string();
     if (same.erase("secret_file") + same.erase("key_dir") != 0) same["secret"] = node.secret;
+    return same;
+  }
+  if (node.server) {  // another client of the same user, without a disk
+    json same = given_;
+    same.erase("data_dir"), same.erase("keep_writer");
+    for (const char* const file : {"token_file", "ca_file"}) {
+      if (same.contains(file)) same[file] = std::filesystem::absolute(same[file].get<std::string>()).string();
+    }
     return same;
   }
   const std::string parent = nearby(endpoint);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "json_text.hpp"
+#include "token_box.hpp"
 #include "transport/settings/node_settings.hpp"
 
 namespace hearsay::c {
@@ -23,7 +25,8 @@ class open_options {
   json for_worker(const std::string& endpoint) const;
 
   hearsay::settings::node_settings settings;
-  bool watches_log = false;
+  bool watches_log = false, watches_tokens = false;
+  std::shared_ptr<token_box> tokens;  ///< null without the option "token"
 
  private:
   void read();

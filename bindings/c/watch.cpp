@@ -46,6 +46,19 @@ hearsay_status watch_object(hearsay_object* object, bool by_item, hearsay_watch*
   });
 }
 
+hearsay_status take_queue(hearsay_node* node, std::shared_ptr<hearsay::c::item_queue> hearsay_node::*queue,
+                          const std::string& option, hearsay_watch** watch) {
+  reset(watch);
+  return guarded([&] {
+    required(watch, "watch");
+    required(node, "node")->state->require_own_process();
+    const std::lock_guard lock(node->mutex);
+    if (!(node->*queue))
+      throw std::logic_error("the node lacks the option \"" + option + R"(": "watch", or has such a watch)");
+    *watch = new hearsay_watch{node->state, std::move(node->*queue)};
+  });
+}
+
 }  // namespace
 
 hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch) {
@@ -65,15 +78,10 @@ hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch) {
 }
 
 hearsay_status hearsay_watch_log(hearsay_node* node, hearsay_watch** watch) {
-  reset(watch);
-  return guarded([&] {
-    required(watch, "watch");
-    required(node, "node")->state->require_own_process();
-    const std::lock_guard lock(node->mutex);
-    if (!node->log)
-      throw std::logic_error(R"(the node lacks the option "log": "watch", or has such a watch)");
-    *watch = new hearsay_watch{node->state, std::move(node->log)};
-  });
+  return take_queue(node, &hearsay_node::log, "log", watch);
+}
+hearsay_status hearsay_watch_tokens(hearsay_node* node, hearsay_watch** watch) {
+  return take_queue(node, &hearsay_node::token_requests, "token", watch);
 }
 
 int hearsay_watch_fd(hearsay_watch* watch) {

@@ -34,7 +34,7 @@ Requires-Python: >=3.10
 """
 NEEDS = ("Building hearsay needs a C++20 compiler, CMake, the headers of Python and some libraries. On Debian, "
          "`scripts/setup python3-dev` in the sources installs them. Or run: apt install g++ cmake ninja-build pkg-config python3-dev "
-         "cppzmq-dev libsodium-dev libsqlite3-dev libcereal-dev libfmt-dev libxxhash-dev nlohmann-json3-dev libboost-dev "
+         "cppzmq-dev libsodium-dev libsqlite3-dev libssl-dev libcereal-dev libfmt-dev libxxhash-dev nlohmann-json3-dev libboost-dev "
          "(libboost1.81-dev on Debian 12)")
 
 

@@ -71,6 +71,7 @@ FUNCTION(node_info) {
   }
 NODE_FUNCTION_OF_STRING(node_add_peer)
 NODE_FUNCTION_OF_STRING(node_set_tags)
+NODE_FUNCTION_OF_STRING(node_set_token)
 NODE_FUNCTION_OF_STRING(node_erase)
 NODE_FUNCTION_OF_STRING(node_forget)
 NODE_FUNCTION_OF_STRING(node_export)
@@ -128,6 +129,7 @@ WATCH_FUNCTION(watch_object, hearsay_object, "o")
 WATCH_FUNCTION(watch_items, hearsay_object, "o")
 WATCH_FUNCTION(watch_events, hearsay_node, "n")
 WATCH_FUNCTION(watch_log, hearsay_node, "n")
+WATCH_FUNCTION(watch_tokens, hearsay_node, "n")
 
 FUNCTION(watch_fd) {
   hearsay_watch* watch;
@@ -198,7 +200,7 @@ static PyMethodDef functions[] = {
     ENTRY(watch_object),   ENTRY(watch_items),         ENTRY(watch_events),     ENTRY(watch_log),
     ENTRY(watch_fd),       ENTRY(watch_next),          ENTRY(watch_stop),       ENTRY(divert_sigterm),
     ENTRY(die_of_sigterm), ENTRY(stop_before_sigterm), ENTRY(stop_before_fork), ENTRY(call_after_forks),
-    {NULL, NULL, 0, NULL}};
+    ENTRY(node_set_token), ENTRY(watch_tokens),        {NULL, NULL, 0, NULL}};
 
 /* The module has one `error_for`, and the classes of one interpreter mean nothing to another. */
 static int import_into(PyObject* module) {

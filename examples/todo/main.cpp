@@ -4,8 +4,11 @@
 //
 //     export HEARSAY_SECRET=...            # the same on all devices; `hearsay keys secret` prints one
 //     todo ~/.todo                         # finds the others on the local network
-//     todo ~/.todo tcp://example.org:7400  # and through a public node, which is `hearsay agent` with that
-//     secret
+//     todo ~/.todo tcp://example.org:7400  # and through `hearsay agent` with that secret
+//
+// With a sync server, each customer has a list of their own. The file has a token for its space.
+//
+//     todo ~/.todo list/42 ann.jwt wss://example.org/sync [wss://second.example.org/sync]
 #include <fmt/format.h>
 
 #include <chrono>
@@ -13,6 +16,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
+#include <fstream>
 #include <iostream>
 #include <sstream>
 #include <stdexcept>
@@ -80,7 +84,10 @@ class todo_list {
     if (command == "sync") {
       const bool met =
           node_.catch_up(std::chrono::seconds(30)) && node_.sync(2, std::chrono::seconds(30)).enough;
-      if (!met) fmt::print("No other device answers. Your changes are saved here.\n");
+      if (!met) {
+        fmt::print("No other device answers. Your changes are saved here.\n");
+        for (const auto& problem : node_.health()) fmt::print("{}\n", problem.text);
+      }
     } else if (!command.empty() && command != "list") {
       items_.update([&](outline& all, hearsay::replica& me) { change(all, me, command, words); });
     }
@@ -130,10 +137,24 @@ class todo_list {
   std::vector<dot> numbered_;
 };
 
+hearsay::node_options options_for_space(const std::vector<std::string>& arguments) {
+  // A real application asks its backend, after its own login.
+  const auto fetch_token = [file = arguments[2]] {
+    std::string token;
+    if (!(std::ifstream(file) >> token)) throw std::runtime_error(fmt::format("{} has none", file));
+    return token;
+  };
+  return {.data_dir = arguments[0],
+          .log = [](std::string_view) {},  // `sync` shows the problems
+          .server = {std::vector(arguments.begin() + 3, arguments.end()), arguments[1], fetch_token}};
+}
+
 hearsay::node_options options_for(const std::vector<std::string>& arguments) {
+  if (arguments.size() > 3 && arguments[3].starts_with("ws")) return options_for_space(arguments);
   const char* const secret = std::getenv("HEARSAY_SECRET");
   if (arguments.empty() || secret == nullptr)
-    throw std::invalid_argument("usage: HEARSAY_SECRET=... todo FOLDER [SEED...]");
+    throw std::invalid_argument(
+        "usage: HEARSAY_SECRET=... todo FOLDER [SEED...], or todo FOLDER SPACE TOKEN-FILE SERVER...");
   const char* const listen = std::getenv("HEARSAY_LISTEN");
   hearsay::node_options options{
       .data_dir = arguments[0], .listen = listen ? listen : "tcp://0.0.0.0:*", .secret = secret};

@@ -51,7 +51,7 @@ class agent {
         data_(node_),
         files_(node_, !options_.settings.node.data_dir.empty()),
         node_(with_events()) {
-    tags_ = options_.settings.node.gossip.members->tags;
+    if (const auto& members = options_.settings.node.gossip.members) tags_ = members->tags;
     keys_ = options_.settings.keep_keys(node_);
   }
   agent(const agent&) = delete;
@@ -67,7 +67,8 @@ class agent {
     if (options_.metrics)
       monitor_.emplace(*options_.metrics, node_, options_.shows_names, [this] { return ready(); });
     problems_.emplace(node_, options_.log_format, [this] { stop_.notify(); });
-    const auto& name = options_.settings.node.name;
+    const hearsay::node_options& given = options_.settings.node;
+    const auto& name = given.server ? given.server.space : given.name;
     const auto& shown = name.empty() ? node_.endpoint() : name;
     print_started({fmt::format("{}", node_.id()), shown, node_.endpoint(), "alive", 0, tags_}, options_.ipc,
                   options_.json || options_.log_format == log_format::json);
@@ -79,7 +80,9 @@ class agent {
         stop_.notify();
         problems_.reset();
         require_no_failure();
-        return leave();
+        // A client has no place among members to give up, and its folder keeps what the server lacks.
+        const hearsay::node_options& own = options_.settings.node;
+        return own.server && !own.data_dir.empty() && !ending_ ? (node_.stop(), true) : leave();
       }
       if (found[2].revents != 0) accept();
     }
@@ -152,7 +155,8 @@ class agent {
       version = wanted.version_of_reply();
       if (wanted.command == operation::apply && !receive_json(client, wanted)) return false;
       if (node_.error() && wanted.command != operation::leave) std::rethrow_exception(node_.error());
-      if (wanted.wait != copies::none && options_.settings.node.data_dir.empty())
+      const bool waits_for_server = wanted.wait == copies::majority && options_.settings.node.server;
+      if (wanted.wait != copies::none && !waits_for_server && options_.settings.node.data_dir.empty())
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
       if (wanted.command == operation::send_export) return send_export(node_, client, answer);
       if (wanted.command == operation::take_import) return answer(take_import(node_, client, wanted));

@@ -199,7 +199,7 @@ int main(int argc, char** argv) {
   arguments given;
   hearsay::settings::node_settings& settings = given.agent.settings;
   settings.keys = hearsay::settings::default_keys();
-  settings.keys_optional = true;
+  settings.keys_optional = settings.joins_spaces = true;
   given.client.ipc = program::default_path();
   CLI::App app("A node of a hearsay cluster, and commands for it.", "hearsay");
   add_program(app, given);

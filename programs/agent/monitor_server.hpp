@@ -7,17 +7,11 @@
 
 #include <hearsay/node.hpp>
 
+#include "common/http_address.hpp"
+
 namespace program {
 
-/// Where a server listens.
-struct http_address {
-  /// Parses `PORT`, which is one of 127.0.0.1, or `ADDRESS:PORT`. The address `*` stands for all of IPv4 and
-  /// IPv6. Throws `std::invalid_argument`.
-  explicit http_address(const std::string& text);
-
-  std::string address = "127.0.0.1";
-  int port = 0;
-};
+class monitor_port;
 
 /// Serves the page with the status at /, and /metrics, /ready, /health and /alive. It changes nothing.
 class monitor_server {
@@ -31,8 +25,7 @@ class monitor_server {
   ~monitor_server();
 
  private:
-  struct state;
-  std::unique_ptr<state> state_;
+  std::unique_ptr<monitor_port> port_;
 };
 
 }  // namespace program

@@ -17,6 +17,7 @@ inline void add_node_options(CLI::App& command, hearsay::settings::node_settings
   for (const hearsay::settings::node_settings::option& each : hearsay::settings::node_settings::options()) {
     const std::string name(each.name), help(each.help);
     std::string flags = "--" + name;
+    if (!given.has(each)) continue;
     if (name == "keys" && given.keys_optional) continue;  // all commands of the agent have it
     if (name == "seed") flags += ",--seeds";
     if (name == "name")

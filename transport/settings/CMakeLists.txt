@@ -7,3 +7,7 @@ set_target_properties(hearsay_settings PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_compile_options(hearsay_settings PRIVATE $<$<CONFIG:Debug>:-O0>) # it takes longer to compile than to run
 target_include_directories(hearsay_settings PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(hearsay_settings PUBLIC hearsay::node)
+if(TARGET hearsay_client)
+  target_link_libraries(hearsay_settings PRIVATE hearsay::client)
+  target_compile_definitions(hearsay_settings PRIVATE HEARSAY_WITH_CLIENT)
+endif()

@@ -65,6 +65,25 @@ void write_file(const std::filesystem::path& path, std::string_view text) {
   detail::sync_to_disk(folder.get());
 }
 
+std::string read_small_file(const std::filesystem::path& path) {
+  constexpr std::size_t most = 64 << 10;
+  const detail::descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  std::string text(most + 1, '\0');
+  std::size_t size = 0;
+  for (ssize_t part = 1; part != 0 && size < text.size(); size += static_cast<std::size_t>(part)) {
+    part = file.get() < 0 ? -1 : ::read(file.get(), text.data() + size, text.size() - size);
+    if (part < 0) fail_to("read", path);
+  }
+  if (size > most)
+    throw std::runtime_error(fmt::format("{} is too large for a key or a token", path.string()));
+  return text.substr(0, size);
+}
+
+std::function<std::string()> token_in(const std::filesystem::path& file) {
+  read_small_file(file);
+  return [whole = std::filesystem::absolute(file)] { return read_small_file(whole); };
+}
+
 bool has_ipv6() { return detail::descriptor(socket(AF_INET6, SOCK_DGRAM, 0)).get() >= 0; }
 
 bool is_address(const std::string& text) {

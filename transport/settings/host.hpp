@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -35,6 +36,11 @@ void create_private_folder(const std::filesystem::path& path, std::string_view o
 /// Writes a file that only this user can read. After a crash, it has either its old content or the new one.
 /// Throws `std::runtime_error`.
 void write_file(const std::filesystem::path& path, std::string_view text);
+
+/// The text of a file with a key or a token. Throws `std::runtime_error`, also for more than 64 KiB.
+std::string read_small_file(const std::filesystem::path& path);
+/// Returns a function that reads a token from a file each time. Throws at once if that fails now.
+std::function<std::string()> token_in(const std::filesystem::path& file);
 
 /// Whether the system has IPv6 sockets.
 bool has_ipv6();

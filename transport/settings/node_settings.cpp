@@ -67,7 +67,7 @@ std::string all_addresses() { return has_ipv6() ? "tcp://[::]:7400" : "tcp://0.0
 }  // namespace
 
 std::span<const node_settings::option> node_settings::all_options() {
-  constexpr bool inherited = true;
+  constexpr bool inherited = true, of_space = true;
   static constexpr option all[] = {
       {"listen", "listen",
        "Endpoint at which this node accepts connections; default: 127.0.0.1, or with a secret or keys, port "
@@ -119,6 +119,38 @@ std::span<const node_settings::option> node_settings::all_options() {
          to.node.gossip.keep_removals = std::chrono::days(std::stoi(value));
        },
        takes::number, inherited, option::range{1, 36'500, "days"}},
+      {"server",
+       "server",
+       "Address of a sync server, such as wss://example.org/sync, in place of seeds; may be repeated",
+       [](node_settings& to, const std::string& value) { to.client.urls.push_back(value); },
+       takes::list,
+       inherited,
+       {},
+       of_space},
+      {"space",
+       "space",
+       "Name of the space on that server",
+       [](node_settings& to, const std::string& value) { to.client.space = value; },
+       takes::text,
+       inherited,
+       {},
+       of_space},
+      {"token-file",
+       "token_file",
+       "File with the token for that space; read again before the token expires",
+       [](node_settings& to, const std::string& value) { to.client.token = token_in(value); },
+       takes::text,
+       inherited,
+       {},
+       of_space},
+      {"ca-file",
+       "ca_file",
+       "Certificates to trust for the server; default: those of the system",
+       [](node_settings& to, const std::string& value) { to.client.ca_file = value; },
+       takes::text,
+       inherited,
+       {},
+       of_space},
       // The options that only C has come last.
       {"", "shared_dir", "", [](node_settings& to, const std::string& value) { to.node.shared_dir = value; },
        takes::text},
@@ -140,7 +172,7 @@ std::span<const node_settings::option> node_settings::options() {
 
 bool node_settings::set(std::string_view name, const std::string& value) {
   const auto found = std::ranges::find(options(), name, &option::name);
-  if (found == options().end()) return false;
+  if (found == options().end() || !has(*found)) return false;
   try {
     if (found->values == takes::number) check_number(value, found->allowed);
     found->set(*this, value);
@@ -209,7 +241,31 @@ void node_settings::use_invitations() {
   }
 }
 
+void node_settings::use_server() {
+  if (client.urls.empty() || client.space.empty())
+    throw std::invalid_argument("the client of a space needs both options, server and space");
+  if (!secret_file.empty() || !invitation.empty() || (!keys.empty() && !keys_optional))
+    throw std::invalid_argument(
+        "the client of a space has a token: remove the secret, the keys and the invitation");
+  if (!listen.empty()) node.listen = listen;  // the node refuses it
+  const auto is_local = [](const std::string& url) {
+    return url.starts_with("ws://127.") || url.starts_with("ws://localhost") || url.starts_with("ws://[::1]");
+  };
+  if (!client.token && !std::ranges::all_of(client.urls, is_local))
+    throw std::invalid_argument(
+        "the client of a space needs a token, unless its server runs here with --dev");
+#ifdef HEARSAY_WITH_CLIENT
+  node.server = {client.urls, client.space, client.token ? client.token : [] { return std::string("none"); }};
+  node.server.ca_file = client.ca_file;
+#else
+  throw std::logic_error(
+      "hearsay was built without OpenSSL, so it cannot connect to a server (Debian: libssl-dev)");
+#endif
+}
+
 void node_settings::complete() {
+  if (!client.urls.empty() || !client.space.empty() || client.token || !client.ca_file.empty())
+    return use_server();
   node.secret = secret();
   if (node.secret.empty()) {
     use_invitations();

@@ -36,11 +36,15 @@ class node_settings {
     takes values;
     bool inherited = false;  ///< whether the worker processes of a node in C get the same value
     range allowed{};         ///< of a number
+    bool of_space = false;   ///< see `joins_spaces`
   };
   /// The options of the programs and of the C library. A new option is one row of this table.
   static std::span<const option> all_options();
   /// The options that the programs have.
   static std::span<const option> options();
+
+  /// False for an option that this program lacks.
+  bool has(const option& which) const { return joins_spaces || !which.of_space; }
 
   /// Sets an option. One without a value takes yes or no. Returns false if there is no such option. Throws
   /// `std::invalid_argument` for a wrong value.
@@ -61,10 +65,14 @@ class node_settings {
   bool keys_optional = false;  ///< true: a folder without keys means an open cluster
   std::string invitation;
   std::string secret_file;
+  bool joins_spaces = false;  ///< whether the program can be the client of a space
+  /// The options of such a client. `complete` makes them `node.server`.
+  server_link client;
 
  private:
   std::string secret() const;
   void use_invitations();
+  void use_server();
 
   std::set<std::string_view> given_;
   bool uses_environment_ = false;

@@ -28,7 +28,8 @@ class StorageError(Error, OSError):
 
 # By the statuses of hearsay.h.
 _CLASSES: dict[int, type[Exception]] = {1: LookupError, 2: TimeoutError, 3: ValueError, 4: TypeError, 5: ValueError, 6: OverflowError,
-                                        8: StorageError, 9: OSError, 10: ClosedError, 11: ForkError, 12: MemoryError}
+                                        8: StorageError, 9: OSError, 10: ClosedError, 11: ForkError, 12: MemoryError,
+                                        14: PermissionError}
 
 
 def error_for(status: int, message: str) -> Exception:

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import dataclasses
+import inspect
 import json
 import os
+import pickle
 from collections.abc import Callable, Iterable, Mapping
 from multiprocessing.reduction import ForkingPickler
 from typing import Any, Literal, TypeVar, cast
@@ -15,7 +17,7 @@ from ._document import Document, Tree
 from ._maps import BytesMap, ExpiringMap, Map
 from ._merged import Merged
 from ._object_cache import ObjectCache
-from ._running import Options
+from ._running import Options, TokenSource
 from ._set import Set
 from ._shared import Shared
 from ._streams import Listener, Stream
@@ -85,14 +87,20 @@ class Node:
                  catch_up: Seconds | None = None, advertise: str | None = None, cluster: str | None = None,
                  secret_file: Path | None = None, key_dir: Path | None = None, allow_insecure_network: bool = False,
                  keep_writer: bool = False, keep_removals_days: int | None = None, no_writer_reuse: bool = False,
-                 shared_dir: Path | None = None) -> None:
-        paths = {"data_dir": data_dir, "secret_file": secret_file, "key_dir": key_dir, "shared_dir": shared_dir}
+                 shared_dir: Path | None = None, server: Iterable[str] | str | None = None, space: str | None = None,
+                 token: str | TokenSource | None = None, token_file: Path | None = None, ca_file: Path | None = None) -> None:
+        if inspect.iscoroutinefunction(token) or not (token is None or isinstance(token, str) or callable(token)):
+            raise TypeError(f"token has to be a str, or a plain function that returns one, not {type(token).__name__}")
+        paths = {"data_dir": data_dir, "secret_file": secret_file, "key_dir": key_dir, "shared_dir": shared_dir,
+                 "token_file": token_file, "ca_file": ca_file}
         options: Options = {"seeds": [seeds] if isinstance(seeds, str) else list(seeds), "secret": secret, "listen": listen, "name": name,
                             "tags": tags and dict(tags), "advertise": advertise, "cluster": cluster, "keep_writer": keep_writer,
                             "allow_insecure_network": allow_insecure_network, "keep_removals_days": keep_removals_days,
-                            "no_writer_reuse": no_writer_reuse,
+                            "no_writer_reuse": no_writer_reuse, "space": space, "token": "watch" if callable(token) else token,
+                            "server": [server] if isinstance(server, str) else None if server is None else list(server),
                             **{option: os.fspath(path) for option, path in paths.items() if path is not None}}
         self._attach(_processes.Link({option: value for option, value in options.items() if value is not None}))
+        self._link.fetch_token = token if callable(token) else None
         self._link.open(None if catch_up is None else timeout_ms(catch_up))
 
     # Objects. Each method creates the object if there is none. Objects of different kinds may have the same name.
@@ -291,7 +299,11 @@ class Node:
 def _for_child(node: Node) -> tuple[Callable[..., Any], tuple[Any, ...]]:
     link = node._link
     link.running().flush()
-    return _in_child, (link.token, link.options, link.worker)
+    try:
+        fetch_token = pickle.dumps(link.fetch_token)
+    except (pickle.PicklingError, AttributeError, TypeError):  # the child of a fork has it anyway
+        fetch_token = pickle.dumps(None)
+    return _in_child, (link.token, link.options, link.worker, fetch_token)
 
 
 def _object_for_child(shared: Shared[Any]) -> tuple[Callable[..., Any], tuple[Any, ...]]:
@@ -299,11 +311,11 @@ def _object_for_child(shared: Shared[Any]) -> tuple[Callable[..., Any], tuple[An
     return function, arguments
 
 
-def _in_child(token: str, options: Options, worker: Options | None) -> Any:
+def _in_child(token: str, options: Options, worker: Options | None, fetch_token: bytes) -> Any:
     link = _processes.known(token)
     if link is None:
         link = _processes.Link(options, token)
-        link.worker = worker
+        link.worker, link.fetch_token = worker, pickle.loads(fetch_token)
         Node.__new__(Node)._attach(link)
         link.keep()
     return link.owner

@@ -2,7 +2,7 @@
 """Lets a node go on in child processes, and closes it when its process ends.
 
 The threads and sockets of a node stay in the parent. So at its first use, a child starts a *worker*: a node that only dials out, and
-whose seed is the parent. With `shared_dir`, it just opens the same folder.
+whose seed is the parent. With `shared_dir`, it just opens the same folder. The child of a client is another client of the same server.
 
 The child learns its options in one of three ways. After a fork, it has them in memory. The other start methods
 of multiprocessing either pickle a Node, or run `Node(...)` again when they import the main module. Such a Node finds the options in the
@@ -22,7 +22,7 @@ from typing import Any, NoReturn
 
 from . import _native, _uwsgi
 from ._errors import ClosedError, ForkError
-from ._running import Options, Running
+from ._running import Options, Running, TokenSource
 from ._streams import log
 from ._waiting import Turns, interruptibly, start_thread, wait_until_readable
 
@@ -41,6 +41,7 @@ class Link:
         self.options = options
         self.is_child = token is not None
         self.worker: Options | None = None
+        self.fetch_token: TokenSource | None = None
         self.closed = False
         self.starting = Turns()
         self.owner: Any = None  # the Node, which stays open when the program drops it
@@ -122,16 +123,17 @@ class Link:
             self.is_child, self.worker = True, _settings()[self._setting]
         if self.is_child:
             return self._start_worker()
-        if _is_importing() and not self.options.get("seeds") and "shared_dir" not in self.options:
+        if _is_importing() and not self.options.get("seeds") and not {"shared_dir", "server"} & self.options.keys():
             raise ForkError("a child of multiprocessing cannot use the node of its parent while it imports the main module: "
                             "move this use below `if __name__ == '__main__':`")
-        made = Running(self.options)
+        made = Running(self.options, self.fetch_token)
         try:
             self.worker = made.info("worker")
-            seeds = made.info("self")["seeds"]  # also those that the library has added
+            seeds = self.options.get("server") or made.info("self")["seeds"]  # also those that the library has added
             quiet_ms = self._quiet_ms if self._quiet_ms is not None else SEED_ANSWERS_MS if seeds and not made.stores else 0
             if quiet_ms and not interruptibly(lambda: _native.node_catch_up(made.handle, quiet_ms, -1)):
-                log.warning("no seed has answered within %g s, so this node begins without their data: %s", quiet_ms / 1000, seeds)
+                log.warning("no %s has answered within %g s, so this node begins without their data: %s",
+                            "server" if made.is_client else "seed", quiet_ms / 1000, seeds)
         except BaseException:
             start_thread(lambda: made.close(leaving=False))
             raise
@@ -141,7 +143,9 @@ class Link:
         if self.worker is None:
             raise ForkError("a child process cannot join the node of its parent if that has the option key_dir, or cannot be dialled: "
                             "use a secret, or create a Node in the child")
-        made = Running(self.worker)
+        if self.worker.get("token") == "watch" and self.fetch_token is None:
+            raise ForkError("a child process needs the function for tokens, which cannot be pickled: define it at the top of a module")
+        made = Running(self.worker, self.fetch_token)
         if made.shares:
             return made
         try:
@@ -154,6 +158,8 @@ class Link:
                     return made
                 if not others:
                     break
+            if made.is_client:
+                raise ForkError(f"a child process gets its data from the server, and none answers at {self.worker['server']}")
             raise ForkError(f"the node of the parent process does not answer at {self.worker['seeds'][0]}: keep it open until its "
                             "children have started, or create a Node in the child")
         except BaseException:

@@ -18,6 +18,7 @@ from ._waiting import cooperatively, has_greenlets, interruptibly, start_thread
 
 T = TypeVar("T")
 Options = dict[str, Any]
+TokenSource = Callable[[], str]
 DELIVERY_MS = 2_000
 LISTENERS_END = 5.0  # seconds for which `close` waits for listeners that run
 
@@ -32,10 +33,11 @@ def _log_line(line: dict[str, Any]) -> None:
 class Running:
     """A node of the library, with its streams and their threads."""
 
-    def __init__(self, options: Options) -> None:
+    def __init__(self, options: Options, fetch_token: TokenSource | None = None) -> None:
         text = json.dumps({**options, "log": "stderr" if _uwsgi.is_master() else "watch"})
         self.handle = handle = interruptibly(lambda: _native.node_open(text))
         self.shares = "shared_dir" in options
+        self.is_client = "server" in options
         self.stores = self.shares or "data_dir" in options
         self._streams: weakref.WeakSet[Stream[Any]] = weakref.WeakSet()
         self._listeners: weakref.WeakSet[Listener] = weakref.WeakSet()  # each is alive as long as its thread
@@ -46,6 +48,8 @@ class Running:
         else:
             _native.stop_before_sigterm(handle)
             self._logger = Listener(self.stream(_native.watch_log(handle), lambda line: line), _log_line)
+        if fetch_token is not None:  # it outlives the other listeners, since the last updates may need a token
+            Listener(self.stream(_native.watch_tokens(handle), lambda request: request), lambda _: self._pass_token(fetch_token))
         self._closer = threading.Lock()
         self._closed = threading.Event()
         self._handed_over = False
@@ -70,14 +74,17 @@ class Running:
     def flush(self) -> None:
         """Makes the last updates part of what a new peer asks for."""
         try:
-            _native.node_sync(self.handle, 1, DELIVERY_MS if self.shares else 0)  # the child gets them from the folder then
+            if self.is_client:  # the child gets them from the server
+                _native.node_sync(self.handle, 2, DELIVERY_MS if self.info("stats")["peers"] else 0)
+            else:
+                _native.node_sync(self.handle, 1, DELIVERY_MS if self.shares else 0)  # the child gets them from the folder then
         except (OSError, ClosedError, RuntimeError):
             pass  # a slow or broken disk does not matter for that
 
     def deliver(self) -> None:
         """Waits briefly until the last updates would survive this process."""
         try:
-            if self.stores or self.info("stats")["peers"]:
+            if self.stores or self.is_client or self.info("stats")["peers"]:
                 _native.node_sync(self.handle, 1 if self.stores else 2, DELIVERY_MS)
         except ClosedError:
             pass
@@ -104,6 +111,17 @@ class Running:
         """In a child process, closes the descriptors of the parent's streams."""
         for each in list(self._streams):
             each._abandon()
+
+    def _pass_token(self, fetch: TokenSource) -> None:
+        token = ""
+        try:
+            found: object = fetch()
+            if not isinstance(found, str) or "\0" in found:
+                raise TypeError(f"the function for tokens has to return a str with a token, not {type(found).__name__}")
+            token = found
+        except Exception as error:  # to be offline is normal, and needs no traceback
+            log.warning("the function for tokens has failed: %r", error)
+        _native.node_set_token(self.handle, token)
 
     def _end(self, leaving: bool, caller: threading.Thread) -> None:
         try:
