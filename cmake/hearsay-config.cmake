@@ -2,22 +2,28 @@
 #
 # find_package(hearsay REQUIRED COMPONENTS crdt)
 #
-# Components: crdt, document, laws, gossip, sim, node, dynamic; each is a target hearsay::<component>, and only the dependencies of those
-# asked for are looked up. Without COMPONENTS: crdt.
+# Components: crdt, document, laws, gossip, sim, spaces, node, dynamic, client, server; each is a target hearsay::<component>, and only
+# the dependencies of those asked for are looked up. Without COMPONENTS: crdt.
 include(CMakeFindDependencyMacro)
 
 set(_hearsay_needed ${hearsay_FIND_COMPONENTS})
 if(NOT _hearsay_needed)
   set(_hearsay_needed crdt)
 endif()
+if("server" IN_LIST _hearsay_needed)
+  list(APPEND _hearsay_needed client dynamic)
+endif()
+if("client" IN_LIST _hearsay_needed)
+  list(APPEND _hearsay_needed node spaces)
+endif()
 if("dynamic" IN_LIST _hearsay_needed)
   list(APPEND _hearsay_needed node document)
 endif()
-if("node" IN_LIST _hearsay_needed OR "sim" IN_LIST _hearsay_needed)
+if("node" IN_LIST _hearsay_needed OR "sim" IN_LIST _hearsay_needed OR "spaces" IN_LIST _hearsay_needed)
   list(APPEND _hearsay_needed gossip)
 endif()
 # In the order of the layers: an export file needs those below it.
-foreach(_hearsay_component IN ITEMS crdt document laws gossip sim node dynamic)
+foreach(_hearsay_component IN ITEMS crdt document laws gossip sim spaces node dynamic client server)
   if(NOT _hearsay_component STREQUAL "crdt" AND NOT _hearsay_component IN_LIST _hearsay_needed)
     continue()
   endif()
@@ -40,6 +46,8 @@ foreach(_hearsay_component IN ITEMS crdt document laws gossip sim node dynamic)
       set(hearsay_NOT_FOUND_MESSAGE "hearsay::node needs libsodium (Debian: libsodium-dev).")
       return()
     endif()
+  elseif(_hearsay_component STREQUAL "client")
+    find_dependency(OpenSSL 1.1.1)
   elseif(_hearsay_component STREQUAL "document")
     find_dependency(nlohmann_json 3.11)
   endif()

@@ -2,7 +2,8 @@
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-# Each component is a Debian package: the library, its C interface with and without the header, the programs, and the module for Redis.
+# Each component is a Debian package: the library, its C interface with and without the header, the programs, the sync server, and the
+# module for Redis.
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 
 # Libraries and headers. Each component has an export file of its own, so that using one never needs the dependencies of another.
@@ -14,7 +15,7 @@ foreach(component IN LISTS components)
 endforeach()
 
 set(left_out "")
-foreach(component IN ITEMS document node dynamic)
+foreach(component IN ITEMS document node dynamic server)
   if(NOT component IN_LIST components)
     list(APPEND left_out REGEX "/hearsay/${component}(\\.hpp)?$" EXCLUDE)
   endif()
@@ -30,7 +31,7 @@ install(FILES cmake/hearsay-config.cmake ${PROJECT_BINARY_DIR}/hearsay-config-ve
 file(RELATIVE_PATH prefix_from_pc /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 set(pc_requires fmt)
 set(pc_flags "")
-set(pc_libraries -lhearsay_sim -lhearsay_gossip -lhearsay_crdt)
+set(pc_libraries -lhearsay_spaces -lhearsay_sim -lhearsay_gossip -lhearsay_crdt)
 if(HEARSAY_WITH_NODE)
   string(APPEND pc_requires " libzmq libsodium sqlite3")
   set(pc_flags -DHEARSAY_COMPILED_BY_${CMAKE_CXX_COMPILER_ID})
@@ -46,6 +47,10 @@ endif()
 list(JOIN pc_libraries " " pc_libraries)
 configure_file(packaging/pkg-config/hearsay.pc.in hearsay.pc @ONLY)
 install(FILES ${PROJECT_BINARY_DIR}/hearsay.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
+if(TARGET hearsay_server) # apart, since other programs need no OpenSSL
+  configure_file(packaging/pkg-config/hearsay-spaces.pc.in hearsay-spaces.pc @ONLY)
+  install(FILES ${PROJECT_BINARY_DIR}/hearsay-spaces.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
+endif()
 
 # find_libraries_from(<target> <folder>): a target that is installed in this folder finds the shared libraries of hearsay.
 function(find_libraries_from target folder)
@@ -75,14 +80,20 @@ set(help_of_hearsay-sim --help)
 set(about_hearsay-sim "play and draw gossip in a simulated cluster")
 set(help_of_hearsay-pages --help)
 set(about_hearsay-pages "share texts, counters and maps between web pages")
-foreach(program IN ITEMS hearsay hearsay-sim hearsay-pages)
+set(help_of_hearsay-server --help-all)
+set(about_hearsay-server "keep spaces, and sync them with clients")
+foreach(program IN ITEMS hearsay hearsay-sim hearsay-pages hearsay-server)
   if(NOT TARGET ${program})
     continue()
   endif()
+  set(package programs)
+  if(program STREQUAL hearsay-server)
+    set(package server)
+  endif()
   find_libraries_from(${program} ${CMAKE_INSTALL_BINDIR})
-  install(TARGETS ${program} COMPONENT programs)
+  install(TARGETS ${program} COMPONENT ${package})
   install(FILES packaging/bash/completion.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME ${program}
-          COMPONENT programs)
+          COMPONENT ${package})
   if(HEARSAY_HELP2MAN AND NOT CMAKE_CROSSCOMPILING)
     set(page ${PROJECT_BINARY_DIR}/${program}.1)
     add_custom_command(OUTPUT ${page} DEPENDS ${program} VERBATIM
@@ -93,7 +104,7 @@ foreach(program IN ITEMS hearsay hearsay-sim hearsay-pages)
       add_dependencies(programs_tests ${program}_manual)
       add_dependencies(project_tests ${program}_manual)
     endif()
-    install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT programs)
+    install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT ${package})
   elseif(NOT HEARSAY_HELP2MAN)
     message(STATUS "hearsay: no manual page of ${program} is made, since help2man is missing (Debian: help2man)")
   endif()
@@ -102,6 +113,10 @@ endforeach()
 if(TARGET hearsay)
   install(FILES packaging/systemd/hearsay.service DESTINATION lib/systemd/system COMPONENT programs)
   install(FILES packaging/prometheus/alerts.yml DESTINATION ${CMAKE_INSTALL_DATADIR}/hearsay COMPONENT programs)
+endif()
+
+if(TARGET hearsay-server)
+  install(FILES packaging/systemd/hearsay-server.service DESTINATION lib/systemd/system COMPONENT server)
 endif()
 
 if(TARGET hearsay-pages)
@@ -117,7 +132,8 @@ if(TARGET hearsay_redis)
   endforeach()
 endif()
 
-# `cpack` in the build folder makes the Debian packages libhearsay-dev, libhearsay0, libhearsay-c-dev, hearsay and hearsay-redis.
+# `cpack` in the build folder makes the Debian packages libhearsay-dev, libhearsay0, libhearsay-c-dev, hearsay, hearsay-server and
+# hearsay-redis.
 set(CPACK_GENERATOR DEB)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_PACKAGE_CONTACT "The developers of hearsay")
@@ -134,6 +150,7 @@ endif()
 if(TARGET hearsay_document)
   string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", nlohmann-json3-dev")
 endif()
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS libssl-dev) # for spaces
 set(CPACK_DEBIAN_C_PACKAGE_NAME libhearsay0)
 set(CPACK_DEBIAN_C_PACKAGE_SECTION libs)
 set(CPACK_DEBIAN_C_PACKAGE_SHLIBDEPS ON)
@@ -147,6 +164,11 @@ set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SHLIBDEPS ON) # the dependencies; needs dpkg-d
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS passwd) # useradd
 set(scripts ${PROJECT_SOURCE_DIR}/packaging/debian)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_CONTROL_EXTRA ${scripts}/postinst ${scripts}/prerm ${scripts}/postrm)
+set(CPACK_DEBIAN_SERVER_PACKAGE_NAME hearsay-server)
+set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS passwd)
+set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA ${scripts}/server/postinst ${scripts}/server/prerm ${scripts}/postrm)
 set(CPACK_DEBIAN_REDIS_PACKAGE_CONTROL_EXTRA ${scripts}/redis/postinst ${scripts}/postrm)
 set(CPACK_DEBIAN_REDIS_PACKAGE_NAME hearsay-redis)
 set(CPACK_DEBIAN_REDIS_PACKAGE_SECTION database)

@@ -60,9 +60,9 @@ endif()
 # Each label is a stage of scripts/test.
 hearsay_add_tests(quick types golden unit/crdt unit/document unit/wire unit/gossip unit/membership unit/node unit/dynamic programs/agent
                   project/layers project/readme)
-hearsay_add_tests(library laws broken traces sim confirmations churn saving fuzz process netns bindings/c)
+hearsay_add_tests(library laws broken traces sim confirmations churn spaces unit/server saving fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web programs/kinds
-                  bindings/python)
+                  programs/server bindings/python)
 hearsay_add_tests(project harness released platforms project/consumer project/manual project/headers project/must_not_compile)
 
 set(HEARSAY_UNOPTIMIZED "" CACHE STRING "Targets to compile with -O0, because their tests end sooner than the optimizer would")

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSL-1.0
 #
-# Completes the commands and options of hearsay, hearsay-pages and hearsay-sim in Bash. It reads them from --help.
+# Completes the commands and options of hearsay, hearsay-pages, hearsay-server and hearsay-sim in Bash. It reads them from --help.
 
 _hearsay() {
   local program=$1 word
@@ -21,4 +21,4 @@ _hearsay() {
   done
   mapfile -t COMPREPLY < <(compgen -W "$words" -- "${COMP_WORDS[COMP_CWORD]}")
 }
-complete -o default -F _hearsay hearsay hearsay-pages hearsay-sim
+complete -o default -F _hearsay hearsay hearsay-pages hearsay-server hearsay-sim

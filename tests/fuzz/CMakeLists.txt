@@ -1,18 +1,19 @@
 # SPDX-License-Identifier: BSL-1.0
 
-# hearsay_add_fuzz_target(<name> LIBS <target>... [MUTATIONS <number>]): fuzz_<name>.cpp defines LLVMFuzzerTestOneInput.
+# hearsay_add_fuzz_target(<name> LIBS <target>... [MUTATIONS <number>] [SOURCES <file>...]): fuzz_<name>.cpp defines
+# LLVMFuzzerTestOneInput.
 # The test replay_<name> works with any compiler. It runs each file of the corpus <name>, and MUTATIONS mutations of it
 # (the default is in replay.cpp). The preset "fuzz" also builds the fuzzer fuzz_<name>. README.md explains its use.
 function(hearsay_add_fuzz_target name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "MUTATIONS" "LIBS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "MUTATIONS" "LIBS;SOURCES")
   set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
 
-  add_executable(replay_${name} replay.cpp fuzz_${name}.cpp)
+  add_executable(replay_${name} replay.cpp fuzz_${name}.cpp ${arg_SOURCES})
   hearsay_test(replay_${name} COMMAND replay_${name} ${corpus} ${arg_MUTATIONS})
   set(targets replay_${name})
 
   if(HEARSAY_SANITIZE MATCHES "fuzzer")
-    add_executable(fuzz_${name} fuzz_${name}.cpp)
+    add_executable(fuzz_${name} fuzz_${name}.cpp ${arg_SOURCES})
     target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
     add_dependencies(fuzzers fuzz_${name})
     list(APPEND targets fuzz_${name})
@@ -31,6 +32,11 @@ hearsay_add_fuzz_target(session LIBS hearsay::sim MUTATIONS 20)
 if(HEARSAY_WITH_NODE)
   hearsay_add_fuzz_target(keys LIBS hearsay::node PkgConfig::libsodium cppzmq MUTATIONS 100)
   hearsay_add_fuzz_target(network LIBS hearsay::node MUTATIONS 300)
+endif()
+hearsay_add_fuzz_target(spaces LIBS hearsay::sim hearsay::spaces MUTATIONS 100 SOURCES ../spaces/world.cpp)
+if(TARGET hearsay-server)
+  hearsay_add_fuzz_target(server LIBS hearsay::client hearsay::spaces hearsay_jwt nlohmann_json::nlohmann_json MUTATIONS 1000
+                          SOURCES ${PROJECT_SOURCE_DIR}/programs/server/tokens.cpp)
 endif()
 if(TARGET hearsay_c)
   hearsay_add_fuzz_target(c LIBS hearsay::c hearsay::crdt MUTATIONS 500)

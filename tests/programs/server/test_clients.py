@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: BSL-1.0
+"""Clients in Python, the agent and the example `todo`."""
+import os
+import signal
+import threading
+
+import pytest
+
+import hearsay
+from servers import problems
+from support import PATIENCE, line_of, output_of, script, until
+
+
+@pytest.mark.skipif(not os.path.exists("/usr/sbin/nginx"), reason="nginx is missing")
+def test_todo_for_two_customers_and_a_reader_through_two_servers_with_tls(site):
+    first = site.server()
+    one = site.nginx(first)
+    two = site.nginx(site.follower(one, "--ca-file", site.certificate))
+
+    def todo(user, space, access, *servers):
+        running = site.start(os.environ["TODO"], site.folder / user, space, site.file(f"{user}.jwt", site.token(user, space, access)),
+                             *servers, env={**os.environ, "SSL_CERT_FILE": str(site.certificate)})
+
+        def enter(line):
+            running.stdin.write(line.encode())
+            return [each.strip() for each in iter(lambda: line_of(running.stdout), ">")]
+        enter("")
+        return lambda line: enter(line + "\n")
+
+    ann, bob, carol = todo("ann", "list/1", "write", one, two), todo("bob", "list/2", "write", two), todo("carol", "list/1", "read", two)
+    ann("add milk"), bob("add nails")
+    assert (ann("sync"), bob("sync")) == (["1 [ ] milk"], ["1 [ ] nails"])
+    until(lambda: carol("list"), ["1 [ ] milk"])
+    assert "may only read" in carol("done 1")[0]
+    first.kill()
+    ann("done 1")
+    until(lambda: carol("list"), ["1 [x] milk"])
+    assert bob("list") == ["1 [ ] nails"]
+
+    untrusting, misnamed = site.client(two), site.client(two.replace("localhost", "127.0.0.1"), ca_file=site.certificate)
+    for node in (untrusting, misnamed):
+        until(lambda: "certificate is not trusted" in problems(node))
+
+
+def test_offline_writes_survive_a_restart_and_arrive(site):
+    server = site.server()
+    server.stop()
+    with site.client(server, data_dir=site.folder / "ann") as node:
+        node.document("todo")["milk"] = True
+        with pytest.raises(TimeoutError, match="only 1 of 2"):
+            node.sync(2, timeout=0.2)
+    server.start()
+    site.client(server, data_dir=site.folder / "ann").sync(2, PATIENCE)
+    server.kill()
+    assert server.start().value("list/1", "todo") == {"milk": True}
+
+
+def test_the_function_for_tokens_is_called_again_and_may_fail(site):
+    server, calls = site.server(), []
+
+    def fetch():
+        calls.append(1)
+        if len(calls) == 1:
+            raise ConnectionError("the backend is down")
+        return site.token(seconds=3)
+
+    node = site.client(server, token=fetch)
+    until(lambda: len(calls) >= 4)
+    node.counter("hits").add(1)
+    node.sync(2, PATIENCE)
+    with pytest.raises(ValueError, match="needs both"):
+        hearsay.Node(space="list/1")
+    with pytest.raises(ValueError, match="needs a token"):
+        hearsay.Node(server="wss://192.0.2.1", space="list/1")
+
+
+@pytest.mark.parametrize("method", ["fork", "spawn"])
+def test_brief_processes_and_their_children_lose_nothing(site, method):
+    server = site.server()
+    output_of(*script(site.folder, f"""
+        import multiprocessing, hearsay
+
+        def fetch():
+            return {site.token()!r}
+
+        def work(hits):
+            assert hits.value == 1
+            hits.add(10)
+
+        if __name__ == "__main__":
+            hits = hearsay.Node(server={server.url!r}, space="list/1", token=fetch).counter("hits")
+            hits.add(1)
+            child = multiprocessing.get_context({method!r}).Process(target=work, args=(hits,))
+            child.start()
+            child.join()
+            assert child.exitcode == 0
+            hits.add(100)"""))
+    assert server.value("list/1", "hits") == 111
+
+
+def test_the_agent_is_a_client(site):
+    server = site.server()
+    hearsay_command = [os.environ["AGENT"], "--ipc", site.folder / "ipc/agent"]
+    agent = site.start(*hearsay_command, "agent", "--server", server.url, "--space", "list/1", "--token-file",
+                       site.file("ann.jwt", site.token() + "\n"), "--data-dir", site.folder / "ann")
+    assert "list/1" in line_of(agent.stdout)
+    output_of(*hearsay_command, "set", "todo", "/milk", "true", "--wait", "majority")
+    assert server.value("list/1", "todo") == {"milk": True}
+    output_of(*hearsay_command, "status")
+    server.kill()
+    output_of(*hearsay_command, "incr", "hits", "1")
+    agent.send_signal(signal.SIGTERM)
+    assert agent.wait(PATIENCE) == 0
+
+
+def test_a_full_space_takes_updates_again_after_erasing(site):
+    server = site.server("--space-bytes", "50KB")
+    node = site.client(server)
+    notes = node.map("notes")
+    notes["old"] = "x" * 30_000
+    node.sync(2)
+    notes["new"] = "y" * 30_000
+    until(lambda: "erase" in problems(node).lower())
+    assert list(server.value("list/1", "notes")) == ["old"]
+    del notes["old"]
+    node.sync(2, PATIENCE)
+    assert list(server.value("list/1", "notes")) == ["new"]
+
+
+def test_no_write_is_lost_while_either_server_is_killed(site):
+    first = site.server()
+    second = site.follower(first.url)
+    nodes = [site.client(*order, user=f"user{i}") for i, order in enumerate([(first, second), (second, first)] * 2)]
+    ends, counts = threading.Event(), [0] * len(nodes)
+
+    def write(i):
+        while not ends.wait(0.005):
+            nodes[i].counters("hits").add(str(i))
+            counts[i] += 1
+
+    threads = [threading.Thread(target=write, args=(i,)) for i in range(len(nodes))]
+    for each in threads:
+        each.start()
+    try:
+        for server in (first, second, first):
+            server.kill()
+            for node in nodes:
+                node.sync(2, PATIENCE)
+            server.start()
+    finally:
+        ends.set()
+        for each in threads:
+            each.join()
+    expected = {str(i): count for i, count in enumerate(counts) if count}
+    for server in (first, second):
+        until(lambda: server.value("list/1", "hits"), expected)
+    for node in nodes:
+        until(lambda: dict(node.counters("hits")), expected)

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: BSL-1.0
+"""What a backend and an operator do with a server."""
+import resource
+import shutil
+
+import pytest
+
+from servers import free_port, get
+from support import PATIENCE, until
+
+
+def write(site, server, space, **values):
+    with site.client(server, space=space) as node:
+        node.map("m").update(values)
+        node.sync(2, PATIENCE)
+
+
+def test_a_backend_lists_and_reads_the_spaces_that_have_changed(site):
+    server = site.server("--sleep-after", 1)
+    write(site, server, "a", x="1")
+    write(site, server, "b/%", x="2")
+    until(lambda: server.status()["loaded"], 1)
+    listed = server.ask("GET", "/spaces")[1]
+    assert sorted(each["name"] for each in listed["spaces"]) == ["a", "b/%"] and not listed["more"]
+    assert server.ask("GET", f"/spaces?since={listed['cursor']}")[1]["spaces"] == []
+    write(site, server, "a", y="3")
+    assert [each["name"] for each in server.ask("GET", f"/spaces?since={listed['cursor']}")[1]["spaces"]] == ["a"]
+    assert (server.value("a", "m"), server.value("b/%25", "m")) == ({"x": "1", "y": "3"}, {"x": "2"})
+    assert [server.ask("GET", path)[0] for path in ("/spaces/c", "/spaces?since=x", "/")] == [404, 400, 404]
+
+
+def test_a_deleted_space_is_gone_from_servers_and_clients(site):
+    first = site.server()
+    second = site.follower(first.url)
+    with site.client(second, data_dir=site.folder / "away") as away:
+        away.map("m")["diary"] = "a secret of ann"
+        away.sync(2)
+    node = site.client(second)
+    until(lambda: len(node.map("m")), 1)
+    assert first.ask("DELETE", "/spaces/list/1")[0] == 200
+    until(lambda: len(node.map("m")), 0)
+    back = site.client(first, data_dir=site.folder / "away")
+    until(lambda: len(back.map("m")), 0)
+    with pytest.raises(PermissionError):
+        back.map("m")["diary"] = "again"
+    for server in (first, second):
+        until(lambda: server.ask("GET", "/spaces")[1]["spaces"], [{"name": "list/1", "bytes": 0, "deleted": True}])
+        assert server.ask("GET", "/spaces/list/1")[0] == 410
+        assert not any(b"a secret" in each.read_bytes() for each in server.folder.iterdir() if each.is_file())
+
+
+def test_a_restored_server_gets_the_rest_from_its_partner_and_its_clients(site):
+    first = site.server()
+    second = site.follower(first.url)
+    write(site, first, "a", old="1")
+    backup = site.folder / "backup"
+    assert first.command("backup", backup).returncode == 0
+    assert "exists already" in first.command("backup", backup).stderr
+    assert "another process" in first.command("restore", backup).stderr
+    write(site, first, "a", new="2")
+    until(lambda: second.value("a", "m"), {"old": "1", "new": "2"})
+    second.stop()
+    node = site.client(first, space="b")
+    node.map("m")["only"] = "here"
+    node.sync(2)
+    first.kill()
+    assert "exists already" in first.command("restore", backup).stderr
+    shutil.rmtree(first.folder)
+    assert first.command("restore", site.folder / "public.pem").returncode == 1
+    assert first.command("restore", backup).returncode == 0
+    assert first.start().value("a", "m") == {"old": "1"}
+    until(lambda: first.value("b", "m"), {"only": "here"})
+    second.start()
+    until(lambda: first.value("a", "m"), {"old": "1", "new": "2"})
+
+
+def test_status_and_metrics_show_a_missing_partner_and_a_full_disk(site):
+    port = free_port()
+    first = site.server()
+    second = site.follower(first.url, "--metrics", port)
+    assert second.command("status").returncode == 0 and "hearsay_server_partners 1\n" in get(port, "/metrics")[1]
+    first.stop()
+    assert first.command("status").returncode == 3
+    until(lambda: "cannot follow" in second.command("status").stdout)
+    assert second.command("status").returncode == 5 and get(port, "/health")[0] == 200
+
+    node = site.client(second)
+    resource.prlimit(second.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
+    node.counter("hits").add(1)
+    until(lambda: get(port, "/health")[0], 503)
+    assert "cannot save" in second.command("status").stdout and get(port, "/alive")[0] == 200
+    with pytest.raises(TimeoutError):
+        node.sync(2, 0.2)
+    resource.prlimit(second.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
+    node.sync(2, PATIENCE)
+    assert second.value("list/1", "hits") == 1
+
+
+def test_a_server_whose_folder_is_removed_ends(site):
+    server = site.server()
+    shutil.rmtree(server.folder)
+    assert server.process.wait(PATIENCE) == 1
