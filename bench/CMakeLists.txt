@@ -143,6 +143,14 @@ if(HEARSAY_WITH_NODE)
   target_include_directories(bench_production PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(bench_production PRIVATE hearsay::node SQLite::SQLite3)
 
+  # For bench/spaces/run only.
+  if(TARGET hearsay_server)
+    add_executable(bench_spaces EXCLUDE_FROM_ALL spaces/clients.cpp)
+    hearsay_program(bench_spaces OPTIMIZED)
+    target_include_directories(bench_spaces PRIVATE ${PROJECT_SOURCE_DIR})
+    target_link_libraries(bench_spaces PRIVATE hearsay::server SQLite::SQLite3)
+  endif()
+
   # For bench/serf/run only.
   add_executable(bench_serf EXCLUDE_FROM_ALL serf/main.cpp)
   hearsay_program(bench_serf)
