@@ -38,6 +38,7 @@ void add_limits(CLI::App& app, hearsay::spaces::server_limits& most) {
   count("--connections", most.connections, "Connections of all clients");
   count("--user-channels", most.user_channels, "Spaces that one user has open, on all devices");
   count("--space-channels", most.space_channels, "Clients of one space");
+  count("--user-space-channels", most.user_space_channels, "Clients of one user in one space");
   count("--new-spaces", most.new_spaces, "Spaces that one user creates in an hour");
   app.add_option_function<unsigned>(
          "--sleep-after", [&most](unsigned seconds) { most.sleep_after = std::chrono::seconds(seconds); },

@@ -230,6 +230,48 @@ TEST_CASE_METHOD(one_server, "no frame of a reader changes the server") {
   CHECK(all.run(200ms, [&] { return bob.engine->presences().all(7).empty(); }));
 }
 
+TEST_CASE_METHOD(one_server, "a reader does not get the role of a link whose first id it has guessed") {
+  all.add_server().follow(server);
+  REQUIRE(all.run(10s, [&] { return stats().partners == 1; }));
+  const replica_id guessed{hearsay::wire::hash(fmt::format("{}/0", all.connections_of(server).at(0))) | 1};
+  device &ann = joined(), &eve = joined({"eve", "list", right::read});
+  ann.add("milk");
+  REQUIRE((ann.sync() && shows(eve, {"milk"})));
+  all.run(5s);
+  eve.link->set_online(false, all.now);
+  eve.connection = all.connect(eve, server);
+  eve.send(spaces::encode(spaces::join{1, "list", all.token_for(eve.token)}));
+  all.run(1s);
+  forge(eve, guessed, gossip::digest{});
+  sleep();
+  const bytes erasure = gossip::encode_batch({.deltas = {{{"items", 0, 5}, {}, {}}}}, {guessed, 1});
+  forge(eve, guessed, gossip::exchange{.runs = {{guessed, 1, {erasure}}}, .request = {}, .missing = {}});
+  all.run(5s);
+  CHECK((server.stored_items("list") == strings{"milk"} && ann.items() == strings{"milk"}));
+}
+
+TEST_CASE_METHOD(one_server,
+                 "a forged name keeps no client from erasing a deleted space, also after a restart") {
+  device &ann = joined(), &eve = joined({"eve"});
+  ann.add("milk");
+  const auto name = eve.engine->open<hearsay::common::counter>("hearsay.x", all.now);
+  eve.engine->update(
+      name, [](auto& count, hearsay::replica& me) { return count.increment(me, 1); }, all.now);
+  all.run(2s);
+  server.core->erase("list", all.now), server.serve();
+  CHECK(shows(ann, {}));
+  ann.crash(), ann.start();
+  CHECK_THROWS_AS(ann.add("tea"), gossip::access_error);
+}
+
+TEST_CASE("a token that gains the right to write counts against the new spaces") {
+  one_server with({.new_spaces = 1});
+  with.joined({"ann", "first"});
+  device& ann = with.joined({"ann", "second", right::read, 10s});
+  ann.token.access = right::write;
+  CHECK(with.has_problem(ann, "1 new spaces in an hour"));
+}
+
 TEST_CASE_METHOD(one_server, "a reader sweeps nothing, and so lets the space sleep") {
   using counters = hearsay::common::counters;
   device& ann = joined();
@@ -286,6 +328,7 @@ TEST_CASE_METHOD(one_server, "the writes of one user never arrive with the token
   shared.token.user = "bob";
   shared.start();
   CHECK(has_problem(shared, "belong to the user \"ann\""));
+  CHECK_THROWS_AS(shared.add("from bob"), gossip::access_error);
   all.run(1min);
   CHECK(server.stored_items("list").empty());
 }
@@ -416,6 +459,7 @@ TEST_CASE("each limit of a server refuses with its number") {
       table<spaces::server_limits, std::string>({{{.connections = 2}, "it was cut"},
                                                  {{.user_channels = 2}, "a user may have 2 channels"},
                                                  {{.space_channels = 2}, "a space may have 2 clients"},
+                                                 {{.user_space_channels = 2}, "2 clients in one space"},
                                                  {{.new_spaces = 2}, "2 new spaces in an hour"}}));
   one_server with(limits);
   device& first = with.joined();

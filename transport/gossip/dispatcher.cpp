@@ -11,7 +11,7 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration refusal_pause = std::chrono::minutes(1);  // between two reports of the same problem
-constexpr std::size_t most_reader_presences = 32;
+constexpr std::size_t most_client_presences = 32;
 
 // A reader can ask for data, and publish its presence. Each other kind of frame can change this node.
 constexpr bool only_reads(kind frame) {
@@ -223,10 +223,16 @@ const peer& dispatcher::attach(const std::string& endpoint, replica_id id, role 
 }
 
 void dispatcher::on_presence(peer& from, presence body, instant now) {
-  // A reader must neither speak for others, nor fill the table.
+  // A client must neither speak for others, nor fill the table. A withdrawn value takes a place in it for a
+  // while, so only a writer gets its own place back.
+  const bool is_client = from.attached.value_or(role::server) != role::server;
   std::erase_if(body.entries, [&](const presence::entry& each) {
-    if (!from.reads_only() || from.presences.contains({each.about, each.who})) return false;
-    const bool allowed = each.who == from.id && from.presences.size() < most_reader_presences;
+    if (!is_client) return false;
+    if (from.presences.contains({each.about, each.who})) {
+      if (!each.value && !from.reads_only()) from.presences.erase({each.about, each.who});
+      return false;
+    }
+    const bool allowed = each.who == from.id && from.presences.size() < most_client_presences;
     if (allowed) from.presences.emplace(each.about, each.who);
     return !allowed;
   });

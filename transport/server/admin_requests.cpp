@@ -87,9 +87,10 @@ json route(server_thread& server, const websocket::request& asked) {
     revoke_user(server, name);
     return {{"revoked", name}};
   }
-  throw http_error(404,
-                   "this server has WebSockets, GET /spaces, GET /spaces/NAME, DELETE /spaces/NAME and POST "
-                   "/revoke/USER. A proxy has to pass the header Upgrade on");
+  throw http_error(
+      404,
+      "the requests are GET /spaces, GET /spaces/NAME, DELETE /spaces/NAME and POST /revoke/USER, "
+      "without a prefix. For a WebSocket, a proxy has to pass the header Upgrade on");
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ constexpr std::chrono::seconds saving_time{30};
 websocket::hub::options sockets_for(const sync_server_options& options) {
   websocket::hub::options made = sockets_for_spaces(options.ca_file);
   made.connections =
-      options.limits.connections + 4 * server_thread::most_requests;  // for the handshakes, too
+      options.limits.connections + options.limits.connections / 8 + 16;  // and handshakes and requests
   return made;
 }
 

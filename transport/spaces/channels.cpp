@@ -44,12 +44,18 @@ std::optional<refusal> channels::over_limit(const channel& which, const token_ch
                                             instant now) {
   const server_limits& most = with_.options.limits;
   const auto busy = [](const std::string& text) { return refusal(text, reason::busy); };
-  if (with_.table.clients_of(which.space) >= most.space_channels)
+  const bool opens = !which.allowed;
+  if (opens && with_.table.clients_of(which.space) >= most.space_channels)
     return busy(fmt::format("a space may have {} clients", most.space_channels));
-  if (found.allowed.access == right::admin) return std::nullopt;
-  if (const auto known = by_user_.find(found.allowed.user);
-      known != by_user_.end() && known->second.size() >= most.user_channels)
-    return busy(fmt::format("a user may have {} channels", most.user_channels));
+  if (found.allowed.access == right::admin || (!opens && which.allowed->access != right::read))
+    return std::nullopt;
+  if (const auto known = by_user_.find(found.allowed.user); opens && known != by_user_.end()) {
+    if (known->second.size() >= most.user_channels)
+      return busy(fmt::format("a user may have {} channels", most.user_channels));
+    const auto is_here = [&](link each) { return all_.at(each).space == which.space; };
+    if (std::cmp_greater_equal(std::ranges::count_if(known->second, is_here), most.user_space_channels))
+      return busy(fmt::format("a user may have {} clients in one space", most.user_space_channels));
+  }
   if (hour_ends_ <= now) created_.clear(), hour_ends_ = now + std::chrono::hours(1);
   if (found.creates && created_[found.allowed.user]++ >= most.new_spaces)
     return busy(fmt::format("a user may open {} new spaces in an hour", most.new_spaces));
@@ -63,7 +69,7 @@ void channels::on_verdict(link at, channel& which, const token_checks::verdict& 
     refused = refusal("the space was deleted", reason::deleted);
   if (!refused && which.allowed && which.allowed->user != found.allowed.user)
     refused = refusal("a channel cannot change its user");
-  if (!refused && !which.allowed) refused = over_limit(which, found, now);
+  if (!refused) refused = over_limit(which, found, now);
   if (refused) return close(at, refused->cause(), refused->what(), now);
 
   const grant& allowed = found.allowed;

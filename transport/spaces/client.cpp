@@ -22,6 +22,7 @@ constexpr duration answer_time = 10s;          // for `dial` and `join`
 constexpr duration silence_time = 2500ms;      // for an inquiry, if there are other servers
 constexpr duration stable_after = 10s;         // a connection that ends sooner does not reset the pause
 constexpr duration renewal_lead = 1min;        // before a token expires, but at most half of its time
+constexpr duration least_renewal_pause = 2s;   // for `renew_token`
 
 }  // namespace
 
@@ -78,6 +79,10 @@ class client::parts {
     failures_ = 0;
   }
 
+  void renew_token(instant now) {
+    if (channel_) renew_at_ = std::min(renew_at_, std::max(now, renewed_at_ + least_renewal_pause));
+  }
+
   void tick(instant now) {
     if (deadline() <= now) give_up("it does not answer", now);
     if (channel_ && renew_at_ <= now) renew_at_ = instant::max(), fetch_token();
@@ -130,7 +135,10 @@ class client::parts {
     if (expires_ <= now) token_.clear(), expires_ = instant::max();
     if (token_.empty()) return fetch_token();
     dialled_ = true;
-    answer_by_ = now + answer_time;
+    // A server that hangs must not keep a new client from the others. On a slow link, the next turns have
+    // more time.
+    const std::size_t turns = std::min<std::size_t>(failures_ / options_.servers.size(), 3);
+    answer_by_ = now + (options_.servers.size() > 1 ? answer_time / 8 * (1 << turns) : answer_time);
     host_.dial(server());
   }
 
@@ -142,6 +150,7 @@ class client::parts {
   void on(const joined& body, instant now) {
     try {
       if (!options_.user.empty() && options_.user != body.user) {
+        engine_.set_reads_only(true);  // or this user's writes would arrive with the next token of the owner
         throw std::runtime_error(
             fmt::format("the data of this client belong to the user {:?}, but the token is for "
                         "{:?}. Give each user a folder of their own",
@@ -154,6 +163,7 @@ class client::parts {
     options_.user = body.user;
     const duration valid =
         std::chrono::milliseconds(std::min<std::uint64_t>(body.valid_ms, gossip::for_ever / 1ms));
+    renewed_at_ = now;
     expires_ = now + valid;
     renew_at_ = now + std::max<duration>({valid / 2, valid - renewal_lead, 250ms});
     answer_by_ = instant::max();
@@ -204,11 +214,23 @@ class client::parts {
     deleted_ = true;
     engine_.resolving_seeds(false);
     engine_.set_reads_only(false);
-    for (const gossip::object_info& each : engine_.objects().list()) engine_.erase(each.name, now);
+    for (const gossip::object_info& each : engine_.objects().list()) {
+      try {
+        engine_.erase(each.name, now);
+      } catch (const std::invalid_argument&) {  // a writer has forged a name that no program can open
+        continue;
+      }
+    }
     engine_.flush(now);
     engine_.compact_storage();
     engine_.set_reads_only(true);
-    report(event_kind::space_deleted, fmt::format("the space '{}' was deleted", options_.space));
+    std::string text = fmt::format("the space '{}' was deleted", options_.space);
+    try {
+      host_.admit(options_.user, false);  // or the next process would take writes until it meets a server
+    } catch (const std::exception& error) {
+      text += fmt::format(", and this client cannot note that: {}", error.what());
+    }
+    report(event_kind::space_deleted, std::move(text));
   }
 
   void give_up(const std::string& why, instant now) {
@@ -263,7 +285,7 @@ class client::parts {
 
   std::string token_;
   bool fetching_ = false, was_expired_ = false;
-  instant expires_ = instant::max(), renew_at_ = instant::max();
+  instant expires_ = instant::max(), renew_at_ = instant::max(), renewed_at_{0};
 
   std::size_t server_ = 0, failures_ = 0;
   unsigned silences_ = 0;
@@ -282,6 +304,7 @@ void client::on_open(instant now) { parts_->on_open(now); }
 void client::on_message(std::span<const std::byte> data, instant now) { parts_->on_message(data, now); }
 void client::on_close(const std::string& why, instant now) { parts_->on_close(why, now); }
 void client::set_online(bool online, instant now) { parts_->set_online(online, now); }
+void client::renew_token(instant now) { parts_->renew_token(now); }
 bool client::online() const { return parts_->online(); }
 void client::tick(instant now) { parts_->tick(now); }
 gossip::instant client::next_tick() const { return parts_->next_tick(); }

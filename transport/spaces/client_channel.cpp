@@ -64,11 +64,12 @@ void client_channel::on_no_room(std::uint64_t allowed, instant now) {
 // Each attempt that fails makes the server load the space again. So the client asks only when it has shrunk.
 void client_channel::look_for_room(instant now) {
   refused_updates& my = *refused_;
-  if (my.next_look > now || my.seen == engine_.versions().hash()) return;
+  if (next() > now) return;
   my.next_look = now + look_pause;
-  my.seen = engine_.versions().hash();
+  const bool changed = std::exchange(my.seen, engine_.versions().hash()) != engine_.versions().hash();
   const std::uint64_t before = std::exchange(my.size, engine_.size(now));
   const bool first = before == std::numeric_limits<std::uint64_t>::max();
+  if (!changed && my.size >= before) return;
   // The deltas of an unopened object take more room than its state, so any decrease may be enough.
   if (my.size > my.allowed && (first || my.size >= before)) return void(my.certain = true);
   my.tried = true;
@@ -135,7 +136,10 @@ void client_channel::tick(instant now) {
 }
 
 gossip::instant client_channel::next() const {
-  return refused_ && refused_->seen != engine_.versions().hash() ? refused_->next_look : instant::max();
+  if (!refused_) return instant::max();
+  // Entries with a TTL leave without a change of the vector.
+  return refused_->next_look +
+         (refused_->seen == engine_.versions().hash() ? 4 * look_pause : gossip::duration{0});
 }
 
 }  // namespace hearsay::spaces

@@ -4,6 +4,11 @@
 #include <fmt/format.h>
 
 namespace hearsay::spaces {
+namespace {
+
+constexpr std::uint64_t most_lead = 60'000, lead_memory = 3'600'000;  // in milliseconds
+
+}  // namespace
 
 registry::registry(space_table& table, const server_options& options, instant now)
     : table_(table),
@@ -31,10 +36,13 @@ registry::registry(space_table& table, const server_options& options, instant no
 }
 
 void registry::check(const grant& allowed) const {
+  const std::uint64_t now = options_.time(), issued = milliseconds_of(allowed.issued);
+  if (issued > now && (issued - now >= lead_ || lead_until_ <= now))
+    lead_ = std::min(issued - now, most_lead), lead_until_ = now + lead_memory;
   if (allowed.user.empty() || allowed.user.size() > max_name_bytes)
     throw refusal(fmt::format("the name of a user must have 1 to {} bytes", max_name_bytes));
-  if (milliseconds_of(allowed.expires) <= options_.time()) throw refusal("it has expired", reason::expired);
-  if (const auto since = revoked_since(allowed.user); since && milliseconds_of(allowed.issued) <= *since)
+  if (milliseconds_of(allowed.expires) <= now) throw refusal("it has expired", reason::expired);
+  if (const auto since = revoked_since(allowed.user); since && issued <= *since)
     throw refusal("its user was revoked after it was issued");
 }
 
@@ -59,7 +67,8 @@ std::uint64_t registry::erase(const std::string& space, instant now) {
 std::uint64_t registry::revoke(const std::string& user, instant now) {
   if (user.empty() || user.size() > max_name_bytes)
     throw std::invalid_argument(fmt::format("the name of a user must have 1 to {} bytes", max_name_bytes));
-  const std::uint64_t time = std::max(options_.time(), revoked_since(user).value_or(0));
+  const std::uint64_t time = std::max(options_.time() + (lead_until_ > options_.time() ? lead_ : 0),
+                                      revoked_since(user).value_or(0));
   engine_.update(
       revoked_at_, [&](times& all, replica& me) { return all.put(me, user, time); }, now);
   return commit(now);

@@ -45,6 +45,8 @@ class registry {
   space_table& table_;
   const server_options& options_;
   std::vector<std::string> to_erase_;
+  // How far the clock of the backend is ahead, as its tokens have shown. A revocation has to use that clock.
+  mutable std::uint64_t lead_ = 0, lead_until_ = 0;
   gossip::engine& engine_;
   const std::shared_ptr<gossip::replicated<names>> deleted_;
   const std::shared_ptr<gossip::replicated<times>> revoked_at_;

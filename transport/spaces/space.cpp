@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <cassert>
+
 namespace hearsay::spaces {
 namespace {
 
@@ -68,8 +70,11 @@ void space::tell_resting(const fingerprint& with) const {
 // One id has one channel. A client that has dialled again takes the place of its old channel, and a writer
 // that of anybody. Otherwise a reader could lock others out by taking their ids.
 bool space::identify(link at, client& which, replica_id id, instant now) {
-  if (id == which.id) return true;
-  if (id == live_->engine().self().id()) return false;
+  if (id == replica_id{} || id == live_->engine().self().id()) return false;
+  // The engine finds a peer by its id. So only the engine can say whether this link still has that id:
+  // another one may have got it as its placeholder.
+  const gossip::peer* const known = peer_at(live_->engine(), at.endpoint());
+  if (known != nullptr && known->id == id) return which.id = id, true;
   for (const auto& [endpoint, each] : live_->engine().peers().all()) {
     if (each.id != id || endpoint == at.endpoint()) continue;
     const auto holder = clients_.find(link::at(endpoint));
@@ -100,6 +105,7 @@ bool space::receive(link from, std::span<const std::byte> frame, instant now) {
   if (found == clients_.end()) return true;  // it was dismissed while the frame waited
   client& which = found->second;
   if (!identify(from, which, opened->sender, now)) return true;
+  assert(peer_at(engine, from.endpoint())->id == opened->sender && "the frame gets the role of its own link");
   if (which.has != client::room::enough && !live_->on_trial()) {
     // Another process of this client may have brought the updates.
     if (const auto told = digest_in(*opened); told && told->vector == engine.versions().hash()) {

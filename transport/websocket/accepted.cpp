@@ -40,6 +40,7 @@ class accepted final : public stream_session<tcp::socket> {
     http::async_write(socket(), *answer_, then([this] {
                         beast::error_code ignored;
                         socket().shutdown(tcp::socket::shutdown_send, ignored);
+                        deadline_ = std::chrono::steady_clock::now() + std::chrono::seconds(2);
                         drain();
                       }));
   }

@@ -74,6 +74,8 @@ class client {
   void set_online(bool online, instant now);
   /// The last argument of that, and true at first.
   bool online() const;
+  /// Gets another token soon, since that may allow more.
+  void renew_token(instant now);
 
   /// Sends the frames of the engine, and does all work that is due.
   void tick(instant now);

@@ -31,6 +31,8 @@ struct server_limits {
   std::size_t user_channels = 1000;        ///< the same for all connections of a user who is no admin
   std::size_t space_channels = 1000;       ///< the clients of one space
   std::size_t new_spaces = 1000;           ///< that such a user may create in an hour
+  /// The clients of such a user in one space. With `space_channels`, a reader could lock all others out.
+  std::size_t user_space_channels = 100;
   /// A space without updates or presence for this time is unloaded. Its connections stay.
   gossip::duration sleep_after = std::chrono::seconds(45);
 };

@@ -58,7 +58,7 @@ struct peer {
   std::string failure{};             ///< why the transport has failed to connect to it since its last frame
   std::optional<role> attached{};    ///< see `engine::attach`; such a peer gets no regular hellos
   std::uint64_t hidden_batches = 0;  ///< see `engine::hide_log` and `batch_log::shows`
-  std::set<std::pair<std::uint64_t, replica_id>> presences{};  ///< the topics and ids that a reader has used
+  std::set<std::pair<std::uint64_t, replica_id>> presences{};  ///< the topics and ids that a client has used
 
   /// True if this node must neither ask the peer for anything, nor believe what it says.
   bool reads_only() const { return attached == role::reader; }
