@@ -35,6 +35,7 @@ if(HEARSAY_WITH_NODE)
     hearsay_library(client ${sockets} ${sources})
     target_link_libraries(hearsay_client PUBLIC hearsay_node PRIVATE hearsay_spaces OpenSSL::SSL)
     # Beast takes long to compile, and rarely has to be compiled again.
+    target_compile_options(hearsay_client PRIVATE $<$<CONFIG:Debug>:-O0>)
     set_target_properties(hearsay_client PROPERTIES UNITY_BUILD_MODE GROUP)
     set_source_files_properties(${sockets} PROPERTIES UNITY_GROUP sockets)
     set_source_files_properties(${sources} PROPERTIES UNITY_GROUP link)

@@ -6,16 +6,17 @@
 #include <iomanip>
 #include <sstream>
 
+#include "transport/node/uplink.hpp"
 #include "transport/system/file.hpp"
 #include "transport/system/locked_file.hpp"
 
 namespace hearsay::transport {
 
 folder_owner::folder_owner(const std::string& folder, std::string name)
-    : file(folder.empty() ? std::filesystem::path() : std::filesystem::absolute(folder) / "space"),
+    : file(folder.empty() ? std::filesystem::path() : std::filesystem::absolute(folder) / owner_file),
       space(std::move(name)) {
   if (file.empty()) return;
-  if (!std::filesystem::exists(file)) {
+  if (!std::filesystem::exists(file) || std::filesystem::is_empty(file)) {
     save(user, may_write);  // before the first write, which may be offline
     return;
   }
@@ -23,7 +24,7 @@ folder_owner::folder_owner(const std::string& folder, std::string name)
   std::string found, access;
   if (!(text >> found >> access >> std::quoted(user)))
     throw std::runtime_error(fmt::format(
-        "the file {} is damaged. Remove it if you know that the folder belongs to this space and user",
+        "the file {} is damaged. Empty it if you know that the folder belongs to this space and user",
         file.string()));
   if (found != space)
     throw std::runtime_error(fmt::format(

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <atomic>
 #include <mutex>
 
 #include <hearsay/node/server_link.hpp>
@@ -43,6 +44,7 @@ class space_link final : public uplink, spaces::client::host {
     const std::optional<std::string> token = std::exchange(token_->value, {});
     const std::optional<std::string> failure = std::exchange(token_->failure, {});
     lock.unlock();
+    if (wants_token_.exchange(false)) client_.renew_token(now);
     if (token) client_.on_token(*token, now);
     if (failure) client_.on_no_token(*failure, now);
     const std::vector<connection_thread::news> all = socket_->take();
@@ -70,6 +72,9 @@ class space_link final : public uplink, spaces::client::host {
   instant next() const override { return client_.next_tick(); }
   bool online() const override { return socket_ && client_.online(); }
   void set_online(bool online, instant now) override { client_.set_online(online, now); }
+  void renew_token() override {
+    if (!wants_token_.exchange(true)) with_.mail->wake();
+  }
   void close() override { socket_.reset(); }
   std::optional<gossip::diagnosis> problem() const override { return client_.problem(); }
 
@@ -118,6 +123,7 @@ class space_link final : public uplink, spaces::client::host {
   spaces::client client_;
   std::optional<connection_thread> socket_;
   bool hung_up_ = false;
+  std::atomic<bool> wants_token_ = false;
   const std::shared_ptr<fetched> token_ = std::make_shared<fetched>();
   std::shared_ptr<detail::callback> fetcher_;
 };

@@ -11,6 +11,7 @@
 #include "transport/discovery/own_address.hpp"
 #include "transport/discovery/seed_sources.hpp"
 #include "transport/keys/secret.hpp"
+#include "transport/node/uplink.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/sockets.hpp"
@@ -191,6 +192,7 @@ node_options checked_options(node_options options) {
           phrase::option("cluster_key") + " needs " + phrase::option("key") + ", and replaces " +
               phrase::option("trusted"));
   check_endpoints(options);
+  check_kind_of_folder(options);
   return options;
 }
 

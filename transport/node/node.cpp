@@ -181,7 +181,9 @@ bool node::leave() {
     bool saved = false;  // a storage may have the writes of an earlier process
     core_->run([&](gossip::engine& engine) { saved = !engine.options().storage && engine.is_confirmed(); });
     saved = saved || sync(2, std::chrono::seconds(10)).enough;
-    return stop(), saved;
+    stop();  // it goes on while a slow link makes progress
+    core_->run([&](gossip::engine& engine) { saved |= !engine.options().storage && engine.is_confirmed(); });
+    return saved;
   }
   const bool files_held = transport::hand_over_files(*core_);
   std::chrono::nanoseconds most{};

@@ -78,12 +78,18 @@ class runner {
   void add_peer(const std::string& endpoint);
   void set_online(bool online);
   bool online();
+  /// The name of the space of a client, or null.
+  const std::string* space() const { return server_ ? &options_.server.space : nullptr; }
   /// See `uplink::problem`. Needs the engine's lock.
   std::optional<gossip::diagnosis> server_problem() const {
     return server_ ? server_->problem() : std::nullopt;
   }
-  /// See `gossip::engine::require_writer`.
-  void require_writer() const { engine_.require_writer(); }
+  /// See `gossip::engine::require_writer`. The user may have got the right meanwhile, so a refusal renews the
+  /// token.
+  void require_writer() const try { engine_.require_writer(); } catch (const gossip::access_error&) {
+    if (server_) server_->renew_token();
+    throw;
+  }
   void set_trusted(std::set<public_key> keys);
   std::shared_ptr<admission::list_object> keys() const;
   /// Prepares the end of this process, unless the next one continues its id; see `engine::retire`. For the

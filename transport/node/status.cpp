@@ -99,6 +99,7 @@ node_status node::status(time_limit patience) const {
   }
   here.run([&](gossip::engine& engine) {
     static_cast<gossip::engine_status&>(all) = engine.status(transport::steady_now());
+    if (here.space()) all.name = *here.space();
     if (auto found = here.server_problem()) all.add(std::move(*found));
     if (engine.options().members) all.name = engine.options().members->name;
   });

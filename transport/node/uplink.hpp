@@ -42,10 +42,19 @@ class uplink {
   virtual instant next() const = 0;
   virtual bool online() const = 0;
   virtual void set_online(bool online, instant now) = 0;
+  /// See `spaces::client::renew_token`. Any thread may call it, without the lock.
+  virtual void renew_token() = 0;
   /// Ends the connection and its thread.
   virtual void close() = 0;
   /// See `spaces::client::problem`.
   virtual std::optional<gossip::diagnosis> problem() const = 0;
 };
+
+/// The file in the data folder of a client that says whose data it has.
+inline constexpr const char* owner_file = "space";
+
+/// Keeps clients out of the folder of a cluster, and other nodes out of that of a space. The data of the one
+/// would go to the other. Throws `option_error`.
+void check_kind_of_folder(const node_options& options);
 
 }  // namespace hearsay::transport

@@ -49,7 +49,8 @@ class Running:
             _native.stop_before_sigterm(handle)
             self._logger = Listener(self.stream(_native.watch_log(handle), lambda line: line), _log_line)
         if fetch_token is not None:  # it outlives the other listeners, since the last updates may need a token
-            Listener(self.stream(_native.watch_tokens(handle), lambda request: request), lambda _: self._pass_token(fetch_token))
+            fetch = fetch_token
+            Listener(self.stream(_native.watch_tokens(handle), lambda request: request), lambda _: self._pass_token(fetch))
         self._closer = threading.Lock()
         self._closed = threading.Event()
         self._handed_over = False

@@ -11,5 +11,5 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bindings/p
 @pytest.fixture
 def site(tmp_path):
     from servers import Site
-    with contextlib.ExitStack() as cleanup:
-        yield Site(tmp_path, cleanup)
+    with contextlib.ExitStack() as cleanup, contextlib.ExitStack() as clients:
+        yield Site(tmp_path, cleanup, clients)

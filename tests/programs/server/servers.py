@@ -83,8 +83,8 @@ class Server:
 
 
 class Site:
-    def __init__(self, folder, cleanup):
-        self.folder, self.cleanup, self.key = folder, cleanup, new_key()
+    def __init__(self, folder, cleanup, clients):
+        self.folder, self.cleanup, self.clients, self.key = folder, cleanup, clients, new_key()
         pem = serialization.Encoding.PEM
         self.file("public.pem", self.key.public_key().public_bytes(pem, serialization.PublicFormat.SubjectPublicKeyInfo).decode())
         self.file("private.pem", self.key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()).decode())
@@ -115,7 +115,7 @@ class Site:
 
     def client(self, *servers, user="ann", space="list/1", access="write", **options):
         options = {"token": lambda: self.token(user, space, access), "catch_up": 0, **options}
-        return self.cleanup.enter_context(hearsay.Node(server=[getattr(each, "url", each) for each in servers], space=space, **options))
+        return self.clients.enter_context(hearsay.Node(server=[getattr(each, "url", each) for each in servers], space=space, **options))
 
     def nginx(self, server):
         """Starts the proxy of the manual in front of a server, and returns its address."""

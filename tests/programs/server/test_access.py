@@ -2,6 +2,7 @@
 """Who gets in, and what they may do."""
 import asyncio
 import base64
+import contextlib
 import json
 import socket
 import time
@@ -37,11 +38,13 @@ def test_only_good_tokens_are_accepted(site):
     public = (site.folder / "public.pem").read_bytes()
     hmac = jwt.algorithms.HMACAlgorithm(jwt.algorithms.HMACAlgorithm.SHA256)
     confused = f"{part({'alg': 'HS256'})}.{body}"
-    bad = {"expired": token(seconds=-1), "unsigned": jwt.encode(claims, None, "none"), "another key": jwt.encode(claims, new_key(), "ES256"),
+    bad = {"expired": token(seconds=-1), "unsigned": jwt.encode(claims, None, "none"),
+           "another key": jwt.encode(claims, new_key(), "ES256"),
            "another algorithm": jwt.encode(claims, ed25519.Ed25519PrivateKey.generate(), "EdDSA"),
-           "the public key as a secret": confused + "." + base64.urlsafe_b64encode(hmac.sign(confused.encode(), public)).decode().rstrip("="),
+           "the public key as a secret": f"{confused}.{jwt.utils.base64url_encode(hmac.sign(confused.encode(), public)).decode()}",
            "another audience": token(aud="us"), "audience in an object": token(aud={"x": "eu"}), "another space": token(space="list/*"),
-           "other claims": f"{head}.{part({**claims, 'sub': 'eve'})}.{signature}", "cut off": token()[:-9], "no signature": f"{head}.{body}.",
+           "other claims": f"{head}.{part({**claims, 'sub': 'eve'})}.{signature}", "cut off": token()[:-9],
+           "no signature": f"{head}.{body}.",
            "from the future": token(iat=time.time() + 3600), "not yet": token(nbf=time.time() + 3600), "no number": token(exp="never"),
            "milliseconds": token(exp=time.time() * 1000), "an empty type": f"{part({'alg': 'ES256', 'typ': ''})}.{body}.{signature}",
            "a long user": token(sub="x" * 129), "negative bytes": token(bytes=-1), "an unknown access": token(access="root"),
@@ -85,6 +88,19 @@ def test_a_reader_sees_changes_and_cannot_write(site):
     assert server.value("list/1", "todo") == {"milk": True}
 
 
+def test_a_refused_write_makes_a_reader_fetch_another_token(site):
+    access = ["read"]
+    node = site.client(site.server(), token=lambda: site.token(access=access[-1]), catch_up=PATIENCE)
+    access.append("write")
+
+    def writes():
+        with contextlib.suppress(PermissionError):
+            return node.counter("hits").add(1)
+
+    until(writes, 1)
+    node.sync(2)
+
+
 def test_a_revoked_user_is_cut_off_on_both_servers_until_a_new_token(site):
     first = site.server()
     second = site.follower(first.url)
@@ -99,6 +115,14 @@ def test_a_revoked_user_is_cut_off_on_both_servers_until_a_new_token(site):
     assert first.ask("GET", "/spaces", site.token("ann", "*", "admin", iat=time.time() - 600))[0] == 401
     tokens.append(site.token())
     until(lambda: second.value("list/1", "hits"), 2)
+
+
+def test_a_revocation_allows_for_a_backend_whose_clock_is_ahead(site):
+    server = site.server()
+    node = site.client(server, token=site.token(iat=time.time() + 30), catch_up=PATIENCE)
+    server.ask("POST", "/revoke/ann")
+    until(lambda: "revoked" in problems(node))
+    assert server.ask("GET", "/spaces", site.token("ann", "*", "admin", iat=time.time() + 31))[0] == 200
 
 
 def test_a_server_needs_a_key_or_dev(site):

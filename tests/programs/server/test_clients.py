@@ -127,6 +127,21 @@ def test_a_full_space_takes_updates_again_after_erasing(site):
     assert list(server.value("list/1", "notes")) == ["new"]
 
 
+def test_a_full_space_takes_updates_again_when_its_entries_expire(site):
+    node = site.client(site.server("--space-bytes", "50KB"))
+    node.expiring_map("cache", ttl=2)["old"] = "x" * 30_000
+    node.sync(2)
+    node.map("notes")["new"] = "y" * 30_000
+    node.sync(2, PATIENCE)
+
+
+def test_a_new_client_does_not_wait_for_a_server_that_hangs(site):
+    first = site.server()
+    second = site.follower(first.url)
+    first.process.send_signal(signal.SIGSTOP)
+    assert site.client(first, second).catch_up(quiet=8)  # a single server has 10 s to answer
+
+
 def test_no_write_is_lost_while_either_server_is_killed(site):
     first = site.server()
     second = site.follower(first.url)

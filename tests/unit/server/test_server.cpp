@@ -134,6 +134,10 @@ TEST_CASE("wrong options of servers and clients throw") {
                     Contains("authorize"));
   hearsay::node_options options = client_of(server, "ann", here / "ann");
   hearsay::node(options).stop();
+  CHECK_THROWS_WITH(hearsay::node({.data_dir = here / "ann"}), Contains("belongs to the client of a space"));
+  hearsay::node({.data_dir = here / "cluster"}).stop();
+  CHECK_THROWS_WITH(hearsay::node(client_of(server, "ann", here / "cluster")),
+                    Contains("belongs to a cluster"));
   options.server.space = "another";
   CHECK_THROWS_WITH(hearsay::node(options), Contains("belongs to the space 'list'"));
   options.server.urls = {"ws://192.0.2.1/sync"};
