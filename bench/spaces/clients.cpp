@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Many clients of a sync server on one thread, for bench/spaces/measure.py.
+// Many clients of a sync server on one thread, for bench/spaces/figures.py.
 //
 //     bench_spaces run TOKEN PREFIX SPACES CLIENTS ITEMS SERVER...
 //     bench_spaces copy FOLDER SPACE PREFIX COUNT

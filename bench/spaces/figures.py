@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-"""measure.py BUILD [PART...]: see ./run."""
+"""figures.py BUILD [PART...]: see ./run."""
 import contextlib
 import http.client
 import json
@@ -40,13 +40,15 @@ def free_port() -> int:
         return int(probe.getsockname()[1])
 
 
-def token(user: str, access: str = "--admin") -> str:
-    return subprocess.check_output([SERVER, "token", "--key", "private.pem", "--audience", "eu", "--user", user, access, "*"], text=True).strip()
+def token(user: str) -> str:
+    words = ["token", "--key", "private.pem", "--audience", "eu", "--user", user, "--admin", "*"]
+    return subprocess.check_output([str(SERVER), *words], text=True).strip()
 
 
 class Process:
     def __init__(self, *words: object) -> None:
-        self.running = cleanup.enter_context(subprocess.Popen(list(map(str, words)), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        self.running = subprocess.Popen(list(map(str, words)), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        cleanup.enter_context(self.running)
         cleanup.callback(self.running.kill)
 
     def seconds(self) -> float:
@@ -76,7 +78,8 @@ class Server(Process):
         self.ready_after = until(lambda: listens(self.port))
 
     def status(self, name: str) -> int:
-        return int(json.loads(subprocess.run([SERVER, "status", "--json", "--data-dir", self.folder], capture_output=True).stdout or "{}").get(name, -1))
+        printed = subprocess.run([SERVER, "status", "--json", "--data-dir", self.folder], capture_output=True).stdout
+        return int(json.loads(printed or "{}").get(name, -1))
 
     def clients(self, prefix: str, spaces: int, each: int, items: int, *others: "Server", user: str = "backend") -> Process:
         made = Process(CLIENTS, "run", token(user), prefix, spaces, each, items, self.url, *(other.url for other in others))
@@ -180,13 +183,14 @@ def revoke() -> None:
         server.clients("space", 10, 1, 100, user="ann")
     request = http.client.HTTPConnection("127.0.0.1", first.port)
     request.request("POST", "/revoke/ann", headers={"Authorization": f"Bearer {token('backend')}"})
-    print(f"a revoked user is cut off on both servers after {until(lambda: first.status('channels') == second.status('channels') == 0):.2f} s")
+    seconds = until(lambda: first.status("channels") == second.status("channels") == 0)
+    print(f"a revoked user is cut off on both servers after {seconds:.2f} s")
 
 
 PARTS = {each.__name__: each for each in (stored, idle, active, flood, failover, revoke)}
 for part in sys.argv[2:] or PARTS:
     with cleanup:
         os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory(dir=BUILD)))
-        subprocess.run("openssl ecparam -name prime256v1 -genkey -noout -out private.pem && openssl pkey -in private.pem -pubout -out public.pem",
-                       shell=True, check=True)
+        subprocess.run("openssl ecparam -name prime256v1 -genkey -noout -out private.pem".split(), check=True)
+        subprocess.run("openssl pkey -in private.pem -pubout -out public.pem".split(), check=True)
         PARTS[part]()
