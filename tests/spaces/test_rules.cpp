@@ -33,12 +33,22 @@ struct one_server {
     REQUIRE(all.run(2min, [&] { return stats().loaded == 1; }));
     all.run(1s);
   }
+  /// A batch that a server would merge if a writer sent it.
+  gossip::exchange real_update() {
+    device& other = joined({"eve", "own"});
+    other.add("forged"), all.run(1s);
+    const replica_id origin = other.engine->self().id();
+    return {.runs = {{origin, 1, {*other.engine->log().find(origin, 1)}}}, .request = {}, .missing = {}};
+  }
   template <class Body>
-  static void forge(device& from, replica_id sender, const Body& body, std::uint32_t channel = 1) {
-    from.send(
-        spaces::encode(spaces::carried{channel, hearsay::wire::seal(static_cast<std::uint8_t>(Body::id),
-                                                                    hearsay::wire::cluster_tag("hearsay"),
-                                                                    sender, hearsay::wire::encode(body))}));
+  static bytes forged(replica_id sender, const Body& body, std::uint32_t channel = 1) {
+    const std::uint32_t cluster = hearsay::wire::cluster_tag("hearsay");
+    return spaces::encode(
+        spaces::carried{channel, hearsay::wire::seal(static_cast<std::uint8_t>(Body::id), cluster, sender,
+                                                     hearsay::wire::encode(body))});
+  }
+  static void forge(device& from, replica_id sender, const auto& body, std::uint32_t channel = 1) {
+    from.send(forged(sender, body, channel));
   }
 
   world all;
@@ -192,6 +202,7 @@ TEST_CASE_METHOD(one_server, "no frame of a reader changes the server") {
   REQUIRE((ann.sync() && shows(eve, {"milk"})));
   device& bob = joined({"bob"});
   all.run(1s);
+  const gossip::exchange update = real_update();
   const auto stored = server.disk.all.at("list").records;
   const replica_id own = eve.engine->self().id(), writer = ann.engine->self().id();
   const replica_id hub = ann.engine->peers().all().begin()->second.id;
@@ -209,11 +220,7 @@ TEST_CASE_METHOD(one_server, "no frame of a reader changes the server") {
     forge(eve, sender, gossip::offer{.vector = {}, .turn = true});
     forge(eve, sender,
           gossip::digest{.hash = ann.engine->versions().hash(), .states = 1, .time = all.wall() + 50'000});
-    forge(eve, sender,
-          gossip::exchange{
-              .runs = {{own, 1, {gossip::encode_batch({.deltas = {{{"items", 0, 5}, {}, {}}}}, {own, 1})}}},
-              .request = {},
-              .missing = {}});
+    forge(eve, sender, update);
     forge(eve, sender, gossip::presence{{{7, writer, ~std::uint64_t{0}, bytes(2)}}});
     forge(eve, sender, gossip::farewell());
   }
@@ -234,18 +241,22 @@ TEST_CASE_METHOD(one_server, "a reader does not get the role of a link whose fir
   all.add_server().follow(server);
   REQUIRE(all.run(10s, [&] { return stats().partners == 1; }));
   const replica_id guessed{hearsay::wire::hash(fmt::format("{}/0", all.connections_of(server).at(0))) | 1};
-  device &ann = joined(), &eve = joined({"eve", "list", right::read});
+  device& ann = joined();
   ann.add("milk");
-  REQUIRE((ann.sync() && shows(eve, {"milk"})));
-  all.run(5s);
-  eve.link->set_online(false, all.now);
-  eve.connection = all.connect(eve, server);
-  eve.send(spaces::encode(spaces::join{1, "list", all.token_for(eve.token)}));
+  REQUIRE(ann.sync());
+  struct : machine {
+    void on_message(std::uint64_t, const bytes&) override {}
+    void on_close(std::uint64_t) override {}
+  } eve;
+  const std::uint64_t connection = all.connect(eve, server);
+  server.core->on_open(connection, all.now);
+  all.send(connection, eve,
+           spaces::encode(spaces::join{1, "list", all.token_for({"eve", "list", right::read})}));
   all.run(1s);
-  forge(eve, guessed, gossip::digest{});
+  const auto send = [&](const auto& body) { all.send(connection, eve, forged(guessed, body)); };
+  send(gossip::digest{});
   sleep();
-  const bytes erasure = gossip::encode_batch({.deltas = {{{"items", 0, 5}, {}, {}}}}, {guessed, 1});
-  forge(eve, guessed, gossip::exchange{.runs = {{guessed, 1, {erasure}}}, .request = {}, .missing = {}});
+  send(real_update());
   all.run(5s);
   CHECK((server.stored_items("list") == strings{"milk"} && ann.items() == strings{"milk"}));
 }

@@ -46,9 +46,12 @@ void trace(instant now, std::uint64_t connection, const machine& from, const byt
     frame = fmt::format("{} {} of {}", to_server ? to_server->space : "",
                         to_string(static_cast<gossip::kind>(opened->kind)), opened->sender);
   const auto* const server = dynamic_cast<const server_machine*>(&from);
+  const auto* const client = dynamic_cast<const device*>(&from);
   fmt::print("{} ms, connection {}, {}: kind {}, {} bytes {}\n", now / 1ms, connection,
-             server ? server->name : dynamic_cast<const device&>(from).token.user, found.index(),
-             message.size(), frame);
+             server   ? server->name
+             : client ? client->token.user
+                      : "a stranger",
+             found.index(), message.size(), frame);
 }
 
 strings items_of(gossip::engine& engine, instant now) {

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include <hearsay/common.hpp>
+#include <hearsay/crdt/g_counter.hpp>
 #include <hearsay/server.hpp>
 
 #include "tests/catch.hpp"
