@@ -312,4 +312,8 @@ TEST_CASE(
   CHECK(refusals > 0);
 }
 
+TEST_CASE("a reader with a fold that its server lacks lets the space sleep") {
+  CHECK_NOTHROW(storm(GENERATE(510U, 3042U, 11'193U)).run());
+}
+
 }  // namespace spaces_test::storm_test
