@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from support import PATIENCE, line_of, process, scaled, until
+from support import PATIENCE, line_of, process, until
 
 FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 DAY = 86_400
@@ -105,7 +105,6 @@ def test_while_the_disk_hangs_reads_go_on_and_no_write_succeeds(start):
     assert ask(start(), "cache.get('visits')") == 2
 
 
-@pytest.mark.skipif(scaled(4) == 1, reason="takes half a minute")
 def test_sigterm_ends_a_process_whose_disk_hangs(start):
     assert ask(keeper := start(), "cache.add('visits', 0, None)")
     with hang_disk_of(keeper):
