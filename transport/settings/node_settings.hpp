@@ -35,8 +35,8 @@ class node_settings {
     void (*set)(node_settings& to, const std::string& value);
     takes values;
     bool inherited = false;  ///< whether the worker processes of a node in C get the same value
-    range allowed{};         ///< of a number
     bool of_space = false;   ///< see `joins_spaces`
+    range allowed{};         ///< of a number
   };
   /// The options of the programs and of the C library. A new option is one row of this table.
   static std::span<const option> all_options();
