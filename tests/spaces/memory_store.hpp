@@ -10,7 +10,7 @@
 
 namespace spaces_test {
 
-/// The disk of a simulated server. It confirms writes when it is told to.
+/// The disk of a simulated server. The test confirms its writes with `confirm`.
 class memory_store final : public hearsay::spaces::store {
  public:
   using stored_space = hearsay::spaces::stored_space;

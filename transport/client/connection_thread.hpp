@@ -17,7 +17,7 @@ namespace hearsay::transport {
 /// > `take` returns nothing of a connection after `hang_up`.
 class connection_thread final : websocket::hub::owner {
  public:
-  /// What has happened to the connection.
+  /// An event of the connection.
   struct news {
     enum class kind : std::uint8_t { opened, message, closed } is;
     bytes data{};

@@ -64,7 +64,7 @@ std::optional<refusal> channels::over_limit(const channel& which, const token_ch
 
 void channels::on_verdict(link at, channel& which, const token_checks::verdict& found, instant now) {
   std::optional<refusal> refused = found.refused;
-  // Only who has a token for a space learns that it was deleted.
+  // The server reports a deletion only to clients with a valid token for that space.
   if (!refused && with_.registry.is_erased(which.space))
     refused = refusal("the space was deleted", reason::deleted);
   if (!refused && which.allowed && which.allowed->user != found.allowed.user)

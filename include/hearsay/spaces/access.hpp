@@ -47,7 +47,7 @@ class refusal : public std::runtime_error {
   /// `text` is the result of `what`.
   explicit refusal(const std::string& text, reason cause = reason::forbidden)
       : std::runtime_error(text), cause_(cause) {}
-  /// What the client is told.
+  /// The reason that the server sends to the client.
   reason cause() const noexcept { return cause_; }
 
  private:

@@ -28,7 +28,7 @@ struct server_limits {
   std::size_t unsent_bytes = std::size_t{256} << 10;
   std::size_t connections = 16'384;        ///< of all clients and servers
   std::size_t connection_channels = 1000;  ///< the spaces that one connection has open
-  std::size_t user_channels = 1000;        ///< the same for all connections of a user who is no admin
+  std::size_t user_channels = 1000;        ///< the spaces that one user has open; admins have no limit
   std::size_t space_channels = 1000;       ///< the clients of one space
   std::size_t new_spaces = 1000;           ///< that such a user may create in an hour
   /// The clients of such a user in one space. With `space_channels`, a reader could lock all others out.

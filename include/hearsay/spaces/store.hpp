@@ -11,7 +11,7 @@
 
 namespace hearsay::spaces {
 
-/// Stands for the content of a space that sleeps. Who has the same one need not wake it.
+/// The hashes of an unloaded space. The server does not load it for a peer with the same hashes.
 struct fingerprint {
   std::uint64_t vector = 0;               ///< the hash of the version vector
   std::optional<std::uint64_t> states{};  ///< see `gossip::engine::hash`

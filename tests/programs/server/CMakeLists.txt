@@ -9,5 +9,5 @@ foreach(part IN ITEMS access clients operation)
   hearsay_test(server.${part} COMMAND ${python}/installed $<TARGET_FILE:hearsay_python> python3 -m pytest -q -p no:cacheprovider
                ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
   set_tests_properties(server.${part} PROPERTIES
-                       ENVIRONMENT "SERVER=$<TARGET_FILE:hearsay-server>;AGENT=$<TARGET_FILE:hearsay>;TODO=$<TARGET_FILE:todo>")
+                       ENVIRONMENT "SERVER=$<TARGET_FILE:hearsay-server>;AGENT=$<TARGET_FILE:hearsay>;EXAMPLE=$<TARGET_FILE:todo>")
 endforeach()

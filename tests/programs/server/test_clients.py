@@ -18,8 +18,9 @@ def test_todo_for_two_customers_and_a_reader_through_two_servers_with_tls(site):
     two = site.nginx(site.follower(one, "--ca-file", site.certificate))
 
     def todo(user, space, access, *servers):
-        running = site.start(os.environ["TODO"], site.folder / user, space, site.file(f"{user}.jwt", site.token(user, space, access)),
-                             *servers, env={**os.environ, "SSL_CERT_FILE": str(site.certificate)})
+        running = site.start(os.environ["EXAMPLE"], site.folder / user, space,
+                             site.file(f"{user}.jwt", site.token(user, space, access)), *servers,
+                             env={**os.environ, "SSL_CERT_FILE": str(site.certificate)})
 
         def enter(line):
             running.stdin.write(line.encode())

@@ -27,7 +27,7 @@ bool peer_search::on_hello(replica_id peer) {
 }
 
 void peer_search::on_silence(bool lacked, instant now) {
-  if (with_.options.role) return;  // the transport knows who is there, and a hello would wake a space
+  if (with_.options.role) return;  // the transport attaches the peers, and a hello would load a space
   if (silent_contacts_ < search_after) ++silent_contacts_;
   if (!lacked || active() || with_.peers.known() < few_peers) return;
   // This peer is probably gone. If many are, the survivors still send frames, but rounds would miss most of
