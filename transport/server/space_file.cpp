@@ -101,7 +101,7 @@ struct space_file::statements {
                      "LEFT JOIN keys ON id = keys.space WHERE name = ? ORDER BY records.key"};
   sql_statement add{db, "INSERT INTO spaces (name, change) VALUES (?, 0)"};
   sql_statement describe{db, "UPDATE spaces SET about = nullif(?2, x'') WHERE id = ?1"};
-  sql_statement touch{db, "UPDATE spaces SET change = ?2 WHERE id = ?1"};
+  sql_statement touch{db, "UPDATE spaces SET about = nullif(?2, x''), change = ?3 WHERE id = ?1"};
   sql_statement set_key{db, "INSERT INTO keys VALUES (?1, ?2) ON CONFLICT (space) DO UPDATE SET key = ?2"};
   sql_statement erase{db, "DELETE FROM records WHERE space = ? AND key >= ? AND key < ?"};
   sql_statement erase_all{db, "DELETE FROM records WHERE space = ?"};
@@ -119,7 +119,7 @@ space_file::space_file(std::string path, bool writes) : path_(std::move(path)) {
   if (writes) {
     execute(db,
             "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON; "
-            "PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -8192");
+            "PRAGMA journal_size_limit = 16777216");
     sql_statement last(db, "SELECT max(change) FROM spaces");
     if (last.next()) last_change_ = last.large_number(0);
   }
@@ -212,7 +212,6 @@ void space_file::apply(const spaces::space_write& change) {
   };
   if (!lives && !change.erases) randombytes_buf(key.data(), key.size());
   if (!lives || change.erases) run(sql.set_key, key);
-  run(sql.describe, change.erases ? bytes() : wire::encode(change.space));
   if (change.erases) run(sql.erase_all);
   for (const auto& [first, end] : change.changes.erased) run(sql.erase, first, end);
   bytes sealed;
@@ -220,12 +219,13 @@ void space_file::apply(const spaces::space_write& change) {
     seal(sealed, key, record, content);
     run(sql.put, record, sealed);
   }
-  if (!change.erases && change.changes.records.empty()) return;
+  const bytes about = change.erases ? bytes() : wire::encode(change.space);
+  if (!change.erases && change.changes.records.empty()) return run(sql.describe, about);
   // With the time in it, a cursor stays valid after the server was restored from a backup.
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   last_change_ = std::max<std::int64_t>(last_change_ + 1, now / std::chrono::microseconds(1));
-  sql.touch.bind_number(2, last_change_);
-  run(sql.touch);
+  sql.touch.bind_number(3, last_change_);
+  run(sql.touch, about);
 }
 
 bool space_file::empty_log(std::chrono::milliseconds patience) {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <string>
 #include <utility>
 #include <vector>
@@ -52,7 +52,7 @@ class space_storage final : public gossip::storage {
   const std::string space_;
   std::vector<gossip::storage_write> held_;
   bool urgent_ = false;
-  mutable std::deque<std::uint64_t> handed_;  // the store's numbers of the unconfirmed writes
+  mutable std::list<std::uint64_t> handed_;  // the store's numbers of the unconfirmed writes
   mutable std::uint64_t confirmed_ = 0;
   std::uint64_t last_write_ = 0;
 };

@@ -146,6 +146,8 @@ class stream_session : public session {
   bool ended_ = false;
 
  private:
+  static constexpr std::size_t idle_bytes = 256;  // of the buffer for the next message
+
   static std::size_t cost_of(const bytes& message) { return message.size() + 64; }
 
   void heard() {
@@ -160,15 +162,19 @@ class stream_session : public session {
       timer_->expires_at(paused_until_);
       return timer_->async_wait(then([this] { read(); }));
     }
-    stream_.async_read(
-        buffer_, then([this] {
-          heard();
-          if (reports_)
-            of_.owner.on_message(id_, {static_cast<const std::byte*>(buffer_.data().data()), buffer_.size()});
-          buffer_.clear();
-          if (buffer_.capacity() > 4096) buffer_.shrink_to_fit();  // most connections are idle
-          read();
-        }));
+    // `async_read` would keep a whole TCP segment ready for each connection, and most are idle.
+    stream_.async_read_some(buffer_, std::max(idle_bytes, buffer_.size()), then([this] {
+                              heard();
+                              if (stream_.is_message_done()) deliver();
+                              read();
+                            }));
+  }
+
+  void deliver() {
+    if (reports_)
+      of_.owner.on_message(id_, {static_cast<const std::byte*>(buffer_.data().data()), buffer_.size()});
+    buffer_.clear();
+    if (buffer_.capacity() > idle_bytes) buffer_.shrink_to_fit();
   }
 
   void write() {

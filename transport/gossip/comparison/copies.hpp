@@ -3,7 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -119,8 +119,8 @@ class copies {
 
   const needs with_;
   std::map<object_key, copy> copies_;
-  std::size_t size_ = 0;            // of all copies
-  std::deque<object_key> arrived_;  // once for each part that is not decoded yet
+  std::size_t size_ = 0;           // of all copies
+  std::list<object_key> arrived_;  // once for each part that is not decoded yet
   std::set<object_key> complete_;
   std::map<object_key, std::shared_ptr<const condition>> due_;
   std::map<object_key, gap_cause> refused_;

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <set>
 #include <string>
 #include <utility>
@@ -58,7 +58,7 @@ class erased_names {
 
   const needs with_;
   std::set<std::pair<instant, object_key>> erased_;  // when, and the name; the keys have type 0
-  std::deque<object_key> held_;                      // erased while the program held them
+  std::list<object_key> held_;                       // erased while the program held them
   bool forgot_erased_ = false;                       // reported already
 };
 

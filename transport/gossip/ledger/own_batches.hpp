@@ -2,7 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -117,7 +117,7 @@ class own_batches {
   const needs with_;
   std::uint64_t sealed_ = 0;
   bool has_split_ = false;
-  std::deque<unconfirmed_batch> unconfirmed_;
+  std::list<unconfirmed_batch> unconfirmed_;
   std::map<object_key, std::string> unsent_;
   instant blocked_since_ = instant::max();  // since then, each flush has met a running update
 };

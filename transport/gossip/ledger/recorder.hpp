@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <map>
 #include <optional>
 #include <set>
@@ -142,7 +142,7 @@ class recorder {
   std::uint64_t saved_copies_ = 0;
   std::vector<storage_write::range> orphans_;
   std::uint64_t writes_;
-  std::deque<std::pair<dot, std::uint64_t>> unconfirmed_;  // batches, and the writes that contain them
+  std::list<std::pair<dot, std::uint64_t>> unconfirmed_;  // batches, and the writes that contain them
   std::map<replica_id, std::uint64_t> skipped_;
   std::vector<records::saved_version> forgotten_;  // since the last checkpoint began
   std::optional<checkpoint_run> run_;

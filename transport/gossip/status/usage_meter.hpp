@@ -3,7 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <map>
 #include <set>
 #include <string>
@@ -65,7 +65,7 @@ class usage_meter {
   instant next_count_{0};
   std::vector<loss> losses_;  // the latest first
 
-  std::deque<object_key> candidates_;
+  std::list<object_key> candidates_;
   std::map<object_key, progress> unfinished_;
   std::multiset<std::uint64_t> largest_;  // the sizes that are known
   std::size_t left_ = 0;                  // of `most_bytes`
