@@ -10,11 +10,21 @@ constexpr std::uint64_t most_lead = 60'000, lead_memory = 3'600'000;  // in mill
 
 }  // namespace
 
+// The program may serve the same types with a mutex, and the engine opens an object only in one form.
+std::shared_ptr<gossip::object> registry::make_object(const std::string& name, std::uint32_t type,
+                                                      const wire::limits& most) {
+  if (type == gossip::type_tag(type_name<names>()))
+    return std::make_shared<gossip::replicated<names>>(name, most);
+  if (type == gossip::type_tag(type_name<times>()))
+    return std::make_shared<gossip::replicated<times>>(name, most);
+  return nullptr;
+}
+
 registry::registry(space_table& table, const server_options& options, instant now)
     : table_(table),
       options_(options),
       engine_(table.pin(
-          space_name,
+          space_name, make_object,
           [this](instant then) {
             for (const std::string& each : std::exchange(to_erase_, {})) table_.erase(each, then);
           },

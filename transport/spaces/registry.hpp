@@ -39,6 +39,8 @@ class registry {
   using names = or_set<std::string>;
   using times = lww_map<std::string, std::uint64_t>;  // in milliseconds
 
+  static std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
+                                                     const wire::limits& most);
   std::optional<std::uint64_t> revoked_since(const std::string& user) const;
   std::uint64_t commit(instant now);
 

@@ -21,11 +21,13 @@ space_table::entry& space_table::entry_for(const std::string& name) {
   return *found;
 }
 
-gossip::engine& space_table::pin(const std::string& name, std::function<void(instant)> after_step,
-                                 instant now) {
+gossip::engine& space_table::pin(const std::string& name, decltype(server_options::make_object) types,
+                                 std::function<void(instant)> after_step, instant now) {
   pinned_ = &entry_for(name);
   after_step_ = std::move(after_step);
-  wake(*pinned_, std::make_unique<loaded_space>(name, with_.options, with_.disk, with_.random(), now), now);
+  server_options own = with_.options;
+  own.make_object = std::move(types);
+  wake(*pinned_, std::make_unique<loaded_space>(name, own, with_.disk, with_.random(), now), now);
   schedule(*pinned_, now);
   return pinned_->live()->engine();
 }
