@@ -12,7 +12,8 @@ constexpr gossip::duration look_pause = std::chrono::seconds(1);  // a look enco
 
 void client_channel::on_joined(const joined& body, instant now) {
   // The server tries refused updates again with each token, since it may allow more.
-  if (body.may_write != admitted_.may_write || refused_) differs_for_good_ = false, last_rest_.reset();
+  const bool matters = admitted_.user.empty() || body.may_write != admitted_.may_write || refused_;
+  if (matters) differs_for_good_ = false, last_rest_.reset();
   if (body.may_write) {
     earlier_writes_.reset();
     refused_writes_ = false;
@@ -23,7 +24,7 @@ void client_channel::on_joined(const joined& body, instant now) {
   admitted_ = body;
   server_ahead_ = static_cast<std::int64_t>(body.time - engine_.self().time().wall());
   asked_at_ = instant::max();
-  engine_.reconnect(now);
+  if (matters) engine_.reconnect(now);  // its hello could wake a space that is just going to sleep
 }
 
 void client_channel::on_frame(std::span<const std::byte> frame, instant now) {

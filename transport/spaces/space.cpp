@@ -163,9 +163,12 @@ void space::serve(instant now) {
     const link to = link::at(next->endpoint);
     if (live_->on_trial().value_or(to) == to) with_.out.send_frame(to, name_, std::move(next->frame));
   }
+  // On a slow link, the fragments of one update can take longer than the space may be idle.
   const gossip::counters& stats = engine.stats();
-  const std::uint64_t moved = stats.payload_in + stats.payload_out +
-                              stats.frames_in[static_cast<std::size_t>(gossip::kind::presence)];
+  constexpr auto presence = static_cast<std::size_t>(gossip::kind::presence);
+  constexpr auto request = static_cast<std::size_t>(gossip::kind::next);
+  const std::uint64_t moved = stats.payload_in + stats.payload_out + stats.frames_in[presence] +
+                              stats.frames_in[request] + stats.frames_out[request];
   if (std::exchange(moved_, moved) != moved) used_at_ = now;
   report_events();
 }

@@ -85,7 +85,7 @@ class space {
   std::map<link, client> clients_;
   std::unique_ptr<loaded_space> live_;
   instant used_at_{0};
-  std::uint64_t moved_ = 0;     // the payload and the presences of the engine at that time
+  std::uint64_t moved_ = 0;     // the traffic of the engine at that time
   instant next_trial_{0};       // see `trial_pause`
   bool trial_wanted_ = false;   // by some client
   std::uint64_t reported_ = 0;  // the kinds of events that are in the log, as bits
