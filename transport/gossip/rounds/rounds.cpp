@@ -260,6 +260,13 @@ void rounds::on_digest(peer& from, const digest& body, instant now) {
   if (with_.requests.only_backlog(body, from, now))
     return;  // the answer to a vector would repeat batches that are on their way
   ++with_.stats.full_vectors;
+  // This node's vector lists no folded origin, so the peer sends the first batches of such a one again and
+  // again. Only the peer's vector shows that it has later ones, and no round draws a peer that only dials
+  // out.
+  const auto tag = body.hot.origins_tag;
+  if (std::exchange(from.origins_tag, tag) == tag && tag != with_.versions.origins_tag() &&
+      !from.reads_only() && with_.peers.one_way().contains(from.id) && !with_.origins.all_folded().empty())
+    ask_vector(from, now);
   send_vector(from, answered(body.wishes), now);
 }
 
