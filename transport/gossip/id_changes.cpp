@@ -68,14 +68,16 @@ void id_changes::retire(instant now) {
   // First the new writer: an update that comes after the orders must not use one of these ids.
   // Not `new_id`: no frame has this sender, and a node with a key would take the id for its connections.
   with_.identity.replace_writer(replica_id{with_.random() | 1});
-  for (const std::shared_ptr<object>& each : with_.objects.opened()) {
-    for (const replica_id id : ids) {
-      // No holder of a ticket writes to an object with rights, which this node may have inherited.
-      if (id == continued && !each->has_rights()) continue;
-      if (each->retire(id, heir)) with_.flushes.touched(each, now);
-    }
-  }
-  with_.own.flush(now);
+  with_.succession.write_receipts(
+      [&](object& each) {
+        bool changed = false;
+        for (const replica_id id : ids) {
+          // No holder of a ticket writes to an object with rights, which this node may have inherited.
+          if (id != continued || each.has_rights()) changed |= each.retire(id, heir);
+        }
+        return changed;
+      },
+      now);
   with_.succession.end(true, now);
 }
 

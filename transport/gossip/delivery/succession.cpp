@@ -155,17 +155,25 @@ void succession::bequeath(instant now) {
   std::erase(left, with_.identity.id());
   // The last node without a disk has nobody to tell, and would report these receipts as lost updates.
   if (!with_.options.storage && with_.peers.latest() == nullptr) left.clear();
+  write_receipts(
+      [&](object& each) {
+        bool changed = keeps_own && each.retire(with_.identity.id(), {});
+        for (const replica_id id : left)
+          changed |= with_.objects.is_current(each.key()) && each.retire_ticket(id);
+        return changed;
+      },
+      now);
+  enter(phase::ended, now);
+}
+
+void succession::write_receipts(const std::function<bool(object&)>& write, instant now) {
   with_.own.flush(now);
-  before_receipts_ = with_.written.number;
+  before_receipts_ = last_update();
   for (const std::shared_ptr<object>& each : with_.objects.opened()) {
-    bool changed = keeps_own && each->retire(with_.identity.id(), {});
-    for (const replica_id id : left)
-      changed |= with_.objects.is_current(each->key()) && each->retire_ticket(id);
-    if (changed) with_.flushes.touched(each, now);
+    if (write(*each)) with_.flushes.touched(each, now);
   }
   with_.own.flush(now);
   after_receipts_ = with_.written.number;
-  enter(phase::ended, now);
 }
 
 std::uint64_t succession::last_update() const {

@@ -75,6 +75,10 @@ class succession {
   /// another writer.
   void end(bool retired, instant now);
 
+  /// Calls `write` for each open object, and flushes those for which it returns true. It must only retire
+  /// ids; see `last_update`.
+  void write_receipts(const std::function<bool(object&)>& write, instant now);
+
   /// Notes that peers have the updates of this process, so that its ticket may leave.
   void on_delivered(instant now);
 
