@@ -36,7 +36,7 @@ class space_link final : public uplink, spaces::client::host {
         client_({link_.urls, link_.space, owner_.user}, with.engine, *this, replica_id::random().value,
                 steady_now()),
         socket_(std::in_place, sockets_for_spaces(link_.ca_file), [mail = with.mail] { mail->wake(); }) {
-    with_.engine.set_reads_only(!owner_.may_write);
+    if (!owner_.may_write) with_.engine.set_ban(gossip::write_ban::reader);
   }
 
   bool receive(instant now) override {

@@ -54,7 +54,7 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
     : options_(within_limits(with_current_names(std::move(options)))),
       identity_(std::move(self)),
       parts_(std::make_unique<engine_parts>(options_, identity_, seed, now, how)) {
-  set_reads_only(options_.role == role::reader);
+  if (options_.role == role::reader) set_ban(write_ban::reader);
   for (const std::string& each : options_.seeds) add_peer(each, now);
   parts_->join(now);
 }

@@ -148,6 +148,7 @@ saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope
     throw std::invalid_argument(fmt::format(
         "the client of a space counts only itself and its server, so it never has {} copies: wait for 2",
         copies));
+  if (copies != 1 && core_->space_is_deleted()) throw gossip::access_error(gossip::write_ban::deleted);
   const gossip::instant end = steady_now() + timeout.value();
   transport::file_census files;
   if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();

@@ -86,10 +86,12 @@ class runner {
   }
   /// See `gossip::engine::require_writer`. The user may have got the right meanwhile, so a refusal renews the
   /// token.
-  void require_writer() const try { engine_.require_writer(); } catch (const gossip::access_error&) {
-    if (server_) server_->renew_token();
-    throw;
+  void require_writer() const {
+    if (server_ && engine_.ban() != gossip::write_ban::none) server_->renew_token();
+    engine_.require_writer();
   }
+  /// True if no server will ever take an update of this client again.
+  bool space_is_deleted() const { return engine_.ban() == gossip::write_ban::deleted; }
   void set_trusted(std::set<public_key> keys);
   std::shared_ptr<admission::list_object> keys() const;
   /// Prepares the end of this process, unless the next one continues its id; see `engine::retire`. For the

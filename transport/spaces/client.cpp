@@ -14,6 +14,7 @@ using namespace std::chrono_literals;
 using gossip::duration;
 using gossip::event_kind;
 using gossip::problem_kind;
+using gossip::write_ban;
 
 constexpr duration least_dial_pause = 250ms;  // after all servers have failed; it doubles
 constexpr duration most_dial_pause = 10s;
@@ -150,7 +151,8 @@ class client::parts {
   void on(const joined& body, instant now) {
     try {
       if (!options_.user.empty() && options_.user != body.user) {
-        engine_.set_reads_only(true);  // or this user's writes would arrive with the next token of the owner
+        // This user's writes would arrive with the next token of the owner.
+        engine_.set_ban(write_ban::other_user);
         throw std::runtime_error(
             fmt::format("the data of this client belong to the user {:?}, but the token is for "
                         "{:?}. Give each user a folder of their own",
@@ -168,7 +170,7 @@ class client::parts {
     renew_at_ = now + std::max<duration>({valid / 2, valid - renewal_lead, 250ms});
     answer_by_ = instant::max();
     was_expired_ = false;
-    engine_.set_reads_only(!body.may_write);
+    engine_.set_ban(body.may_write ? write_ban::none : write_ban::reader);
     if (!channel_) {
       channel_.emplace(engine_, host_, server());
       joined_at_ = now;
@@ -213,7 +215,7 @@ class client::parts {
     disconnect(now);
     deleted_ = true;
     engine_.resolving_seeds(false);
-    engine_.set_reads_only(false);
+    engine_.set_ban(write_ban::none);
     for (const gossip::object_info& each : engine_.objects().list()) {
       try {
         engine_.erase(each.name, now);
@@ -223,7 +225,7 @@ class client::parts {
     }
     engine_.flush(now);
     engine_.compact_storage();
-    engine_.set_reads_only(true);
+    engine_.set_ban(write_ban::deleted);
     std::string text = fmt::format("the space '{}' was deleted", options_.space);
     try {
       host_.admit(options_.user, false);  // or the next process would take writes until it meets a server

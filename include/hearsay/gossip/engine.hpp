@@ -289,11 +289,13 @@ class engine {
   /// Lets this peer get none of the batches so far. It copies the objects instead, and so never sees what was
   /// written and erased again.
   void hide_log(const std::string& endpoint);
-  /// Makes a client a reader, or a writer again. The functions that write then throw `access_error`.
-  void set_reads_only(bool reads_only) { identity_.set_reads_only(reads_only); }
-  /// Throws `access_error` if this node is a reader. Any thread may call it.
+  /// Forbids a client to write, or allows it again. The functions that write then throw `access_error`.
+  void set_ban(write_ban cause) { identity_.set_ban(cause); }
+  /// The last value of that. Any thread may call this function and the next one.
+  write_ban ban() const { return identity_.ban(); }
+  /// Throws `access_error` if this node may not write.
   void require_writer() const {
-    if (identity_.reads_only()) throw access_error();
+    if (const write_ban cause = ban(); cause != write_ban::none) throw access_error(cause);
   }
   /// The encoded size of all objects, with their names. Encodes the objects that have changed.
   std::uint64_t size(instant now);

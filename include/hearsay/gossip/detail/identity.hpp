@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <hearsay/crdt/replica.hpp>
+#include <hearsay/gossip/role.hpp>
 
 namespace hearsay::gossip {
 
@@ -42,13 +43,15 @@ class identity {
   /// True if the node has begun with such an id.
   bool has_continued() const { return continued_ != replica_id{}; }
 
-  /// True while this node is a `role::reader`. It then makes no batches.
-  bool reads_only() const { return reads_only_; }
+  /// Why this node may not write. Any thread may read it.
+  write_ban ban() const { return ban_; }
   /// Changes that.
-  void set_reads_only(bool reads_only) { reads_only_ = reads_only; }
+  void set_ban(write_ban cause) { ban_ = cause; }
+  /// True while this node makes no batches.
+  bool reads_only() const { return ban_ != write_ban::none; }
 
  private:
-  std::atomic<bool> reads_only_ = false;
+  std::atomic<write_ban> ban_ = write_ban::none;
   std::list<replica> replicas_;
   std::atomic<replica*> self_, writer_;
   replica_id continued_{};
