@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Full spaces, and the other limits of a server.
+
+#include "tests/spaces/one_server.hpp"
+
+namespace spaces_test::limits_test {
+
+TEST_CASE("a full space refuses growth, and a user can always free room by erasing") {
+  one_server with({.space_bytes = 20'000});
+  device &ann = with.joined(), &bob = with.joined({"bob"});
+  const std::size_t size = GENERATE(500U, 30'000U), count = GENERATE(60U, 300U);
+  ann.add("milk");
+  REQUIRE(ann.sync());
+  for (std::size_t i = 0; i < count; ++i) ann.add(item(i, size)), with.all.run(30ms);
+  CHECK(with.has_problem(ann, "the space 'list' is full"));
+  CHECK(!ann.sync());
+  const strings accepted = with.server.stored_items("list");
+  CHECK((accepted.size() - 1) * size <= 20'000);
+  CHECK((accepted.size() + 2) * size > 20'000);
+  CHECK(bob.items() == accepted);
+  CHECK(with.stats().refused_updates == 1);
+  with.all.run(3min);
+  CHECK(with.stats().loaded == 1);
+
+  bob.remove("milk");
+  CHECK(bob.sync());
+  if (GENERATE(false, true)) ann.crash(), ann.start();
+  for (std::size_t i = 0; i < count; ++i) ann.remove(item(i, size)), with.all.run(30ms);
+  ann.add("tea");
+  CHECK(ann.sync(20s));
+  CHECK(with.shows(bob, {"tea"}));
+  CHECK(with.all.run(5s, [&] { return ann.problem().empty(); }));
+}
+
+TEST_CASE("a space beyond the limit of a token can shrink, but not grow") {
+  one_server with({.space_bytes = 5000});
+  device &ann = with.joined({.bytes = 100'000}), &bob = with.joined({.user = "bob", .valid = 1min});
+  for (std::size_t i = 0; i < 50; ++i) ann.add(item(i, 1000));
+  REQUIRE(ann.sync());
+  with.sleep();
+  bob.remove(item(0, 1000));
+  CHECK(bob.sync());
+  bob.add(item(99, 100));
+  CHECK(!bob.sync());
+  bob.token.bytes = 100'000;
+  CHECK(bob.sync(1min));
+}
+
+TEST_CASE("a client that asks for trials again and again stays within its limit") {
+  one_server with({.space_bytes = 20'000});
+  device &eve = with.joined({"eve"}), &bob = with.joined({"bob"});
+  for (std::size_t i = 0; i < 100; ++i)
+    eve.add(item(i, 400)), eve.send(spaces::encode(spaces::retry{1})), with.all.run(500ms);
+  CHECK(with.server.stored_items("list").size() <= 50);
+  CHECK(bob.items() == with.server.stored_items("list"));
+  CHECK((with.stats().refused_updates > 1 && with.stats().refused_updates < 10));
+}
+
+TEST_CASE("each limit of a server refuses with its number") {
+  const auto [limits, text] = GENERATE(
+      table<spaces::server_limits, std::string>({{{.connections = 2}, "it was cut"},
+                                                 {{.user_channels = 2}, "a user may have 2 channels"},
+                                                 {{.space_channels = 2}, "a space may have 2 clients"},
+                                                 {{.user_space_channels = 2}, "2 clients in one space"},
+                                                 {{.new_spaces = 2}, "2 new spaces in an hour"}}));
+  one_server with(limits);
+  device& first = with.joined();
+  with.joined();
+  device& third = with.all.add_device();
+  CHECK(with.has_problem(third, text));
+  first.crash();
+  CHECK(with.all.run(61min, [&] { return third.link->is_admitted(); }));
+}
+
+TEST_CASE("a connection has a limit of channels, and ends without one") {
+  one_server with({.connection_channels = 3});
+  device& ann = with.joined({.space = "list"});
+  std::size_t opened = 0;
+  ann.on_received = [&](const spaces::message& got) {
+    opened += std::holds_alternative<spaces::joined>(got) ? 1 : 0;
+  };
+  for (std::uint32_t channel = 2; channel <= 3; ++channel)
+    ann.send(spaces::encode(spaces::join{channel, "list", with.all.token_for(ann.token)}));
+  with.all.run(1s);
+  CHECK((opened == 2 && with.stats().channels == 3));
+  ann.send(spaces::encode(spaces::join{4, "list", with.all.token_for(ann.token)}));
+  CHECK(with.has_problem(ann, "a connection may have 3 channels"));
+  ann.crash();
+  with.server.core->on_open(with.all.connect(with.server, with.server), with.all.now), with.server.serve();
+  CHECK(with.all.run(11s, [&] { return with.stats().connections == 0; }));
+}
+
+TEST_CASE("beyond its memory, a server unloads idle spaces, and then is busy") {
+  one_server with({.memory_bytes = 150'000});
+  std::vector<device*> users;
+  for (int i = 0; i < 10; ++i) {
+    users.push_back(&with.joined({"ann", fmt::format("list/{}", i)}));
+    users.back()->add("milk");
+    REQUIRE(users.back()->sync());
+    with.all.run(2s);
+  }
+  CHECK((with.stats().loaded <= 5 && with.stats().busy == 0));
+  for (int turn = 0; turn < 20; ++turn) {
+    for (device* const each : users) each->count(1);
+    with.all.run(200ms);
+    CHECK(with.stats().memory_bytes <= 200'000);
+  }
+  CHECK(with.stats().busy != 0);
+  for (device* const each : users) CHECK(each->sync(2min));
+}
+
+TEST_CASE("a server reads a client at its rate, and keeps little for one that does not read") {
+  one_server with({.rate = 100'000, .unsent_bytes = 10'000});
+  device &ann = with.joined(), &bob = with.joined({"bob"});
+  with.all.pause(bob.connection, bob, with.all.now + 1h);
+  for (std::size_t i = 0; i < 500; ++i) ann.add(item(i, 1000));
+  CHECK(!ann.sync(4s));
+  CHECK(ann.sync(4s));
+  for (std::size_t i = 0; i < 500; ++i) ann.count(1), with.all.run(30ms);
+  CHECK((with.stats().dropped_frames != 0 && with.all.unsent(bob.connection, with.server) < 50'000));
+}
+
+TEST_CASE_METHOD(one_server,
+                 "a space that cannot be read stops no other, and nonsense ends only its connection") {
+  server.disk.unreadable = "bad";
+  device &ann = joined(), &bob = all.add_device({"bob", "bad"});
+  bob.add("x");
+  CHECK(has_problem(bob, "cannot read this space"));
+  ann.send({std::byte{200}, std::byte{1}});  // of a later version
+  ann.add("milk");
+  CHECK((ann.sync() && !ann.had(event_kind::server_lost)));
+  ann.send({std::byte{0}});
+  CHECK(all.run(1s, [&] { return ann.had(event_kind::server_lost); }));
+  CHECK(ann.sync());
+}
+
+}  // namespace spaces_test::limits_test

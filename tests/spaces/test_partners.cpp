@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Two servers.
+
+#include "tests/spaces/one_server.hpp"
+
+namespace spaces_test::partners_test {
+
+TEST_CASE_METHOD(one_server,
+                 "a deletion and a revocation reach the clients of both servers within a second") {
+  server_machine& second = all.add_server();
+  second.follow(server);
+  device &ann = all.add_device({}, {server.name}), &bob = all.add_device({"bob"}, {second.name});
+  bob.fixed_token = all.token_for(bob.token);
+  ann.add("milk");
+  REQUIRE(shows(bob, {"milk"}));
+  second.stop();
+  const auto backup = second.disk.all;
+  second.start();
+  REQUIRE(all.run(10s, [&] { return bob.link->is_admitted(); }));
+  server.core->revoke("bob", all.now), server.serve();
+  CHECK(has_problem(bob, "revoked", 1s));
+  bob.fixed_token.reset();
+  CHECK(all.run(2min, [&] { return bob.link->is_admitted(); }));
+
+  second.core->erase("list", all.now), second.serve();
+  CHECK(
+      all.run(1s, [&] { return ann.had(event_kind::space_deleted) && bob.had(event_kind::space_deleted); }));
+  CHECK((ann.items().empty() && bob.items().empty()));
+  CHECK_THROWS_AS(ann.add("tea"), gossip::access_error);
+  second.crash(), second.disk.all = backup, second.start();
+  all.run(10s);
+  CHECK((!server.disk.all.contains("list") && !second.disk.all.contains("list")));
+  for (const auto& [key, value] : ann.disk->records())
+    CHECK(std::string(reinterpret_cast<const char*>(value.data()), value.size()).find("milk") ==
+          std::string::npos);
+}
+
+TEST_CASE_METHOD(
+    one_server, "a new server copies the sleeping spaces with its prefix, and later only those that differ") {
+  device& ann = joined({"ann", "list/0"});
+  ann.add("milk");
+  REQUIRE(ann.sync());
+  ann.crash();
+  sleep();
+  const std::size_t count = 1100;  // more than a page
+  for (std::size_t i = 1; i <= count; ++i) {
+    const std::string name = i == count ? "other" : fmt::format("list/{}", i);
+    (server.disk.all[name] = server.disk.all.at("list/0")).about.name = name;
+  }
+  server_machine& second = all.add_server();
+  second.follow(server, "list/");
+  all.run(2min);
+  CHECK(second.disk.all.size() == count);
+  CHECK(second.core->stats().loaded == 1);
+  CHECK(second.stored_items("list/999") == strings{"milk"});
+
+  second.stop();
+  ann.start(), ann.add("tea");
+  REQUIRE(ann.sync());
+  sleep();
+  second.start();
+  all.run(2min);
+  CHECK(second.stored_items("list/0") == strings{"milk", "tea"});
+  CHECK(second.core->stats().loads == 2);
+}
+
+TEST_CASE_METHOD(one_server,
+                 "a client continues at the next server within three seconds, also after a loss of power") {
+  server_machine& second = all.add_server();
+  second.follow(server);
+  device& ann = joined();
+  server.crash(GENERATE(false, true));
+  ann.add("milk");
+  CHECK(ann.sync(3s));
+  CHECK(second.stored_items("list") == strings{"milk"});
+}
+
+}  // namespace spaces_test::partners_test

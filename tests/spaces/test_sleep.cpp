@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// What a space costs: when it sleeps, and that nothing grows.
+
+#include "tests/effort.hpp"
+#include "tests/spaces/one_server.hpp"
+
+namespace spaces_test::sleep_test {
+
+TEST_CASE_METHOD(one_server, "idle clients send nothing and load nothing, and a write wakes the space") {
+  device &ann = joined(), &bob = joined({"bob"});
+  ann.add("milk");
+  REQUIRE(shows(bob, {"milk"}));
+  sleep();
+  bob.crash(), bob.start();
+  REQUIRE(all.run(1s, [&] { return bob.engine->caught_up(); }));
+  const auto [before, loads] = std::pair(all.sent_bytes, stats().loads);
+  ann.engine->begin_survey(all.now), ann.serve();
+  CHECK(!ann.engine->awaits_survey());
+  CHECK(ann.engine->status(all.now).ready);
+  all.run(1h);
+  CHECK((all.sent_bytes == before && stats().loads == loads));
+  ann.add("tea");
+  CHECK(shows(bob, {"milk", "tea"}, 6 * all.latency + 15ms));
+  CHECK(bob.engine->stats().transfers == 0);
+  CHECK((ann.engine->health(all.now).empty() && ann.problem().empty()));
+}
+
+TEST_CASE_METHOD(one_server, "an update in a calm space costs one frame for each client") {
+  device &ann = joined(), &bob = joined({"bob"});
+  ann.add("first"), all.run(5s);  // both learn the round trip
+  ann.remove("first"), all.run(5s);
+  const std::size_t before = all.sent_frames;
+  for (std::size_t i = 1; i <= 100; ++i) {
+    ann.add(std::to_string(i));
+    all.run(3 * all.latency);
+    REQUIRE(bob.items().size() == i);
+    all.run(1s);
+  }
+  CHECK(all.sent_frames - before < 280);
+}
+
+TEST_CASE_METHOD(one_server, "overwrites do not fill the disk, and an unknown type is named") {
+  device& ann = joined();
+  for (std::size_t i = 0; i < 3000; ++i) ann.add(item(i, 50)), ann.remove(item(i - 10, 50)), all.run(5ms);
+  REQUIRE(ann.sync());
+  CHECK(server.disk.bytes_of("list") < 32 << 10);
+  CHECK(stats().unknown_type.empty());
+
+  using map = hearsay::common::map;
+  ann.engine->update(
+      ann.engine->open<map>("other", all.now),
+      [](map& to, hearsay::replica& me) { return to.put(me, "a", "b"); }, all.now);
+  REQUIRE(ann.sync());
+  CHECK(stats().unknown_type == "lww_map<string,string>");
+  sleep();
+  CHECK(joined({"bob"}).engine->open<map>("other", all.now)->read([](const map& of) { return of.size(); }) ==
+        1);
+}
+
+TEST_CASE_METHOD(one_server, "the version vector stays short, however many processes have written") {
+  device& ann = joined();
+  const std::int64_t processes = testing::scaled(1200);
+  for (std::int64_t i = 0; i < processes; ++i) {
+    ann.crash(), ann.disk->restore({}), ann.start(), ann.count(1);
+    REQUIRE(ann.sync());
+    if (i % 7 == 0) ann.crash(), sleep(), ann.start();
+  }
+  device& bob = joined({"bob"});
+  CHECK(bob.hits() == processes);
+  CHECK(bob.engine->versions().entries().size() < 64);
+}
+
+TEST_CASE_METHOD(one_server, "a reader sweeps nothing, and so lets the space sleep") {
+  using counters = hearsay::common::counters;
+  device& ann = joined();
+  const auto stock = ann.engine->open<counters>("stock", all.now);
+  ann.engine->update(
+      stock, [](counters& of, hearsay::replica& me) { return of.increment(me, "a"); }, all.now);
+  ann.engine->update(
+      stock, [](counters& of, hearsay::replica& me) { return of.erase(me, "a"); }, all.now);
+  ann.engine->retire(all.now);
+  REQUIRE(ann.sync());
+  ann.crash();
+  device& bob = joined({"bob", "list", right::read});
+  const auto kept = bob.engine->open<counters>("stock", all.now);
+  all.run(2h);
+  CHECK(bob.engine->sealed() == 0);
+}
+
+TEST_CASE_METHOD(one_server,
+                 "a client that was away for a month brings its writes, and nothing that was erased") {
+  device &ann = joined(), &bob = joined({"bob"});
+  ann.add("milk"), ann.count(1);
+  REQUIRE((ann.sync() && shows(bob, {"milk"})));
+  ann.link->set_online(false, all.now);
+  ann.add("eggs"), ann.count(10), all.run(1s), ann.crash();
+  bob.remove("milk");
+  for (int day = 0; day < 30; ++day) {
+    bob.count(100);
+    REQUIRE(bob.sync());
+    bob.crash(), sleep(), server.stop(), all.run(24h), server.start(), bob.start();
+  }
+  ann.start();
+  for (device* const each : {&ann, &bob}) {
+    CHECK(shows(*each, {"eggs"}));
+    CHECK(all.run(10s, [&] { return each->hits() == 3011; }));
+  }
+  sleep();
+  CHECK(server.stored_items("list") == strings{"eggs"});
+}
+
+TEST_CASE("a space stays awake while one large update takes longer than it may be idle") {
+  one_server with({.rate = 10'000, .sleep_after = 2s});
+  device& ann = with.joined();
+  ann.add(item(1, 60'000));
+  CHECK(ann.sync(1min));
+}
+
+TEST_CASE_METHOD(one_server, "a new token costs no frame") {
+  device& ann = joined({.valid = 20s});
+  ann.add("milk"), all.run(10s);
+  const auto hellos = [&] {
+    return ann.engine->stats().frames_out[static_cast<std::size_t>(gossip::kind::hello)];
+  };
+  const std::uint64_t before = hellos();
+  all.run(30s);
+  CHECK(hellos() == before);
+}
+
+}  // namespace spaces_test::sleep_test
