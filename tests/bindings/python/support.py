@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 """What the tests of the Python package share."""
 import contextlib
+import glob
 import os
 import pathlib
 import select
@@ -55,3 +56,19 @@ def output_of(*command, **options):
         printed = running.communicate(timeout=2 * PATIENCE)[0].decode()
         assert running.returncode == 0, printed
         return printed.strip()
+
+
+def wrong_clock(folder):
+    """Returns a function that sets the clock off by some seconds, for the processes with the environment that it returns."""
+    found = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
+    if not found:
+        import pytest
+        pytest.skip("libfaketime is missing")
+
+    def move(seconds):
+        (folder / "next").write_text(f"{seconds:+}\n")
+        os.replace(folder / "next", folder / "clock")
+        return {"LD_PRELOAD": found[0], "FAKETIME_TIMESTAMP_FILE": str(folder / "clock"), "FAKETIME_NO_CACHE": "1",
+                "FAKETIME_DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1"}
+
+    return move

@@ -9,9 +9,8 @@ import sys
 
 import pytest
 
-from support import PATIENCE, line_of, process, until
+from support import PATIENCE, line_of, process, until, wrong_clock
 
-FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 DAY = 86_400
 # Answers each line with its value, or with the name of its exception.
 WORKER = """
@@ -44,16 +43,7 @@ def start(tmp_path):
 @pytest.fixture
 def clock(tmp_path):
     """Sets the clock of the machine off by some seconds, also for running workers. Returns their environment."""
-    if not FAKETIME:
-        pytest.skip("libfaketime is missing")
-
-    def move(seconds):
-        (tmp_path / "next").write_text(f"{seconds:+}\n")
-        os.replace(tmp_path / "next", tmp_path / "clock")
-        return {"LD_PRELOAD": FAKETIME[0], "FAKETIME_TIMESTAMP_FILE": str(tmp_path / "clock"), "FAKETIME_NO_CACHE": "1",
-                "FAKETIME_DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1"}
-
-    return move
+    return wrong_clock(tmp_path)
 
 
 @pytest.mark.parametrize("error", [DAY, -DAY])

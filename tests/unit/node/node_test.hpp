@@ -96,4 +96,11 @@ inline std::string socket_path() {
       .string();
 }
 
+/// A unique path for a folder, which the destructor removes.
+struct temporary_folder {
+  ~temporary_folder() { std::filesystem::remove_all(path); }
+  std::string operator/(const char* name) const { return path + "/" + name; }
+  std::string path = socket_path();
+};
+
 }  // namespace testing

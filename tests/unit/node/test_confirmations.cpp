@@ -16,11 +16,6 @@ using hearsay::node;
 using hearsay::gossip::storage_error;
 using texts = hearsay::lww_map<std::string, std::string>;
 
-struct folder {
-  std::string path = socket_path();
-  ~folder() { std::filesystem::remove_all(path); }
-};
-
 hearsay::node_options member(std::string name, std::vector<std::string> seeds = {},
                              std::string data_dir = {}) {
   auto options = quick_options(std::move(seeds));
@@ -58,7 +53,7 @@ TEST_CASE("stop names the objects whose updates are lost") {
 }
 
 TEST_CASE("a stopped node confirms no later update") {
-  const folder data;
+  const temporary_folder data;
   node other(member("other")), here(member("here", {other.endpoint()}, data.path));
   auto orders = here.open<g_counter>("orders");
   orders.update(plus(1));
@@ -74,7 +69,7 @@ TEST_CASE("a stopped node confirms no later update") {
 }
 
 TEST_CASE("what a waiting listener writes during stop is saved") {
-  const folder data;
+  const temporary_folder data;
   auto options = member("here", {}, data.path);
   options.stop_timeout = deadline;
   {
@@ -89,7 +84,7 @@ TEST_CASE("what a waiting listener writes during stop is saved") {
 }
 
 TEST_CASE("an export has what the node has just copied, or says what it lacks") {
-  const folder data;
+  const temporary_folder data;
   auto options = member("server");
   options.gossip.log_bytes = 0;
   node server(options), restored(quick_options());

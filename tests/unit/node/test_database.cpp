@@ -20,11 +20,6 @@ hearsay::gossip::storage_write record(int number, std::size_t size = 10) {
   return {{}, {{std::to_string(number), hearsay::bytes(size)}}};
 }
 
-struct folder {
-  ~folder() { std::filesystem::remove_all(path); }
-  std::string path = socket_path();
-};
-
 TEST_CASE_METHOD(folder, "the database commits delayed writes together, and notifies the node") {
   std::atomic<int> transactions = 0;
   database storage(path, 64 << 20);

@@ -9,35 +9,22 @@
 #include <map>
 #include <random>
 #include <sstream>
-#include <thread>
 
 #include <hearsay/common.hpp>
 #include <hearsay/crdt/g_counter.hpp>
 #include <hearsay/server.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/unit/node/node_test.hpp"
 #include "transport/server/disk_store.hpp"
 
 namespace server_test {
 
-using namespace std::chrono_literals;
+using namespace testing;
 namespace fs = std::filesystem;
 namespace spaces = hearsay::spaces;
 using Catch::Contains;
 using hearsay::transport::space_file;
-
-struct folder {
-  folder() { fs::create_directory(path); }
-  ~folder() { fs::remove_all(path); }
-  std::string operator/(const char* name) const { return path / name; }
-  const fs::path path = fs::temp_directory_path() / fmt::format("hearsay-{}", hearsay::replica_id::random());
-};
-
-bool soon(const std::function<bool()>& holds) {
-  const auto end = std::chrono::steady_clock::now() + 60s;
-  while (!holds() && std::chrono::steady_clock::now() < end) std::this_thread::sleep_for(2ms);
-  return holds();
-}
 
 // The token is the name of the user.
 spaces::grant by_name(const std::string& token, const std::string&) {
@@ -74,7 +61,7 @@ void add(hearsay::node& at, const std::string& name) {
 }
 
 TEST_CASE("two servers pass updates, deletions and revocations on, and a reader changes nothing") {
-  const folder here;
+  const temporary_folder here;
   hearsay::sync_server first(server_in(here / "first"));
   hearsay::sync_server_options options = server_in(here / "second");
   options.follow = {{url_of(first), [] { return "admin"; }}};
@@ -87,21 +74,23 @@ TEST_CASE("two servers pass updates, deletions and revocations on, and a reader 
   add(ann, "milk");
   REQUIRE(ann.sync(2, 60s).enough);
   CHECK(first.contents("list").value().at(0).at("value") == nlohmann::json{"milk"});
-  REQUIRE(soon([&] { return count() == 1; }));
+  REQUIRE(eventually([&] { return count() == 1; }));
   CHECK_THROWS_AS(add(reader, "beer"), hearsay::gossip::access_error);
   CHECK_THROWS_AS(ann.sync(3, 1s), std::invalid_argument);
   CHECK(first.status().partners == 1);
   CHECK(first.status().stored == 1);
 
   second.revoke("ann");
-  CHECK(soon([&] { return problems_of(ann).find("revoked") != std::string::npos; }));
+  CHECK(eventually([&] { return problems_of(ann).find("revoked") != std::string::npos; }));
   first.erase("list");
   CHECK_FALSE(first.contents("list"));
-  CHECK(soon([&] { return count() == 0 && !second.contents("list"); }));
+  CHECK(eventually([&] { return count() == 0 && !second.contents("list"); }));
+  CHECK_THROWS_WITH(add(reader, "beer"), Contains("was deleted"));
+  CHECK_THROWS_WITH(reader.sync(2, 60s), Contains("was deleted"));
 }
 
 TEST_CASE("a server merges a type of the program only if it serves it, and otherwise names it") {
-  const folder here;
+  const temporary_folder here;
   const bool serves = GENERATE(false, true);
   hearsay::sync_server_options options = server_in(here / "server");
   hearsay::sync_server server(serves ? options.serve<hearsay::g_counter>() : options);
@@ -118,16 +107,37 @@ TEST_CASE("a server merges a type of the program only if it serves it, and other
 }
 
 TEST_CASE("a client learns why its token is refused, but not why the check has failed") {
-  const folder here;
+  const temporary_folder here;
   const hearsay::sync_server server(server_in(here / "server"));
   const hearsay::node stranger(client_of(server, "stranger")), unlucky(client_of(server, "unlucky"));
-  CHECK(soon([&] { return problems_of(stranger).find("nobody knows you") != std::string::npos; }));
-  CHECK(soon([&] { return problems_of(unlucky).find("cannot check tokens") != std::string::npos; }));
+  CHECK(eventually([&] { return problems_of(stranger).find("nobody knows you") != std::string::npos; }));
+  CHECK(eventually([&] { return problems_of(unlucky).find("cannot check tokens") != std::string::npos; }));
   CHECK_THAT(problems_of(unlucky), !Contains("password"));
 }
 
+TEST_CASE("a client whose server is gone at its end warns only of updates that no server has") {
+  const temporary_folder here;
+  const bool writes_again = GENERATE(false, true);
+  std::optional<hearsay::sync_server> server(std::in_place, server_in(here / "server"));
+  log_recorder log;
+  hearsay::node_options options = client_of(*server, "ann");
+  options.log = log.sink();
+  {
+    hearsay::node ann(options);
+    const auto count = [&] {
+      ann.open<hearsay::common::counters>("hits").update(
+          [](auto& all, hearsay::replica& me) { return all.increment(me, "home", 1); });
+    };
+    count();
+    REQUIRE(ann.sync(2, 60s).enough);
+    server.reset();
+    if (writes_again) count();
+  }
+  CHECK(log.count("are on no disk") == (writes_again ? 1 : 0));
+}
+
 TEST_CASE("wrong options of servers and clients throw") {
-  const folder here;
+  const temporary_folder here;
   const hearsay::sync_server server(server_in(here / "server"));
   CHECK_THROWS_WITH(hearsay::sync_server(server_in(here / "server")), Contains("another process uses"));
   CHECK_THROWS_WITH(hearsay::sync_server(server_in("")), Contains("data_dir"));
@@ -149,13 +159,13 @@ TEST_CASE("wrong options of servers and clients throw") {
 }
 
 TEST_CASE("a server whose folder is removed ends, and confirms nothing more") {
-  const folder here;
+  const temporary_folder here;
   hearsay::sync_server server(server_in(here / "server"));
   hearsay::node ann(client_of(server, "ann", here / "ann"));
   REQUIRE(ann.catch_up(60s));
   fs::remove_all(here / "server");
   add(ann, "milk");
-  REQUIRE(soon([&] { return server.error() != nullptr; }));
+  REQUIRE(eventually([&] { return server.error() != nullptr; }));
   CHECK_FALSE(ann.sync(2, 100ms).enough);
   CHECK_THAT(server.status().problems.at(0), Contains("was removed"));
   CHECK_THROWS_WITH(server.revoke("ann"), Contains("was removed"));
@@ -172,7 +182,8 @@ spaces::space_write put(const std::string& space, const std::string& key, const 
 }
 
 TEST_CASE("the file keeps spaces apart, and has no trace of the key of a deleted one") {
-  const folder here;
+  const temporary_folder here;
+  fs::create_directory(here.path);
   const std::string path = space_file::path_in(here.path);
   space_file file(path, true);
   std::mt19937_64 random(1);
@@ -228,7 +239,8 @@ TEST_CASE("the file keeps spaces apart, and has no trace of the key of a deleted
 }
 
 TEST_CASE("a damaged record is reported, and a file of a later version is refused") {
-  const folder here;
+  const temporary_folder here;
+  fs::create_directory(here.path);
   const std::string path = space_file::path_in(here.path);
   space_file file(path, true);
   file.write(std::vector{put("a", "first", "1"), put("a", "second", "2")});
@@ -244,7 +256,7 @@ TEST_CASE("a damaged record is reported, and a file of a later version is refuse
 
 TEST_CASE("the store is full while the disk is behind, and then catches up") {
   using hearsay::transport::disk_store;
-  const folder here;
+  const temporary_folder here;
   disk_store store(here.path, [] {});
   const auto db = hearsay::transport::open_database(store.path(), SQLITE_OPEN_READWRITE);
   sqlite3_busy_timeout(db.get(), 60'000);
@@ -252,7 +264,7 @@ TEST_CASE("the store is full while the disk is behind, and then catches up") {
   const std::uint64_t last = store.write(put("a", "k", std::string(disk_store::most_waiting, 'x')));
   CHECK((store.full() && store.confirmed() == 0));
   hearsay::transport::execute(db.get(), "COMMIT");
-  CHECK(soon([&] { return store.confirmed() == last; }));
+  CHECK(eventually([&] { return store.confirmed() == last; }));
   CHECK_FALSE(store.full());
 }
 
