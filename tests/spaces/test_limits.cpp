@@ -47,6 +47,17 @@ TEST_CASE("a space beyond the limit of a token can shrink, but not grow") {
   CHECK(bob.sync(1min));
 }
 
+TEST_CASE("the room of erased entries is not for a client whose limit the space exceeds") {
+  one_server with({.space_bytes = 5000});
+  device &ann = with.joined({.bytes = 100'000}), &bob = with.joined({"bob"});
+  for (std::size_t i = 0; i < 20; ++i) ann.add(item(i, 1000));
+  REQUIRE(ann.sync());
+  for (std::size_t i = 0; i < 10; ++i) ann.remove(item(i, 1000));
+  REQUIRE(ann.sync());
+  bob.add(item(99, 3000));
+  CHECK(!bob.sync());
+}
+
 TEST_CASE("a client that asks for trials again and again stays within its limit") {
   one_server with({.space_bytes = 20'000});
   device &eve = with.joined({"eve"}), &bob = with.joined({"bob"});
@@ -108,6 +119,49 @@ TEST_CASE("beyond its memory, a server unloads idle spaces, and then is busy") {
   }
   CHECK(with.stats().busy != 0);
   for (device* const each : users) CHECK(each->sync(2min));
+}
+
+TEST_CASE("a space that outgrows the memory makes way for those that are in use") {
+  one_server with({.memory_bytes = 300'000});
+  device &ann = with.joined(), &bob = with.joined({"bob", "other"});
+  for (std::size_t i = 0; i < 50 && ann.problem().empty(); ++i)
+    ann.add(item(i, 1000)), bob.count(1), with.all.run(100ms);
+  CHECK(with.has_problem(ann, "no memory for this space"));
+  CHECK(ann.sync(2min));
+}
+
+TEST_CASE("few frames wait while a space is loaded") {
+  one_server with({.rate = 1 << 30, .unsent_bytes = 1 << 30});
+  device& ann = with.joined();
+  ann.add("milk");
+  REQUIRE(ann.sync());
+  with.sleep();
+  with.all.work_time = 4s;
+  const std::uint64_t before = frames_in(ann, gossip::kind::hello);
+  ann.send(spaces::encode(spaces::retry{1}));  // loads it
+  with.all.run(with.all.latency);
+  with.all.latency = 0ms;
+  for (int i = 0; i < 5000; ++i)
+    with.forge(ann, ann.engine->self().id(), gossip::hello{std::string(100, 'x')});
+  with.all.run(10s);
+  const std::uint64_t answers = frames_in(ann, gossip::kind::hello) - before;
+  CHECK((answers > 1000 && answers < 2500));
+}
+
+TEST_CASE("a connection that reads none of its answers is closed") {
+  one_server with({.rate = 1 << 30});
+  raw_end eve(with.all, with.server);
+  eve.send(spaces::join{1, "list", with.all.token_for({})});
+  with.all.pause(eve.connection, eve, with.all.now + 1h);
+  for (int i = 0; i < 40'000; ++i) eve.send(spaces::join{2, "no name", ""});
+  CHECK(with.all.run(5s, [&] { return with.stats().connections == 0; }));
+}
+
+TEST_CASE_METHOD(one_server, "the log has each kind of problem of a space once") {
+  device& eve = joined();
+  for (int i = 0; i < 100; ++i) forge(eve, eve.engine->self().id(), gossip::next_fragment{}), all.run(1ms);
+  all.run(1s);
+  CHECK(server.logged.size() == 1);
 }
 
 TEST_CASE("a server reads a client at its rate, and keeps little for one that does not read") {

@@ -66,6 +66,17 @@ TEST_CASE_METHOD(
 }
 
 TEST_CASE_METHOD(one_server,
+                 "a partner that has missed all frames of a space learns of it when it goes to sleep") {
+  raw_end partner(all, server);
+  partner.send(spaces::follow{"", all.token_for({"server", "*", right::admin})});
+  device& ann = joined();
+  ann.add("milk");
+  REQUIRE(ann.sync());
+  sleep();
+  CHECK(partner.all_of<spaces::rested>().at(0).with.vector == ann.engine->versions().hash());
+}
+
+TEST_CASE_METHOD(one_server,
                  "a client continues at the next server within three seconds, also after a loss of power") {
   server_machine& second = all.add_server();
   second.follow(server);
@@ -74,6 +85,28 @@ TEST_CASE_METHOD(one_server,
   ann.add("milk");
   CHECK(ann.sync(3s));
   CHECK(second.stored_items("list") == strings{"milk"});
+}
+
+TEST_CASE_METHOD(
+    one_server,
+    "a partner shares no deleted space and none without its prefix, and only while its token counts") {
+  const bytes update = frame_of({7}, real_update());
+  server.core->erase("list/deleted", all.now), server.serve();
+  raw_end partner(all, server);
+  partner.send(spaces::follow{"list/", all.token_for({"server", "*", right::admin, 20s})});
+  REQUIRE(all.run(1s, [&] { return stats().partners == 1; }));
+  for (const char* const space : {"list/1", "list/deleted", "other"})
+    partner.send(spaces::relayed{space, update});
+  joined({"ann", "secret"}).add("milk");
+  all.run(5s);
+  CHECK(server.stored_items("list/1") == strings{"forged"});
+  CHECK((!server.disk.all.contains("list/deleted") && !server.disk.all.contains("other")));
+  for (const auto& each : partner.all_of<spaces::relayed>())
+    CHECK((each.space == "list/1" || each.space == "hearsay.server"));
+
+  const bool revoked = GENERATE(false, true);
+  if (revoked) server.core->revoke("server", all.now), server.serve();
+  CHECK(all.run(revoked ? 1s : 16s, [&] { return partner.closed; }));
 }
 
 }  // namespace spaces_test::partners_test

@@ -13,9 +13,15 @@ TEST_CASE_METHOD(one_server, "a token opens its own spaces, and no frame reaches
   device& eve = all.add_device({"eve", "list/2"});
   eve.crash(), eve.space = "list/1", eve.start(), eve.add("poison");
   CHECK(has_problem(eve, "it is for another space"));
-  bob.send(spaces::encode(spaces::relayed{"list/1", {}}));
+  const bytes update = frame_of({7}, real_update());
+  for (const char* const space : {"list/1", "hearsay.server"}) {
+    bob.send(spaces::encode(spaces::relayed{space, update}));
+    bob.send(spaces::encode(spaces::relayed{space, frame_of({7}, gossip::digest{.hash = 1, .wishes = 3})}));
+  }
   bob.send(spaces::encode(spaces::list{}));
-  bob.on_received = [](const spaces::message& got) { CHECK(!std::holds_alternative<spaces::listed>(got)); };
+  bob.on_received = [](const spaces::message& got) {
+    CHECK((!std::holds_alternative<spaces::listed>(got) && !std::holds_alternative<spaces::relayed>(got)));
+  };
   bob.send(spaces::encode(spaces::join{1, "list/1", all.token_for(bob.token)}));
   CHECK(has_problem(bob, "cannot change its space"));
   all.run(5s);
@@ -93,18 +99,21 @@ TEST_CASE_METHOD(one_server, "no frame of a reader changes the server") {
   const replica_id hub = ann.engine->peers().all().begin()->second.id;
   std::vector<gossip::version_vector::entry> lies{{hub, 9}, {writer, 9}, {own, 9}};
   std::ranges::sort(lies, {}, &gossip::version_vector::entry::origin);
-  eve.on_received = [](const spaces::message& got) {
-    const auto* const frame = std::get_if<spaces::carried>(&got);
-    if (frame != nullptr)
-      CHECK(spaces::open_frame(frame->frame)->kind != static_cast<std::uint8_t>(gossip::kind::fetch));
-  };
+  const std::vector<gossip::version_vector::entry> folded{{writer, 1}};
   for (const replica_id sender : {own, writer, hub}) {
     forge(eve, sender, gossip::hello{"1/1"});
     forge(eve, sender, gossip::full_vector{3, lies});
     forge(eve, sender, gossip::offer{lies});
     forge(eve, sender, gossip::offer{.vector = {}, .turn = true});
-    forge(eve, sender,
-          gossip::digest{.hash = ann.engine->versions().hash(), .states = 1, .time = all.wall() + 50'000});
+    forge(
+        eve, sender,
+        gossip::digest{.hash = ann.engine->versions().hash(), .states = 1, .time = all.wall() + 86'400'000});
+    forge(eve, sender, gossip::fold{.by = {gossip::fold_name(folded)}, .entries = folded});
+    forge(
+        eve, sender,
+        gossip::fragment{.of = {gossip::large_item::sort::batch, hearsay::wire::encode(hearsay::dot{own, 1})},
+                         .total = 9});
+    forge(eve, sender, gossip::inquiry{.asker = sender, .holder = writer});
     forge(eve, sender, update);
     forge(eve, sender, gossip::presence{{{7, writer, ~std::uint64_t{0}, bytes(2)}}});
     forge(eve, sender, gossip::farewell());
@@ -113,6 +122,10 @@ TEST_CASE_METHOD(one_server, "no frame of a reader changes the server") {
     forge(eve, own, gossip::presence{{{topic, own, 1, bytes(1)}}});
   all.run(2s);
   CHECK(server.disk.all.at("list").records == stored);
+  CHECK(frames_in(eve, gossip::kind::fetch) + frames_in(eve, gossip::kind::next) +
+            frames_in(eve, gossip::kind::ahead) ==
+        0);
+  CHECK(frames_in(ann, gossip::kind::inquiry) == 0);
   CHECK(ann.engine->peers().all().begin()->second.id == hub);
   CHECK(bob.engine->presences().all(7).at(writer) == bytes(1));
   CHECK((bob.engine->presences().all(100).size() == 1 && bob.engine->presences().all(199).empty()));
@@ -129,16 +142,10 @@ TEST_CASE_METHOD(one_server, "a reader does not get the role of a link whose fir
   device& ann = joined();
   ann.add("milk");
   REQUIRE(ann.sync());
-  struct : machine {
-    void on_message(std::uint64_t, const bytes&) override {}
-    void on_close(std::uint64_t) override {}
-  } eve;
-  const std::uint64_t connection = all.connect(eve, server);
-  server.core->on_open(connection, all.now);
-  all.send(connection, eve,
-           spaces::encode(spaces::join{1, "list", all.token_for({"eve", "list", right::read})}));
+  raw_end eve(all, server);
+  eve.send(spaces::join{1, "list", all.token_for({"eve", "list", right::read})});
   all.run(1s);
-  const auto send = [&](const auto& body) { all.send(connection, eve, forged(guessed, body)); };
+  const auto send = [&](const auto& body) { eve.send(spaces::carried{1, frame_of(guessed, body)}); };
   send(gossip::digest{});
   sleep();
   send(real_update());
@@ -158,6 +165,20 @@ TEST_CASE_METHOD(one_server,
   CHECK(shows(ann, {}));
   ann.crash(), ann.start();
   CHECK_THROWS_AS(ann.add("tea"), gossip::access_error);
+}
+
+TEST_CASE_METHOD(one_server, "the last token of a channel counts, and it cannot name another user") {
+  all.work_time = 100ms;  // so that the checks overtake each other
+  raw_end ann(all, server);
+  for (int i = 0; i < 10; ++i) {
+    for (const right each : {right::write, right::read})
+      ann.send(spaces::join{1, "list", all.token_for({.access = each})});
+    all.run(1s);
+    CHECK(!ann.all_of<spaces::joined>().back().may_write);
+  }
+  ann.send(spaces::join{1, "list", all.token_for({"bob"})});
+  all.run(1s);
+  CHECK(ann.all_of<spaces::channel_end>().at(0).text == "a channel cannot change its user");
 }
 
 TEST_CASE("a token that gains the right to write counts against the new spaces") {
@@ -207,7 +228,7 @@ TEST_CASE_METHOD(one_server, "the writes of one user never arrive with the token
   shared.token.user = "bob";
   shared.start();
   CHECK(has_problem(shared, "belong to the user \"ann\""));
-  CHECK_THROWS_AS(shared.add("from bob"), gossip::access_error);
+  CHECK_THROWS_WITH(shared.add("from bob"), Catch::Contains("another user"));
   all.run(1min);
   CHECK(server.stored_items("list").empty());
 }

@@ -115,6 +115,43 @@ TEST_CASE("a space stays awake while one large update takes longer than it may b
   device& ann = with.joined();
   ann.add(item(1, 60'000));
   CHECK(ann.sync(1min));
+  with.all.latency = 500ms;
+  CHECK(with.shows(with.all.add_device({"bob"}), ann.items(), 1min));
+}
+
+TEST_CASE_METHOD(one_server, "a server gets the later batches of an origin that it has folded") {
+  device &ann = joined(), &bob = joined({"bob"});
+  ann.add(item(1, 60'000));
+  REQUIRE(ann.sync());
+  ann.link->set_online(false, all.now);
+  ann.add("late");
+  for (int i = 0; i < 40; ++i) bob.count(1), bob.sync(), bob.crash(), bob.start();
+  all.run(10s);
+  REQUIRE(bob.engine->versions().at(ann.engine->self().id()) == 0);
+  ann.loses = [](const spaces::message& got) {
+    const auto* const frame = std::get_if<spaces::carried>(&got);
+    const auto kind =
+        frame != nullptr ? gossip::kind{spaces::open_frame(frame->frame).value().kind} : gossip::kind::hello;
+    return kind == gossip::kind::vector || kind == gossip::kind::exchange;
+  };
+  ann.link->set_online(true, all.now), ann.serve(), all.run(3s);
+  // Her vector has brought her origin back, and Bob tells the server to fold it again.
+  ann.loses = [](const spaces::message&) { return true; };
+  all.run(3s);
+  ann.loses = {};
+  CHECK(all.run(20s, [&] { return bob.items().contains("late"); }));
+}
+
+TEST_CASE("a space is not loaded again before the disk has its last writes") {
+  one_server with({.space_bytes = 5000});
+  device &ann = with.joined(), &bob = with.joined({"bob"});
+  with.server.disk_hangs = true;
+  ann.add("milk"), with.all.run(1s);
+  const std::uint64_t loads = with.stats().loads;
+  bob.add(item(1, 6000)), with.all.run(10s);  // the server drops the engine
+  CHECK((with.stats().refused_updates == 1 && with.stats().loads == loads));
+  with.server.disk_hangs = false;
+  CHECK(ann.sync());
 }
 
 TEST_CASE_METHOD(one_server, "a new token costs no frame") {

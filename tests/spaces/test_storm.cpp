@@ -316,8 +316,4 @@ TEST_CASE("a reader with a fold that its server lacks lets the space sleep") {
   CHECK_NOTHROW(storm(GENERATE(510U, 3042U, 11'193U)).run());
 }
 
-TEST_CASE("a server gets the later batches of an origin that it has folded") {
-  CHECK_NOTHROW(storm(8798).run());
-}
-
 }  // namespace spaces_test::storm_test

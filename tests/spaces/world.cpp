@@ -258,6 +258,7 @@ bool device::had(gossip::event_kind kind) const {
 
 void device::on_message(std::uint64_t, const bytes& data) {
   spaces::message found = spaces::decode(data).value();
+  if (loses && loses(found)) return;
   if (on_received) on_received(found);
   if (auto* const admitted = std::get_if<spaces::joined>(&found)) admitted->may_write |= ignores_rights;
   link->on_message(spaces::encode(found), world_.now);

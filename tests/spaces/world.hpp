@@ -148,6 +148,7 @@ class device final : public machine, spaces::client::host {
   std::vector<gossip::event> events;
   std::uint64_t connection = 0;
   std::function<void(const spaces::message&)> on_received;
+  std::function<bool(const spaces::message&)> loses;  ///< as if the server had dropped it
   std::function<void()> on_served;
 
  private:
