@@ -36,7 +36,7 @@ std::string counted(std::size_t count, std::string_view what) {
 std::vector<status_view::problem> problems_of(const json& status, bool all) {
   std::vector<status_view::problem> found;
   for (const json& each : status.at("problems")) {
-    if (found.empty() || found.back().summary != each.at("summary"))
+    if (found.empty() || each.at("summary") != nlohmann::json(found.back().summary))
       found.push_back({each.at("summary"), each.at("remedy")});
     std::vector<std::string>& cases = found.back().cases;
     const std::string name = each.at("name"), text = each.at("text");
