@@ -181,7 +181,7 @@ bool node::leave() {
   if (core_->options().is_client()) {
     bool saved = false;  // a storage may have the writes of an earlier process
     core_->run([&](gossip::engine& engine) { saved = !engine.options().storage && engine.is_confirmed(); });
-    saved = saved || sync(2, std::chrono::seconds(10)).enough;
+    saved = saved || core_->space_is_deleted() || sync(2, std::chrono::seconds(10)).enough;
     stop();  // it goes on while a slow link makes progress
     core_->run([&](gossip::engine& engine) { saved |= !engine.options().storage && engine.is_confirmed(); });
     return saved;

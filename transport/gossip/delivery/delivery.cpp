@@ -293,7 +293,8 @@ std::string delivery::close(instant now) {
   const std::uint64_t safe = std::max(confirmed_, answered_at_ >= stop_->begun ? 1 : with_.holders.shown());
   const bool saved = with_.options.storage && with_.own.published();
   const bool single = !with_.options.storage && with_.seeds.empty() && !with_.catching_up.done();
-  if (single || (!with_.flushes.pending() && (saved || safe >= with_.succession.last_update()))) return {};
+  if (single || with_.identity.ban() == write_ban::deleted) return {};
+  if (!with_.flushes.pending() && (saved || safe >= with_.succession.last_update())) return {};
   constexpr std::size_t most_names = 3;
   std::vector<std::string> names;
   for (const auto& [key, each] : with_.written.objects) {
