@@ -13,7 +13,7 @@ function(hearsay_page target header)
   target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endfunction()
 
-add_library(hearsay_web STATIC access.cpp catalog.cpp connections.cpp guard.cpp mark_history.cpp node_objects.cpp object.cpp open_text.cpp
+add_library(hearsay_web STATIC access.cpp catalog.cpp connections.cpp guard.cpp node_objects.cpp object.cpp open_text.cpp
                                page.cpp pages.cpp server.cpp shared_document.cpp)
 hearsay_program(hearsay_web)
 hearsay_page(hearsay_web hearsay_js.hpp hearsay.js node_address.js node_request.js request_queue.js event_stream.js shared_stream.js

@@ -10,13 +10,15 @@
 #include <mutex>
 #include <string>
 
+#include <hearsay/crdt/detail/mark_history.hpp>
 #include <hearsay/crdt/text_history.hpp>
 
-#include "mark_history.hpp"
 #include "object.hpp"
 #include "person.hpp"
 
 namespace web {
+
+using hearsay::detail::mark_history;
 
 /// A page in a browser, and what this node remembers of it. A page keeps its id when it is reloaded.
 class page {

@@ -9,9 +9,10 @@
 
 #include <hearsay/crdt/marks.hpp>
 
-namespace web {
+namespace hearsay::detail {
 
-/// Undo and redo of the marks that one page has changed in a text, in one order with the steps of its typing.
+/// Undo and redo of the marks that one person has changed in a text, in one order with the steps of its
+/// typing.
 class mark_history {
  public:
   /// The most steps, as in the history of the text.
@@ -21,27 +22,26 @@ class mark_history {
   void typed() { add({}); }
   /// Adds a mark, or takes the marks with its name from its characters. One that `joins` is a part of the
   /// last step.
-  void write(hearsay::marks& to, const hearsay::text& in, hearsay::replica& me,
-             const hearsay::marked_span& span, bool adds, bool joins);
+  void write(marks& to, const text& in, replica& me, const marked_span& span, bool adds, bool joins);
   /// Undoes or repeats the next step. Returns true if that is left to the history of the text.
-  bool revert(hearsay::marks& to, const hearsay::text& in, hearsay::replica& me, bool redo);
+  bool revert(marks& to, const text& in, replica& me, bool redo);
 
  private:
   /// A span that follows its characters.
   struct anchored {
-    anchored(const hearsay::text& in, hearsay::marked_span of);
-    hearsay::marked_span now(const hearsay::text& in) const;
+    anchored(const text& in, marked_span of);
+    marked_span now(const text& in) const;
 
-    hearsay::marked_span span;
-    hearsay::text_anchor from;
-    std::optional<hearsay::text_anchor> to;  // nothing: the end of the text
+    marked_span span;
+    text_anchor from;
+    std::optional<text_anchor> to;  // nothing: the end of the text
   };
   /// Characters, and their marks with one name.
   struct snapshot {
-    snapshot(const hearsay::marks& of, const hearsay::text& in, const hearsay::marked_span& within);
+    snapshot(const marks& of, const text& in, const marked_span& within);
 
     anchored characters;
-    std::vector<anchored> marks;
+    std::vector<anchored> spans;
   };
   using step = std::vector<snapshot>;  // empty: typing, whose marks go and return with their characters
 
@@ -50,4 +50,4 @@ class mark_history {
   std::deque<step> done_, undone_;
 };
 
-}  // namespace web
+}  // namespace hearsay::detail
