@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "undo_actions.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace hearsay::detail::undoing {
+namespace {
+
+using nlohmann::json;
+using sort = action::sort;
+
+std::string parent_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
+std::string last_step(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+std::string step_of(dot id) { return last_step((json_path() / id).str()); }
+
+picture picture_of(const document& x, const std::string& path, std::string step = {}) {
+  picture made{x.kind(path), std::move(step)};
+  const auto add = [&](std::string inner) {
+    made.children.push_back(picture_of(x, path + '/' + inner, inner));
+  };
+  if (made.kind == json_kind::list) {
+    for (const dot each : x.ids(path)) add(step_of(each));
+  } else if (made.kind == json_kind::map) {
+    for (const std::string& each : x.keys(path)) add(last_step((json_path() / each).str()));
+    std::ranges::sort(made.children, {}, &picture::step);
+  } else if (made.kind != json_kind::absent) {
+    made.value = x.get(path);
+  }
+  return made;
+}
+
+// Only the element with the step `focus` has its content.
+picture outline_of(const document& x, const std::string& list, const std::string& focus) {
+  picture made{json_kind::list};
+  for (const dot each : x.ids(list)) {
+    const std::string step = step_of(each);
+    made.children.push_back(step == focus ? picture_of(x, list + '/' + step, step) : picture{.step = step});
+  }
+  return made;
+}
+
+// The value for `document::set`.
+json value_of(const picture& of) {
+  if (of.kind == json_kind::text) return as_text(of.value.get_ref<const std::string&>());
+  if (of.kind == json_kind::counter && of.value.is_number_integer()) return as_counter(of.value);
+  if (of.kind < json_kind::list) return of.value.is_structured() ? as_atom(of.value) : of.value;
+  json made = of.kind == json_kind::list ? json::array() : json::object();
+  for (const picture& each : of.children)
+    made[json::json_pointer(of.kind == json_kind::list ? "/-" : '/' + each.step)] = value_of(each);
+  return made;
+}
+
+std::size_t bytes_of(const picture& of) {
+  std::size_t sum = sizeof(of) + of.step.size();
+  sum += of.value.is_string()       ? of.value.get_ref<const std::string&>().size()
+         : of.value.is_structured() ? of.value.dump().size()
+                                    : 0;
+  for (const picture& each : of.children) sum += bytes_of(each);
+  return sum;
+}
+
+void compare(const std::string& path, const picture& before, const picture& after, std::vector<action>& to,
+             const std::string& focus = {});
+
+void compare_maps(const std::string& path, const picture& before, const picture& after,
+                  std::vector<action>& to) {
+  std::map<std::string_view, std::pair<const picture*, const picture*>> both;
+  const picture none;
+  for (const picture& each : before.children) both[each.step] = {&each, &none};
+  for (const picture& each : after.children)
+    both.try_emplace(each.step, &none, &none).first->second.second = &each;
+  for (const auto& [step, each] : both)
+    compare(path + '/' + std::string(step), *each.first, *each.second, to);
+}
+
+// Actions are taken back in reverse, so that the elements return to their places from the first to the last.
+void compare_lists(const std::string& path, const picture& before, const picture& after,
+                   std::vector<action>& to, const std::string& focus) {
+  std::map<std::string_view, const picture*> now;
+  std::set<std::string_view> earlier;
+  std::vector<std::string_view> old_order, new_order;  // of the elements that are in both
+  for (const picture& each : after.children) now[each.step] = &each;
+  for (const picture& each : before.children) {
+    earlier.insert(each.step);
+    if (now.contains(each.step)) old_order.push_back(each.step);
+  }
+  for (const picture& each : after.children) {
+    if (earlier.contains(each.step)) new_order.push_back(each.step);
+  }
+  std::set<std::string_view> moved;
+  if (old_order != new_order && !focus.empty()) {
+    moved = {focus};
+  } else if (old_order != new_order) {
+    moved = {std::ranges::mismatch(old_order, new_order).in1,
+             std::mismatch(old_order.rbegin(), old_order.rend(), new_order.rbegin()).first.base()};
+  }
+  for (std::size_t i = before.children.size(); i-- > 0;) {
+    const picture& each = before.children[i];
+    const auto found = now.find(each.step);
+    if (found != now.end() && each.kind != json_kind::absent)
+      compare(path + '/' + each.step, each, *found->second, to);
+    if (found != now.end() && !moved.contains(each.step)) continue;
+    to.push_back({.is = found == now.end() ? sort::erased : sort::moved,
+                  .path = path + '/' + each.step,
+                  .before = found == now.end() ? each : picture(),
+                  .follows = i == 0 ? "" : before.children[i - 1].step,
+                  .index = i});
+  }
+  for (const picture& each : after.children) {
+    if (!earlier.contains(each.step)) to.push_back({sort::inserted, path + '/' + each.step});
+  }
+}
+
+void compare(const std::string& path, const picture& before, const picture& after, std::vector<action>& to,
+             const std::string& focus) {
+  if (before.kind == json_kind::absent && after.kind == json_kind::absent) return;
+  if (after.kind == json_kind::absent) return to.push_back({sort::gone, path, before});
+  if (before.kind == json_kind::absent) {
+    // Others may create the same map, list, text or counter. So its content is taken back piece by piece.
+    const picture empty{after.kind,
+                        {},
+                        after.kind == json_kind::scalar    ? after.value
+                        : after.kind == json_kind::text    ? json("")
+                        : after.kind == json_kind::counter ? json(0)
+                                                           : json()};
+    to.push_back({sort::made, path, {}, empty});
+    return compare(path, empty, after, to);
+  }
+  if (before.kind != after.kind) return to.push_back({sort::replaced, path, before, after});
+  if (before.kind == json_kind::map) return compare_maps(path, before, after, to);
+  if (before.kind == json_kind::list) return compare_lists(path, before, after, to, focus);
+  if (before.value == after.value) return;
+  const bool counts = before.kind == json_kind::counter && before.value.is_number_integer() &&
+                      after.value.is_number_integer();
+  to.push_back({counts                           ? sort::counted
+                : before.kind == json_kind::text ? sort::edited
+                                                 : sort::replaced,
+                path, before, after});
+}
+
+// Notes the ids that the elements of a picture have got in its copy.
+void match(const picture& old, const picture& copy, new_ids& into) {
+  if (old.step.starts_with("~@") && old.step != copy.step) into[old.step] = copy.step;
+  if (old.kind != copy.kind || old.children.size() != copy.children.size()) return;
+  for (std::size_t i = 0; i < old.children.size(); ++i) match(old.children[i], copy.children[i], into);
+}
+
+void rename_steps(picture& of, const new_ids& all) {
+  if (const auto found = all.find(of.step); found != all.end()) of.step = found->second;
+  for (picture& each : of.children) rename_steps(each, all);
+}
+
+/// Takes one action back.
+struct reversal {
+  void write(const std::string& path, function_ref<void()> change) const {
+    observe(x, path, change, inverse);
+  }
+
+  void put(const std::string& path, const picture& old) {
+    write(path, [&] { x.set(by, path, value_of(old)); });
+    match(old, picture_of(x, path, old.step), renamed);
+  }
+
+  void insert(const std::string& list, std::size_t index, const picture& old) {
+    const json_path place = json_path(list) / index;
+    write(list + "/-", [&] { x.insert(by, place, value_of(old)); });
+    const std::string path = x.stable(place).str();
+    match(old, picture_of(x, path, last_step(path)), renamed);
+  }
+
+  // Somebody may have written to the erased map or list at the same time.
+  void bring_back(const std::string& path, const picture& old) {
+    const json_kind found = x.kind(path);
+    if (found == json_kind::absent) return put(path, old);
+    for (std::size_t i = 0; found == old.kind && i < old.children.size(); ++i) {
+      const picture& each = old.children[i];
+      found == json_kind::map ? bring_back(path + '/' + each.step, each) : insert(path, i, each);
+    }
+  }
+
+  std::size_t old_index(const action& done, const std::string& list) const {
+    if (done.follows.empty()) return 0;
+    const std::string before = list + '/' + done.follows;
+    const std::size_t self = done.is == sort::moved ? 1 : 0;
+    if (!x.contains(before)) return std::min(done.index, x.size(list) - self);
+    return x.index(before) + (self != 0 && x.index(done.path) < x.index(before) ? 0 : 1);
+  }
+
+  bool still_has(const std::string& path, const picture& wanted) const {
+    return x.kind(path) == wanted.kind && value_of(picture_of(x, path)) == value_of(wanted);
+  }
+
+  void run(const action& done) {
+    const std::string &path = done.path, parent = parent_of(path);
+    if (!path.empty() && x.kind(parent) < json_kind::list) return;  // somebody has replaced it
+    const json_kind found = x.kind(path);
+    switch (done.is) {
+      case sort::made:
+        if (still_has(path, done.after)) write(path, [&] { x.erase(by, path); });
+        return;
+      case sort::gone:
+        if (x.kind(parent) == json_kind::map) bring_back(path, done.before);
+        return;
+      case sort::replaced:
+        if (still_has(path, done.after)) put(path, done.before);
+        return;
+      case sort::counted:
+        if (found != json_kind::counter) return;
+        return write(path, [&] {
+          const auto back = done.before.value.get<std::uint64_t>() - done.after.value.get<std::uint64_t>();
+          x.increment(by, path, static_cast<std::int64_t>(back));
+        });
+      case sort::edited:
+        if (found == json_kind::text)
+          write(path, [&] { x.assign(by, path, done.after.value, done.before.value); });
+        return;
+      case sort::inserted:
+        if (found != json_kind::absent) write(path, [&] { x.erase(by, path); });
+        return;
+      case sort::erased:
+        if (x.kind(parent) == json_kind::list && found == json_kind::absent)
+          insert(parent, old_index(done, parent), done.before);
+        return;
+      case sort::moved:
+        if (found != json_kind::absent) write(path, [&] { x.move(by, path, old_index(done, parent)); });
+        return;
+    }
+  }
+
+  document& x;
+  replica& by;
+  std::vector<action>& inverse;
+  new_ids renamed{};
+};
+
+}  // namespace
+
+std::size_t action::size_bytes() const {
+  return sizeof(*this) + path.size() + bytes_of(before) + bytes_of(after);
+}
+
+void action::rename(const new_ids& all) {
+  for (std::size_t at = 0; (at = path.find("/~@", at)) != std::string::npos;) {
+    ++at;
+    const std::size_t size = path.find('/', at) - at;
+    if (const auto found = all.find(path.substr(at, size)); found != all.end())
+      path.replace(at, size, found->second);
+  }
+  if (const auto found = all.find(follows); found != all.end()) follows = found->second;
+  rename_steps(before, all);
+}
+
+void observe(const document& x, const json_path& given, function_ref<void()> change,
+             std::vector<action>& to) {
+  // A write creates missing parents, and cannot change a part of an atom.
+  std::string path = given.str();
+  x.kind(given);  // throws for a wrong syntax
+  while (!path.empty() && x.kind(parent_of(path)) < json_kind::list) path = parent_of(path);
+  if (path.empty()) {
+    const picture before = picture_of(x, path);
+    return change(), compare(path, before, picture_of(x, path), to);
+  }
+  const std::string parent = x.stable(parent_of(path)).str();
+  if (x.kind(parent) == json_kind::map) {
+    path = parent + '/' + last_step(path);
+    const picture before = picture_of(x, path);
+    return change(), compare(path, before, picture_of(x, path), to);
+  }
+  const std::string focus = x.contains(path) ? last_step(x.stable(path).str()) : "";
+  const picture before = outline_of(x, parent, focus);
+  change();
+  compare(parent, before,
+          x.kind(parent) == json_kind::list ? outline_of(x, parent, focus) : picture_of(x, parent), to,
+          focus);
+}
+
+new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse) {
+  reversal once{x, by, inverse};
+  once.run(done);
+  return std::move(once.renamed);
+}
+
+}  // namespace hearsay::detail::undoing

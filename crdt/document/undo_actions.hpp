@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <hearsay/crdt/detail/function_ref.hpp>
+#include <hearsay/document/document.hpp>
+
+/// What a change has done to a document, in a form that can be taken back after others have changed it, too.
+namespace hearsay::detail::undoing {
+
+/// A copy of a value, with its kinds and the ids of its elements.
+struct picture {
+  json_kind kind = json_kind::absent;
+  std::string step{};               ///< from its parent: an escaped key, or `~@` and an id
+  nlohmann::json value{};           ///< of a scalar, a counter or a text
+  std::vector<picture> children{};  ///< of a list, or of a map by ascending step
+};
+
+/// The steps of elements that have returned as copies, by their old steps.
+using new_ids = std::map<std::string, std::string>;
+
+/// One difference. Its path has ids instead of indexes.
+struct action {
+  enum class sort : std::uint8_t {
+    made,      ///< a key was added: `after` has a scalar, or an empty value of another kind
+    gone,      ///< a key was erased: `before`
+    replaced,  ///< `before` has become `after`, which is a scalar or has another kind
+    counted,   ///< a counter
+    edited,    ///< a text
+    inserted,  ///< an element
+    erased,    ///< the element `before`
+    moved,     ///< an element
+  };
+
+  sort is;
+  std::string path;
+  picture before{}, after{};
+  std::string follows{};  ///< the step of the element behind which an erased or moved one was
+  std::size_t index = 0;  ///< where it was, in case that one is gone
+
+  /// About its memory.
+  std::size_t size_bytes() const;
+  /// Follows elements that have returned.
+  void rename(const new_ids& all);
+};
+
+/// Calls `change()`, and appends what it has done at a path; see `document_history::record`.
+void observe(const document& x, const json_path& path, function_ref<void()> change, std::vector<action>& to);
+
+/// Takes an action back as far as nobody has overwritten it. Appends what that does to `inverse`.
+new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse);
+
+}  // namespace hearsay::detail::undoing

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <random>
+#include <string>
+#include <vector>
+
+#include "tests/effort.hpp"
+#include "tests/unit/document/document_test.hpp"
+
+namespace history_test {
+
+using namespace hearsay;
+using namespace document_test;
+
+/// Makes random changes, also such as throw.
+struct writer {
+  std::size_t below(std::size_t end) { return random() % end; }
+
+  json value(int depth = 0) {
+    json made = below(2) == 0 ? json::array() : json::object();
+    switch (below(depth < 2 ? 8 : 5)) {
+      case 0:
+        return as_text(std::string(below(4), static_cast<char>('a' + below(3))));
+      case 1:
+        return as_counter(static_cast<std::int64_t>(below(9)) - 4);
+      case 2:
+        return as_atom({below(3)});
+      case 3:
+      case 4:
+        return below(5);
+      default:
+        for (std::size_t left = below(4); left > 0; --left)
+          made.is_array() ? made.push_back(value(depth + 1)) : void(made[key()] = value(depth + 1));
+        return made;
+    }
+  }
+  std::string key() { return std::vector<std::string>{"a", "b", "c/~", "0"}[below(4)]; }
+  json_path path(const document& x) {
+    json_path made;
+    while (x.kind(made) >= json_kind::list ? below(8) != 0 : below(8) == 0) {
+      const std::size_t size = x.kind(made) == json_kind::list ? x.size(made) + 1 : 0,
+                        index = below(size + 1);
+      made = size == 0 ? made / key() : index == size ? made / "-" : made / index;
+    }
+    return made;
+  }
+
+  void change(document& x) try {
+    const json_path at = path(x);
+    switch (below(10)) {
+      case 0:
+        return void(history.erase(x, me, at));
+      case 1:
+        return void(history.insert(x, me, at, value()));
+      case 2:
+        return void(history.move(x, me, at, below(3)));
+      case 3:
+        return void(history.splice(x, me, at, below(2), below(2), "xy"));
+      case 4:
+        return void(history.increment(x, me, at, 3));
+      case 5:
+        return void(history.assign(x, me, at, value()));
+      case 6:
+        return void(history.patch(
+            x, me,
+            {{{"op", below(2) == 0 ? "move" : "copy"}, {"from", path(x).str()}, {"path", at.str()}},
+             {{"op", "add"}, {"path", path(x).str()}, {"value", 1}}}));
+      default:
+        return void(history.set(x, me, at, value()));
+    }
+  } catch (const std::logic_error&) {  // a path that leads nowhere, or a wrong kind
+    ++refused;
+  }
+
+  std::mt19937_64 random;
+  replica me{};
+  document_history history{};
+  std::size_t refused = 0;
+};
+
+TEST_CASE("document_history: alone, undo and redo lead through all earlier values, with their kinds") {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(std::uint64_t{2000}); ++seed) {
+    CAPTURE(seed);
+    writer ann{std::mt19937_64(seed)};
+    document x, follower;
+    std::vector<json> values{x.copy()};
+    std::size_t at = 0;
+    for (int turn = 0; turn < 40; ++turn) {
+      const std::size_t choice = ann.below(10);
+      if (choice < 3) {
+        follower.merge(ann.history.undo(x, ann.me));
+        at -= at != 0 ? 1 : 0;
+      } else if (choice < 5) {
+        follower.merge(ann.history.redo(x, ann.me));
+        at += at + 1 != values.size() ? 1 : 0;
+      } else {
+        // A step that ends with the value with which it began has no place in `values`.
+        try {
+          follower.merge(ann.history.together(x, ann.me, [&] {
+            for (std::size_t left = 1 + ann.below(3); left > 0; --left) ann.change(x);
+            if (x.copy() == values[at]) throw std::runtime_error("nothing has changed");
+          }));
+          values.resize(++at), values.push_back(x.copy());
+        } catch (const std::runtime_error&) {
+          REQUIRE(follower == x);
+        }
+        ann.history.end_step();
+      }
+      CAPTURE(turn, choice, at);
+      REQUIRE(x.copy() == values[at]);
+      REQUIRE(follower == x);
+      REQUIRE((ann.history.can_undo() == (at != 0) && ann.history.can_redo() == (at + 1 != values.size())));
+    }
+  }
+}
+
+TEST_CASE("document_history: whatever others do meanwhile, undo throws nothing, and replicas converge") {
+  for (std::uint64_t seed = 1; seed <= testing::scaled(std::uint64_t{1000}); ++seed) {
+    CAPTURE(seed);
+    writer both[] = {{std::mt19937_64(seed)}, {std::mt19937_64(~seed)}};
+    document copies[2];
+    for (int turn = 0; turn < 80; ++turn) {
+      const std::size_t who = both[0].below(2), choice = both[0].below(10);
+      writer& one = both[who];
+      if (choice < 5) one.change(copies[who]), one.history.end_step();
+      if (choice == 5 || choice == 6) REQUIRE_NOTHROW(one.history.undo(copies[who], one.me));
+      if (choice == 7) REQUIRE_NOTHROW(one.history.redo(copies[who], one.me));
+      if (choice > 7) copies[who].merge(copies[1 - who]);
+    }
+    copies[0].merge(copies[1]), copies[1].merge(copies[0]);
+    REQUIRE(copies[0] == copies[1]);
+  }
+}
+
+TEST_CASE("document_history: undo leaves what others have written") {
+  // The value at first, Ann's patch, Bob's patch after it, and the value after Ann's undo.
+  const json all = parsed(R"([
+    [{"t":1}, {"op":"add","path":"/t","value":2}, {"op":"add","path":"/t","value":3}, {"t":3}],
+    [{"t":1}, {"op":"remove","path":"/t"}, {"op":"add","path":"/t","value":3}, {"t":3}],
+    [{}, {"op":"add","path":"/m","value":{"a":1}}, {"op":"add","path":"/m/b","value":2}, {"m":{"b":2}}],
+    [{"m":{"a":1}}, {"op":"remove","path":"/m"}, {"op":"add","path":"/m","value":{"b":2}}, {"m":{"a":1,"b":2}}],
+    [{"m":{"a":1}}, {"op":"remove","path":"/m/a"}, {"op":"remove","path":"/m"}, {}],
+    [[1,2,3], {"op":"remove","path":"/1"}, {"op":"add","path":"/0","value":0}, [0,1,2,3]],
+    [[1,2,3], {"op":"add","path":"/1","value":9}, {"op":"move","from":"/1","path":"/3"}, [1,2,3]],
+    [[1,2,3,4], {"op":"move","from":"/0","path":"/1"}, {"op":"move","from":"/3","path":"/2"}, [1,2,4,3]],
+    [[{"d":0},{"d":1}], {"op":"add","path":"/0/d","value":5}, {"op":"move","from":"/0","path":"/1"}, [{"d":1},{"d":0}]]
+  ])");
+  for (const json& each : all) {
+    CAPTURE(each.dump());
+    replica ann, bob;
+    document x;
+    document_history mine;
+    x.set(bob, "", each[0]);
+    mine.patch(x, ann, json::array({each[1]}));
+    x.patch(bob, json::array({each[2]}));
+    mine.undo(x, ann);
+    CHECK(x.get() == each[3]);
+  }
+
+  replica ann, bob;
+  document x;
+  document_history mine;
+  mine.set(x, ann, "/n", as_counter(2)), mine.set(x, ann, "/t", as_text("milk"));
+  x.increment(bob, "/n", 10), x.splice(bob, "/t", 4, 0, " and tea");
+  mine.undo(x, ann);
+  CHECK(x.get() == parsed(R"({"n":10,"t":" and tea"})"));
+}
+
+TEST_CASE("document_history: it forgets the oldest steps beyond its limits") {
+  replica ann;
+  document x;
+  document_history mine = GENERATE(false, true) ? document_history(3) : document_history(1000, 70'000);
+  for (char letter = 'a'; letter <= 'j'; ++letter)
+    mine.set(x, ann, "/t", std::string(10'000, letter)), mine.end_step();
+  while (mine.can_undo()) mine.undo(x, ann);
+  CHECK(x.get("/t") == std::string(10'000, 'g'));
+}
+
+}  // namespace history_test
