@@ -12,114 +12,14 @@
 
 #include <hearsay/dynamic/any_object.hpp>
 
-#include "carry_out.hpp"
-#include "operation.hpp"
-#include "structured.hpp"
+#include "states.hpp"
 #include "whole_value.hpp"
 
 namespace hearsay {
 namespace dynamic {
 namespace {
 
-using json = any_object::json;
 using news_listener = std::function<void(const json&)>;
-
-/// The one key of a counter, a text and a tree.
-constexpr std::string_view only_key = "value";
-
-template <class T>
-concept single_value =
-    std::same_as<T, common::counter> || std::same_as<T, common::text> || std::same_as<T, tree<document>>;
-template <class T>
-concept structured = std::same_as<T, document> || std::same_as<T, tree<document>>;
-
-/// Returns `use(std::type_identity<T>())` for the type of a kind.
-template <class Use>
-auto with_type(kind of, const Use& use) {
-  switch (of) {
-    case kind::counter:
-      return use(std::type_identity<common::counter>());
-    case kind::counters:
-      return use(std::type_identity<common::counters>());
-    case kind::set:
-      return use(std::type_identity<common::set>());
-    case kind::map:
-      return use(std::type_identity<common::map>());
-    case kind::text:
-      return use(std::type_identity<common::text>());
-    case kind::expiring_map:
-      return use(std::type_identity<common::expiring_map>());
-    case kind::document:
-      return use(std::type_identity<document>());
-    case kind::tree:
-      return use(std::type_identity<tree<document>>());
-  }
-  throw std::invalid_argument(fmt::format("there is no kind with the number {}", static_cast<int>(of)));
-}
-
-// Reading.
-
-template <class Value>
-json entry_json(const Value& value) {
-  if constexpr (requires { value.until(); }) {
-    return value.empty() ? json() : json(*value.get());
-  } else {
-    return value;
-  }
-}
-
-json whole_json(const common::counter& state) { return state.value(); }
-json whole_json(const common::text& state) { return state->text.str(); }
-json whole_json(const document& state) { return state.get(); }
-json whole_json(const tree<document>& state) { return items_below(state, tree_root); }
-json whole_json(const common::set& state) {
-  std::vector<std::string_view> elements(state.begin(), state.end());
-  std::ranges::sort(elements);
-  return elements;
-}
-template <class Map>
-json whole_json(const Map& state) {
-  auto all = json::object();
-  for (const auto& [key, value] : state) all[key] = entry_json(value);
-  return all;
-}
-
-template <class T>
-json json_at(const T& state, std::string_view key) {
-  if constexpr (single_value<T>) {
-    return key == only_key ? whole_json(state) : json();
-  } else if constexpr (std::same_as<T, document>) {
-    return state.contains(key) ? state.get(key) : json();
-  } else if constexpr (std::same_as<T, common::set>) {
-    return state.contains(key) ? json(true) : json();
-  } else {
-    const auto found = state.get(key);
-    return found ? entry_json(*found) : json();
-  }
-}
-
-// Writing.
-
-template <structured T>
-any_object::outcome apply_to(shared<T>& object, kind, const json& given) {
-  any_object::outcome result;
-  object.update([&](T& state, replica& me) { result = carry_out(state, me, given); });
-  return result;
-}
-template <class T>
-any_object::outcome apply_to(shared<T>& object, kind type, const json& given) {
-  const operation wanted = parse_operation(type, given);
-  any_object::outcome result{.existed = true};
-  object.update([&](T& state, replica& me) {
-    if constexpr (!single_value<T>) result.existed = state.contains(wanted.key);
-    carry_out(state, me, wanted);
-    if constexpr (!std::same_as<T, common::text>)
-      result.value = json_at(state, single_value<T> ? only_key : wanted.key);
-  });
-  return result;
-}
-
-// Listening.
 
 json news_json(bool all, json values) {
   json made{{"all", all}};
@@ -212,12 +112,7 @@ subscription watch_as_json(shared<T>& object, news_listener listen) {
     return object.watch(value_listener{std::move(listen)});
   } else {
     return object.watch([listen = std::move(listen)](const news<T>& changed) {
-      auto values = json::object();
-      for (const auto& each : changed.entries) {
-        json& value = values[each.key];
-        if (each.value) value = std::same_as<T, common::set> ? json(true) : entry_json(*each.value);
-      }
-      listen(news_json(changed.again, std::move(values)));
+      listen(news_json(changed.again, values_in(changed)));
     });
   }
 }
@@ -290,7 +185,12 @@ bool any_object::is_bottom() const {
 }
 
 any_object::outcome any_object::apply(const json& operation) {
-  return std::visit([&](auto& object) { return dynamic::apply_to(object, type(), operation); }, handle_);
+  outcome result;
+  const auto change = [&](auto& state, replica& me) {
+    result = dynamic::apply_to(state, me, type(), operation);
+  };
+  std::visit([&](auto& object) { object.update(change); }, handle_);
+  return result;
 }
 
 any_object::json any_object::query(const json& question) const {
@@ -304,11 +204,7 @@ subscription any_object::watch(std::function<void(const json& news)> listen) {
 
 subscription any_object::watch_items(std::function<void(const json& news)> listen) {
   const auto tell = [copy = std::make_shared<tree<document>>(), listen = std::move(listen)](auto& news) {
-    if (news.again) *copy = {};
-    json values = dynamic::merge_items(*copy, news.changes);
-    for (auto each = values.begin(); news.again && each != values.end();)
-      each = each->is_null() ? values.erase(each) : std::next(each);
-    listen(dynamic::news_json(news.again, std::move(values)));
+    listen(dynamic::news_json(news.again, dynamic::values_in(news, *copy)));
   };
   return as<tree<document>>().watch(dynamic::copy_listener<tree<document>>{tell});
 }
