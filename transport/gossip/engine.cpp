@@ -319,7 +319,7 @@ void engine::attach(const std::string& endpoint, replica_id id, role as, instant
   const bool known = parts_->peers.at(endpoint) != nullptr;
   const peer& remote = parts_->dispatcher.attach(endpoint, id, as, now);
   if (known || as == role::server) return;
-  hide_log(endpoint);  // it may have what was erased before this user got in
+  if (remote.is_client()) hide_log(endpoint);  // it may have what was erased before this user got in
   parts_->rounds.offer_to(remote, now);
 }
 
@@ -346,6 +346,11 @@ replica_id engine::copies_from() const { return parts_->comparison.partner(); }
 void engine::compact_storage() {
   parts_->ledger.notes.eras_known(true);  // or the batches of offline writes would stay
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();
+}
+
+void engine::adopt_writes_of(const engine& other) {
+  parts_->ledger.notes.adopt(other.written().origins);
+  if (parts_->ledger.recorder) parts_->ledger.recorder->copied();  // so that a write takes the note along
 }
 
 bool engine::is_confirmed() const { return !pending() && parts_->delivery.is_confirmed(); }

@@ -51,7 +51,7 @@ bool engine_parts::forgotten(replica_id who) {
 }
 
 void engine_parts::on_shown(const peer& by, std::span<const version_vector::entry> entries) {
-  catching_up.on_vector(by, entries);
+  if (by.attached != role::sibling) catching_up.on_vector(by, entries);
   holders.on_vector(by, entries, catching_up.done());
   survey.on_vector(by, entries);
 }

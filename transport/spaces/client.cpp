@@ -89,7 +89,12 @@ class client::parts {
     if (channel_ && renew_at_ <= now) renew_at_ = instant::max(), fetch_token();
     if (wants_to_dial() && dial_at_ <= now) dial(now);
     if (channel_) channel_->tick(now);
-    while (engine_.poll()) {  // for a server that is gone
+    while (auto next = engine_.poll()) {
+      if (channel_ && next->endpoint == server()) {
+        channel_->send(std::move(next->frame), now);
+      } else {
+        host_.pass_on(std::move(*next));
+      }
     }
     if (!channel_) return;
     if (const auto allowed = channel_->lacks_room()) {
@@ -120,12 +125,13 @@ class client::parts {
   const std::string& server() const { return options_.servers[server_]; }
   bool wants_to_dial() const { return online_ && !deleted_ && !dialled_ && !fetching_; }
 
-  // A machine that loses its power closes no connection. The pings of the server show that only late.
+  // A machine that loses its power closes no connection. The pings of the server show that only late, and a
+  // browser hides them.
   instant deadline() const {
-    const instant asked = channel_ && options_.servers.size() > 1 ? channel_->asked_at() : instant::max();
-    return asked == instant::max()
-               ? answer_by_
-               : std::min(answer_by_, asked + silence_time * (1 << std::min(silences_, 4U)));
+    const instant asked = channel_ ? channel_->asked_at() : instant::max();
+    const duration patience = options_.servers.size() > 1 ? silence_time : 2 * answer_time;
+    return asked == instant::max() ? answer_by_
+                                   : std::min(answer_by_, asked + patience * (1 << std::min(silences_, 4U)));
   }
 
   void fetch_token() {
@@ -163,6 +169,7 @@ class client::parts {
       return on_refusal(error.what(), now);
     }
     options_.user = body.user;
+    host_.on_server_time(body.time);
     const duration valid =
         std::chrono::milliseconds(std::min<std::uint64_t>(body.valid_ms, gossip::for_ever / 1ms));
     renewed_at_ = now;

@@ -131,10 +131,11 @@ void client_channel::tick(instant now) {
   if (earlier_writes_ && (earlier_writes_->enough || confirmations() >= confirmations_ + enough_answers))
     refused_writes_ = !std::exchange(earlier_writes_, nullptr)->enough;
   if (refused_) look_for_room(now);
-  while (auto next = engine_.poll()) {
-    if (!stands_in(next->frame, now) && host_.unsent() < most_unsent)
-      host_.send(encode(carried{number, std::move(next->frame)}));
-  }
+}
+
+void client_channel::send(bytes frame, instant now) {
+  if (!stands_in(frame, now) && host_.unsent() < most_unsent)
+    host_.send(encode(carried{number, std::move(frame)}));
 }
 
 gossip::instant client_channel::next() const {

@@ -32,7 +32,9 @@ class client_channel {
   /// Drops the peer.
   void end(instant now) { engine_.detach(server_, now); }
 
-  /// Sends the frames of the engine, and asks for room again if that may succeed.
+  /// Sends a frame of the engine, or answers it in the place of the server.
+  void send(bytes frame, instant now);
+  /// Asks for room again if that may succeed.
   void tick(instant now);
   /// When `tick` must be called next.
   instant next() const;

@@ -305,6 +305,8 @@ class engine {
   replica_id copies_from() const;
   /// Lets a checkpoint replace the stored batches soon.
   void compact_storage();
+  /// Lets `sync` also wait for the updates that were made on the storage of another engine. This one must have them.
+  void adopt_writes_of(const engine& other);
   /// True if a peer has confirmed all updates that this process has made.
   bool is_confirmed() const;
   /// True if the storage has got writes for all that the objects contain.

@@ -12,6 +12,9 @@ enum class role : std::uint8_t {
   server,  ///< keeps the space, and passes updates on
   writer,  ///< a client that may change the space
   reader,  ///< a client that may not
+  /// Only for `engine::attach`: another client of the same user on the same device, such as a tab of the
+  /// browser. It exchanges updates, but counts as no copy.
+  sibling,
 };
 
 /// Why a client may not change its space.

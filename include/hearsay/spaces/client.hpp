@@ -39,6 +39,10 @@ class client {
     virtual void hang_up() = 0;
     /// Saves whose data the storage has, and whether that user may write. If it throws, nothing is exchanged.
     virtual void admit(const std::string& user, bool may_write) = 0;
+    /// Takes the wall clock of a server that has admitted this client, in milliseconds.
+    virtual void on_server_time(std::uint64_t) {}
+    /// Takes a frame for any other peer than the current server, such as a `gossip::role::sibling`.
+    virtual void pass_on(gossip::outgoing) {}
 
    protected:
     ~host() = default;

@@ -90,7 +90,8 @@ void delivery::count_at_server(sync_wait& of, copy_count& result, instant now) {
   result = {.wanted = of.copies == copy_count::majority ? 2 : of.copies, .voters = 2};
   if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of) || !is_saved(*of.own)) return;
   result.own = stays() ? 1 : 0;
-  const peer* const server = with_.peers.latest();
+  const peer* const server =
+      with_.peers.latest([](const peer& each) { return each.attached == role::server; });
   if (server != nullptr && with_.holders.holds(server->id, *of.own)) {
     result.others = {server->id};
     confirmed_ = std::max(confirmed_, of.own->writes);

@@ -21,6 +21,13 @@ void write_notes::note_write(const object_key& key, dot batch) {
   with_.written.add(key, batch);
 }
 
+void write_notes::adopt(const std::vector<replica_id>& origins) {
+  for (const replica_id each : origins) {
+    if (std::ranges::count(with_.written.origins, each) == 0) with_.written.add_origin(each);
+  }
+  if (with_.recorder) with_.recorder->note_own_origins(with_.written.origins);
+}
+
 // From now on, the next process cannot tell this node's writes from those of others.
 void write_notes::on_peer_data() {
   if (!std::exchange(has_peer_data_, true) && with_.recorder) with_.recorder->forget_own_since();

@@ -31,6 +31,8 @@ class write_notes {
 
   /// Notes a write in a new batch, or in the train that begins with it.
   void note_write(const object_key& key, dot batch);
+  /// Notes origins as those of earlier processes.
+  void adopt(const std::vector<replica_id>& origins);
   /// Notes that writes are sent again, with the next flush.
   void note_repeat() {
     ++with_.written.repeats;

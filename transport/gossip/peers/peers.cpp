@@ -116,7 +116,7 @@ peer& peer_table::attach(replica_id id, const std::string& endpoint, role as, in
   on_hello(id, endpoint, now, fresh);
   remote.takes_fragments = remote.answers_inquiries = remote.handles_churn = true;
   if (remote.reads_only()) remote.last_digest.reset();  // its clock no longer counts
-  set_one_way(remote, as != role::server);
+  set_one_way(remote, remote.is_client());
   return remote;
 }
 
@@ -197,7 +197,7 @@ peer* peer_table::draw(generator& random, std::uint64_t hash, instant now) {
   bool must_answer = true;
   const auto fit = [&](const peer* remote) {
     // A client makes rounds itself, and `pushes` tells it of each change.
-    if (remote && remote->attached.value_or(role::server) != role::server) return false;
+    if (remote && remote->is_client()) return false;
     return remote && remote->demoted_until <= now && !(must_answer && remote->unanswered != 0);
   };
   must_answer = std::ranges::any_of(by_id_, [&](const auto& each) { return fit(each.second); });

@@ -70,7 +70,9 @@ void presence_table::receive(replica_id from, const presence& body, instant now)
     value& stored = others_[name];
     if (stored.content != each.value) news.insert(each.about);
     stored = {each.version, each.value, now + with_.options.presence_ttl};
-    expire_at_ = std::min(expire_at_, stored.until);
+    if (each.value && each.who == from && with_.options.role == role::server)
+      stored.remind_at = now + with_.options.presence_ttl / 2;
+    expire_at_ = std::min({expire_at_, stored.until, stored.remind_at});
     unsent_[name] = from;
     schedule(now);
   }
@@ -123,6 +125,14 @@ void presence_table::tick(instant now) {
   if (expire_at_ <= now) expire(now);
 }
 
+// A browser runs the timers of a hidden tab once a minute. A frame wakes it at once, and it repeats its
+// values.
+void presence_table::remind(replica_id who) {
+  for (const auto& [endpoint, remote] : with_.peers.all()) {
+    if (remote.id == who) with_.out.send(endpoint, presence());
+  }
+}
+
 void presence_table::expire(instant now) {
   expire_at_ = instant::max();
   for (auto at = others_.begin(); at != others_.end();) {
@@ -136,7 +146,8 @@ void presence_table::expire(instant now) {
       stored.until = now + with_.options.presence_ttl;
       changed(name.first);
     }
-    expire_at_ = std::min(expire_at_, stored.until);
+    if (stored.remind_at <= now) stored.remind_at = instant::max(), remind(name.second);
+    expire_at_ = std::min({expire_at_, stored.until, stored.remind_at});
     ++at;
   }
 }

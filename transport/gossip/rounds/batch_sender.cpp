@@ -92,9 +92,16 @@ void batch_sender::send(peer& to, const exchange& body, instant now) {
 bool batch_sender::send_unasked(instant now) {
   if (!with_.peers.knows_trip()) return false;  // only the answer to a digest measures it
   const std::uint64_t before = hash_up_to(own_sent());
-  const peer* const last =
-      with_.peers.latest([&](const peer& each) { return each.agreed == before && each.sent.until <= now; });
-  return last != nullptr && send_own(*with_.peers.find(last->id), own_sent(), now);
+  const auto is_ready = [&](const peer& each) { return each.agreed == before && each.sent.until <= now; };
+  const std::uint64_t known = own_sent();
+  bool sent = false;
+  // A client has one server and a few siblings, and the timers of a hidden tab would hold its rounds up.
+  for (const peer* last = nullptr; (last = with_.peers.latest(is_ready)) != nullptr;) {
+    if (!send_own(*with_.peers.find(last->id), known, now)) break;
+    sent = true;
+    if (!with_.options.is_client() || is_ready(*last)) break;
+  }
+  return sent;
 }
 
 bool batch_sender::send_own(peer& to, std::uint64_t known, instant now) {

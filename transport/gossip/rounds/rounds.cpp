@@ -447,8 +447,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   // This node may never see the vector of a peer that only dials out.
   with_.folds.on_vector(from, sent, now);
   // Most likely, once the peer has the answer. That is not enough for a client, which `pushes` would skip.
-  if (agreed || (!unasked && from.attached.value_or(role::server) == role::server))
-    from.agreed = with_.versions.hash();
+  if (agreed || (!unasked && !from.is_client())) from.agreed = with_.versions.hash();
   exchange answer;
   answer.answers = body.demand.time;
   if (!lacking.empty()) {

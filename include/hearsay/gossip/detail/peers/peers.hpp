@@ -63,6 +63,8 @@ struct peer {
 
   /// True if this node must neither ask the peer for anything, nor believe what it says.
   bool reads_only() const { return attached == role::reader; }
+  /// True if this node is its server.
+  bool is_client() const { return attached == role::writer || reads_only(); }
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
   /// it has forgotten out of its hashes, so these can differ although a comparison finds nothing.

@@ -82,13 +82,15 @@ class presence_table {
  private:
   struct value {
     std::uint64_t version = 0;
-    std::optional<bytes> content{};  // nothing if it was withdrawn
-    instant until{0};                // when it ends; if it was withdrawn, when its version is forgotten
+    std::optional<bytes> content{};      // nothing if it was withdrawn
+    instant until{0};                    // when it ends; if it was withdrawn, when its version is forgotten
+    instant remind_at = instant::max();  // when to wake the client whose value it is
   };
   using key = std::pair<topic, replica_id>;
 
   void schedule(instant now) { send_at_ = std::min(send_at_, std::max(now, earliest_)); }
   void send(instant now);
+  void remind(replica_id who);
   void expire(instant now);
   void changed(topic about) const;
 
