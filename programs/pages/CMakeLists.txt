@@ -5,9 +5,17 @@ target_link_libraries(hearsay-pages PRIVATE hearsay_common hearsay_web CLI11::CL
 
 # The modules for pages, as `npm pack` would pack them.
 file(GLOB files CONFIGURE_DEPENDS ../web/*.js ../web/*.d.ts ../web/package.json ../web/README.md ${PROJECT_SOURCE_DIR}/LICENSE)
+if(TARGET hearsay_wasm)
+  file(GLOB replica CONFIGURE_DEPENDS ../../bindings/js/*.js ../../bindings/js/*.d.ts)
+  list(APPEND files ${replica} ${PROJECT_BINARY_DIR}/bindings/js/replica.wasm)
+endif()
 add_custom_command(OUTPUT hearsay.tgz DEPENDS ${files} VERBATIM
   COMMAND ${CMAKE_COMMAND} -E rm -rf package
   COMMAND ${CMAKE_COMMAND} -E make_directory package
   COMMAND ${CMAKE_COMMAND} -E copy ${files} package
   COMMAND ${CMAKE_COMMAND} -E tar czf hearsay.tgz package)
-target_sources(hearsay-pages PRIVATE hearsay.tgz)
+add_custom_target(hearsay_npm DEPENDS hearsay.tgz)
+add_dependencies(hearsay-pages hearsay_npm)
+if(TARGET hearsay_wasm)
+  add_dependencies(hearsay_npm hearsay_wasm)
+endif()

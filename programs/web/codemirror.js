@@ -7,7 +7,7 @@ import { Decoration, EditorView, RectangleMarker, ViewPlugin, keymap, layer } fr
 import { difference } from "./difference.js";
 import { colour_of } from "./field.js";
 
-/** @typedef {import("./text.js").Text} Text */
+/** @typedef {import("./text.js").EditedText} Text */
 /** @typedef {import("./text.js").Step} Step */
 /** @typedef {import("./codemirror.js").Style} Style */
 

@@ -15,8 +15,8 @@ export interface Emits<Events> extends EventTarget {
   removeEventListener(type: string, listener: EventListenerOrEventListenerObject | null, options?: EventListenerOptions | boolean): void;
 }
 
-/** A text that many people edit at once. The page keeps each edit and mark until the node has it. */
-export interface Text extends Emits<{
+/** A text that many people edit at once: that of a node, or that of a space. */
+export interface EditedText extends Emits<{
   /** The text has changed: by `own` steps of `edit` or `apply` on this page, or by other `steps`. `cursor` is the place of an undo. */
   change: CustomEvent<{ steps: Step[]; own: Step[]; cursor?: number }>;
   /** `others` may have changed. */
@@ -25,18 +25,13 @@ export interface Text extends Emits<{
   marks: Event;
 }> {
   readonly value: string;
-  /** How many characters the text can have, and how many still fit. */
-  readonly most: number;
-  readonly room: number;
   /** By position. */
   readonly marks: Mark[];
   readonly others: Person[];
-  /** Whether edits are on their way to the node. */
-  readonly sending: boolean;
 
   /** Waits until the text has arrived. */
   ready(): Promise<void>;
-  /** Replaces a part of the text. An edit that does not fit causes the node's event "refused". */
+  /** Replaces a part of the text. If the edit does not fit, a space throws, and a node has the event "refused". */
   edit(at: number, removed: number, inserted: string): void;
   /**
    * Makes several edits, one after the other, or refuses all. Words that one of them removes and another inserts keep their marks. With
@@ -50,13 +45,23 @@ export interface Text extends Emits<{
   undo(): void;
   redo(): void;
   /** Shows others the selection at this page. */
-  select(from: number, to: number): Promise<void>;
+  select(from: number, to: number): void;
   /** Keeps back the changes of others, for example during a composition. */
   hold(held: boolean): void;
-  /** Ends what one call of `node.text` has begun. After the last one, the page stops following the text. Its changes are still sent. */
+  /** Ends what one call of `text` has begun. After the last one, the page stops following the text. Its changes are still sent. */
   close(): void;
-  /** The same for all calls. */
-  leave(): void;
   /** For bindings: keeps the text open, whoever closes it. Returns a function that ends this, and takes the cursor of this page away. */
   bind(): () => void;
+}
+
+/** The text of a node. The page keeps each edit and mark until the node has it. */
+export interface Text extends EditedText {
+  /** How many characters the text can have, and how many still fit. */
+  readonly most: number;
+  readonly room: number;
+  /** Whether edits are on their way to the node. */
+  readonly sending: boolean;
+  select(from: number, to: number): Promise<void>;
+  /** The same for all calls. */
+  leave(): void;
 }

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: BSL-1.0
+#
+# replica.wasm, the module of hearsay/replica. Emscripten compiles it from the headers that the native build has found.
+file(GLOB core CONFIGURE_DEPENDS core/*.cpp)
+add_library(hearsay_js_core OBJECT EXCLUDE_FROM_ALL ${core}) # only for the linters
+hearsay_warnings(hearsay_js_core)
+target_include_directories(hearsay_js_core PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(hearsay_js_core PUBLIC hearsay_spaces hearsay_document)
+
+execute_process(COMMAND ${PROJECT_SOURCE_DIR}/scripts/get_emscripten --where OUTPUT_VARIABLE own_emscripten OUTPUT_STRIP_TRAILING_WHITESPACE)
+find_program(HEARSAY_EMSCRIPTEN em++ HINTS ${own_emscripten}/bin DOC "Compiles hearsay/replica")
+if(NOT HEARSAY_EMSCRIPTEN)
+  message(STATUS "hearsay: hearsay/replica is left out of the npm package, since Emscripten is missing (run scripts/get_emscripten)")
+  return()
+endif()
+cmake_path(GET HEARSAY_EMSCRIPTEN PARENT_PATH tools)
+cmake_path(GET tools PARENT_PATH prefix)
+set(run ${CMAKE_COMMAND} -E env PATH=/usr/local/bin:/usr/bin:/bin:${tools} CONDA_PREFIX=${prefix})
+if(HEARSAY_CCACHE)
+  set(cached EM_COMPILER_WRAPPER=${PROJECT_SOURCE_DIR}/cmake/cached_compiler)
+endif()
+
+# The folders of these headers also have those of the system, so links lead to them.
+file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/headers)
+foreach(each IN ITEMS Boost::headers=boost cereal::cereal=cereal fmt::fmt=fmt nlohmann_json::nlohmann_json=nlohmann)
+  string(REPLACE "=" ";" each ${each})
+  list(POP_FRONT each target folder)
+  get_target_property(places ${target} INTERFACE_INCLUDE_DIRECTORIES)
+  find_path(HEARSAY_${folder}_HEADERS ${folder} HINTS ${places} REQUIRED)
+  file(CREATE_LINK ${HEARSAY_${folder}_HEADERS}/${folder} ${CMAKE_CURRENT_BINARY_DIR}/headers/${folder} SYMBOLIC)
+endforeach()
+file(CREATE_LINK ${HEARSAY_XXHASH_INCLUDE_DIR}/xxhash.h ${CMAKE_CURRENT_BINARY_DIR}/headers/xxhash.h SYMBOLIC)
+
+set(root ${PROJECT_SOURCE_DIR})
+file(GLOB types CONFIGURE_DEPENDS ${root}/crdt/*.cpp)
+file(GLOB documents CONFIGURE_DEPENDS ${root}/crdt/document/*.cpp ${root}/transport/dynamic/*.cpp)
+list(FILTER documents EXCLUDE REGEX "/dynamic/(any_object|status).cpp$") # these need a node
+file(GLOB_RECURSE engine CONFIGURE_DEPENDS ${root}/transport/gossip/*.cpp ${root}/transport/membership/*.cpp)
+file(GLOB client CONFIGURE_DEPENDS ${root}/transport/spaces/access.cpp ${root}/transport/spaces/client*.cpp ${root}/transport/spaces/message.cpp)
+foreach(part IN ITEMS core engine documents types client)
+  list(TRANSFORM ${part} REPLACE "^${root}/(.*)$" "#include \"\\1\"\n" OUTPUT_VARIABLE lines)
+  string(JOIN "" lines ${lines})
+  file(CONFIGURE OUTPUT ${part}.cpp CONTENT "${lines}")
+  add_custom_command(OUTPUT ${part}.o DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/${part}.cpp DEPFILE ${part}.d VERBATIM
+    COMMAND ${run} ${cached} ${HEARSAY_EMSCRIPTEN} -std=c++20 -Os -DNDEBUG -fwasm-exceptions -DFMT_HEADER_ONLY "-DFMT_STATIC_THOUSANDS_SEPARATOR=','"
+            -DJSON_NO_IO -w -I${root}/include -I${root} -isystem headers -MD -MF ${part}.d -c ${part}.cpp -o ${part}.o)
+  list(APPEND objects ${part}.o)
+endforeach()
+
+# conda-forge pairs Emscripten 4.0 with an older Binaryen, with which a link with -Os fails. So wasm-opt runs by itself.
+find_program(HEARSAY_WASM_OPT wasm-opt HINTS ${tools} REQUIRED)
+set(features exception-handling bulk-memory nontrapping-float-to-int sign-ext mutable-globals reference-types multivalue)
+list(TRANSFORM features PREPEND --enable-)
+add_custom_command(OUTPUT replica.wasm DEPENDS ${objects} VERBATIM
+  COMMAND ${run} ${HEARSAY_EMSCRIPTEN} -O1 -fwasm-exceptions ${objects} -o linked.wasm --no-entry -sSTANDALONE_WASM -sALLOW_MEMORY_GROWTH
+          -sSTACK_SIZE=1MB -sINITIAL_HEAP=1MB -sERROR_ON_UNDEFINED_SYMBOLS=0 -sWARN_ON_UNDEFINED_SYMBOLS=0 -Wl,--stack-first
+  COMMAND ${HEARSAY_WASM_OPT} -Os --strip-debug ${features} linked.wasm -o replica.wasm)
+add_custom_target(hearsay_wasm DEPENDS replica.wasm)

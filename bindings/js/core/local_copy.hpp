@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+
+#include <hearsay/gossip/engine.hpp>
+
+#include "handle.hpp"
+#include "record_log.hpp"
+#include "transport/spaces/message.hpp"
+
+namespace hearsay::js {
+
+/// An engine on the entries of one slot. Its id is new, since a browser can restore or copy a storage.
+struct local_copy {
+  explicit local_copy(std::span<const std::byte> entries)
+      : log(std::make_shared<record_log>(entries)),
+        engine(options(), replica(replica_id::random(), corrected_clock()), replica_id::random().value,
+               now()) {
+    if (!log->noted.may_write) engine.set_ban(gossip::write_ban::reader);
+  }
+
+  /// Begins to exchange updates with another engine on this device. Its first frame tells its id.
+  void greet(const std::string& endpoint, gossip::instant time) {
+    engine.detach(endpoint, time);
+    engine.attach(endpoint, replica_id::random(), gossip::role::sibling, time);
+  }
+  /// Takes a frame of such an engine.
+  void receive(const std::string& endpoint, std::span<const std::byte> frame, gossip::instant time) {
+    const auto opened = spaces::open_frame(frame);
+    if (!opened) return;
+    const auto known = engine.peers().all().find(endpoint);
+    if (known == engine.peers().all().end() || known->second.id != opened->sender)
+      engine.attach(endpoint, opened->sender, gossip::role::sibling, time);
+    engine.receive(frame, time);
+  }
+  /// Does the work of the engine that is due.
+  void work(gossip::instant time) {
+    if (std::exchange(stored_, log->confirmed()) != log->confirmed()) engine.stored(time);
+    if (engine.next_tick() <= time) engine.tick(time);
+  }
+  /// When `work` must be called next.
+  gossip::instant next() const {
+    return stored_ != log->confirmed() ? gossip::instant{0} : engine.next_tick();
+  }
+
+  const std::shared_ptr<record_log> log;
+  gossip::engine engine;
+
+ private:
+  gossip::options options() const {
+    gossip::options made{.endpoint = "client", .storage = log};
+    made.role = gossip::role::writer;
+    made.make_object = make_object;
+    // Opening replays the batches since the last checkpoint, and half of the log after a time offline.
+    made.checkpoint_bytes = 64 << 10;
+    made.log_bytes = 256 << 10;
+    return made;
+  }
+  // It has no steady source, since `performance.now()` stops while the device sleeps.
+  clock corrected_clock() const {
+    return clock([&noted = log->noted] {
+      return static_cast<std::uint64_t>(static_cast<std::int64_t>(wall_ms()) + noted.clock_lag);
+    });
+  }
+
+  std::uint64_t stored_ = 0;
+};
+
+}  // namespace hearsay::js

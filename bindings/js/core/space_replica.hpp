@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <hearsay/spaces/client.hpp>
+
+#include "local_copy.hpp"
+
+namespace hearsay::js {
+
+/// One space in one tab: its engine, and what connects that to the server, to other tabs and to their slots.
+///
+/// It numbers the *changes* that were made on this device. The server has saved the first `saved()` of them.
+class space_replica final : spaces::client::host {
+ public:
+  /// The time in which a slot has to be merged.
+  static constexpr gossip::duration merging_time = std::chrono::seconds(30);
+
+  /// Without servers, there is no `client`.
+  space_replica(const spaces::client::options& given, std::span<const std::byte> entries);
+
+  gossip::engine& engine() { return own_.engine; }
+  spaces::client& client() { return client_.value(); }
+  bool has_client() const { return client_.has_value(); }
+  record_log& log() { return *own_.log; }
+
+  /// @name The tab that holds a slot
+  /// @{
+  void greet_tab(std::uint32_t slot) { own_.greet(endpoint_of(tab, slot), now()); }
+  void on_tab(std::uint32_t slot, std::span<const std::byte> frame) {
+    own_.receive(endpoint_of(tab, slot), frame, now());
+  }
+  void forget_tab(std::uint32_t slot) { engine().detach(endpoint_of(tab, slot), now()); }
+  /// @}
+  /// Begins to merge the entries of another slot, through an engine on them. Ends in `message::merged`.
+  void merge(std::uint32_t slot, std::span<const std::byte> entries);
+
+  /// Does all work that is due, and returns the time until the next call.
+  gossip::duration turn();
+
+  std::uint64_t changes() const { return changes_; }
+  std::uint64_t saved() const { return saved_; }
+  /// The changes that the next entry of the log completes.
+  std::uint64_t logged() const { return logged_; }
+
+ private:
+  struct guest {
+    guest(std::uint32_t of, std::span<const std::byte> entries) : slot(of), copy(entries) {}
+    const std::uint32_t slot;
+    local_copy copy;
+    const gossip::instant until = now() + merging_time;
+  };
+  static constexpr char tab = 't', slot_copy = 's';
+  static std::string endpoint_of(char sort, std::uint32_t slot) { return sort + std::to_string(slot); }
+
+  bool serve(guest& each, gossip::instant time);
+  void count_changes();
+  void confirm(gossip::instant time);
+  void report();
+  gossip::instant next() const;
+
+  void fetch_token() override { tell(message::fetch_token); }
+  void dial(const std::string& server) override { tell(message::dial, server); }
+  void send(bytes data) override { tell(message::send, data); }
+  std::size_t unsent() const override { return static_cast<std::size_t>(unsent_bytes()); }
+  void hang_up() override { tell(message::hang_up); }
+  void admit(const std::string&, bool may_write) override { log().noted.may_write = may_write; }
+  void on_server_time(std::uint64_t time) override;
+  void pass_on(gossip::outgoing next) override;
+
+  local_copy own_;
+  std::optional<spaces::client> client_;
+  std::list<guest> guests_;
+  std::uint64_t writes_ = 0;  // see `own_writes::number`
+  std::uint64_t changes_ = 0, saved_ = 0, logged_ = 0;
+  bool merged_ = false;                                // a slot, which only a checkpoint saves
+  std::shared_ptr<const gossip::copy_count> inquiry_;  // for the first `asked_` changes
+  std::uint64_t asked_ = 0;
+  std::string problem_;
+};
+
+}  // namespace hearsay::js

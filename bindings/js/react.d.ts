@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: BSL-1.0
+import type { Options, Space, Status } from "./replica.js";
+
+/**
+ * Opens a space while the component is mounted. Returns undefined until it is open, on the server, and without a name. Opens it again when the
+ * name, the user or the server changes. A failure of `open` goes to the next error boundary.
+ */
+export function useSpace(name: string | undefined, options?: Options): Space | undefined;
+
+/** The `value` of an object or a presence. The component renders again when it changes. */
+export function useValue<Value>(object: EventTarget & { readonly value: Value }): Value;
+export function useValue<Value>(object: (EventTarget & { readonly value: Value }) | undefined): Value | undefined;
+
+/** The same for the `status` of a space. */
+export function useStatus(space: Space): Status;
+export function useStatus(space: Space | undefined): Status | undefined;

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSL-1.0
+// Hooks for React. react.d.ts describes them.
+import { useCallback, useEffect, useRef, useState, useSyncExternalStore } from "react";
+import { open } from "hearsay/replica";
+
+/** @type {(source: EventTarget | undefined, type: string, read: () => any) => any} */
+function useEvents(source, type, read) {
+  const subscribe = useCallback((/** @type {() => void} */ listener) => {
+    source?.addEventListener(type, listener);
+    return () => source?.removeEventListener(type, listener);
+  }, [source, type]);
+  return useSyncExternalStore(subscribe, read, read);
+}
+
+/** @param {(EventTarget & { value: unknown }) | undefined} object */
+export const useValue = (object) => useEvents(object, "change", () => object?.value);
+
+/** @param {import("./replica.js").Space | undefined} space */
+export const useStatus = (space) => useEvents(space, "status", () => space?.status);
+
+/** @type {typeof import("./react.js").useSpace} */
+export function useSpace(name, options = {}) {
+  const key = JSON.stringify([name, options.user, options.server]);
+  const [state, set_state] = useState(/** @type {{ key?: string, space?: import("./replica.js").Space, error?: Error }} */ ({}));
+  const token = useRef(options.token);
+  useEffect(() => { token.current = options.token; });
+  useEffect(() => {
+    if (name === undefined) return undefined;
+    let current = true;
+    const latest = () => (typeof token.current === "function" ? token.current() : token.current ?? "");
+    const opening = open(name, { ...options, token: options.token === undefined ? undefined : latest });
+    opening.then((space) => current && set_state({ key, space }), (error) => current && set_state({ key, error }));
+    return () => {
+      current = false;
+      set_state({});
+      opening.then((space) => space.close()).catch(() => {});  // a space with unsaved changes stays open, and keeps trying
+    };
+  }, [key]);
+  if (state.key === key && state.error) throw state.error;
+  return state.key === key ? state.space : undefined;
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: BSL-1.0
+import type { Operation } from "./hearsay.js";
+import type { EditedText, Emits } from "./text.js";
+export type { Operation } from "./hearsay.js";
+export type { Mark, Person, Step } from "./text.js";
+
+/**
+ * Opens this device's copy of a space. It waits for that copy, but never for the network. Calls with the same name and user return the same
+ * space, which keeps the options of the first one, and stays open until `close()` was called as often.
+ */
+export function open(name: string, options?: Options): Promise<Space>;
+
+export interface Options {
+  /** The address of a sync server, or of several that have the same spaces. It can be relative to the page. Without one, only this device has the space. */
+  server?: string | URL | (string | URL)[];
+  /** Returns a token of your backend. It is called before the first connection, before each token expires, and after a refusal. */
+  token?: string | (() => string | Promise<string>);
+  /** The claim `sub` of the tokens. Each user has a copy of their own. Required with `token`. */
+  user?: string;
+  /** What others see at the cursor of this person. The default is `user`. */
+  name?: string;
+  /** In Node.js: where to keep the copy. Without it, the copy is only in memory. */
+  folder?: string;
+  /** In a browser: asks it not to evict the data of this site. Firefox asks the person. */
+  persist?: boolean;
+  /** The place or the content of replica.wasm, if it is not beside this module. */
+  wasm?: string | URL | BufferSource | WebAssembly.Module;
+  /** For Node.js 20, which has none: the class of the package `ws`. */
+  WebSocket?: new (url: string, protocol: string) => any;
+  /** Allows `ws://` to another machine. */
+  allow_insecure_network?: boolean;
+}
+
+/** A write has thrown this because the token only allows to read, or belongs to another user. */
+export class Forbidden extends Error {}
+
+/** An immutable summary. */
+export interface Status {
+  /** A server has admitted this replica. */
+  readonly connected: boolean;
+  /** The disk of a server has all changes that were made on this device. */
+  readonly saved: boolean;
+  /** The storage of this device has them, so they survive a reload or a crash. */
+  readonly kept: boolean;
+  /** This device has once had all that the server had. */
+  readonly ready: boolean;
+  /** False if the last token only allows to read, and after the end of the space. */
+  readonly may_write: boolean;
+  /** Why changes cannot reach the storage or the server at the moment. The replica keeps trying. */
+  readonly problem: string | undefined;
+}
+
+/** Without a `timeout` in milliseconds, the promise waits as long as the space is open. After it, it fails with an error named TimeoutError. */
+export interface Wait { timeout?: number }
+
+export interface Space extends Emits<{
+  /** `status` has changed. */
+  status: Event;
+  /** Something unusual has happened, such as an update of another client that cannot be read. */
+  warning: CustomEvent<string>;
+  /** The space has ended: it was closed, discarded in any tab or deleted, or the module has failed. Later writes throw this error, and reads show the last values. */
+  close: CustomEvent<Error>;
+}> {
+  readonly name: string;
+  readonly status: Status;
+
+  /** With `undo`, it remembers the changes of this page from now on. This function and the next eight return the same object for the same name. */
+  document<Value = any>(name: string, options?: { undo?: boolean }): JsonDocument<Value>;
+  text(name: string): Text;
+  tree<Value = any>(name: string): Tree<Value>;
+  counter(name: string): Counter;
+  counters(name: string): Counters;
+  set(name: string): Elements;
+  map(name: string): Values;
+  expiring_map(name: string): ExpiringValues;
+  presence<Value = any>(name: string): Presence<Value>;
+  /** Erases the objects with this name on all replicas, also with the writes that others make to them offline. */
+  erase(name: string): void;
+
+  /** Waits until `status.ready` is true. */
+  ready(options?: Wait): Promise<void>;
+  /** Waits until the disk of a server has the changes so far. */
+  sync(options?: Wait): Promise<void>;
+  /** Waits until the storage of this device has them. */
+  keep(options?: Wait): Promise<void>;
+  /** Ends the pause before the next attempt to connect, for example after a login. */
+  reconnect(): void;
+  /**
+   * Ends what one call of `open` has begun. The last one waits until the changes are kept, and for two seconds until they are saved. If they are
+   * neither after ten seconds, it fails, and the space stays open.
+   */
+  close(): Promise<void>;
+  /** Ends the space in all tabs, and removes this device's copy with all that the server lacks, as a logout should. */
+  discard(): Promise<void>;
+}
+
+/** A type whose parts cannot be changed. */
+export type Immutable<Value> = Value extends object ? { readonly [Key in keyof Value]: Immutable<Value[Key]> } : Value;
+
+/** What all objects have in common. A write shows at once, with the event "change", or it throws and changes nothing. */
+export interface SharedObject {
+  readonly name: string;
+  /**
+   * Calls a function whose writes to this object arrive together, with one event. It must not be async, or write to other objects. If it throws,
+   * a document takes all its writes back; the other kinds keep them.
+   */
+  update<Result>(writes: () => Result): Result;
+  /** The same as `Space.ready`. */
+  ready(): Promise<void>;
+  /** Optional. After as many calls as have opened the object, its events end, and the page frees its copy of the value. */
+  close(): void;
+}
+
+/** `own` is true for a write of this page. */
+export interface Keyed<Value> extends SharedObject, Emits<{ change: CustomEvent<{ keys: string[]; own: boolean }> }> {
+  /** Always the same Map, which changes. */
+  readonly values: ReadonlyMap<string, Value>;
+}
+
+export interface Counter extends Keyed<number | string> {
+  /** Exact up to 2^53. A text, if the number exceeds 64 bits. */
+  readonly value: number | string;
+  /** Adds a whole number, by default 1. */
+  add(by?: number): void;
+}
+
+/** Counters by key. */
+export interface Counters extends Keyed<number> {
+  /** A new Map after each change. */
+  readonly value: ReadonlyMap<string, number>;
+  /** 0 for a key that is absent. */
+  get(key: string): number;
+  /** Adds a whole number, by default 1. `lifetime` is in milliseconds. */
+  add(key: string, by?: number, options?: { lifetime?: number }): void;
+  delete(key: string): void;
+}
+
+/** Strings by key. Of concurrent writes to a key, the later one wins. */
+export interface Values extends Keyed<string> {
+  /** A new Map after each change. */
+  readonly value: ReadonlyMap<string, string>;
+  get(key: string): string | undefined;
+  set(key: string, value: string): void;
+  delete(key: string): void;
+}
+
+/** Strings by key, which can expire. */
+export interface ExpiringValues extends Values {
+  /** `lifetime` is in milliseconds. */
+  set(key: string, value: string, options?: { lifetime?: number }): void;
+}
+
+/** A set of strings. An addition wins against a concurrent deletion. */
+export interface Elements extends Keyed<true>, Iterable<string> {
+  /** A new Set after each change, in ascending order. */
+  readonly value: ReadonlySet<string>;
+  readonly size: number;
+  has(element: string): boolean;
+  add(element: string): void;
+  delete(element: string): void;
+}
+
+/** Any JSON value. Paths are JSON Pointers, such as "/shop/price". An empty document is `{}`. */
+export interface JsonDocument<Value> extends SharedObject, Emits<{
+  /** `patch` turns the value of the last event into the new one. */
+  change: CustomEvent<{ patch: Operation[]; own: boolean }>;
+}> {
+  /** Each change makes a new value, which shares all other parts with the old one. */
+  readonly value: Immutable<Value>;
+  /** The value at a path, or undefined. */
+  get(path?: string): any;
+  /** The path with ids instead of indexes. It stays right while others insert, move and delete elements. */
+  stable(path: string): string;
+  /** Replaces a value, or adds a key. Missing parents become objects. A path that ends with "/-" appends to a list, and creates it. */
+  set(path: string, value: unknown): void;
+  /** Inserts an element. The path ends with its index, or with "-" for the end. */
+  insert(path: string, value: unknown): void;
+  /** Moves an element within its list, where it then has the index `to`. */
+  move(path: string, to: number): void;
+  delete(path: string): void;
+  /** Adds a whole number to a counter, by default 1. Creates the counter if nothing is at the path. */
+  add(path: string, by?: number): void;
+  /** Applies all operations, or none. */
+  patch(operations: Operation[]): void;
+
+  /** Undoes the last step of this page: the writes between two pauses of the script. What others have written stays. Needs `{ undo: true }`. */
+  undo(): void;
+  redo(): void;
+  readonly can_undo: boolean;
+  readonly can_redo: boolean;
+}
+
+/** A text that many people edit at once. */
+export interface Text extends EditedText, SharedObject {}
+
+export interface Item<Value> {
+  readonly id: string;
+  readonly value: Immutable<Value>;
+  readonly children: readonly Item<Value>[];
+}
+
+/** Items with JSON values, which move between parents without being doubled or lost. A parent is an item, "root" or "trash". */
+export interface Tree<Value> extends SharedObject, Emits<{ change: CustomEvent<{ keys: string[]; own: boolean }> }> {
+  /** The children of the root. Items whose subtrees have not changed keep their identity. */
+  readonly value: readonly Item<Value>[];
+  get(item: string): Immutable<Value> | undefined;
+  parent(item: string): string;
+  children(parent?: string): string[];
+  /** Returns the id of the new item. Without `at`, it becomes the last child. */
+  insert(parent: string, value: Value, at?: number): string;
+  move(item: string, parent: string, at?: number): void;
+  /** Sets a path in the value of an item. */
+  set(item: string, path: string, value: unknown): void;
+  /** Erases an item with all below it, or only a path in its value. */
+  delete(item: string, path?: string): void;
+  empty_trash(): void;
+}
+
+/** What each replica says about itself at the moment, such as who is here. It is never stored, and ends with the connection. */
+export interface Presence<Value> extends Emits<{ change: CustomEvent<{ keys: string[] }> }> {
+  /** The values of the other replicas, by their random ids. A new Map after each change. */
+  readonly others: ReadonlyMap<string, Immutable<Value>>;
+  /** The same, for `useValue`. */
+  readonly value: ReadonlyMap<string, Immutable<Value>>;
+  /** Publishes up to 4 KiB of JSON. Readers may do that, too. */
+  set(value: Value): void;
+  clear(): void;
+}

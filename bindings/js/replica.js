@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: BSL-1.0
+// hearsay/replica in a browser. replica.d.ts describes it.
+import { open_store } from "./replica_indexeddb.js";
+import { open_on } from "./replica_space.js";
+
+export { Forbidden } from "./replica_module.js";
+
+/** @type {import("./replica_space.js").Platform} */
+const browser = {
+  wasm: () => new URL("./replica.wasm", import.meta.url),  // bundlers know this form
+  read: (from) => fetch(from),
+  open_store,
+  watch(driver, signal) {
+    const leave = () => (driver.turn(), driver.save(true));
+    globalThis.addEventListener("pagehide", leave, { signal });
+    globalThis.document?.addEventListener("visibilitychange", () => (document.hidden ? leave() : driver.redial(false)), { signal });
+    globalThis.addEventListener("online", () => driver.redial(true), { signal });
+  },
+};
+
+/** @type {(name: string, options?: import("./replica.js").Options) => Promise<import("./replica.js").Space>} */
+export const open = (name, options) => open_on(browser, name, options);

@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: BSL-1.0
+// Runs the module of one space: its turns, its socket, its storage, and the events of its objects.
+import { Core, text_of } from "./replica_module.js";
+import { Socket } from "./replica_socket.js";
+
+/**
+ * @typedef {object} Store Where a device keeps the entries of a space; see core/record_log.hpp.
+ * @property {Uint8Array} entries those of this slot, when it was opened
+ * @property {(entry: Uint8Array, replaces: boolean) => Promise<void>} write is fulfilled when the entry and all before it survive a crash
+ * @property {(driver: Driver) => Promise<void>} [start] merges what else the device has
+ * @property {() => Promise<void>} [keep_damaged] sets a copy of the entries aside
+ * @property {(frame: Uint8Array, slot: number) => void} [to_tab]
+ * @property {() => Promise<void>} close
+ * @property {() => Promise<void>} discard closes it, and removes all entries
+ *
+ * @typedef {{ refresh(own: boolean): void }} Followed
+ * @typedef {import("./replica.js").Status} Status
+ */
+
+const first_retry = 200, last_retry = 5000;  // ms after the storage has failed
+const deleted = 3;  // see gossip::write_ban
+
+export class Driver {
+  core = new Core((error) => this.ended ?? this.#stop(error, true));
+  /** @type {Error | undefined} why the space has ended. Its objects can still be read, unless the module has trapped. */
+  ended;
+  /** @type {Status} */
+  status = Object.freeze({ connected: false, saved: false, kept: false, ready: false, may_write: true, problem: undefined });
+  /** @type {Map<number, Followed>} by their handles */
+  followed = new Map();
+  /** The changes of this device, and how many of them the server and the storage have. */
+  counts = { changes: 0, saved: 0, kept: 0 };
+  /** @type {number | undefined} the handle whose `update` is running */
+  updating;
+  /** @type {Set<() => void>} called once, after the writes that follow each other without a pause */
+  after_writes = new Set();
+
+  #target; #store; #socket; #has_server;
+  /** @type {Set<number>} */
+  #changed = new Set();
+  /** @type {[EventTarget, Event][]} */
+  #events = [];
+  /** @type {Set<() => boolean>} */
+  #waits = new Set();
+  /** @type {Map<number, (failure: string) => void>} */
+  #merges = new Map();
+  /** @type {any} */
+  #alarm;
+  #alarm_at = Infinity;
+  #queued = false;
+  #dispatching = false;
+  #writing = 0;
+  #retry = first_retry;
+  #retry_at = 0;
+  /** @type {[Uint8Array, boolean]} */
+  #entry = [new Uint8Array(), false];
+  #problems = { server: "", storage: "" };
+
+  /**
+   * @param {EventTarget} target gets the events "status", "warning" and "close"
+   * @param {Store | undefined} store
+   * @param {import("./replica.js").Options} options
+   */
+  constructor(target, store, options) {
+    [this.#target, this.#store, this.#has_server] = [target, store, options.server !== undefined];
+    this.#socket = new Socket(options.WebSocket ?? globalThis.WebSocket, options.token ?? "dev", (what, data) => this.command(what, data));
+  }
+
+  /** @type {(module: WebAssembly.Module, settings: { servers: string[], space: string, user: string }) => Promise<void>} */
+  async start(module, settings) {
+    await this.core.start(module, {
+      changed: (_, handle) => this.#changed.add(handle),
+      entry: (data, replaces) => { this.#entry = [data.slice(), replaces !== 0]; },
+      fetch_token: () => this.#socket.fetch_token(),
+      dial: (address) => this.#socket.dial(address),
+      send: (message) => this.#socket.send(message),
+      hang_up: () => this.#socket.hang_up(),
+      to_tab: (frame, slot) => this.#store?.to_tab?.(frame.slice(), slot),
+      merged: (why, slot) => this.#merges.get(slot)?.(text_of(why)),
+      problem: (text) => { this.#problems.server = text_of(text); },
+      warning: (text) => this.warn(text_of(text)),
+    }, () => this.#socket.unsent);
+    const damaged = this.core.call("start", 0, JSON.stringify(settings), this.#store?.entries);
+    if (this.#store) [this.counts.kept, this.#store.entries] = [this.core.exports.logged(), new Uint8Array()];
+    if (damaged) await this.#store?.keep_damaged?.();
+    this.turn();
+    await this.#store?.start?.(this);
+    // The application has had no chance to listen yet.
+    if (damaged) setTimeout(() => (this.warn("the local copy was damaged, so its last changes are missing unless the server has them"), this.turn()));
+  }
+
+  get stores() { return this.#store !== undefined; }
+  get is_saving() { return this.#writing !== 0; }
+  /** True unless the last attempt to reach a server has failed. */
+  get expects_server() { return this.#has_server && this.#problems.server === ""; }
+
+  /** Reports something from outside to the module. @param {string} what @param {string | Uint8Array} [data] */
+  command(what, data = "", slot = 0) {
+    if (this.ended) return;
+    if (this.#queued) this.turn();
+    this.core.call("command", slot, what, data);
+    this.turn();
+  }
+
+  /** Dials at once unless there is a connection. @param {boolean} anew also then, since the network is another one */
+  redial(anew) {
+    if (this.#has_server && anew) this.command("offline");
+    if (this.#has_server) this.command("online");
+  }
+
+  /** Merges the entries of another slot. Returns why that has failed, or nothing. @type {(slot: number, entries: Uint8Array) => Promise<string>} */
+  merge(slot, entries) {
+    return new Promise((done) => {
+      this.#merges.set(slot, done);
+      this.command("merge", entries, slot);
+      if (this.ended) done("the space is closed");
+    }).catch((error) => error.message).finally(() => this.#merges.delete(slot));
+  }
+
+  /** Throws unless a write is possible now. @param {number} [handle] of its object */
+  before_write(handle) {
+    if (this.ended) throw this.ended;
+    if ((this.updating ?? handle) !== handle) throw new Error("the function of update can only write to its own object");
+  }
+
+  /** Has to follow each write. No write waits for a timer, which a hidden tab gets once a minute. */
+  written() {
+    if (this.#queued) return;
+    this.#queued = true;
+    queueMicrotask(() => this.#queued && this.turn());
+    this.#publish(false, false);
+  }
+
+  /** Lets the module do all that is due. */
+  turn() {
+    if (this.ended || this.updating !== undefined) return;
+    this.#queued = false;
+    for (const each of this.after_writes) this.after_writes.delete(each), each();
+    const pause = this.core.call("turn");
+    const { exports } = this.core;
+    [this.counts.changes, this.counts.saved] = [exports.changes(), exports.saved()];
+    this.#wake_after(this.#retry_at > performance.now() ? Math.min(pause, this.#retry_at - performance.now()) : pause);
+    this.save();
+    this.#publish(this.counts.saved === this.counts.changes, this.#store !== undefined && this.counts.kept === this.counts.changes);
+    this.refresh();
+    for (const each of this.#waits) if (each()) this.#waits.delete(each);
+    if (exports.ban() === deleted) this.end(new Error("the space was deleted"), "discard");
+  }
+
+  /** An alarm that rings too early costs less than setting it for each write. @param {number} pause */
+  #wake_after(pause) {
+    if (performance.now() + pause < this.#alarm_at) {
+      clearTimeout(this.#alarm);
+      this.#alarm_at = performance.now() + pause;
+      this.#alarm = setTimeout(() => ((this.#alarm_at = Infinity), this.turn()), Math.ceil(pause));
+    }
+    if (!this.#has_server) this.#alarm[this.#waits.size === 0 ? "unref" : "ref"]?.();  // so that Node.js can end
+  }
+
+  /** Begins to save what is new. @param {boolean} [at_once] even if the last entry is still on its way */
+  save(at_once = false) {
+    const { exports } = this.core;
+    if (!this.#store || this.ended || (!at_once && (this.#writing !== 0 || this.#retry_at > performance.now()))) return;
+    const logged = exports.logged();
+    if (!exports.has_entry() && logged === this.counts.kept) return;
+    this.core.call("command", 0, "take_entry");
+    ++this.#writing;
+    this.#store.write(...this.#entry).then(() => {
+      this.counts.kept = Math.max(this.counts.kept, logged);
+      [this.#problems.storage, this.#retry] = ["", first_retry];
+    }, (error) => {
+      this.#problems.storage = `this device cannot save the space: ${error?.message || error?.name || "its storage has refused it"}`;
+      this.#retry_at = performance.now() + this.#retry;
+      this.#retry = Math.min(2 * this.#retry, last_retry);
+      if (!this.ended) this.core.call("command", 0, "begin_anew");
+    }).finally(() => (--this.#writing, this.turn()));
+    this.#entry = [new Uint8Array(), false];
+  }
+
+  /** The storage has lost its entries. */
+  save_again() {
+    this.counts.kept = -1;
+    this.command("begin_anew");
+  }
+
+  /** @type {(saved: boolean, kept: boolean) => void} */
+  #publish(saved, kept) {
+    const { core: { exports }, ended } = this;
+    /** @type {Status} */
+    const now = ended ? { ...this.status, connected: false, may_write: false, problem: ended.message } : {
+      connected: exports.connected() !== 0, saved, kept, ready: !this.#has_server || exports.complete() !== 0, may_write: exports.ban() === 0,
+      problem: this.#problems.storage || this.#problems.server || undefined,
+    };
+    const old = this.status;
+    if (old.saved === now.saved && old.kept === now.kept && old.connected === now.connected && old.ready === now.ready &&
+      old.may_write === now.may_write && old.problem === now.problem) return;
+    this.status = Object.freeze(now);
+    this.post(this.#target, new Event("status"));
+  }
+
+  /** @param {string} text */
+  warn(text) { this.post(this.#target, new CustomEvent("warning", { detail: text })); }
+
+  /** Queues an event. @type {(target: EventTarget, event: Event) => void} */
+  post(target, event) { this.#events.push([target, event]); }
+
+  /**
+   * Brings all objects up to date, and only then calls the listeners. If one of them writes, the others still get the events in order.
+   * @param {number} [own] the handle that this page has just written to
+   */
+  refresh(own) {
+    if (this.updating !== undefined) return;
+    for (const handle of this.#changed) {
+      this.#changed.delete(handle);
+      if (!this.core.trapped) this.followed.get(handle)?.refresh(handle === own);
+    }
+    if (this.#dispatching || this.#events.length === 0) return;
+    this.#dispatching = true;
+    for (const [target, event] of this.#events) target.dispatchEvent(event);
+    this.#events.length = 0;
+    this.#dispatching = false;
+  }
+
+  /**
+   * Waits until a condition holds after a turn. Fails if the space ends, or with what `late` returns after the `timeout`.
+   * @type {(holds: () => boolean, timeout?: number, late?: () => Error) => Promise<void>}
+   */
+  until(holds, timeout = Infinity, late = undefined) {
+    return new Promise((done, fail) => {
+      const alarm = timeout < 2 ** 31 ? setTimeout(() => (this.#waits.delete(look), fail(late?.())), timeout) : undefined;
+      const look = () => {
+        const over = holds();
+        if (!over && !this.ended) return false;
+        clearTimeout(alarm);
+        return over ? done() : fail(this.ended), true;
+      };
+      if (!look()) this.#waits.add(look), queueMicrotask(() => this.turn());
+    });
+  }
+
+  /** Ends the space at once. @type {(reason: Error, how: "close" | "discard") => Promise<void>} */
+  async end(reason, how) {
+    if (!this.ended) this.#stop(reason, false);
+    await this.#store?.[how]();
+  }
+
+  /** @type {(reason: Error, trapped: boolean) => void} */
+  #stop(reason, trapped) {
+    this.ended = reason;
+    clearTimeout(this.#alarm);
+    this.#socket.hang_up();
+    this.updating = undefined;
+    this.#publish(false, false);
+    this.post(this.#target, new CustomEvent("close", { detail: reason }));
+    for (const each of this.#merges.values()) each(reason.message);
+    for (const each of this.#waits) this.#waits.delete(each), each();
+    if (trapped) this.#store?.close();
+    trapped ? queueMicrotask(() => this.refresh()) : this.refresh();
+  }
+}

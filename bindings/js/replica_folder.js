@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: BSL-1.0
+// The local copy of a space in Node.js: a file of entries, in a folder that one process locks.
+import { createHash, randomBytes } from "node:crypto";
+import * as fs from "node:fs/promises";
+import { connect, createServer } from "node:net";
+import { dirname, join, resolve } from "node:path";
+import process from "node:process";
+
+/** @type {(address: string) => Promise<import("node:net").Server>} */
+const listen = (address) => new Promise((done, fail) => {
+  const server = createServer((socket) => socket.destroy()).unref().on("error", fail).listen({ path: address, exclusive: true }, () => done(server));
+});
+/** @type {(address: string) => Promise<boolean>} */
+const is_held = (address) => new Promise((done) => {
+  const socket = connect(address, () => (socket.destroy(), done(true)));
+  socket.on("error", (error) => done(!["ECONNREFUSED", "ENOENT"].includes(/** @type {any} */ (error).code)));
+});
+
+/**
+ * Node.js has no locks of files. But a socket ends with its process, also after SIGKILL and in another container. Each process makes its own,
+ * and then looks for others, so that two never both succeed.
+ * @param {string} folder
+ * @param {fs.FileHandle} [handle] of the folder
+ */
+async function lock(folder, handle) {
+  const taken = new Error(`another process uses the folder ${folder}: end it, or give each process a folder of its own`);
+  if (!handle) return listen(`\\\\.\\pipe\\hearsay-${digest(await fs.realpath(folder))}`).catch(() => Promise.reject(taken));
+  const within = process.platform === "linux" ? `/proc/self/fd/${handle.fd}` : folder;  // the address of a socket has about 100 bytes
+  const own = `${randomBytes(6).toString("hex")}.lock`;
+  if (Buffer.byteLength(join(within, own)) > 100) throw new Error(`the path ${folder} is too long for a lock: use a shorter one`);
+  const server = await listen(join(within, own));
+  for (const each of await fs.readdir(folder)) {
+    if (each === own || !each.endsWith(".lock")) continue;
+    if (await is_held(join(within, each))) throw (server.close(), taken);
+    await fs.rm(join(folder, each), { force: true });
+  }
+  return server;
+}
+
+/** @param {string} text */
+const digest = (text) => createHash("sha256").update(text).digest("hex").slice(0, 16);
+
+/** Makes the names in a folder survive a loss of power. @param {string} folder */
+async function sync_names(folder) {
+  if (process.platform === "win32") return;
+  const handle = await fs.open(folder);
+  await handle.sync().finally(() => handle.close());
+}
+
+class Folder {
+  entries = new Uint8Array();
+  #path; #file;
+  /** @type {fs.FileHandle | undefined} */
+  #handle;
+  /** @type {import("node:net").Server | undefined} */
+  #lock;
+  /** @type {Promise<unknown>} */
+  #last = Promise.resolve();
+
+  /** @param {string} path */
+  constructor(path) { [this.#path, this.#file] = [path, join(path, "entries")]; }
+
+  async #take() {
+    const first = await fs.mkdir(this.#path, { recursive: true, mode: 0o700 });
+    for (let made = this.#path; first && made.length >= first.length; made = dirname(made)) await sync_names(dirname(made));
+    if (process.platform !== "win32") this.#handle = await fs.open(this.#path);
+    this.#lock = await lock(this.#path, this.#handle);
+  }
+  async #release() {
+    this.#lock?.close();
+    await this.#handle?.close();
+    this.#lock = this.#handle = undefined;
+  }
+
+  async open() {
+    await this.#take();
+    this.entries = await fs.readFile(this.#file).catch((error) => (error.code === "ENOENT" ? this.entries : Promise.reject(error)));
+  }
+
+  /** The next write replaces the file. */
+  keep_damaged() { return fs.copyFile(this.#file, `${this.#file}.damaged`); }
+
+  /** @type {(entry: Uint8Array, replaces: boolean) => Promise<void>} */
+  write(entry, replaces) { return this.#last = this.#save(entry, replaces); }
+
+  /** @type {Folder["write"]} */
+  async #save(entry, replaces) {
+    // After somebody has removed the folder, another process may have taken the new one.
+    const [held, found] = [await this.#handle?.stat(), await fs.stat(this.#path).catch(() => undefined)];
+    if (!this.#lock || !found || (held && held.ino !== found.ino)) {
+      await this.#release();
+      if (await fs.access(this.#file).then(() => true, () => false)) throw new Error(`the folder ${this.#path} was replaced`);
+      await this.#take();
+    }
+    const path = replaces ? `${this.#file}.new` : this.#file;
+    const file = await fs.open(path, replaces ? "w" : fs.constants.O_WRONLY | fs.constants.O_APPEND, 0o600);
+    await file.writeFile(entry).then(() => file.datasync()).finally(() => file.close());
+    if (replaces) await fs.rename(path, this.#file), await sync_names(this.#path);
+  }
+
+  async close() {
+    await this.#last.catch(() => {});
+    await this.#release();
+  }
+
+  async discard() {
+    await this.#last.catch(() => {});
+    if (!this.#lock) await this.#take();
+    await fs.rm(this.#path, { recursive: true, force: true });
+    await this.#release();
+  }
+}
+
+/** @type {import("./replica_space.js").Platform["open_store"]} */
+export async function open_store(space, { user = "", folder }) {
+  if (folder === undefined) return undefined;
+  const made = new Folder(join(resolve(folder), `${space.replace(/[^\w-]+/g, "_").slice(0, 24)}-${digest(`${space} ${user}`)}`));
+  try {
+    return await made.open(), made;
+  } catch (error) {
+    await made.close();
+    throw error;
+  }
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: BSL-1.0
+// Loads replica.wasm, and calls it. bindings/js/core/exports.cpp is the other side.
+
+/** The list of `message` in core/imports.hpp. */
+const messages = /** @type {const} */ (["failure", "result", "changed", "entry", "fetch_token", "dial", "send", "hang_up", "to_tab", "merged",
+  "problem", "warning"]);
+/** @typedef {Record<Exclude<typeof messages[number], "failure" | "result">, (data: Uint8Array, number: number) => void>} Receivers */
+/** @typedef {string | URL | BufferSource | WebAssembly.Module} Source */
+
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder("utf-8", { ignoreBOM: true })];
+const usual_room = 1 << 16;  // bytes for the arguments of a call
+
+/** @param {Uint8Array} data */
+export const text_of = (data) => decoder.decode(data);
+
+/** The space allows no writes: its token is for reading, or it was deleted. */
+export class Forbidden extends Error {
+  name = "Forbidden";
+}
+
+/** @type {Map<any, Promise<WebAssembly.Module>>} */
+const compiled = new Map();
+
+/**
+ * Compiles the module once for all spaces.
+ * @param {Source} source
+ * @param {(from: string | URL) => Promise<BufferSource | Response>} read
+ */
+export function compile(source, read) {
+  if (source instanceof WebAssembly.Module) return Promise.resolve(source);
+  const named = typeof source === "string" || source instanceof URL;
+  const key = named ? String(source) : source;
+  const load = async () => {
+    try {
+      const found = named ? await read(source) : source;
+      if (!("ok" in found)) return await WebAssembly.compile(found);
+      if (!found.ok) throw new Error(`the server answers with the status ${found.status}`);
+      const streams = found.headers.get("content-type") === "application/wasm";
+      return await (streams ? WebAssembly.compileStreaming(found) : WebAssembly.compile(await found.arrayBuffer()));
+    } catch (cause) {
+      compiled.delete(key);
+      const remedy = /security policy|CSP|unsafe-eval/i.test(String(cause)) ? "Add 'wasm-unsafe-eval' to the script-src of the page's Content-Security-Policy"
+        : "Serve replica.wasm of this package there, or name its place with the option wasm";
+      throw new Error(`hearsay cannot load ${named ? key : "its module"}: ${/** @type {Error} */ (cause).message}. ${remedy}`, { cause });
+    }
+  };
+  if (!compiled.has(key)) compiled.set(key, load());
+  return /** @type {Promise<WebAssembly.Module>} */ (compiled.get(key));
+}
+
+/** An instance of the module, with a memory of its own. After a trap, each call throws. */
+export class Core {
+  /** @type {any} */
+  exports;
+  /** @type {Error | undefined} */
+  trapped;
+  #on_trap;
+  #heap = new Uint8Array();
+  #input = 0;
+  #room = 0;
+  /** @type {any} */
+  #result;
+  /** @type {unknown} */
+  #failure;
+  #update = () => {};
+
+  /** @param {(error: Error) => void} on_trap */
+  constructor(on_trap) { this.#on_trap = on_trap; }
+
+  /**
+   * @param {WebAssembly.Module} module
+   * @param {Receivers} receivers They get a view of the module's memory, and must not call it.
+   * @param {() => number} unsent
+   */
+  async start(module, receivers, unsent) {
+    const words = () => new DataView(this.#bytes().buffer);
+    /** @type {Record<string, (...numbers: any[]) => number | boolean | void>} */
+    const known = {
+      emit: (what, at, size, number) => {
+        const [name, data] = [messages[what], this.#bytes().subarray(at >>> 0, (at >>> 0) + size)];
+        if (name === "result") this.#result = JSON.parse(text_of(data));
+        else if (name !== "failure") receivers[name](data, number);
+        else if (number < 4) this.#failure = new [Error, TypeError, RangeError, Forbidden][number](text_of(data));
+      },
+      run_update: () => {
+        try {
+          return this.#update(), true;
+        } catch (error) {
+          if (this.trapped) throw error;
+          return this.#failure = error, false;
+        }
+      },
+      steady_ms: () => performance.now(),
+      wall_ms: () => Date.now(),
+      unsent,
+      clock_time_get: (id, _, to) => (words().setBigUint64(to >>> 0, BigInt(Math.floor(id ? performance.now() : Date.now())) * 1_000_000n, true), 0),
+      random_get: (to, size) => (crypto.getRandomValues(this.#bytes().subarray(to >>> 0, (to >>> 0) + size)), 0),
+      environ_sizes_get: (count, size) => (words().setUint32(count >>> 0, 0), words().setUint32(size >>> 0, 0), 0),
+      environ_get: () => 0,
+      emscripten_notify_memory_growth: () => {},
+    };
+    const missing = (/** @type {string} */ name) => () => { throw new Error(`the module has called ${name}`); };
+    const imports = new Proxy(known, { get: (_, name) => known[String(name)] ?? missing(String(name)) });
+    this.exports = (await WebAssembly.instantiate(module, { js: imports, env: imports, wasi_snapshot_preview1: imports })).exports;
+    this.exports._initialize();
+  }
+
+  #bytes() { return this.#heap.length !== 0 ? this.#heap : this.#heap = new Uint8Array(this.exports.memory.buffer); }
+
+  /** Returns its size. Half a surrogate pair becomes U+FFFD. @type {(value: string | Uint8Array, to: number) => number} */
+  #pass(value, to) {
+    const all = this.#bytes();
+    if (typeof value !== "string") return all.set(value, to), value.length;
+    let done = 0;
+    if (value.length < 32) for (let unit; done < value.length && (unit = value.charCodeAt(done)) < 128; ++done) all[to + done] = unit;
+    return done === value.length ? done : encoder.encodeInto(value, all.subarray(to, this.#input + this.#room)).written;
+  }
+
+  /**
+   * Calls an export. Returns its result in JSON, or else its number.
+   * @param {string} name
+   * @param {string | Uint8Array} [a]
+   * @param {string | Uint8Array} [b]
+   */
+  call(name, target = 0, a = "", b = "", x = 0, y = 0) {
+    if (this.trapped) throw this.trapped;
+    const needed = Math.max(3 * a.length + (typeof b === "string" ? 3 : 1) * b.length, usual_room);
+    let returned = -1;
+    try {
+      if (needed > this.#room || (needed === usual_room && this.#room !== needed)) {
+        this.#input = needed < 2 ** 31 ? this.exports.room(needed) >>> 0 : 0;
+        this.#room = this.#input === 0 ? 0 : needed;
+        this.#failure = new RangeError(`hearsay has no memory for an argument of ${needed} bytes`);
+      }
+      if (this.#room !== 0) {
+        const size = this.#pass(a, this.#input);
+        this.#result = undefined;
+        returned = this.exports[name](target, size, this.#pass(b, this.#input + size), x, y);
+      }
+    } catch (cause) {
+      // Its memory may be damaged, so nothing of it may be sent or saved.
+      if (!this.trapped) this.#on_trap(this.trapped = new Error(`hearsay has failed, and has stopped: ${cause}. Open the space again`, { cause }));
+      throw this.trapped;
+    }
+    if (returned < 0) throw this.#failure;
+    return this.#result === undefined ? returned : this.#result;
+  }
+
+  /** Calls `writes` within an update of a handle. @type {(handle: number, writes: () => void) => void} */
+  update(handle, writes) {
+    this.#update = writes;
+    this.call("update", handle);
+  }
+}
+
+/** Like `JSON.stringify`, but throws for what that would change silently. @param {any} value */
+export function json_of(value) {
+  const checked = (/** @type {string} */ _, /** @type {any} */ each) => {
+    if (typeof each === "number" ? !Number.isFinite(each) : each instanceof Map || each instanceof Set || ArrayBuffer.isView(each) || each instanceof ArrayBuffer)
+      throw new TypeError(`${each} is no JSON value`);
+    return each;
+  };
+  const text = typeof value === "object" ? JSON.stringify(value, checked) : JSON.stringify(checked("", value));
+  if (text === undefined) throw new TypeError(`${String(value)} is no JSON value`);
+  return text.includes("\\ud") ? text.replace(/\\(\\|ud[89a-f]..)/g, (all, rest) => (rest === "\\" ? all : "\ufffd")) : text;
+}
+
+/** @type {(what: string, value: any) => string} */
+export function string(what, value) {
+  if (typeof value !== "string") throw new TypeError(`${what} has to be a string, not ${value === null ? null : typeof value}`);
+  return value;
+}
+
+/** The module has 32 bits, and would cut a larger one. @type {(value: any) => number} */
+export function position(value) {
+  if (!Number.isInteger(value) || value < 0 || value >= 2 ** 31) throw new RangeError(`${value} is no position or count`);
+  return value;
+}

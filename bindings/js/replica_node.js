@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: BSL-1.0
+// hearsay/replica in Node.js. replica.d.ts describes it.
+import { readFile } from "node:fs/promises";
+import { open_store } from "./replica_folder.js";
+import { open_on } from "./replica_space.js";
+
+export { Forbidden } from "./replica_module.js";
+
+/** @type {import("./replica_space.js").Platform} */
+const node = {
+  wasm: () => new URL("./replica.wasm", import.meta.url),
+  read: (from) => (/^https?:/.test(String(from)) ? fetch(from) : readFile(/^file:/.test(String(from)) ? new URL(String(from)) : String(from))),
+  open_store,
+};
+
+/** @type {(name: string, options?: import("./replica.js").Options) => Promise<import("./replica.js").Space>} */
+export const open = (name, options) => open_on(node, name, options);

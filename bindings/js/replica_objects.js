@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: BSL-1.0
+// The objects of a space, but for texts. replica.d.ts describes them.
+import { child, patched, steps_of } from "./json_value.js";
+import { json_of, position, string } from "./replica_module.js";
+
+/** @typedef {import("./replica_driver.js").Driver} Driver */
+
+/** An object has a copy of its value in JavaScript only while somebody reads it or listens. */
+export class SharedObject extends EventTarget {
+  #opened = 0;
+
+  /** @param {Driver} driver @param {string} kind @param {string} name */
+  constructor(driver, kind, name) {
+    super();
+    this.driver = driver;
+    this.name = name;
+    /** @type {number} */
+    this.handle = driver.core.call("open", 0, kind, name);
+  }
+
+  /** Takes news of the module, and returns the detail of their event, if there is one. @type {(news: any, own: boolean) => object | undefined} */
+  receive(news, own) { return { news, own }; }
+
+  /** @param {boolean} own */
+  refresh(own) {
+    const detail = this.receive(this.driver.core.call("news", this.handle), own);
+    if (detail) this.driver.post(this, new CustomEvent("change", { detail }));
+  }
+
+  /** Makes the copy current. Returns false within `update`, where it cannot be. */
+  follow() {
+    const { driver, handle } = this;
+    if (driver.updating === handle) return false;
+    if (!driver.followed.has(handle)) {
+      this.receive(driver.core.call("news", handle), false);
+      driver.followed.set(handle, this);
+    }
+    return true;
+  }
+
+  /** @type {EventTarget["addEventListener"]} */
+  addEventListener(type, listener, options) {
+    if (!this.driver.core.trapped) this.follow();
+    super.addEventListener(type, listener, options);
+  }
+
+  /** Calls an export that writes. */
+  write(name = "write", a = "", b = "", x = 0, y = 0) {
+    const { driver, handle } = this;
+    driver.before_write(handle);
+    const result = driver.core.call(name, handle, a, b, x, y);
+    driver.written();
+    driver.refresh(handle);
+    return result;
+  }
+  /** @param {unknown} operation */
+  carry_out(operation) { return this.write("apply", json_of(operation)); }
+  /** @param {object} question */
+  ask(question) { return this.driver.core.call("query", this.handle, json_of(question)); }
+
+  /** @param {() => any} writes */
+  update(writes) {
+    const { driver, handle } = this, outer = driver.updating;
+    driver.before_write(handle);
+    /** @type {any} */
+    let result;
+    driver.updating = handle;
+    try {
+      driver.core.update(handle, () => {
+        result = writes();
+        if (result instanceof Promise) throw new TypeError("the function of update cannot be async");
+      });
+      return result;
+    } finally {
+      driver.updating = outer;
+      driver.written();
+      driver.refresh(handle);
+    }
+  }
+
+  ready() { return this.driver.until(() => this.driver.status.ready); }
+  opened() { return ++this.#opened, this; }
+  close() {
+    this.#opened = Math.max(this.#opened - 1, 0);
+    if (this.#opened === 0 && !this.driver.ended && this.driver.followed.delete(this.handle)) this.driver.core.call("unfollow", this.handle);
+  }
+}
+
+/** JSON values by key. */
+class Keyed extends SharedObject {
+  /** @type {Map<string, any>} */
+  #values = new Map();
+  /** @type {any} */
+  #snapshot;
+
+  get values() { return this.follow() ? this.#values : this.read_all(); }
+  get value() { return this.follow() ? this.#snapshot ??= this.copy(this.#values) : this.copy(this.read_all()); }
+
+  /** @type {(values: Map<string, any>) => any} */
+  copy(values) { return new Map(values); }
+  /** @returns {Map<string, any>} */
+  read_all() { return new Map(Object.entries(this.ask({}))); }
+  /** @param {string} key */
+  at(key) { return this.follow() ? this.#values.get(key) : this.ask({ key: string("a key", key) }) ?? undefined; }
+  /** @type {(old: any, value: any) => boolean} */
+  equal(old, value) { return old === value; }
+
+  /** @type {SharedObject["receive"]} */
+  receive(news, own) {
+    if (!news) return undefined;
+    const [all, values] = news, known = this.#values;
+    const keys = all ? [...known.keys()].filter((key) => !Object.hasOwn(values, key) && known.delete(key)) : [];
+    for (const [key, value] of Object.entries(values)) {
+      if (value === null ? known.delete(key) : !this.equal(known.get(key), value) && known.set(key, value)) keys.push(key);
+    }
+    if (keys.length === 0) return undefined;
+    this.#snapshot = undefined;
+    return { keys, own };
+  }
+}
+
+export class Counter extends Keyed {
+  /** @type {Keyed["copy"]} */
+  copy(values) { return values.get("value"); }
+  read_all() { return new Map([["value", this.ask({})]]); }
+  add(by = 1) { this.carry_out({ do: "add", by }); }
+}
+
+export class Counters extends Keyed {
+  /** @param {string} key */
+  get(key) { return this.at(key) ?? 0; }
+  /** @param {string} key @param {{ lifetime?: number }} [options] */
+  add(key, by = 1, options) { this.carry_out({ do: "add", key, by, lifetime: options?.lifetime }); }
+  /** @param {string} key */
+  delete(key) { this.carry_out({ do: "set", key, value: null }); }
+}
+
+export class Values extends Keyed {
+  /** @param {string} key */
+  get(key) { return this.at(key); }
+  /** @param {string} key @param {string} value @param {{ lifetime?: number }} [options] */
+  set(key, value, options) {
+    const lifetime = options?.lifetime;
+    if (lifetime === undefined) this.write("write", string("a key", key), string("a value of a map", value));
+    else this.carry_out({ do: "set", key, value: string("a value of a map", value), lifetime });
+  }
+  /** @param {string} key */
+  delete(key) { this.carry_out({ do: "set", key, value: null }); }
+}
+
+export class Elements extends Keyed {
+  /** @type {Keyed["copy"]} */
+  copy(values) { return new Set([...values.keys()].sort()); }
+  read_all() { return new Map(this.ask({}).map((/** @type {string} */ each) => [each, true])); }
+  get size() { return this.values.size; }
+  [Symbol.iterator]() { return this.values.keys(); }
+  /** @param {string} element */
+  has(element) { return this.at(element) === true; }
+  /** @param {string} element */
+  add(element) { this.carry_out({ do: "set", key: element, value: true }); }
+  /** @param {string} element */
+  delete(element) { this.carry_out({ do: "set", key: element, value: null }); }
+}
+
+/** @typedef {{ id: string, value: any, children: Item[] }} Item */
+
+export class Tree extends Keyed {
+  /** @type {Map<string, Item[]>} the children of each item in the last value */
+  #lists = new Map();
+  /** @type {WeakMap<object, Item>} */
+  #items = new WeakMap();
+
+  /** @type {Keyed["equal"]} */
+  equal(old, value) { return JSON.stringify(old) === JSON.stringify(value); }
+  read_all() {
+    const all = /** @type {any[]} */ (this.ask({}));
+    return new Map(all.map(({ id, parent, value }, index) => [id, { parent, value, order: String(index).padStart(10) }]));
+  }
+  /** Items and lists that have not changed keep their identity. @type {Keyed["copy"]} */
+  copy(values) {
+    /** @type {Map<string, string[]>} */
+    const below = new Map();
+    for (const [id, { parent }] of values) below.get(parent)?.push(id) ?? below.set(parent, [id]);
+    const parents = ["root"], before = this.#lists;
+    for (const each of parents) for (const id of below.get(each) ?? []) parents.push(id);
+    this.#lists = new Map();
+    for (const parent of parents.reverse()) {  // without recursion, since a tree can be deep
+      const list = (below.get(parent) ?? []).sort((a, b) => (values.get(a).order < values.get(b).order ? -1 : 1)).map((id) => {
+        const entry = values.get(id), children = /** @type {Item[]} */ (this.#lists.get(id));
+        if (this.#items.get(entry)?.children !== children) this.#items.set(entry, { id, value: entry.value, children });
+        return /** @type {Item} */ (this.#items.get(entry));
+      });
+      const old = before.get(parent);
+      this.#lists.set(parent, old?.length === list.length && old.every((each, index) => each === list[index]) ? old : list);
+    }
+    return this.#lists.get("root");
+  }
+
+  /** @param {string} item */
+  get(item) { return this.values.get(item)?.value; }
+  /** @param {string} item */
+  parent(item) { return this.ask({ ask: "parent", item }); }
+  children(item = "root") { return this.ask({ ask: "children", item }); }
+  /** @type {(parent: string, value: any, at?: number) => string} */
+  insert(parent, value, at) { return this.carry_out({ do: "insert", parent, value, at: at === undefined ? at : position(at) }); }
+  /** @type {(item: string, parent: string, at?: number) => void} */
+  move(item, parent, at) { this.carry_out({ do: "move", item, parent, at: at === undefined ? at : position(at) }); }
+  /** @type {(item: string, path: string, value: any) => void} */
+  set(item, path, value) { this.carry_out({ do: "set", item, path, value }); }
+  /** @type {(item: string, path?: string) => void} */
+  delete(item, path) { this.carry_out({ do: "erase", item, path }); }
+  empty_trash() { this.carry_out({ do: "empty_trash" }); }
+}
+
+export class JsonDocument extends SharedObject {
+  /** @type {any} */
+  #value = {};
+  #remembers = false;
+  #end_step = () => this.driver.core.call("apply", this.handle, '{"do":"end_step"}');
+
+  /** @type {SharedObject["receive"]} */
+  receive(patch, own) {
+    if (!patch?.length) return undefined;
+    this.#value = patch.reduce(patched, this.#value);
+    return { patch, own };
+  }
+  /** @type {SharedObject["write"]} */
+  write(...given) {
+    if (this.#remembers) this.driver.after_writes.add(this.#end_step);
+    return super.write(...given);
+  }
+
+  get value() { return this.follow() ? this.#value : this.ask({}); }
+  get(path = "") {
+    if (!string("a path", path).includes("/~@") && this.follow()) return steps_of(path).reduce(child, this.#value);
+    return this.ask({ ask: "kind", path }).kind === "absent" ? undefined : this.ask({ ask: "value", path });
+  }
+  /** @param {string} path */
+  stable(path) { return this.ask({ ask: "stable", path }); }
+  /** @type {(path: string, value: any) => void} */
+  set(path, value) { this.write("write", string("a path", path), json_of(value)); }
+  /** @type {(path: string, value: any) => void} */
+  insert(path, value) { this.carry_out({ do: "insert", path, value }); }
+  /** @type {(path: string, to: number) => void} */
+  move(path, to) { this.carry_out({ do: "move", path, to: position(to) }); }
+  /** @param {string} path */
+  delete(path) { this.carry_out({ do: "erase", path }); }
+  /** @param {string} path */
+  add(path, by = 1) { this.carry_out({ do: "add", path, by }); }
+  /** @param {object[]} patch */
+  patch(patch) { this.carry_out({ do: "patch", patch }); }
+
+  remember() { this.#remembers ||= (this.driver.core.call("apply", this.handle, '{"do":"remember"}'), true); }
+  get can_undo() { return !this.driver.ended && this.ask({ ask: "history" })[0]; }
+  get can_redo() { return !this.driver.ended && this.ask({ ask: "history" })[1]; }
+  undo() { this.#revert("undo"); }
+  redo() { this.#revert("redo"); }
+  /** @param {string} what */
+  #revert(what) {
+    if (!this.#remembers) throw new Error(`'${this.name}' has no history: open it with { undo: true }`);
+    this.carry_out({ do: what });
+  }
+}
+
+/** The values that the other replicas publish, by their ids. */
+export class Presence extends Keyed {
+  /** @type {Map<string, [string, any]>} */
+  #parsed = new Map();
+
+  /** A program in C++ may publish a string that is no JSON. @type {Keyed["copy"]} */
+  copy(values) {
+    const parse = (/** @type {string} */ text) => { try { return JSON.parse(text); } catch { return text; } };
+    const old = this.#parsed;
+    this.#parsed = new Map([...values].map(([who, text]) => [who, old.get(who)?.[0] === text ? /** @type {any} */ (old.get(who)) : [text, parse(text)]]));
+    return new Map([...this.#parsed].map(([who, [, value]]) => [who, value]));
+  }
+  get others() { return this.value; }
+  /** @param {unknown} value */
+  set(value) { this.#publish(json_of(value)); }
+  clear() { this.#publish(null); }
+  /** @param {string | null} text */
+  #publish(text) {
+    if (this.driver.ended) return;  // it has ended with the connection
+    this.driver.core.call("apply", this.handle, JSON.stringify(text));
+    queueMicrotask(() => this.driver.turn());
+  }
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: BSL-1.0
+// `open`, and the space that it returns. replica.d.ts describes them.
+import { Driver } from "./replica_driver.js";
+import { compile, string } from "./replica_module.js";
+import { Counter, Counters, Elements, JsonDocument, Presence, Tree, Values } from "./replica_objects.js";
+import { server_address } from "./replica_socket.js";
+import { SharedText } from "./replica_text.js";
+
+/**
+ * @typedef {import("./replica.js").Options} Options
+ * @typedef {object} Platform What a browser and Node.js do in different ways.
+ * @property {() => URL} wasm
+ * @property {(from: string | URL) => Promise<BufferSource | Response>} read
+ * @property {(name: string, options: Options) => Promise<import("./replica_driver.js").Store | undefined>} open_store
+ * @property {(driver: Driver, signal: AbortSignal) => void} [watch]
+ */
+
+const closing_time = { courtesy: 2000, at_stake: 10_000 };  // ms that `close` waits for the server, and for any copy
+
+/** @type {Map<string, { space: Space, started: Promise<void>, settings: string }>} by user, folder and name */
+const spaces = new Map();
+
+class Space extends EventTarget {
+  #driver; #options; #forget;
+  #ending = new AbortController();
+  /** @type {Map<string, { kind: string, object: any }>} */
+  #objects = new Map();
+  /** @type {import("./replica_text.js").Cursors | undefined} */
+  #cursors;
+  #opened = 0;
+
+  /** @param {string} name @param {Options} options @param {() => void} forget */
+  constructor(name, options, forget) {
+    super();
+    [this.name, this.#options, this.#forget] = [name, options, forget];
+    this.#driver = new Driver(this, undefined, options);
+    this.addEventListener("close", () => (this.#ending.abort(), forget()));
+  }
+
+  /** @type {(space: Space, servers: string[], platform: Platform) => Promise<void>} */
+  static async start(space, servers, platform) {
+    const options = space.#options;
+    const [module, store] = await Promise.allSettled([compile(options.wasm ?? platform.wasm(), platform.read), platform.open_store(space.name, options)]);
+    try {
+      if (store.status === "rejected") throw store.reason;
+      space.#driver = new Driver(space, store.value, options);
+      if (module.status === "rejected") throw module.reason;
+      const user = options.token === undefined ? "" : String(options.user);  // a server with --dev has one name for everybody
+      await space.#driver.start(module.value, { servers, space: space.name, user });
+      platform.watch?.(space.#driver, space.#ending.signal);
+    } catch (error) {
+      await space.#driver.end(/** @type {Error} */ (error), "close");
+      throw error;
+    }
+  }
+  /** @param {Space} space */
+  static count(space) { ++space.#opened; }
+
+  get status() { return this.#driver.status; }
+
+  /** @type {(kind: string, name: string, make: () => any) => any} */
+  #open(kind, name, make) {
+    const key = `${kind === "presence"} ${string("the name of an object", name)}`;
+    const found = this.#objects.get(key) ?? { kind, object: make() };
+    if (found.kind !== kind) throw new TypeError(`'${name}' is open as a ${found.kind}, not as a ${kind}`);
+    this.#objects.set(key, found);
+    return found.object.opened();
+  }
+  /** @type {(Type: typeof import("./replica_objects.js").SharedObject, kind: string, name: string) => any} */
+  #plain(Type, kind, name) { return this.#open(kind, name, () => new Type(this.#driver, kind, name)); }
+
+  /** @param {string} name */
+  counter(name) { return this.#plain(Counter, "counter", name); }
+  /** @param {string} name */
+  counters(name) { return this.#plain(Counters, "counters", name); }
+  /** @param {string} name */
+  set(name) { return this.#plain(Elements, "set", name); }
+  /** @param {string} name */
+  map(name) { return this.#plain(Values, "map", name); }
+  /** @param {string} name */
+  expiring_map(name) { return this.#plain(Values, "expiring_map", name); }
+  /** @param {string} name */
+  tree(name) { return this.#plain(Tree, "tree", name); }
+  /** @param {string} name */
+  presence(name) { return this.#plain(Presence, "presence", name); }
+  /** @param {string} name */
+  document(name, { undo = false } = {}) {
+    const found = this.#plain(JsonDocument, "document", name);
+    return undo && found.remember(), found;
+  }
+  /** @param {string} name */
+  text(name) {
+    const cursors = this.#cursors ??= { all: this.presence("hearsay.cursors"), person: this.#options.name ?? this.#options.user ?? "" };
+    return this.#open("text", name, () => new SharedText(this.#driver, name, cursors));
+  }
+
+  /** @param {string} name */
+  erase(name) {
+    this.#driver.before_write();
+    this.#driver.core.call("command", 0, "erase", string("the name of an object", name));
+    this.#driver.turn();
+  }
+
+  /** @type {(what: string, holds: () => boolean, timeout?: number) => Promise<void>} */
+  #wait(what, holds, timeout) {
+    const late = () => Object.assign(new Error(`${what} after ${timeout} ms${this.status.problem ? `: ${this.status.problem}` : ""}`), { name: "TimeoutError" });
+    return this.#driver.until(holds, timeout, late);
+  }
+  /** @type {(where: "saved" | "kept", what: string, timeout?: number) => Promise<void>} */
+  async #reach(where, what, timeout) {
+    await undefined;  // for the turn after the last writes
+    const { counts, ended } = this.#driver, wanted = counts.changes;
+    if (ended && !this.status[where]) throw ended;
+    return this.#wait(what, () => counts[where] >= wanted, timeout);
+  }
+
+  /** @param {{ timeout?: number }} [options] */
+  ready(options) { return this.#wait("this device has not got the space", () => this.status.ready, options?.timeout); }
+  /** @param {{ timeout?: number }} [options] */
+  async sync(options) {
+    if (this.#options.server === undefined) throw new Error(`'${this.name}' has no server: set the option server, or call keep`);
+    return this.#reach("saved", "the server has not saved the changes", options?.timeout);
+  }
+  /** @param {{ timeout?: number }} [options] */
+  async keep(options) {
+    if (!this.#driver.stores) throw new Error(`'${this.name}' has no storage: a page needs HTTPS and IndexedDB, and Node.js the option folder`);
+    return this.#reach("kept", "this device has not saved the changes", options?.timeout);
+  }
+
+  reconnect() { queueMicrotask(() => this.#driver.redial(false)); }
+
+  async close() {
+    if (this.#opened === 0 || --this.#opened !== 0) return;
+    await undefined;  // for the turn after the last writes
+    const driver = this.#driver, has_copy = driver.stores || this.#options.server !== undefined;
+    const safe = () => this.status.saved || this.status.kept, reopened = () => this.#opened !== 0;
+    const ignore = () => {};
+    if (has_copy) await driver.until(() => reopened() || safe(), closing_time.at_stake).catch(ignore);
+    await driver.until(() => reopened() || this.status.saved || !driver.expects_server, closing_time.courtesy).catch(ignore);
+    await driver.until(() => reopened() || !driver.is_saving, closing_time.courtesy).catch(ignore);
+    if (reopened() || driver.ended) return;
+    if (has_copy && !safe()) {
+      ++this.#opened;
+      throw new Error(`'${this.name}' stays open, since neither the server nor this device has its last changes: ` +
+        `${this.status.problem ?? "they do not answer"}. Close it later, or call discard`);
+    }
+    await driver.end(new Error(`the space '${this.name}' is closed`), "close");
+  }
+
+  async discard() {
+    this.#forget();
+    await this.#driver.end(new Error(`the space '${this.name}' was discarded`), "discard");
+  }
+}
+
+/** @type {(platform: Platform, name: string, options?: Options) => Promise<any>} */
+export async function open_on(platform, name, options = {}) {
+  string("the name of a space", name);
+  const known = ["server", "user", "token", "name", "folder", "persist", "wasm", "WebSocket", "allow_insecure_network"];
+  for (const each of Object.keys(options)) if (!known.includes(each)) throw new TypeError(`there is no option '${each}'; the options are ${known.join(", ")}`);
+  const servers = [options.server ?? []].flat().map((each) => server_address(each, options.allow_insecure_network));
+  if (options.server !== undefined) {
+    if (servers.length === 0) throw new TypeError("the option server has no address");
+    if (!options.WebSocket && !globalThis.WebSocket) throw new TypeError("this Node.js has no WebSocket: pass that of the package ws as the option WebSocket");
+    if (options.token !== undefined && !string("with a token, the option user", options.user))
+      throw new TypeError("with a token, the option user has to be its claim 'sub', so that each user has a copy of their own");
+  }
+  const key = JSON.stringify([options.user, options.folder, name]), settings = JSON.stringify(servers);
+  let found = spaces.get(key);
+  if (!found) {
+    const space = new Space(name, options, () => spaces.get(key)?.space === space && spaces.delete(key));
+    spaces.set(key, found = { space, settings, started: Space.start(space, servers, platform) });
+  }
+  if (found.settings !== settings) throw new Error(`'${name}' is open already, with the servers ${found.settings}: close it first`);
+  Space.count(found.space);
+  await found.started;
+  return found.space;
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: BSL-1.0
+// A text of a space, with its marks, cursors and undo. replica.d.ts describes it.
+import { brought, follow, taken } from "./marks.js";
+import { position, string } from "./replica_module.js";
+import { SharedObject } from "./replica_objects.js";
+
+/**
+ * @typedef {import("./text.js").Step} Step
+ * @typedef {import("./marks.js").Cut} Cut
+ * @typedef {{ all: import("./replica_objects.js").Presence, person: string, at?: SharedText }} Cursors A page has one, in the text `at`.
+ */
+
+/** @type {(value: string, step: Step) => string} */
+const edited = (value, [at, removed, inserted]) => value.slice(0, at) + inserted + value.slice(at + removed);
+
+export class SharedText extends SharedObject {
+  #value = "";
+  /** @type {import("./text.js").Mark[] | undefined} */
+  #marks;
+  /** @type {Cut | undefined} */
+  #cut_out;
+  #cursors;
+  #reverting = false;
+
+  /** @param {import("./replica_driver.js").Driver} driver @param {string} name @param {Cursors} cursors */
+  constructor(driver, name, cursors) {
+    super(driver, "text", name);
+    this.#cursors = cursors;
+    cursors.all.addEventListener("change", () => driver.followed.has(this.handle) && this.#announce());
+  }
+
+  #announce() { for (const type of ["people", "marks"]) this.driver.post(this, new Event(type)); }
+
+  /** @param {boolean} own */
+  refresh(own) { super.refresh(own), this.#announce(); }
+
+  /** @type {SharedObject["receive"]} */
+  receive(news, own) {
+    /** @type {Step[]} */
+    const steps = typeof news !== "string" ? news : news === this.#value ? [] : [[0, this.#value.length, news]];
+    [this.#value, this.#marks] = [steps.reduce(edited, this.#value), undefined];
+    if (steps.length === 0) return undefined;
+    if (!this.#reverting) return own ? { steps: [], own: steps } : { steps, own: [] };
+    return { steps, own: [], cursor: steps.reduce((end, [at, removed, inserted]) => Math.max(end, at + removed) - removed + inserted.length, 0) };
+  }
+
+  get value() { return this.follow() ? this.#value : this.ask({}); }
+  /** @returns {import("./text.js").Mark[]} */
+  get marks() { return this.follow() ? this.#marks ??= this.ask({ ask: "marks" }) : this.ask({ ask: "marks" }); }
+  get others() {
+    return this.driver.ended ? [] : [...this.#cursors.all.others].flatMap(([key, each]) => {
+      const found = each?.text === this.name && this.ask({ ask: "positions", anchors: each.anchors ?? null });
+      return found ? { key, name: String(each.name), from: found[0], to: found[1] } : [];
+    });
+  }
+
+  /** @type {(at: number, removed: number, inserted: string) => void} */
+  edit(at, removed, inserted = "") { this.write("write", string("the inserted text", inserted), "", position(at), position(removed)); }
+
+  /** @param {Step[]} steps */
+  apply(steps, { moves = false } = {}) {
+    if (steps.length === 1 && !moves) return this.edit(...steps[0]);
+    // All steps are checked before the first one, and words that one removes and another inserts keep their marks.
+    let { value } = this;
+    const marks = structuredClone(this.marks), cuts = moves && this.#cut_out ? [this.#cut_out] : [];
+    /** @type {any[]} */
+    const pastes = [];
+    for (const step of steps) {
+      const [at, removed, inserted] = [position(step[0]), position(step[1]), string("the inserted text", step[2])];
+      if (at + removed > value.length || [at, at + removed].some((place) => /[\uDC00-\uDFFF]/.test(value[place] ?? "")))
+        throw new RangeError(`the step from ${at} to ${at + removed} does not fit a text of ${value.length} units, or splits a character`);
+      const cut = removed !== 0 && taken(value, marks, step);
+      if (cut) cuts.unshift(cut);
+      if (cut && moves && inserted === "") this.#cut_out = cut;
+      for (const each of [...marks, ...pastes]) follow(each, step);
+      if (inserted) pastes.push({ from: at, to: at + inserted.length, cut });
+      value = edited(value, step);
+    }
+    this.update(() => {
+      for (const step of steps) this.edit(...step);
+      for (const { from, to, cut } of pastes) {
+        for (const each of brought(cuts.filter((other) => other !== cut), value.slice(from, to), from)) this.carry_out({ do: "mark", ...each });
+      }
+    });
+  }
+
+  /** @type {(from: number, to: number, name: string, options?: { value?: string | null, grows?: boolean, joins?: boolean }) => void} */
+  mark(from, to, name, { value = "", grows = false, joins = false } = {}) {
+    this.carry_out({ do: "mark", from: position(from), to: position(to), name, value, grows, joins });
+  }
+  /** @type {(from: number, to: number, name: string, options?: { joins?: boolean }) => void} */
+  unmark(from, to, name, options) { this.mark(from, to, name, { ...options, value: null }); }
+
+  undo() { this.#revert("undo"); }
+  redo() { this.#revert("redo"); }
+  /** @param {string} what */
+  #revert(what) {
+    this.hold(false);
+    this.#reverting = true;
+    try {
+      this.carry_out({ do: what });
+    } finally {
+      this.#reverting = false;
+    }
+  }
+
+  /** @type {(from: number, to: number) => void} */
+  select(from, to) {
+    if (this.driver.ended) return;
+    const { length } = this.value, within = (/** @type {number} */ place) => Math.min(position(place), length);
+    this.#cursors.all.set({ text: this.name, name: this.#cursors.person, anchors: this.ask({ ask: "anchors", from: within(from), to: within(to) }) });
+    this.#cursors.at = this;
+  }
+
+  /** @param {boolean} held */
+  hold(held) {
+    if (this.driver.ended) return;
+    this.follow();
+    this.driver.core.call("apply", this.handle, JSON.stringify({ do: "hold", held: Boolean(held) }));
+    this.driver.refresh();
+  }
+
+  bind() {
+    let bound = true;
+    this.opened();
+    return () => {
+      if (!bound) return;
+      bound = false;
+      if (this.#cursors.at === this) this.#cursors.all.clear();
+      this.close();
+    };
+  }
+}
