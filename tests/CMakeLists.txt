@@ -62,7 +62,7 @@ hearsay_add_tests(quick types golden unit/crdt unit/document unit/wire unit/goss
                   project/layers project/readme)
 hearsay_add_tests(library laws broken traces sim confirmations churn spaces unit/server saving fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web programs/kinds
-                  programs/server bindings/python)
+                  programs/server bindings/python bindings/js)
 hearsay_add_tests(project harness released platforms project/consumer project/manual project/headers project/must_not_compile)
 
 set(HEARSAY_UNOPTIMIZED "" CACHE STRING "Targets to compile with -O0, because their tests end sooner than the optimizer would")

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Chromium, or the Firefox that FIREFOX names, and a site with the package as it is.
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { extname } from "node:path";
+import { after } from "node:test";
+import puppeteer from "puppeteer-core";
+import { token } from "./support.mjs";
+
+export const is_firefox = Boolean(process.env.FIREFOX);
+export const browser = await puppeteer.launch(is_firefox ? { browser: "firefox", executablePath: process.env.FIREFOX, timeout: 0 } : {
+  executablePath: process.env.CHROMIUM, pipe: true, timeout: 0,
+  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP plain.example 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"] });
+after(() => browser.close());
+
+const types = { ".js": "text/javascript", ".wasm": "application/wasm", ".html": "text/html", ".css": "text/css" };
+
+/** Serves a folder, an empty page at /blank, and tokens for the space "list". */
+export async function site(test, root = "node_modules/hearsay") {
+  const made = { headers: {}, token: (user) => token(user, "list") };
+  const http = createServer(async (request, response) => {
+    const url = new URL(request.url, "http://site"), path = url.pathname === "/" ? "/index.html" : url.pathname;
+    const body = path === "/blank" ? "<!DOCTYPE html><title>Test</title>" : path === "/token" ? made.token(url.searchParams.get("user") ?? "ann")
+      : await readFile(root + path).catch(() => undefined);
+    response.writeHead(body ? 200 : 404, { "content-type": types[extname(path)] ?? "text/html", ...made.headers }).end(body);
+  }).listen(0, "127.0.0.1");
+  await once(http, "listening");
+  made.close = () => (http.close(), http.closeAllConnections());
+  test.after(made.close);
+  return Object.assign(made, { address: `http://127.0.0.1:${http.address().port}` });
+}
+
+/** A device: a profile of the browser with its own storage. An error in a script of its tabs fails the test. */
+export async function device(test) {
+  const context = await browser.createBrowserContext(), errors = [];
+  test.after(async () => {
+    await context.close();
+    if (errors.length !== 0) throw errors[0];
+  });
+  return async (address) => {
+    const page = await context.newPage();
+    page.setDefaultTimeout(60_000);
+    page.on("pageerror", (error) => errors.push(error));
+    return await page.goto(address), page;
+  };
+}
+
+/** Opens the space "list" as the variable `space` of a page. */
+export const open_in = (page, servers = [], options = {}) => page.evaluate(async (server, options) => {
+  const user = options.user ?? "ann", token = async () => {
+    const answer = await fetch(`/token?user=${user}`);
+    return answer.ok ? answer.text() : Promise.reject(new Error("please log in"));
+  };
+  globalThis.space = await (await import("/replica.js")).open("list", { user, ...server.length !== 0 && { server, token }, ...options });
+}, servers.map((each) => each.url), options);

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Replicas in this process.
+import { open } from "hearsay/replica";
+import WebSocket from "ws";
+import { token } from "./support.mjs";
+
+/** Opens the space "list" until the end of a test. */
+export async function client(test, servers, user, { access = "write", ...options } = {}) {
+  const remote = servers && { server: [servers].flat().map((each) => each.url), token: () => token(user, "list", access), WebSocket };
+  const space = await open("list", { user, ...remote, ...options });
+  test.after(() => space.discard());
+  return space;
+}
+
+/** The details of the events of a type, from now on. */
+export function events(target, type = "change") {
+  const all = [];
+  return target.addEventListener(type, (event) => all.push(event.detail)), all;
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Follows docs/guide/javascript.md from an empty folder to an application that works offline, with the installed programs.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { test } from "node:test";
+import { device } from "./browser.mjs";
+import { folder, free_port, kill, listens, server, start, until } from "./support.mjs";
+
+const [sync_port, http_port] = [await free_port(), await free_port()], prefix = folder();
+const manual = readFileSync(`${process.env.ROOT}/docs/guide/javascript.md`, "utf8").replaceAll("7500", sync_port).replaceAll("8400", http_port);
+for (const each of ["programs", "server"]) execFileSync("cmake", ["--install", process.env.BUILD, "--component", each, "--prefix", prefix]);
+process.env.PATH = `${prefix}/bin:${process.env.PATH}`;
+
+test("the example for Node.js", async () => {
+  const hub = await server("--dev");
+  writeFileSync("example.js", manual.match(/## Node.js\n\n```js\n(.*?)```/s)[1].replace(/ws:\/\/localhost:\d+/, hub.url));
+  for (let run = 0; run < 2; ++run) assert.deepEqual(await once(start(process.execPath, ["example.js"]), "exit"), [0, null]);
+  assert.equal(await hub.value("list/42", "runs"), 2);
+});
+
+test("the offline application with a login", async (t) => {
+  process.chdir(folder());
+  execFileSync("sh", ["-ec", manual.match(/```sh\n(.*?)```/s)[1]], { env: { ...process.env, npm_config_prefer_offline: "true", npm_config_audit: "false" } });
+  for (const [, text, name] of manual.matchAll(/```\w+\n((?:\/\/|<!--) (\S+\.(?:jsx?|html))\b.*?)```/gs)) mkdirSync(dirname(name), { recursive: true }), writeFileSync(name, text);
+  const [build, ...programs] = manual.match(/^ {4}npx vite build\n.*\n.*/m)[0].split("\n").map((line) => line.trim().split(" "));
+  execFileSync(build[0], build.slice(1));
+  let running = [];
+  const start_all = async () => {
+    running = programs.map(([program, ...words]) => start(program, words));
+    await until(async () => await listens(sync_port) && await listens(http_port));
+  };
+  const stop_all = () => Promise.all(running.map(kill));
+  t.after(stop_all);
+
+  const shows = (page, ...lines) => until(() => page.$$eval("li, [role=status]", (all) => all.map((each) => each.textContent)), lines);
+  const enter = async (page, name, text) => (await page.waitForSelector(`[name=${name}]`)).type(text);
+  const login = async (page, user) => (await enter(page, "user", user), await enter(page, "password", "secret\n"), page);
+  const visit = async (user) => login(await (await device(t))(`http://localhost:${http_port}`), user);
+
+  await start_all();
+  const [ann, phone, bob] = [await visit("ann"), await visit("ann"), await visit("bob")];
+  await enter(ann, "title", "Milk\n");
+  await shows(ann, "Milk", "Saved"), await shows(phone, "Milk", "Saved"), await shows(bob, "Saved");
+
+  await ann.evaluate("navigator.serviceWorker.ready");
+  await stop_all();
+  await ann.reload();
+  await enter(ann, "title", "Tea\n"), await enter(ann, "title", "Beer\n");
+  await shows(ann, "Milk", "Tea", "Beer", "Saved on this device");
+  await ann.click("button::-p-text(Undo)");
+  await shows(ann, "Milk", "Tea", "Saved on this device");
+  await ann.reload();
+
+  await start_all();  // the backend has forgotten the login
+  await login(ann, "ann");
+  await shows(ann, "Milk", "Tea", "Saved"), await shows(phone, "Milk", "Tea", "Saved");
+  await ann.click("button::-p-text(Log out)");
+  await until(() => ann.evaluate("indexedDB.databases()"), []);
+  await shows(await login(ann, "bob"), "Saved");
+});

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Replicas in Node.js with killed processes, damaged folders, wrong clocks and refused tokens.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import { createInterface } from "node:readline";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { Forbidden, open } from "hearsay/replica";
+import WebSocket from "ws";
+import { client, events } from "./clients.mjs";
+import { folder, kill, random, scaled, seeds, server, start, token, until } from "./support.mjs";
+
+const script = (text) => start(process.execPath, ["--input-type=module", "-e", `import { open } from "hearsay/replica"; import WebSocket from "ws"; ${text}`]);
+const file_in = (home) => `${home}/${fs.readdirSync(home)[0]}/entries`;
+
+for (const seed of seeds(scaled(4))) test(`no confirmed write is lost or doubled while replicas and servers are killed, seed ${seed}`, async (t) => {
+  const draw = random(seed), first = await server(), servers = [first, await first.follower()];
+  const users = ["ann", "bob"].map((name) => ({ name, home: folder(), written: 0, confirmed: new Set() }));
+  const run = async (user) => {
+    const options = { server: servers.map((each) => each.url), user: user.name, token: token(user.name, "list"), folder: user.home };
+    const child = script(`const space = await open("list", { ...${JSON.stringify(options)}, WebSocket }), all = space.document("all");
+      for (let i = ${user.written += 100_000}; ; ++i) {
+        all.update(() => (all.set("/list/-", "${user.name} " + i), all.add("/counts/${user.name} " + i), all.set("/filler", "x".repeat(i % 7 ? 0 : 20_000) + i)));
+        (i % 3 ? space.keep() : space.sync()).then(() => console.log(i));
+        await new Promise((next) => setTimeout(next, i % 5));
+      }`);
+    const lines = createInterface(child.stdout).on("line", (line) => user.confirmed.add(`${user.name} ${line}`));
+    await once(lines, "line");
+    await pause(draw(300));
+    await kill(child);
+  };
+  for (let round = 0; round < 6; ++round) {
+    const victim = servers[draw(2)];
+    await Promise.all([...users.map(run), pause(draw(500)).then(() => victim.kill())]);
+    await victim.start();
+  }
+  const spaces = await Promise.all(users.map((each) => client(t, servers, each.name, { folder: each.home })));
+  await Promise.all(spaces.map((each) => each.sync()));
+  for (const read of [...servers.map((each) => () => each.value("list", "all")), ...spaces.map((each) => () => each.document("all").value)]) {
+    await until(async () => {
+      const { list = [], counts = {} } = await read() ?? {}, found = new Set(list);
+      return {
+        lost: users.flatMap((each) => [...each.confirmed].filter((item) => !found.has(item))), doubled: list.length - found.size,
+        torn: [...list, ...Object.keys(counts)].filter((item) => counts[item] !== 1 || !found.has(item)),
+      };
+    }, { lost: [], doubled: 0, torn: [] });
+  }
+  await Promise.all(servers.map((each) => each.kill()));
+});
+
+test("a process that writes once and ends loses nothing, and two cannot share a folder", async (t) => {
+  const [home, hub] = [`${folder()}/${"long".repeat(40)}`, await server("--dev")];
+  assert.deepEqual(await once(script(`(await open("list", { folder: "${home}" })).counter("hits").add(1);`), "exit"), [0, null]);
+  const brief = `const space = await open("list", { server: "${hub.url}", user: "bob", WebSocket }); space.counter("hits").add(10); await space.close();`;
+  assert.deepEqual(await once(script(brief), "exit"), [0, null]);
+  const space = await open("list", { folder: home, server: hub.url, WebSocket });
+  t.after(() => space.close());
+  assert.deepEqual([space.counter("hits").value, space.status.saved, space.status.kept, space.status.ready], [1, false, true, false]);
+  await space.sync(), await space.ready();
+  assert.deepEqual([space.counter("hits").value, await hub.value("list", "hits")], [11, 11]);
+  const second = script(`await open("list", { folder: "${home}" }).catch((error) => console.log(error.message));`);
+  assert.match(String((await once(second.stdout, "data"))[0]), /another process uses the folder/);
+});
+
+test("a replica starts offline with what it had, and close does not drop the only copy of a change", async (t) => {
+  const [home, hub] = [folder(), await server()];
+  const before = await client(t, hub, "ann", { folder: home });
+  before.counter("hits").add();
+  await before.ready(), await before.close(), await hub.kill();
+  const after = await open("list", { server: hub.url, user: "ann", token: () => token("ann", "list"), folder: home, WebSocket });
+  assert.deepEqual([after.counter("hits").value, after.status.saved, after.status.ready], [1, true, true]);
+  after.counter("hits").add();
+  await assert.rejects(after.sync({ timeout: 300 }), { name: "TimeoutError", message: /no connection to/ });
+  await after.close();
+
+  const diskless = await client(t, hub, "bob");
+  diskless.counter("hits").add(10);
+  await assert.rejects(diskless.close(), /stays open/);
+  await hub.start(), await diskless.sync(), await diskless.close();
+  assert.equal(await hub.value("list", "hits"), 11);
+});
+
+test("a torn entry, damage and a removed folder lose no more than they must", async () => {
+  const home = folder(), hits = async (add) => {
+    const space = await open("list", { folder: home }), warnings = events(space, "warning");
+    for (let i = 0; i < add; ++i) space.counter("hits").add(), await space.keep();
+    const { value } = space.counter("hits");
+    return await pause(1), await space.close(), [value, warnings.length];
+  };
+  await hits(5);
+  const whole = fs.readFileSync(file_in(home));
+  fs.writeFileSync(file_in(home), whole.subarray(0, -3));
+  assert.deepEqual([await hits(1), await hits(0)], [[5, 0], [5, 0]]);
+  fs.writeFileSync(file_in(home), whole.with(40, whole[40] ^ 1));
+  assert.deepEqual([await hits(0), fs.statSync(`${file_in(home)}.damaged`).size], [[0, 1], whole.length]);
+
+  const space = await open("list", { folder: home });
+  space.counter("hits").add(7), await space.keep();
+  fs.rmSync(home, { recursive: true });
+  space.counter("hits").add(), await space.close();
+  assert.deepEqual(await hits(0), [8, 0]);
+});
+
+test("overwrites do not fill the folder", async (t) => {
+  const home = folder(), space = await client(t, await server("--rate", "64MB"), "ann", { folder: home });
+  for (let i = 0; i < scaled(4000); ++i) space.map("map").set(`key ${i % 10}`, String(i).padEnd(5000)), await space.keep();
+  assert(fs.statSync(file_in(home)).size < 1_000_000);
+});
+
+test("a clock that is a day off delays no write", async (t) => {
+  const hub = await server();
+  for (const error of [86_400_000, -86_400_000]) {
+    const options = { server: hub.url, user: "ann", token: token("ann", "list"), folder: folder() };
+    const wrong = (key) => script(`const { now } = Date; Date.now = () => now() + ${error};
+      const space = await open("list", { ...${JSON.stringify(options)}, WebSocket });
+      ${key === "ready" ? "await space.ready();" : ""}
+      space.map("map").set("${key}", "${error}"), space.document("plan").set("/${key}", ${error}), await space.sync(), await space.close();`);
+    for (const key of ["ready", "again"]) assert.deepEqual(await once(wrong(key), "exit"), [0, null]);
+    const bob = await client(t, hub, `bob ${error}`);
+    await until(() => [bob.map("map").value, bob.document("plan").value],
+      [new Map([["again", `${error}`], ["ready", `${error}`]]), { again: error, ready: error }]);
+  }
+});
+
+test("an expired login loses nothing, a reader cannot write, and another user gets nothing", async (t) => {
+  const hub = await server();
+  let login = () => token("ann", "list", "write", 1);
+  const ann = await client(t, hub, "ann", { token: () => login() });
+  await ann.ready();
+  login = () => Promise.reject(new Error("please log in"));
+  await until(() => /please log in/.test(ann.status.problem));
+  ann.counter("hits").add();
+  login = () => token("eve", "list");
+  await until(() => /belong to the user "ann"/.test(ann.status.problem));
+  assert.throws(() => ann.counter("hits").add(), Forbidden);
+  assert.equal(await hub.value("list", "hits"), undefined);
+  login = () => token("ann", "list");
+  await ann.sync();
+
+  const carol = await client(t, hub, "carol", { access: "read" });
+  await carol.ready();
+  assert.throws(() => carol.counter("hits").add(), { name: "Forbidden", message: /may only read/ });
+  assert.deepEqual([carol.counter("hits").value, carol.status.may_write, carol.status.saved], [1, false, true]);
+});
+
+test("a deleted space leaves the device", async (t) => {
+  const [home, hub] = [folder(), await server()], space = await client(t, hub, "ann", { folder: home });
+  const [diary, ended] = [space.document("diary"), events(space, "close")];
+  diary.set("/today", "secret"), await space.sync();
+  assert.equal(diary.value.today, "secret");
+  await hub.ask("DELETE", "/spaces/list");
+  await until(() => [ended.map((each) => each.message), fs.readdirSync(home), diary.value], [["the space was deleted"], [], {}]);
+});
+
+test("after a trap, nothing more is saved, and the space can be opened again", async (t) => {
+  const home = folder(), space = await open("list", { folder: home }), ended = events(space, "close");
+  space.counter("hits").add(), await space.keep();
+  t.mock.method(Date, "now", () => { throw new Error("the clock has failed"); }, { times: 1 });
+  assert.throws(() => space.map("map").set("key", "value"), /hearsay has failed/);
+  assert.throws(() => space.counter("hits").add(), /hearsay has failed/);
+  await until(() => ended.length, 1);
+  const again = await open("list", { folder: home });
+  assert.deepEqual([again.counter("hits").value, again.map("map").value.size], [1, 0]);
+  await again.close();
+});

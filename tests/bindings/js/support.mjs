@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Real servers, a backend that makes their tokens, and seeded random numbers. See run.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { generateKeyPairSync, sign } from "node:crypto";
+import { once } from "node:events";
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { setTimeout as pause } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+
+export const effort = Number(process.env.HEARSAY_EFFORT ?? 100);
+export const scaled = (full) => Math.max(1, Math.floor((full * effort) / 100));
+export const folder = () => mkdtempSync(`${tmpdir()}/t`);
+
+export async function until(look, wanted = true) {
+  const end = performance.now() + 60_000;
+  for (let found; !isDeepStrictEqual(found = await look(), wanted); await pause(5)) if (performance.now() > end) assert.deepEqual(found, wanted);
+}
+
+/** The seeds of a test. HEARSAY_SEED replays one. */
+export const seeds = (count) => (process.env.HEARSAY_SEED ? [Number(process.env.HEARSAY_SEED)]
+  : Array.from({ length: count }, (_, index) => Number(process.env.HEARSAY_NEW_SEEDS ?? 1) + index));
+/** Returns a function that draws a number below its argument. */
+export function random(seed) {
+  return (end) => {
+    let bits = Math.imul((seed = (seed + 0x6d2b79f5) | 0) ^ (seed >>> 15), seed | 1);
+    bits ^= bits + Math.imul(bits ^ (bits >>> 7), bits | 61);
+    return ((bits ^ (bits >>> 14)) >>> 0) % end;
+  };
+}
+
+const keys = generateKeyPairSync("ec", { namedCurve: "P-256" }), home = folder();
+writeFileSync(`${home}/public.pem`, keys.publicKey.export({ type: "spki", format: "pem" }));
+
+export function token(sub, space, access = "write", seconds = 600) {
+  const iat = (performance.timeOrigin + performance.now()) / 1000;  // tests change Date.now
+  const signed = [{ alg: "ES256" }, { sub, aud: "eu", iat, exp: iat + seconds, space, access }].map((each) => Buffer.from(JSON.stringify(each)).toString("base64url")).join(".");
+  return `${signed}.${sign("sha256", Buffer.from(signed), { key: keys.privateKey, dsaEncoding: "ieee-p1363" }).toString("base64url")}`;
+}
+writeFileSync(`${home}/admin.jwt`, token("second", "*", "admin", 86_400));
+
+const running = new Set();
+process.on("exit", () => running.forEach((each) => each.kill("SIGKILL")));
+
+/** Starts a program, which ends with this one. */
+export function start(program, words, options = {}) {
+  const child = spawn(program, words, { stdio: ["pipe", "pipe", "inherit"], ...options });
+  running.add(child.on("exit", () => running.delete(child)));
+  return child;
+}
+export async function kill(child) {
+  child.ref();
+  if (running.has(child) && child.kill("SIGKILL")) await once(child, "exit");
+}
+
+export async function free_port() {
+  const probe = createServer().listen(0, "127.0.0.1");
+  await once(probe, "listening");
+  const { port } = probe.address();
+  return await once(probe.close(), "close"), port;
+}
+export const listens = (port) => new Promise((done) => {
+  const socket = connect(port, "127.0.0.1", () => (socket.destroy(), done(true))).on("error", () => done(false));
+});
+
+export async function server(...options) {
+  const port = await free_port();
+  const words = ["--data-dir", folder(), "--listen", port, ...options.includes("--dev") ? [] : ["--token-key", `${home}/public.pem`, "--audience", "eu"], ...options];
+  return {
+    url: `ws://127.0.0.1:${port}/sync`,
+    async start() {
+      if (running.has(this.process)) return this;
+      this.process = start(process.env.SERVER, words, { stdio: "ignore" });
+      this.process.unref();
+      return await until(() => listens(port)), this;
+    },
+    kill() { return kill(this.process); },
+    follower() { return server("--follow", this.url, "--token-file", `${home}/admin.jwt`); },
+    async ask(method, path) {
+      const headers = { authorization: `Bearer ${token("backend", "*", "admin")}` };
+      return (await fetch(`http://127.0.0.1:${port}${path}`, { method, headers })).json();
+    },
+    /** As the disk has it. */
+    async value(space, name) { return (await this.ask("GET", `/spaces/${space}`)).objects?.find((each) => each.name === name)?.value; },
+  }.start();
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+/* global space, indexedDB, IDBObjectStore, IDBDatabase */
+// Replicas in a real browser: reloads, several tabs, and a storage that fails.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { device, is_firefox, open_in, site } from "./browser.mjs";
+import { random, scaled, seeds, server, token, until } from "./support.mjs";
+
+async function tabs(t, servers = []) {
+  const [home, new_tab] = [await site(t), await device(t)];
+  const load = async (page, options) => (await page.goto(`${home.address}/blank`), await open_in(page, servers, options), page);
+  return { home, new_tab, load, tab: async (options) => load(await new_tab("about:blank"), options) };
+}
+const hits = (page) => () => page.evaluate("space.counter('hits').value");
+const slots = (page) => page.evaluate(() => new Promise((done) => {
+  indexedDB.open("hearsay list ann").onsuccess = ({ target: { result } }) => {
+    result.transaction("entries").objectStore("entries").getAllKeys().onsuccess = ({ target }) => done(new Set(target.result.map(([slot]) => slot)).size);
+    result.close();
+  };
+}));
+
+for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lost or doubled, seed ${seed}`, async (t) => {
+  const draw = random(seed), first = await server(), servers = [first, await first.follower()];
+  const { home, tab, load } = await tabs(t, servers), open = [], confirmed = new Set(), saved = new Set();
+  const good_token = home.token = (user) => token(user, "list", "write", 2);
+  let written = 0;
+  const write = (page, count) => page.evaluate((from, count) => {
+    const all = space.document("all");
+    for (let item = from; item < from + count; ++item) {
+      all.update(() => (all.set("/list/-", item), all.add(`/counts/n${item}`), item % 9 || all.set("/filler", "x".repeat(50_000) + item)));
+      const tell = () => {
+        if (space.status.kept) console.log("kept", item);
+        if (space.status.saved) console.log("saved", item), space.removeEventListener("status", tell);
+      };
+      tell(), space.addEventListener("status", tell);
+      space.keep().then(() => console.log("kept", item), () => {});
+    }
+  }, (written += count) - count, count);
+  const add_tab = async () => open.push((await tab()).on("console", (line) => {
+    const [what, item] = line.text().split(" ");
+    if (what === "kept" || what === "saved") confirmed.add(Number(item));
+    if (what === "saved") saved.add(Number(item));
+  }));
+
+  for (let turn = 0; turn < 60; ++turn) {
+    const choice = draw(20), page = open[draw(open.length || 1)];
+    if (!page || (choice < 2 && open.length < 3)) await add_tab();
+    else if (choice < 10) await write(page, 1 + draw(3));
+    else if (choice < 12) await write(page, 1), await load(page);
+    else if (choice < 14) await write(page, 1), await open.splice(open.indexOf(page), 1)[0].close();
+    else if (choice < 16) await page.evaluate((period) => {
+      const put = globalThis.put ??= IDBObjectStore.prototype.put;
+      let count = 0;
+      IDBObjectStore.prototype.put = function (...given) {
+        const request = put.apply(this, given);
+        if (++count % period === 0) this.add(...given);  // fails later, and aborts the transaction
+        return request;
+      };
+    }, [1, 2, 1e9][draw(3)]);
+    else if (choice < 17) home.token = draw(2) ? () => undefined : good_token;
+    else await servers[draw(2)][draw(2) ? "kill" : "start"]();
+    await pause(draw(4) ? draw(10) : draw(200));
+  }
+
+  // The device alone has all that was kept, and the servers alone all that was saved.
+  await Promise.all(servers.map((each) => each.kill()));
+  for (const page of open.splice(0)) await page.close();
+  const faults = (wanted, { list = [], counts = {} } = {}) => ({
+    lost: [...wanted].filter((item) => !list.includes(item)), doubled: list.length - new Set(list).size,
+    torn: [...list, ...Object.keys(counts).map((key) => Number(key.slice(1)))].filter((item) => counts[`n${item}`] !== 1 || !list.includes(item)),
+  });
+  const none = { lost: [], doubled: 0, torn: [] };
+  home.token = () => undefined;
+  await Promise.all(servers.map((each) => each.start()));
+  for (const each of servers) await until(async () => faults(saved, await each.value("list", "all")), none);
+  const last = await tab(), value = () => last.evaluate("space.document('all').value");
+  await until(async () => faults([...confirmed].filter((item) => !saved.has(item)), await value()), none);
+  await until(() => slots(last), 1);
+  home.token = good_token;
+  await last.evaluate("space.sync()");
+  for (const read of [value, ...servers.map((each) => () => each.value("list", "all"))]) await until(async () => faults(confirmed, await read()), none);
+  assert(confirmed.size > written / 4, `only ${confirmed.size} of ${written} writes were confirmed`);
+  await Promise.all(servers.map((each) => each.kill()));
+});
+
+test("tabs see each other without a server, and a write just before a reload survives", async (t) => {
+  const { tab, load } = await tabs(t), [one, two] = [await tab(), await tab()];
+  await one.evaluate("space.counter('hits').add(1), space.presence('here').set('one')");
+  await until(hits(two), 1);
+  await until(() => two.evaluate("[...space.presence('here').others.values()]"), ["one"]);
+  await two.close();
+  await Promise.all([one.waitForNavigation(), one.evaluate("space.counter('hits').add(10), location.reload()")]);
+  await open_in(one);
+  assert.equal(await hits(one)(), 11);
+  assert.equal(await hits(await load(one, { user: "bob" }))(), 0);
+});
+
+test("a tab is not saved while the work of a closed tab has not reached the server", async (t) => {
+  const hub = await server(), { tab, load } = await tabs(t, [hub]), [one, two] = [await tab(), await tab()];
+  await hub.kill();
+  await two.evaluate("space.counter('hits').add(), space.keep()");
+  await until(hits(one), 1);
+  await assert.rejects(two.evaluate("space.sync({ timeout: 300 })"), /has not saved/);  // a tab is no server
+  await two.close();
+  await until(() => slots(one), 1);
+  assert.deepEqual(await (await load(one)).evaluate("[space.status.saved, space.status.kept]"), [false, true]);
+  await hub.start(), await one.evaluate("space.sync()");
+  assert.equal(await hub.value("list", "hits"), 1);
+});
+
+test("a new tab has the work of one that is frozen", { skip: is_firefox }, async (t) => {
+  const { tab } = await tabs(t), frozen = await tab();
+  await frozen.evaluate("space.counter('hits').add(), space.keep()");
+  const debug = await frozen.createCDPSession();
+  await debug.send("Debugger.enable"), await debug.send("Debugger.pause");
+  assert.equal(await hits(await tab())(), 1);
+});
+
+test("a tab saves everything again after its database was cleared", { skip: is_firefox }, async (t) => {
+  const { home, tab, load } = await tabs(t), page = await tab();
+  await page.evaluate("space.counter('hits').add(), space.keep()");
+  await (await page.createCDPSession()).send("Storage.clearDataForOrigin", { origin: home.address, storageTypes: "indexeddb" });
+  await page.evaluate("space.counter('hits').add(), space.keep()");
+  assert.equal(await hits(await load(page))(), 2);
+});
+
+test("while the storage fails, kept is false, and the server gets the writes", async (t) => {
+  const hub = await server(), { tab } = await tabs(t, [hub]), page = await tab();
+  await page.evaluate(() => {
+    globalThis.works = IDBDatabase.prototype.transaction;
+    IDBDatabase.prototype.transaction = () => { throw new DOMException("the quota is exceeded", "QuotaExceededError"); };
+    return space.counter("hits").add(), space.sync();
+  });
+  assert.deepEqual(await page.evaluate("[space.status.kept, space.status.problem]"), [false, "this device cannot save the space: the quota is exceeded"]);
+  await page.evaluate("IDBDatabase.prototype.transaction = works, space.keep()");
+});
+
+test("discard ends the space in all tabs, and leaves nothing", async (t) => {
+  const { tab } = await tabs(t), [one, two] = [await tab(), await tab()];
+  await two.evaluate("space.counter('hits').add(), space.keep()");
+  await one.evaluate("space.discard()");
+  await assert.rejects(two.evaluate("space.counter('hits').add()"), /discarded in another tab/);
+  assert.deepEqual(await one.evaluate("indexedDB.databases()"), []);
+});
+
+test("a presence lasts in a tab whose timers do not run", async (t) => {
+  const hub = await server(), hidden = await (await tabs(t, [hub])).tab(), bob = await (await tabs(t, [hub])).tab({ user: "bob" });
+  await hidden.evaluate("space.presence('here').set('ann'), setTimeout = () => 0");
+  await until(() => bob.evaluate("space.presence('here').others.size"), 1);
+  await bob.evaluate("space.presence('here').addEventListener('change', () => globalThis.changed = true)");
+  await pause(14_000);  // its TTL is 10 s
+  assert.equal(await bob.evaluate("globalThis.changed"), undefined);
+  await hidden.evaluate("space.counter('hits').add(), space.sync()");
+});
+
+test("errors name what keeps the module from loading, and a page without HTTPS stores nothing", { skip: is_firefox }, async (t) => {
+  const { home, new_tab, tab } = await tabs(t);
+  await assert.rejects(tab({ wasm: "/missing.wasm" }), /cannot load \/missing.wasm: the server answers with the status 404/);
+  const plain = await new_tab(`${home.address.replace("127.0.0.1", "plain.example")}/blank`);
+  await open_in(plain);
+  assert.deepEqual(await plain.evaluate("space.counter('hits').add(), [space.counter('hits').value, space.status.kept]"), [1, false]);
+  home.headers = { "content-security-policy": "default-src 'self'" };
+  await assert.rejects(tab(), /Add 'wasm-unsafe-eval'/);
+});
