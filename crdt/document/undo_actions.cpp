@@ -3,7 +3,10 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 #include <utility>
+
+#include "route.hpp"
 
 namespace hearsay::detail::undoing {
 namespace {
@@ -117,18 +120,17 @@ void compare(const std::string& path, const picture& before, const picture& afte
              const std::string& focus) {
   if (before.kind == json_kind::absent && after.kind == json_kind::absent) return;
   if (after.kind == json_kind::absent) return to.push_back({sort::gone, path, before});
-  if (before.kind == json_kind::absent) {
-    // Others may create the same map, list, text or counter. So its content is taken back piece by piece.
+  if (before.kind != after.kind) {
+    // Others may add to a new map, list, text or counter. So its content is taken back piece by piece.
     const picture empty{after.kind,
                         {},
                         after.kind == json_kind::scalar    ? after.value
                         : after.kind == json_kind::text    ? json("")
                         : after.kind == json_kind::counter ? json(0)
                                                            : json()};
-    to.push_back({sort::made, path, {}, empty});
+    to.push_back({before.kind == json_kind::absent ? sort::made : sort::replaced, path, before, empty});
     return compare(path, empty, after, to);
   }
-  if (before.kind != after.kind) return to.push_back({sort::replaced, path, before, after});
   if (before.kind == json_kind::map) return compare_maps(path, before, after, to);
   if (before.kind == json_kind::list) return compare_lists(path, before, after, to, focus);
   if (before.value == after.value) return;
@@ -140,120 +142,8 @@ void compare(const std::string& path, const picture& before, const picture& afte
                 path, before, after});
 }
 
-// Notes the ids that the elements of a picture have got in its copy.
-void match(const picture& old, const picture& copy, new_ids& into) {
-  if (old.step.starts_with("~@") && old.step != copy.step) into[old.step] = copy.step;
-  if (old.kind != copy.kind || old.children.size() != copy.children.size()) return;
-  for (std::size_t i = 0; i < old.children.size(); ++i) match(old.children[i], copy.children[i], into);
-}
-
-void rename_steps(picture& of, const new_ids& all) {
-  if (const auto found = all.find(of.step); found != all.end()) of.step = found->second;
-  for (picture& each : of.children) rename_steps(each, all);
-}
-
-/// Takes one action back.
-struct reversal {
-  void write(const std::string& path, function_ref<void()> change) const {
-    observe(x, path, change, inverse);
-  }
-
-  void put(const std::string& path, const picture& old) {
-    write(path, [&] { x.set(by, path, value_of(old)); });
-    match(old, picture_of(x, path, old.step), renamed);
-  }
-
-  void insert(const std::string& list, std::size_t index, const picture& old) {
-    const json_path place = json_path(list) / index;
-    write(list + "/-", [&] { x.insert(by, place, value_of(old)); });
-    const std::string path = x.stable(place).str();
-    match(old, picture_of(x, path, last_step(path)), renamed);
-  }
-
-  // Somebody may have written to the erased map or list at the same time.
-  void bring_back(const std::string& path, const picture& old) {
-    const json_kind found = x.kind(path);
-    if (found == json_kind::absent) return put(path, old);
-    for (std::size_t i = 0; found == old.kind && i < old.children.size(); ++i) {
-      const picture& each = old.children[i];
-      found == json_kind::map ? bring_back(path + '/' + each.step, each) : insert(path, i, each);
-    }
-  }
-
-  std::size_t old_index(const action& done, const std::string& list) const {
-    if (done.follows.empty()) return 0;
-    const std::string before = list + '/' + done.follows;
-    const std::size_t self = done.is == sort::moved ? 1 : 0;
-    if (!x.contains(before)) return std::min(done.index, x.size(list) - self);
-    return x.index(before) + (self != 0 && x.index(done.path) < x.index(before) ? 0 : 1);
-  }
-
-  bool still_has(const std::string& path, const picture& wanted) const {
-    return x.kind(path) == wanted.kind && value_of(picture_of(x, path)) == value_of(wanted);
-  }
-
-  void run(const action& done) {
-    const std::string &path = done.path, parent = parent_of(path);
-    if (!path.empty() && x.kind(parent) < json_kind::list) return;  // somebody has replaced it
-    const json_kind found = x.kind(path);
-    switch (done.is) {
-      case sort::made:
-        if (still_has(path, done.after)) write(path, [&] { x.erase(by, path); });
-        return;
-      case sort::gone:
-        if (x.kind(parent) == json_kind::map) bring_back(path, done.before);
-        return;
-      case sort::replaced:
-        if (still_has(path, done.after)) put(path, done.before);
-        return;
-      case sort::counted:
-        if (found != json_kind::counter) return;
-        return write(path, [&] {
-          const auto back = done.before.value.get<std::uint64_t>() - done.after.value.get<std::uint64_t>();
-          x.increment(by, path, static_cast<std::int64_t>(back));
-        });
-      case sort::edited:
-        if (found == json_kind::text)
-          write(path, [&] { x.assign(by, path, done.after.value, done.before.value); });
-        return;
-      case sort::inserted:
-        if (found != json_kind::absent) write(path, [&] { x.erase(by, path); });
-        return;
-      case sort::erased:
-        if (x.kind(parent) == json_kind::list && found == json_kind::absent)
-          insert(parent, old_index(done, parent), done.before);
-        return;
-      case sort::moved:
-        if (found != json_kind::absent) write(path, [&] { x.move(by, path, old_index(done, parent)); });
-        return;
-    }
-  }
-
-  document& x;
-  replica& by;
-  std::vector<action>& inverse;
-  new_ids renamed{};
-};
-
-}  // namespace
-
-std::size_t action::size_bytes() const {
-  return sizeof(*this) + path.size() + bytes_of(before) + bytes_of(after);
-}
-
-void action::rename(const new_ids& all) {
-  for (std::size_t at = 0; (at = path.find("/~@", at)) != std::string::npos;) {
-    ++at;
-    const std::size_t size = path.find('/', at) - at;
-    if (const auto found = all.find(path.substr(at, size)); found != all.end())
-      path.replace(at, size, found->second);
-  }
-  if (const auto found = all.find(follows); found != all.end()) follows = found->second;
-  rename_steps(before, all);
-}
-
-void observe(const document& x, const json_path& given, function_ref<void()> change,
-             std::vector<action>& to) {
+void find_actions(const document& x, const json_path& given, function_ref<void()> change,
+                  std::vector<action>& to) {
   // A write creates missing parents, and cannot change a part of an atom.
   std::string path = given.str();
   x.kind(given);  // throws for a wrong syntax
@@ -274,6 +164,176 @@ void observe(const document& x, const json_path& given, function_ref<void()> cha
   compare(parent, before,
           x.kind(parent) == json_kind::list ? outline_of(x, parent, focus) : picture_of(x, parent), to,
           focus);
+}
+
+// Notes the ids that the elements of a picture have got in its copy.
+void match(const picture& old, const picture& copy, new_ids& into) {
+  if (old.step.starts_with("~@") && old.step != copy.step) into[old.step] = copy.step;
+  if (old.kind != copy.kind || old.children.size() != copy.children.size()) return;
+  for (std::size_t i = 0; i < old.children.size(); ++i) match(old.children[i], copy.children[i], into);
+}
+
+void rename_steps(picture& of, const new_ids& all) {
+  if (const auto found = all.find(of.step); found != all.end()) of.step = found->second;
+  for (picture& each : of.children) rename_steps(each, all);
+}
+
+// The node at a path, or `no_slot`.
+slot_number slot_at(const document& x, const std::string& path) {
+  const route way{json_path(path)};
+  const auto [at, steps] = way.follow(causal_access::store(x));
+  return steps == way.tokens.size() ? at : no_slot;
+}
+
+void for_each_item(const document& x, const std::string& path,
+                   function_ref<void(dot, const json_item&)> use) {
+  if (const slot_number at = slot_at(x, path); at != no_slot) causal_access::store(x)[at].items.for_each(use);
+}
+
+/// Takes one action back.
+struct reversal {
+  void write(const std::string& path, function_ref<void()> change) const {
+    observe(x, path, change, inverse);
+  }
+
+  void put(const std::string& path, const picture& old) {
+    write(path, [&] { x.set(by, path, value_of(old)); });
+    match(old, picture_of(x, path, old.step), renamed);
+  }
+
+  void insert(const std::string& list, std::size_t index, const picture& old) {
+    const json_path place = json_path(list) / index;
+    write(list + "/-", [&] { x.insert(by, place, value_of(old)); });
+    const std::string path = x.stable(place).str();
+    match(old, picture_of(x, path, last_step(path)), renamed);
+  }
+
+  // Somebody may have written into the erased value at the same time. If they have made a new one, which has
+  // a marker, only a map has room for both.
+  void bring_back(const std::string& path, const picture& old) {
+    const json_kind found = x.kind(path);
+    if (found == json_kind::absent) return put(path, old);
+    if (found != old.kind) return;
+    if (found != json_kind::map && causal_access::store(x).is_marked(slot_at(x, path), found)) return;
+    if (found == json_kind::counter && old.value.is_number_integer())
+      write(path, [&] { x.increment(by, path, old.value); });
+    if (found == json_kind::text)
+      write(path, [&] { x.splice(by, path, 0, 0, old.value.get_ref<const std::string&>()); });
+    for (std::size_t i = 0; i < old.children.size(); ++i) {
+      const picture& each = old.children[i];
+      found == json_kind::map ? bring_back(path + '/' + each.step, each) : insert(path, i, each);
+    }
+  }
+
+  std::size_t old_index(const action& done, const std::string& list) const {
+    if (done.follows.empty()) return 0;
+    const std::string before = list + '/' + done.follows;
+    const std::size_t self = done.is == sort::moved ? 1 : 0;
+    if (!x.contains(before)) return std::min(done.index, x.size(list) - self);
+    return x.index(before) + (self != 0 && x.index(done.path) < x.index(before) ? 0 : 1);
+  }
+
+  // Undoing a later step writes again, and a copy of a list has a derived writer.
+  bool is_news(const action& done, dot write) const {
+    return write.by != by.author() && derivation_of(write.by) == derivation::none &&
+           std::ranges::count(done.writes, write) == 0;
+  }
+
+  // A write of somebody else counts even if it has the same value.
+  bool still_has(const action& done) const {
+    if (x.kind(done.path) != done.after.kind || value_of(picture_of(x, done.path)) != value_of(done.after))
+      return false;
+    if (done.after.kind != json_kind::scalar) return true;
+    const json_item* const shown = causal_access::store(x).scalar(slot_at(x, done.path));
+    bool repeated = false;
+    for_each_item(x, done.path, [&](dot write, const json_item& each) {
+      repeated |= each.is_scalar() && each.bytes() == shown->bytes() && is_news(done, write);
+    });
+    return !repeated;
+  }
+
+  bool was_moved_since(const action& done) const {
+    const json_item* const last = causal_access::store(x).last_move(slot_at(x, done.path));
+    bool moved = false;
+    for_each_item(x, done.path,
+                  [&](dot write, const json_item& each) { moved |= &each == last && is_news(done, write); });
+    return moved;
+  }
+
+  // An erasure removes the markers of a counter, and all that was added to it.
+  bool was_erased_since(const action& done) const {
+    bool has_old_marker = done.writes.empty();
+    for_each_item(x, done.path,
+                  [&](dot write, const json_item&) { has_old_marker |= !is_news(done, write); });
+    return !has_old_marker;
+  }
+
+  void run(const action& done) {
+    const std::string &path = done.path, parent = parent_of(path);
+    if (!path.empty() && x.kind(parent) < json_kind::list) return;  // somebody has replaced it
+    const json_kind found = x.kind(path);
+    switch (done.is) {
+      case sort::made:
+        if (still_has(done)) write(path, [&] { x.erase(by, path); });
+        return;
+      case sort::gone:
+        if (x.kind(parent) == json_kind::map) bring_back(path, done.before);
+        return;
+      case sort::replaced:
+        if (still_has(done)) put(path, done.before);
+        return;
+      case sort::counted:
+        if (found != json_kind::counter || was_erased_since(done)) return;
+        return write(path, [&] {
+          const auto back = done.before.value.get<std::uint64_t>() - done.after.value.get<std::uint64_t>();
+          x.increment(by, path, static_cast<std::int64_t>(back));
+        });
+      case sort::edited:
+        if (found == json_kind::text)
+          write(path, [&] { x.assign(by, path, done.after.value, done.before.value); });
+        return;
+      case sort::inserted:
+        if (found != json_kind::absent) write(path, [&] { x.erase(by, path); });
+        return;
+      case sort::erased:
+        if (x.kind(parent) == json_kind::list && found == json_kind::absent)
+          insert(parent, old_index(done, parent), done.before);
+        return;
+      case sort::moved:
+        if (found != json_kind::absent && !was_moved_since(done))
+          write(path, [&] { x.move(by, path, old_index(done, parent)); });
+        return;
+    }
+  }
+
+  document& x;
+  replica& by;
+  std::vector<action>& inverse;
+  new_ids renamed{};
+};
+
+}  // namespace
+
+std::size_t action::size_bytes() const {
+  return sizeof(*this) + path.size() + writes.size() * sizeof(dot) + bytes_of(before) + bytes_of(after);
+}
+
+void action::rename(const new_ids& all) {
+  for (std::size_t at = 0; (at = path.find("/~@", at)) != std::string::npos;) {
+    ++at;
+    const std::size_t size = path.find('/', at) - at;
+    if (const auto found = all.find(path.substr(at, size)); found != all.end())
+      path.replace(at, size, found->second);
+  }
+  if (const auto found = all.find(follows); found != all.end()) follows = found->second;
+  rename_steps(before, all);
+}
+
+void observe(const document& x, const json_path& path, function_ref<void()> change, std::vector<action>& to) {
+  const std::size_t first = to.size();
+  find_actions(x, path, change, to);
+  for (action& each : std::span(to).subspan(first))
+    for_each_item(x, each.path, [&](dot write, const json_item&) { each.writes.push_back(write); });
 }
 
 new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse) {

@@ -30,7 +30,7 @@ struct action {
   enum class sort : std::uint8_t {
     made,      ///< a key was added: `after` has a scalar, or an empty value of another kind
     gone,      ///< a key was erased: `before`
-    replaced,  ///< `before` has become `after`, which is a scalar or has another kind
+    replaced,  ///< `before` has become `after`, which is a scalar or an empty value of another kind
     counted,   ///< a counter
     edited,    ///< a text
     inserted,  ///< an element
@@ -41,8 +41,9 @@ struct action {
   sort is;
   std::string path;
   picture before{}, after{};
-  std::string follows{};  ///< the step of the element behind which an erased or moved one was
-  std::size_t index = 0;  ///< where it was, in case that one is gone
+  std::string follows{};      ///< the step of the element behind which an erased or moved one was
+  std::size_t index = 0;      ///< where it was, in case that one is gone
+  std::vector<dot> writes{};  ///< the scalars, markers and moves that were at the path afterwards
 
   /// About its memory.
   std::size_t size_bytes() const;

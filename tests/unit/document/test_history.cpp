@@ -135,7 +135,11 @@ TEST_CASE("document_history: undo leaves what others have written") {
   // The value at first, Ann's patch, Bob's patch after it, and the value after Ann's undo.
   const json all = parsed(R"([
     [{"t":1}, {"op":"add","path":"/t","value":2}, {"op":"add","path":"/t","value":3}, {"t":3}],
+    [{"t":1}, {"op":"add","path":"/t","value":2}, {"op":"add","path":"/t","value":2}, {"t":2}],
     [{"t":1}, {"op":"remove","path":"/t"}, {"op":"add","path":"/t","value":3}, {"t":3}],
+    [{"l":[1,2]}, {"op":"remove","path":"/l"}, {"op":"add","path":"/l","value":[1,2]}, {"l":[1,2]}],
+    [{"m":null}, {"op":"add","path":"/m","value":{"a":1}}, {"op":"add","path":"/m/b","value":2}, {"m":{"b":2}}],
+    [[1,2,3,4], {"op":"move","from":"/0","path":"/1"}, {"op":"move","from":"/1","path":"/3"}, [2,3,4,1]],
     [{}, {"op":"add","path":"/m","value":{"a":1}}, {"op":"add","path":"/m/b","value":2}, {"m":{"b":2}}],
     [{"m":{"a":1}}, {"op":"remove","path":"/m"}, {"op":"add","path":"/m","value":{"b":2}}, {"m":{"a":1,"b":2}}],
     [{"m":{"a":1}}, {"op":"remove","path":"/m/a"}, {"op":"remove","path":"/m"}, {}],
@@ -163,6 +167,24 @@ TEST_CASE("document_history: undo leaves what others have written") {
   x.increment(bob, "/n", 10), x.splice(bob, "/t", 4, 0, " and tea");
   mine.undo(x, ann);
   CHECK(x.get() == parsed(R"({"n":10,"t":" and tea"})"));
+
+  mine.increment(x, ann, "/n", 5);
+  x.erase(bob, "/n"), x.increment(bob, "/n", 1);
+  mine.undo(x, ann);
+  CHECK(x.get("/n") == 1);
+}
+
+TEST_CASE("document_history: undo keeps what others have written at the same time") {
+  replica ann, bob;
+  document x;
+  document_history mine;
+  x.set(bob, "/n", as_counter(10)), x.set(bob, "/t", as_text("milk"));
+  document y = x;
+  mine.erase(x, ann, "/n"), mine.erase(x, ann, "/t"), mine.set(x, ann, "/done", true);
+  y.increment(bob, "/n", 1), y.splice(bob, "/t", 4, 0, " and tea"), y.set(bob, "/done", true);
+  x.merge(y);
+  mine.undo(x, ann);
+  CHECK(x.get() == parsed(R"({"done":true,"n":11,"t":"milk and tea"})"));
 }
 
 TEST_CASE("document_history: it forgets the oldest steps beyond its limits") {
