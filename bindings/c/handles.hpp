@@ -13,6 +13,7 @@
 
 #include "node_state.hpp"
 #include "token_box.hpp"
+#include "transport/dynamic/undo_steps.hpp"
 #include "transport/settings/cluster_keys.hpp"
 
 struct hearsay_node {
@@ -31,5 +32,6 @@ struct hearsay_node {
 struct hearsay_object {
   std::shared_ptr<hearsay::c::node_state> state;
   hearsay::any_object object;
-  bool holds_bytes = false;  ///< it was opened as `HEARSAY_BYTES_MAP`
+  bool holds_bytes = false;              ///< it was opened as `HEARSAY_BYTES_MAP`
+  hearsay::dynamic::undo_steps steps{};  ///< of a document, and under its lock
 };

@@ -33,9 +33,24 @@ hearsay_status write_at(hearsay_object* handle, const char* path, std::size_t pa
   return guarded([&] {
     const json_path at{std::string(bytes_of(path, path_size, "path"))};
     const json parsed = parse_value(value);
-    update<one_of<document>>(
-        handle, [&](document& state, replica& me) { with_paths([&] { write(state, me, at, parsed); }); });
+    update<one_of<document>>(handle, [&](document& state, replica& me) {
+      with_paths([&] { handle->steps.write(state, me, at, [&] { write(state, me, at, parsed); }); });
+    });
   });
+}
+
+any_object::outcome carry_out(hearsay_object& handle, document& state, replica& me, const json& operation) {
+  return handle.steps.carry_out(state, me, operation);
+}
+any_object::outcome carry_out(hearsay_object&, tree<document>& state, replica& me, const json& operation) {
+  return dynamic::carry_out(state, me, operation);
+}
+
+json answer_of(const hearsay_object& handle, const document& state, const json& question) {
+  return handle.steps.answer(state, question);
+}
+json answer_of(const hearsay_object&, const tree<document>& state, const json& question) {
+  return dynamic::answer(state, question);
 }
 
 /// The position and the size of a slice, by the rules of Python.
@@ -163,9 +178,13 @@ hearsay_status hearsay_apply(hearsay_object* object, const char* operation, char
   return guarded([&] {
     const json wanted = parse_object(operation, "members of the operation");
     hearsay::any_object::outcome result;
-    update<structured>(object, [&](auto& state, hearsay::replica& me) {
-      with_paths([&] { result = hearsay::dynamic::carry_out(state, me, wanted); });
-    });
+    if (hearsay::dynamic::undo_steps::is_setting(wanted)) {
+      read<one_of<hearsay::document>>(object, [&](const auto&) { object->steps.carry_out(wanted); });
+    } else {
+      update<structured>(object, [&](auto& state, hearsay::replica& me) {
+        with_paths([&] { result = carry_out(*object, state, me, wanted); });
+      });
+    }
     if (outcome == nullptr) return;
     *outcome = !result.value.is_null()
                    ? text_of({{"existed", result.existed}, {"value", std::move(result.value)}})
@@ -194,9 +213,8 @@ hearsay_status hearsay_query(hearsay_object* object, const char* question, char*
     required(answer, "answer");
     const json wanted = parse_object(question, "members of the question");
     json found;
-    read<structured>(object, [&](const auto& state) {
-      with_paths([&] { found = hearsay::dynamic::answer(state, wanted); });
-    });
+    read<structured>(
+        object, [&](const auto& state) { with_paths([&] { found = answer_of(*object, state, wanted); }); });
     *answer = text_of(found);
   });
 }

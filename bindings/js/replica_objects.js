@@ -8,6 +8,7 @@ import { json_of, position, string } from "./replica_module.js";
 /** An object has a copy of its value in JavaScript only while somebody reads it or listens. */
 export class SharedObject extends EventTarget {
   #opened = 0;
+  #has_listened = false;  // within `update`, where it could not follow
 
   /** @param {Driver} driver @param {string} kind @param {string} name */
   constructor(driver, kind, name) {
@@ -40,7 +41,7 @@ export class SharedObject extends EventTarget {
 
   /** @type {EventTarget["addEventListener"]} */
   addEventListener(type, listener, options) {
-    if (!this.driver.core.trapped) this.follow();
+    this.#has_listened = !this.driver.core.trapped && !this.follow();
     super.addEventListener(type, listener, options);
   }
 
@@ -73,6 +74,7 @@ export class SharedObject extends EventTarget {
       return result;
     } finally {
       driver.updating = outer;
+      if (this.#has_listened && !driver.core.trapped) this.#has_listened = !this.follow();
       driver.written();
       driver.refresh(handle);
     }
@@ -226,8 +228,15 @@ export class JsonDocument extends SharedObject {
   }
   /** @type {SharedObject["write"]} */
   write(...given) {
-    if (this.#remembers) this.driver.after_writes.add(this.#end_step);
-    return super.write(...given);
+    return this.#begin_step(), super.write(...given);
+  }
+  /** @param {() => any} writes */
+  update(writes) { return this.#begin_step(), super.update(writes); }
+  #begin_step() {
+    const { after_writes, core, ended } = this.driver;
+    if (!this.#remembers || ended || after_writes.has(this.#end_step)) return;
+    core.call("apply", this.handle, '{"do":"begin_step"}');
+    after_writes.add(this.#end_step);
   }
 
   get value() { return this.follow() ? this.#value : this.ask({}); }
@@ -251,15 +260,10 @@ export class JsonDocument extends SharedObject {
   patch(patch) { this.carry_out({ do: "patch", patch }); }
 
   remember() { this.#remembers ||= (this.driver.core.call("apply", this.handle, '{"do":"remember"}'), true); }
-  get can_undo() { return !this.driver.ended && this.ask({ ask: "history" })[0]; }
-  get can_redo() { return !this.driver.ended && this.ask({ ask: "history" })[1]; }
-  undo() { this.#revert("undo"); }
-  redo() { this.#revert("redo"); }
-  /** @param {string} what */
-  #revert(what) {
-    if (!this.#remembers) throw new Error(`'${this.name}' has no history: open it with { undo: true }`);
-    this.carry_out({ do: what });
-  }
+  get can_undo() { return !this.driver.ended && this.ask({ ask: "history" }).can_undo; }
+  get can_redo() { return !this.driver.ended && this.ask({ ask: "history" }).can_redo; }
+  undo() { this.carry_out({ do: "undo" }); }
+  redo() { this.carry_out({ do: "redo" }); }
 }
 
 /** The values that the other replicas publish, by their ids. */

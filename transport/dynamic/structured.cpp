@@ -54,26 +54,6 @@ any_object::outcome carry_out(document& state, replica& me, const json& operatio
   return change_document(state, me, in, in.string("do"));
 }
 
-any_object::outcome carry_out(document& state, replica& me, const json& operation,
-                              document_history& history) {
-  operation_reader in(kind::document, operation);
-  const std::string& what = in.string("do");
-  any_object::outcome result{.existed = true};
-  if (what == "undo" || what == "redo") {
-    in.require_no_others();
-    what == "undo" ? history.undo(state, me) : history.redo(state, me);
-  } else if (what == "patch" && operation.dump().find("seen\":") == std::string::npos) {
-    const json& operations = in.member("patch");
-    in.require_no_others();
-    history.patch(state, me, operations);
-  } else {  // the others can change any part of the document
-    const bool local = in.has("path") && !in.has("seen");
-    history.record(state, me, local ? in.string("path") : "",
-                   [&] { result = carry_out(state, me, operation); });
-  }
-  return result;
-}
-
 any_object::outcome carry_out(tree<document>& state, replica& me, const json& operation) {
   operation_reader in(kind::tree, operation);
   const std::string& what = in.string("do");

@@ -11,10 +11,6 @@ namespace hearsay::dynamic {
 
 any_object::outcome carry_out(tree<document>& state, replica& me, const nlohmann::json& operation);
 
-/// The same for a document whose changes a history notes. It also has the operations "undo" and "redo".
-any_object::outcome carry_out(document& state, replica& me, const nlohmann::json& operation,
-                              document_history& history);
-
 nlohmann::json answer(const document& state, const nlohmann::json& question);
 nlohmann::json answer(const tree<document>& state, const nlohmann::json& question);
 

@@ -1,37 +1,30 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <hearsay/document/detail/transaction.hpp>
-#include <hearsay/document/document_history.hpp>
-
 #include "object_handle.hpp"
+#include "transport/dynamic/undo_steps.hpp"
 
 namespace hearsay::js {
 
-/// A document. After the operation `remember`, it also has `undo`, `redo` and `end_step`, and the question
-/// `history`. It always has the question `stable`. The news are a JSON Patch.
+/// A document with its undo history. It also has the question `stable`. The news are a JSON Patch.
 class document_handle final : public object_handle<document> {
  public:
   using object_handle::object_handle;
 
   json apply(const json& operation) override {
-    const json& what = operation.at("do");
-    if (what == "remember" && !history_) history_.emplace();
-    if (what == "end_step" && history_) history_->end_step();
-    if (what == "remember" || what == "end_step") return nullptr;
-    if (!history_) return object_handle::apply(operation);
     json result;
-    change([&](document& state, replica& me) {
-      result = dynamic::carry_out(state, me, operation, *history_).value;
-    });
+    if (dynamic::undo_steps::is_setting(operation)) {
+      steps_.carry_out(operation);
+    } else {
+      change([&](document& state, replica& me) { result = steps_.carry_out(state, me, operation).value; });
+    }
     return result;
   }
 
   json query(const json& question) override {
-    const auto what = question.value("ask", "");
-    if (what == "history") return {history_ && history_->can_undo(), history_ && history_->can_redo()};
-    if (what != "stable") return object_handle::query(question);
+    if (!question.contains("ask")) return object_handle::query(question);
     return read([&](const document& state) {
+      if (question.at("ask") != "stable") return steps_.answer(state, question);
       return json(state.stable(question.at("path").get<std::string>()).str());
     });
   }
@@ -39,16 +32,15 @@ class document_handle final : public object_handle<document> {
   /// Sets a path to a value in JSON.
   void write(std::string_view path, std::string_view value, std::size_t, std::size_t) override {
     const json parsed = json::parse(value);
+    const json_path at(path);
     change([&](document& state, replica& me) {
-      history_ ? history_->set(state, me, path, parsed) : state.set(me, path, parsed);
+      steps_.write(state, me, at, [&] { state.set(me, at, parsed); });
     });
   }
 
   void update() override {
-    change([this](document& state, replica& me) {
-      const auto writes = [&] { run_writes(state, me); };
-      history_ ? history_->together(state, me, writes) : detail::transaction::run(state, me, writes);
-    });
+    change(
+        [this](document& state, replica& me) { steps_.together(state, me, [&] { run_writes(state, me); }); });
   }
 
   json take_news() override {
@@ -60,7 +52,7 @@ class document_handle final : public object_handle<document> {
   void unfollow() override { object_handle::unfollow(), seen_ = {}; }
 
  private:
-  std::optional<document_history> history_;
+  dynamic::undo_steps steps_;
   document seen_;  // by the news so far
 };
 

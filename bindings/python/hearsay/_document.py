@@ -2,7 +2,8 @@
 """A JSON document, and a tree of them."""
 from __future__ import annotations
 
-from collections.abc import Callable
+import contextlib
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any
 
 from . import _native
@@ -30,6 +31,8 @@ class Document(Shared[Objects], DocumentMap):
     def __init__(self, node: Node, name: str) -> None:
         Shared.__init__(self, node, name)
         DocumentMap.__init__(self, Place(self), Parent())
+        self._remembers = False
+        self._open_steps = 0
 
     @property
     def root(self) -> Any:
@@ -50,6 +53,43 @@ class Document(Shared[Objects], DocumentMap):
         if "as" in members:
             raise TypeError("a patch holds plain JSON: assign texts, counters and atoms instead")
         Place(self, path=None).do("patch", patch=members["value"])
+
+    def undo(self) -> None:
+        """Takes the last step of this process back, and leaves what others have written. Needs `document(name, undo=True)`."""
+        Place(self, path=None).do("undo")
+
+    def redo(self) -> None:
+        Place(self, path=None).do("redo")
+
+    @property
+    def can_undo(self) -> bool:
+        return bool(Place(self, path=None).ask("history")["can_undo"])
+
+    @property
+    def can_redo(self) -> bool:
+        return bool(Place(self, path=None).ask("history")["can_redo"])
+
+    @contextlib.contextmanager
+    def step(self) -> Iterator[None]:
+        """Joins the updates within it to one step for `undo`. Otherwise, each update is a step."""
+        if self._open_steps == 0:
+            Place(self, path=None).do("begin_step")
+        self._open_steps += 1
+        try:
+            yield
+        finally:
+            self._open_steps -= 1
+            if self._open_steps == 0:
+                Place(self, path=None).do("end_step")
+
+    def _remember(self) -> None:
+        self._remembers = True
+        if "_handle" in self.__dict__:
+            self._prepare(self._handle)
+
+    def _prepare(self, handle: _native.Object) -> None:
+        if self._remembers:
+            _native.apply(handle, '{"do": "remember"}')
 
     def _item(self, news: dict[str, Any]) -> Objects:
         return list(news["patch"])

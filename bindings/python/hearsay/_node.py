@@ -133,9 +133,12 @@ class Node:
         """A text that several people edit."""
         return self._object(Text, name)
 
-    def document(self, name: str) -> Document:
-        """Any JSON value, whose dicts and lists merge at every depth."""
-        return self._object(Document, name)
+    def document(self, name: str, *, undo: bool = False) -> Document:
+        """Any JSON value, whose dicts and lists merge at every depth. With `undo`, it remembers the changes of this process from now on."""
+        found = self._object(Document, name)
+        if undo:
+            found._remember()
+        return found
 
     def tree(self, name: str) -> Tree:
         """JSON values with ordered children, which several people move at once."""

@@ -20,7 +20,9 @@ class _Opener:
 
     def __get__(self, shared: Shared[Any], owner: object = None) -> _native.Object:
         node = shared.node._link.running().handle
-        handle = shared.__dict__["_handle"] = interruptibly(lambda: _native.open_object(node, shared._kind, shared.name))
+        handle = interruptibly(lambda: _native.open_object(node, shared._kind, shared.name))
+        shared._prepare(handle)
+        shared.__dict__["_handle"] = handle
         return handle
 
 
@@ -54,6 +56,9 @@ class Shared(Generic[Item]):
 
     def _item(self, news: dict[str, Any]) -> Item:
         raise NotImplementedError
+
+    def _prepare(self, handle: _native.Object) -> None:
+        """Takes a new handle, before any write."""
 
     def _reopen(self) -> tuple[Any, ...]:
         """How multiprocessing passes the object to another process."""

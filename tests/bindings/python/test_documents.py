@@ -257,3 +257,26 @@ def test_a_tree(node, peer):
     tree.empty_trash()
     with pytest.raises(LookupError):
         garden.value
+
+
+def test_undo_takes_back_only_the_changes_of_this_process(node, peer):
+    plan, other = node.document("plan", undo=True), peer.document("plan")
+    plan["todos"] = ["milk"]
+    plan["todos"].append("eggs")
+    with plan.step():
+        plan["title"] = "Shop"
+        with plan.step():
+            plan["todos"].reverse()
+        plan.update(open=True)
+    node.sync(2, timeout=PATIENCE)
+    other["todos"].append("tea")
+    peer.sync(2, timeout=PATIENCE)
+    plan.undo()
+    assert plan.copy() == {"todos": ["milk", "eggs", "tea"]}
+    plan.undo()
+    plan.undo()
+    assert (plan.copy(), plan.can_undo, plan.can_redo) == ({"todos": ["tea"]}, False, True)
+    plan.redo()
+    assert plan.copy() == {"todos": ["milk", "tea"]}
+    with pytest.raises(ValueError, match="no history"):
+        other.undo()
