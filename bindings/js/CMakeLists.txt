@@ -37,12 +37,14 @@ file(GLOB documents CONFIGURE_DEPENDS ${root}/crdt/document/*.cpp ${root}/transp
 list(FILTER documents EXCLUDE REGEX "/dynamic/(any_object|status).cpp$") # these need a node
 file(GLOB_RECURSE engine CONFIGURE_DEPENDS ${root}/transport/gossip/*.cpp ${root}/transport/membership/*.cpp)
 file(GLOB client CONFIGURE_DEPENDS ${root}/transport/spaces/access.cpp ${root}/transport/spaces/client*.cpp ${root}/transport/spaces/message.cpp)
-foreach(part IN ITEMS core engine documents types client)
+set(parts core engine documents types client)
+set(levels -Os -Oz -Oz -Oz -Oz) # a write spends most of its time in `core`
+foreach(part level IN ZIP_LISTS parts levels)
   list(TRANSFORM ${part} REPLACE "^${root}/(.*)$" "#include \"\\1\"\n" OUTPUT_VARIABLE lines)
   string(JOIN "" lines ${lines})
   file(CONFIGURE OUTPUT ${part}.cpp CONTENT "${lines}")
   add_custom_command(OUTPUT ${part}.o DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/${part}.cpp DEPFILE ${part}.d VERBATIM
-    COMMAND ${run} ${cached} ${HEARSAY_EMSCRIPTEN} -std=c++20 -Os -DNDEBUG -fwasm-exceptions -DFMT_HEADER_ONLY "-DFMT_STATIC_THOUSANDS_SEPARATOR=','"
+    COMMAND ${run} ${cached} ${HEARSAY_EMSCRIPTEN} -std=c++20 ${level} -DNDEBUG -fwasm-exceptions -DFMT_HEADER_ONLY "-DFMT_STATIC_THOUSANDS_SEPARATOR=','"
             -DJSON_NO_IO -w -I${root}/include -I${root} -isystem headers -MD -MF ${part}.d -c ${part}.cpp -o ${part}.o)
   list(APPEND objects ${part}.o)
 endforeach()
@@ -54,5 +56,5 @@ list(TRANSFORM features PREPEND --enable-)
 add_custom_command(OUTPUT replica.wasm DEPENDS ${objects} VERBATIM
   COMMAND ${run} ${HEARSAY_EMSCRIPTEN} -O1 -fwasm-exceptions ${objects} -o linked.wasm --no-entry -sSTANDALONE_WASM -sALLOW_MEMORY_GROWTH
           -sSTACK_SIZE=1MB -sINITIAL_HEAP=1MB -sERROR_ON_UNDEFINED_SYMBOLS=0 -sWARN_ON_UNDEFINED_SYMBOLS=0 -Wl,--stack-first
-  COMMAND ${HEARSAY_WASM_OPT} -Os --strip-debug ${features} linked.wasm -o replica.wasm)
+  COMMAND ${HEARSAY_WASM_OPT} -Oz --strip-debug ${features} linked.wasm -o replica.wasm)
 add_custom_target(hearsay_wasm DEPENDS replica.wasm)

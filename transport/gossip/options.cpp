@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,7 +12,7 @@ namespace {
 
 duration keep_removals_of(const options& all) {
   const duration own = all.keep_removals, other = all.members ? all.members->keep_removals : duration{0};
-  const auto seconds = [](duration time) { return std::chrono::duration_cast<std::chrono::seconds>(time); };
+  const auto seconds = [](duration time) { return fmt::format("{}s", time / std::chrono::seconds(1)); };
   if (own != duration{0} && other != duration{0} && own != other) {
     throw option_error(
         "keep_removals",
@@ -44,8 +43,8 @@ void limit_time(duration& time, const char* name, duration most) {
     throw option_error(
         name,
         fmt::format(
-            "the option {} is {}: it must not be negative. For no limit, set it to gossip::duration::max()",
-            name, time));
+            "the option {} is {}ns: it must not be negative. For no limit, set it to gossip::duration::max()",
+            name, time.count()));
   }
   time = std::min(time, most);
 }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/ledger/stamp_check.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <chrono>
-#include <ctime>
 #include <vector>
 
 namespace hearsay::gossip {
@@ -66,14 +64,18 @@ std::optional<refusal> stamp_check::check(const object& type, delta_parts& delta
 }
 
 void report_corrected_clock(event_list& events, timestamp last, std::uint64_t wall) {
-  const std::uint64_t ahead = last.milliseconds() - wall;
+  const std::uint64_t ahead = last.milliseconds() - wall, minutes = last.milliseconds() / 60'000;
+  // fmt's own format for times needs locales, which would add 4 % to the module for browsers.
+  const std::chrono::year_month_day day{
+      std::chrono::sys_days(std::chrono::days(static_cast<int>(minutes / 60 / 24)))};
   events.add(
       event_kind::clock_corrected, {}, {},
-      fmt::format(
-          "this node's clock was {} minutes ahead, and is right again. Peers accept the updates "
-          "that it made meanwhile at {:%Y-%m-%d %H:%M} UTC at the latest, and no earlier those that it "
-          "makes to the same keys",
-          ahead / 60'000, fmt::gmtime(static_cast<std::time_t>(last.milliseconds() / 1000))));
+      fmt::format("this node's clock was {} minutes ahead, and is right again. Peers accept the updates "
+                  "that it made meanwhile at {}-{:02}-{:02} {:02}:{:02} UTC at the latest, and no earlier "
+                  "those that it "
+                  "makes to the same keys",
+                  ahead / 60'000, int(day.year()), unsigned(day.month()), unsigned(day.day()),
+                  minutes / 60 % 24, minutes % 60));
 }
 
 }  // namespace hearsay::gossip
