@@ -4,7 +4,7 @@
 //     new EditorView({ parent: document.body, extensions: shared(node.text("note")) });
 import { EditorSelection, EditorState, Prec, Transaction } from "@codemirror/state";
 import { Decoration, EditorView, RectangleMarker, ViewPlugin, keymap, layer } from "@codemirror/view";
-import { difference } from "./difference.js";
+import { difference, try_edit } from "./difference.js";
 import { colour_of } from "./field.js";
 
 /** @typedef {import("./text.js").EditedText} Text */
@@ -35,6 +35,13 @@ export function shared(text, { style = by_name } = {}) {
     ]),
     theme,
   ];
+}
+
+/** When an input method replaces one emoji by another, CodeMirror reports only the half that differs. @type {(before: string, from: number, to: number, inserted: string) => Step} */
+function whole_characters(before, from, to, inserted) {
+  if (/^[\uDC00-\uDFFF]/.test(inserted) && /[\uDC00-\uDFFF]/.test(before[from] ?? "")) inserted = before[--from] + inserted;
+  if (/[\uD800-\uDBFF]$/.test(inserted) && /[\uDC00-\uDFFF]/.test(before[to] ?? "")) inserted += before[to++];
+  return [from, to - from, inserted];
 }
 
 /** Keeps a view and a text equal. */
@@ -74,9 +81,9 @@ class Binding {
       if (!each.docChanged || each.annotation(Transaction.remote) || !this.#equal) continue;
       /** @type {Step[]} */
       const steps = [];
-      each.changes.iterChanges((from, to, _, __, inserted) => steps.unshift([from, to - from, inserted.toString()]));
+      each.changes.iterChanges((from, to, _, __, inserted) => steps.unshift(whole_characters(this.text.value, from, to, inserted.toString())));
       this.#taking = true;
-      this.text.apply(steps, { moves: moving.some((kind) => each.isUserEvent(kind)) });
+      try_edit(this.text, steps, moving.some((kind) => each.isUserEvent(kind)));
       this.#taking = false;
     }
     this.#equal = update.state.doc.toString() === this.text.value;

@@ -76,3 +76,12 @@ function ascending(all) {
   for (let each = ends.at(-1); each; each = each.before) best.push(each);
   return best.reverse();
 }
+
+/** A replica throws for an edit that it refuses, such as that of a reader. The editor then shows the text again. */
+export function try_edit(text, steps, moves) {
+  try {
+    text.apply(steps, { moves });
+  } catch (error) {
+    console.warn(error);
+  }
+}

@@ -5,7 +5,7 @@
 //     edit(node.text("note"), document.querySelector("textarea"));
 "use strict";
 
-import { difference } from "./difference.js";
+import { difference, try_edit } from "./difference.js";
 
 const pause = 50;  // ms until a moved cursor is sent
 const moving = ["deleteByCut", "deleteByDrag", "insertFromPaste", "insertFromDrop"];  // kinds of input
@@ -38,7 +38,7 @@ export function edit(text, field, history = text) {
       if (field.value !== before) {
         const [at, removed, inserted] = difference(before, field.value, start, field.selectionEnd);
         taking = true;
-        text.apply([[at, removed, typed(inserted)]], { moves: moving.includes(event?.inputType) });
+        try_edit(text, [[at, removed, typed(inserted)]], moving.includes(event?.inputType));
         taking = false;
         if (field.value !== shown(text.value)) {  // it was refused, or had half a character
           const [from, count, kept] = difference(field.value, shown(text.value), at);
