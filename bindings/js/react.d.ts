@@ -2,8 +2,8 @@
 import type { Options, Space, Status } from "./replica.js";
 
 /**
- * Opens a space while the component is mounted. Returns undefined until it is open, on the server, and without a name. Opens it again when the
- * name, the user or the server changes. A failure of `open` goes to the next error boundary.
+ * Opens a space while the component is mounted. Returns undefined until it is open, on the server, without a name, and after `discard` in any
+ * tab. Opens it again when the name, the user or the server changes. A failure of `open`, and any other end of the space, go to the next error boundary.
  */
 export function useSpace(name: string | undefined, options?: Options): Space | undefined;
 

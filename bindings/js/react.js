@@ -26,12 +26,16 @@ export function useSpace(name, options = {}) {
   useEffect(() => { token.current = options.token; });
   useEffect(() => {
     if (name === undefined) return undefined;
-    let current = true;
+    const unmount = new AbortController(), { signal } = unmount;
     const latest = () => (typeof token.current === "function" ? token.current() : token.current ?? "");
     const opening = open(name, { ...options, token: options.token === undefined ? undefined : latest });
-    opening.then((space) => current && set_state({ key, space }), (error) => current && set_state({ key, error }));
+    const fail = (/** @type {Error} */ error) => signal.aborted || set_state({ key, error: error.name === "Discarded" ? undefined : error });
+    opening.then((space) => {
+      space.addEventListener("close", ({ detail }) => fail(detail), { signal });
+      if (!signal.aborted) set_state({ key, space });
+    }, fail);
     return () => {
-      current = false;
+      unmount.abort();
       set_state({});
       opening.then((space) => space.close()).catch(() => {});  // a space with unsaved changes stays open, and keeps trying
     };

@@ -40,7 +40,7 @@ export interface Status {
   readonly connected: boolean;
   /** The disk of a server has all changes that were made on this device. */
   readonly saved: boolean;
-  /** The storage of this device has them, so they survive a reload or a crash. */
+  /** The storage of this device has those of this page, so they survive a reload or a crash. */
   readonly kept: boolean;
   /** This device has once had all that the server had. */
   readonly ready: boolean;
@@ -58,7 +58,10 @@ export interface Space extends Emits<{
   status: Event;
   /** Something unusual has happened, such as an update of another client that cannot be read. */
   warning: CustomEvent<string>;
-  /** The space has ended: it was closed, discarded in any tab or deleted, or the module has failed. Later writes throw this error, and reads show the last values. */
+  /**
+   * The space has ended: it was closed, discarded in any tab or deleted, or the module has failed. Later writes throw this error, and reads show
+   * the last values. After `discard`, its name is "Discarded".
+   */
   close: CustomEvent<Error>;
 }> {
   readonly name: string;
@@ -211,7 +214,7 @@ export interface Tree<Value> extends SharedObject, Emits<{ change: CustomEvent<{
   move(item: string, parent: string, at?: number): void;
   /** Sets a path in the value of an item. */
   set(item: string, path: string, value: unknown): void;
-  /** Erases an item with all below it, or only a path in its value. */
+  /** Moves an item with all below it to the trash, or erases a path in its value. */
   delete(item: string, path?: string): void;
   empty_trash(): void;
 }

@@ -10,9 +10,11 @@ import { Socket } from "./replica_socket.js";
  * @property {(driver: Driver) => Promise<void>} [start] merges what else the device has
  * @property {() => Promise<void>} [keep_damaged] sets a copy of the entries aside
  * @property {(frame: Uint8Array, slot: number) => void} [to_tab]
+ * @property {(progress: Progress) => void} [tell] the other tabs
  * @property {() => Promise<void>} close
  * @property {() => Promise<void>} discard closes it, and removes all entries
  *
+ * @typedef {{ changes: number, saved: number }} Progress How many changes a tab has made, and how many of them the server has.
  * @typedef {{ refresh(own: boolean): void }} Followed
  * @typedef {import("./replica.js").Status} Status
  */
@@ -28,7 +30,9 @@ export class Driver {
   status = Object.freeze({ connected: false, saved: false, kept: false, ready: false, may_write: true, problem: undefined });
   /** @type {Map<number, Followed>} by their handles */
   followed = new Map();
-  /** The changes of this device, and how many of them the server and the storage have. */
+  /** @type {Map<number, Progress>} the other slots whose changes are not among those of this tab */
+  others = new Map();
+  /** The changes of this tab, and how many of them the server and the storage have. */
   counts = { changes: 0, saved: 0, kept: 0 };
   /** @type {number | undefined} the handle whose `update` is running */
   updating;
@@ -50,6 +54,7 @@ export class Driver {
   #queued = false;
   #dispatching = false;
   #writing = 0;
+  #failures = 0;
   #retry = first_retry;
   #retry_at = 0;
   /** @type {[Uint8Array, boolean]} */
@@ -62,7 +67,9 @@ export class Driver {
    * @param {import("./replica.js").Options} options
    */
   constructor(target, store, options) {
-    [this.#target, this.#store, this.#has_server] = [target, store, options.server !== undefined];
+    this.#target = target;
+    this.#store = store;
+    this.#has_server = options.server !== undefined;
     this.#socket = new Socket(options.WebSocket ?? globalThis.WebSocket, options.token ?? "dev", (what, data) => this.command(what, data));
   }
 
@@ -128,7 +135,22 @@ export class Driver {
     if (this.#queued) return;
     this.#queued = true;
     queueMicrotask(() => this.#queued && this.turn());
+    this.#store?.tell?.({ changes: this.counts.changes + 1, saved: this.counts.saved });  // before the other tabs see the write
     this.#publish(false, false);
+  }
+
+  /** Returns a test of whether the server has all changes that this device has now. */
+  saving() {
+    const { counts, others } = this, before = [...others];
+    let wanted = counts.changes;
+    return () => {
+      for (const [index, [slot, { changes }]] of [...before.entries()].reverse()) {
+        const now = others.get(slot);
+        if (!now) wanted = counts.changes;  // this tab has merged it
+        if (!now || now.saved >= Math.min(changes, now.changes)) before.splice(index, 1);
+      }
+      return before.length === 0 && counts.saved >= wanted;
+    };
   }
 
   /** Lets the module do all that is due. */
@@ -139,22 +161,25 @@ export class Driver {
     const pause = this.core.call("turn");
     const { exports } = this.core;
     [this.counts.changes, this.counts.saved] = [exports.changes(), exports.saved()];
-    this.#wake_after(this.#retry_at > performance.now() ? Math.min(pause, this.#retry_at - performance.now()) : pause);
+    this.#wake_after(this.#retry_at !== 0 && this.#retry_at > performance.now() ? Math.min(pause, this.#retry_at - performance.now()) : pause);
     this.save();
-    this.#publish(this.counts.saved === this.counts.changes, this.#store !== undefined && this.counts.kept === this.counts.changes);
+    this.#store?.tell?.(this.counts);
+    let saved = this.counts.saved === this.counts.changes;
+    for (const each of this.others.values()) saved &&= each.saved === each.changes;
+    this.#publish(saved, this.#store !== undefined && this.counts.kept === this.counts.changes);
     this.refresh();
     for (const each of this.#waits) if (each()) this.#waits.delete(each);
-    if (exports.ban() === deleted) this.end(new Error("the space was deleted"), "discard");
+    if (!this.#has_server) this.#alarm[this.#waits.size === 0 ? "unref" : "ref"]?.();  // so that Node.js can end
+    if (exports.ban() === deleted) this.end(new Error("the space was deleted"), "discard").catch(() => {});  // the next visit tries again
   }
 
   /** An alarm that rings too early costs less than setting it for each write. @param {number} pause */
   #wake_after(pause) {
-    if (performance.now() + pause < this.#alarm_at) {
-      clearTimeout(this.#alarm);
-      this.#alarm_at = performance.now() + pause;
-      this.#alarm = setTimeout(() => ((this.#alarm_at = Infinity), this.turn()), Math.ceil(pause));
-    }
-    if (!this.#has_server) this.#alarm[this.#waits.size === 0 ? "unref" : "ref"]?.();  // so that Node.js can end
+    const due = performance.now() + pause;
+    if (due >= this.#alarm_at) return;
+    clearTimeout(this.#alarm);
+    this.#alarm_at = due;
+    this.#alarm = setTimeout(() => ((this.#alarm_at = Infinity), this.turn()), Math.ceil(pause));
   }
 
   /** Begins to save what is new. @param {boolean} [at_once] even if the last entry is still on its way */
@@ -165,10 +190,13 @@ export class Driver {
     if (!exports.has_entry() && logged === this.counts.kept) return;
     this.core.call("command", 0, "take_entry");
     ++this.#writing;
+    const failures = this.#failures;
     this.#store.write(...this.#entry).then(() => {
+      if (failures !== this.#failures) return;  // it follows an entry that is missing, so nobody can read it
       this.counts.kept = Math.max(this.counts.kept, logged);
       [this.#problems.storage, this.#retry] = ["", first_retry];
     }, (error) => {
+      ++this.#failures;
       this.#problems.storage = `this device cannot save the space: ${error?.message || error?.name || "its storage has refused it"}`;
       this.#retry_at = performance.now() + this.#retry;
       this.#retry = Math.min(2 * this.#retry, last_retry);

@@ -58,7 +58,10 @@ class Folder {
   #last = Promise.resolve();
 
   /** @param {string} path */
-  constructor(path) { [this.#path, this.#file] = [path, join(path, "entries")]; }
+  constructor(path) {
+    this.#path = path;
+    this.#file = join(path, "entries");
+  }
 
   async #take() {
     const first = await fs.mkdir(this.#path, { recursive: true, mode: 0o700 });

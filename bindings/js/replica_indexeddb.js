@@ -3,6 +3,8 @@
 //
 // Each tab holds a slot by a Web Lock, and only it writes to the keys [slot, number].
 
+import { discarded } from "./replica_module.js";
+
 /** @typedef {import("./replica_driver.js").Driver} Driver */
 
 const longest_start = 2000;  // ms that `open` waits for the other slots
@@ -45,9 +47,13 @@ class Slots {
   #ending = new AbortController();
   /** @type {Promise<unknown> | undefined} */
   #released;
+  #told = { changes: 0, saved: 0 };
 
   /** @param {string} name */
-  constructor(name) { [this.#name, this.#channel] = [name, new BroadcastChannel(name)]; }
+  constructor(name) {
+    this.#name = name;
+    this.#channel = new BroadcastChannel(name);
+  }
 
   async take() {
     const { signal } = this.#ending;
@@ -72,7 +78,7 @@ class Slots {
         this.#opening = this.#database = undefined;
         this.#driver?.save_again();
       };
-      database.onversionchange = () => this.#driver?.end(new Error("the space was discarded in another tab"), "close") ?? this.close();
+      database.onversionchange = () => this.#driver?.end(discarded("the space was discarded in another tab"), "close") ?? this.close();
       if (this.#ending.signal.aborted) database.close();
       return database;
     })().catch((error) => {
@@ -117,15 +123,18 @@ class Slots {
 
   /** @param {Driver} driver */
   async start(driver) {
-    if (this.#ending.signal.aborted) throw new Error("the space was discarded in another tab");
+    if (this.#ending.signal.aborted) throw discarded("the space was discarded in another tab");
     this.#driver = driver;
-    this.#channel.onmessage = ({ data: { from, to, frame } }) => {
+    this.#channel.onmessage = ({ data: { from, to, frame, progress } }) => {
       if (frame && to !== this.#slot) return;
-      frame ? driver.command("tab", frame, from) : driver.command("greet_tab", "", from);
+      if (frame) driver.command("tab", frame, from);
+      else if (progress) driver.others.set(from, progress), driver.turn();
+      else this.#channel.postMessage({ from: this.#slot, progress: this.#told }), driver.command("greet_tab", "", from);
       this.#watch(from);
     };
     // A tab that is frozen does not answer, and one that has ended may have left work.
-    const merged = Promise.all([...this.#others].map(([slot, entries]) => this.#watch(slot, driver.merge(slot, entries))));
+    for (const slot of this.#others.keys()) driver.others.set(slot, { changes: 1, saved: 0 });
+    const merged = Promise.all([...this.#others].map(([slot, entries]) => this.#watch(slot, this.#merge(slot, entries))));
     this.#others.clear();
     this.#channel.postMessage({ from: this.#slot });
     await Promise.race([merged, new Promise((next) => setTimeout(next, longest_start))]);
@@ -134,16 +143,28 @@ class Slots {
   /** @type {(frame: Uint8Array, slot: number) => void} */
   to_tab(frame, slot) { this.#channel.postMessage({ from: this.#slot, to: slot, frame }); }
 
+  /** @param {import("./replica_driver.js").Progress} progress */
+  tell({ changes, saved }) {
+    if (changes !== this.#told.changes || saved !== this.#told.saved) this.#channel.postMessage({ from: this.#slot, progress: this.#told = { changes, saved } });
+  }
+
+  /** Makes the changes of a slot those of this tab. Returns why that has failed, or nothing. @type {(slot: number, entries?: Uint8Array) => Promise<string>} */
+  async #merge(slot, entries) {
+    const driver = /** @type {Driver} */ (this.#driver), known = driver.others.get(slot);
+    const failure = entries ? await driver.merge(slot, entries) : "";
+    if (["", "it is damaged"].includes(failure) && driver.others.get(slot) === known) driver.others.delete(slot);
+    return driver.turn(), failure;
+  }
+
   /** When a slot is free, moves its content into the own one. @param {number} slot @param {Promise<unknown>} [after] */
   #watch(slot, after) {
     const driver = /** @type {Driver} */ (this.#driver), { signal } = this.#ending;
     const inherit = async () => {
       driver.command("forget_tab", "", slot);
       const entries = (await this.#read(slot)).get(slot);
-      const failure = entries && await driver.merge(slot, entries);
+      const failure = await this.#merge(slot, entries);
       if (failure) driver.warn(`the work of another tab cannot be merged: ${failure}`);
-      if (failure !== "") return;
-      await undefined;  // for the end of the turn
+      if (failure || !entries) return;
       const wanted = driver.counts.changes;
       await driver.until(() => driver.counts.kept >= wanted);
       const transaction = (await this.#connect()).transaction("entries", "readwrite");

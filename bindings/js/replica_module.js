@@ -18,6 +18,9 @@ export class Forbidden extends Error {
   name = "Forbidden";
 }
 
+/** @param {string} text */
+export const discarded = (text) => Object.assign(new Error(text), { name: "Discarded" });
+
 /** @type {Map<any, Promise<WebAssembly.Module>>} */
 const compiled = new Map();
 

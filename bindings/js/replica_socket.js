@@ -27,11 +27,15 @@ export class Socket {
   #report;
 
   /**
-   * @param {typeof WebSocket} Type
+   * @param {new (url: string, protocol: string) => WebSocket} Type
    * @param {string | (() => string | Promise<string>)} token
    * @param {(command: string, data?: string | Uint8Array) => void} report
    */
-  constructor(Type, token, report) { [this.#Type, this.#token, this.#report] = [Type, token, report]; }
+  constructor(Type, token, report) {
+    this.#Type = Type;
+    this.#token = token;
+    this.#report = report;
+  }
 
   get unsent() { return this.#current?.bufferedAmount ?? 0; }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // `open`, and the space that it returns. replica.d.ts describes them.
 import { Driver } from "./replica_driver.js";
-import { compile, string } from "./replica_module.js";
+import { compile, discarded, string } from "./replica_module.js";
 import { Counter, Counters, Elements, JsonDocument, Presence, Tree, Values } from "./replica_objects.js";
 import { server_address } from "./replica_socket.js";
 import { SharedText } from "./replica_text.js";
@@ -19,6 +19,8 @@ const closing_time = { courtesy: 2000, at_stake: 10_000 };  // ms that `close` w
 
 /** @type {Map<string, { space: Space, started: Promise<void>, settings: string }>} by user, folder and name */
 const spaces = new Map();
+/** @type {Set<Promise<void>>} of discarded copies, whose locks `open` may need */
+const removals = new Set();
 
 class Space extends EventTarget {
   #driver; #options; #forget;
@@ -32,7 +34,9 @@ class Space extends EventTarget {
   /** @param {string} name @param {Options} options @param {() => void} forget */
   constructor(name, options, forget) {
     super();
-    [this.name, this.#options, this.#forget] = [name, options, forget];
+    this.name = name;
+    this.#options = options;
+    this.#forget = forget;
     this.#driver = new Driver(this, undefined, options);
     this.addEventListener("close", () => (this.#ending.abort(), forget()));
   }
@@ -40,6 +44,7 @@ class Space extends EventTarget {
   /** @type {(space: Space, servers: string[], platform: Platform) => Promise<void>} */
   static async start(space, servers, platform) {
     const options = space.#options;
+    await Promise.allSettled(removals);
     const [module, store] = await Promise.allSettled([compile(options.wasm ?? platform.wasm(), platform.read), platform.open_store(space.name, options)]);
     try {
       if (store.status === "rejected") throw store.reason;
@@ -111,7 +116,7 @@ class Space extends EventTarget {
     await undefined;  // for the turn after the last writes
     const { counts, ended } = this.#driver, wanted = counts.changes;
     if (ended && !this.status[where]) throw ended;
-    return this.#wait(what, () => counts[where] >= wanted, timeout);
+    return this.#wait(what, where === "saved" ? this.#driver.saving() : () => counts.kept >= wanted, timeout);
   }
 
   /** @param {{ timeout?: number }} [options] */
@@ -132,11 +137,11 @@ class Space extends EventTarget {
   async close() {
     if (this.#opened === 0 || --this.#opened !== 0) return;
     await undefined;  // for the turn after the last writes
-    const driver = this.#driver, has_copy = driver.stores || this.#options.server !== undefined;
-    const safe = () => this.status.saved || this.status.kept, reopened = () => this.#opened !== 0;
+    const driver = this.#driver, { counts } = driver, has_copy = driver.stores || this.#options.server !== undefined;
+    const safe = () => counts.saved === counts.changes || this.status.kept, reopened = () => this.#opened !== 0;
     const ignore = () => {};
     if (has_copy) await driver.until(() => reopened() || safe(), closing_time.at_stake).catch(ignore);
-    await driver.until(() => reopened() || this.status.saved || !driver.expects_server, closing_time.courtesy).catch(ignore);
+    await driver.until(() => reopened() || counts.saved === counts.changes || !driver.expects_server, closing_time.courtesy).catch(ignore);
     await driver.until(() => reopened() || !driver.is_saving, closing_time.courtesy).catch(ignore);
     if (reopened() || driver.ended) return;
     if (has_copy && !safe()) {
@@ -149,7 +154,9 @@ class Space extends EventTarget {
 
   async discard() {
     this.#forget();
-    await this.#driver.end(new Error(`the space '${this.name}' was discarded`), "discard");
+    const removal = this.#driver.end(discarded(`the space '${this.name}' was discarded`), "discard");
+    removals.add(removal);
+    await removal.finally(() => removals.delete(removal));
   }
 }
 

@@ -61,7 +61,7 @@ void command(std::string_view what, std::string_view with, std::uint32_t slot) {
   if (what == "erase") space->engine().erase(std::string(with), now());
   if (what == "begin_anew") space->log().begin_anew();
   if (what == "take_entry") {
-    const record_log::entry next = space->log().take();
+    const record_log::entry next = space->take_entry();
     tell(message::entry, next.data, next.replaces ? 1 : 0);
   }
 }

@@ -9,6 +9,7 @@
 
 #include "handle.hpp"
 #include "record_log.hpp"
+#include "server_clock.hpp"
 #include "transport/spaces/message.hpp"
 
 namespace hearsay::js {
@@ -17,29 +18,30 @@ namespace hearsay::js {
 struct local_copy {
   explicit local_copy(std::span<const std::byte> entries)
       : log(std::make_shared<record_log>(entries)),
-        engine(options(), replica(replica_id::random(), corrected_clock()), replica_id::random().value,
-               now()) {
+        time(log->noted),
+        engine(options(), replica(replica_id::random(), clock([this] { return time.now(); })),
+               replica_id::random().value, now()) {
     if (!log->noted.may_write) engine.set_ban(gossip::write_ban::reader);
   }
 
   /// Begins to exchange updates with another engine on this device. Its first frame tells its id.
-  void greet(const std::string& endpoint, gossip::instant time) {
-    engine.detach(endpoint, time);
-    engine.attach(endpoint, replica_id::random(), gossip::role::sibling, time);
+  void greet(const std::string& endpoint, gossip::instant at) {
+    engine.detach(endpoint, at);
+    engine.attach(endpoint, replica_id::random(), gossip::role::sibling, at);
   }
   /// Takes a frame of such an engine.
-  void receive(const std::string& endpoint, std::span<const std::byte> frame, gossip::instant time) {
+  void receive(const std::string& endpoint, std::span<const std::byte> frame, gossip::instant at) {
     const auto opened = spaces::open_frame(frame);
     if (!opened) return;
     const auto known = engine.peers().all().find(endpoint);
     if (known == engine.peers().all().end() || known->second.id != opened->sender)
-      engine.attach(endpoint, opened->sender, gossip::role::sibling, time);
-    engine.receive(frame, time);
+      engine.attach(endpoint, opened->sender, gossip::role::sibling, at);
+    engine.receive(frame, at);
   }
   /// Does the work of the engine that is due.
-  void work(gossip::instant time) {
-    if (std::exchange(stored_, log->confirmed()) != log->confirmed()) engine.stored(time);
-    if (engine.next_tick() <= time) engine.tick(time);
+  void work(gossip::instant at) {
+    if (std::exchange(stored_, log->confirmed()) != log->confirmed()) engine.stored(at);
+    if (engine.next_tick() <= at) engine.tick(at);
   }
   /// When `work` must be called next.
   gossip::instant next() const {
@@ -47,6 +49,7 @@ struct local_copy {
   }
 
   const std::shared_ptr<record_log> log;
+  server_clock time;
   gossip::engine engine;
 
  private:
@@ -58,12 +61,6 @@ struct local_copy {
     made.checkpoint_bytes = 64 << 10;
     made.log_bytes = 256 << 10;
     return made;
-  }
-  // It has no steady source, since `performance.now()` stops while the device sleeps.
-  clock corrected_clock() const {
-    return clock([&noted = log->noted] {
-      return static_cast<std::uint64_t>(static_cast<std::int64_t>(wall_ms()) + noted.clock_lag);
-    });
   }
 
   std::uint64_t stored_ = 0;

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <cstring>
 #include <stdexcept>
 
@@ -13,6 +12,7 @@ namespace hearsay::js {
 namespace {
 
 constexpr std::uint64_t log_format = 1;
+constexpr std::uint64_t most_formats = 255;    // so that a search for entries computes few checksums
 constexpr std::size_t least_list = 256 << 10;  // bytes before the list begins anew
 constexpr std::size_t entry_cost = 512;        // reading an entry of IndexedDB takes as long as so many bytes
 
@@ -25,6 +25,22 @@ struct entry_header {
 
 std::uint64_t checksum_of(std::span<const std::byte> entry) {
   return wire::hash(entry.subspan(sizeof(std::uint64_t))) | 1;
+}
+
+// The entry with which `data` begins, or nothing if that is torn or damaged.
+std::span<const std::byte> first_entry(std::span<const std::byte> data, entry_header& head) {
+  if (data.size() < sizeof(head)) return {};
+  std::memcpy(&head, data.data(), sizeof(head));
+  if (head.size > data.size() - sizeof(head) || head.format == 0 || head.format > most_formats) return {};
+  const auto whole = data.first(sizeof(head) + head.size);
+  return head.checksum == checksum_of(whole) ? whole : std::span<const std::byte>();
+}
+
+bool has_entry(std::span<const std::byte> data) {
+  for (entry_header head; !data.empty(); data = data.subspan(1)) {
+    if (!first_entry(data, head).empty()) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -40,13 +56,11 @@ struct record_log::content {
 };
 
 record_log::record_log(std::span<const std::byte> entries) {
-  for (entry_header head; entries.size() >= sizeof(head);) {
-    std::memcpy(&head, entries.data(), sizeof(head));
-    const std::size_t rest = entries.size() - sizeof(head);
-    const auto whole = entries.first(sizeof(head) + std::min<std::size_t>(head.size, rest));
-    if (head.size > rest || head.checksum != checksum_of(whole)) {
+  for (entry_header head; !entries.empty();) {
+    const auto whole = first_entry(entries, head);
+    if (whole.empty()) {
       // Only the last entry can be torn, and a first one is written as a whole.
-      damaged_ = last_checksum_ == 0 || (head.size != 0 && head.size < rest);
+      damaged_ = last_checksum_ == 0 || has_entry(entries);
       break;
     }
     if (head.format > log_format)

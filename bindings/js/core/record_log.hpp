@@ -28,15 +28,16 @@ class record_log final : public gossip::storage {
  public:
   /// What a replica knows beside the records of its engine.
   struct notes {
-    bool unsaved = false;        ///< the server may lack updates that were made on this device
-    bool complete = false;       ///< it has once had all that the server had
-    bool may_write = true;       ///< by the last token
-    std::int64_t clock_lag = 0;  ///< of this device behind the server, in milliseconds
+    bool unsaved = false;          ///< the server may lack updates that were made on this device
+    bool complete = false;         ///< it has once had all that the server had
+    bool may_write = true;         ///< by the last token
+    std::int64_t clock_lead = 0;   ///< of this device before the server, in milliseconds, if it is ahead
+    std::int64_t server_time = 0;  ///< the least that its clock showed when the entry was made, or 0
 
     bool operator==(const notes&) const = default;
     template <class Archive>
     void serialize(Archive& archive) {
-      archive(unsaved, complete, may_write, clock_lag);
+      archive(unsaved, complete, may_write, clock_lead, server_time);
     }
   };
   struct entry {

@@ -2,7 +2,6 @@
 #include "space_replica.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "transport/gossip/ledger/own_writes.hpp"
 
@@ -15,13 +14,6 @@ space_replica::space_replica(const spaces::client::options& given, std::span<con
     client_.emplace(given, engine(), static_cast<host&>(*this), replica_id::random().value, now());
   writes_ = engine().written().number;
   changes_ = logged_ = log().noted.unsaved ? 1 : 0;
-}
-
-void space_replica::on_server_time(std::uint64_t time) {
-  const std::int64_t lag = static_cast<std::int64_t>(time) - static_cast<std::int64_t>(wall_ms());
-  // A smaller difference may be the time that the message has taken.
-  if (std::abs(lag - log().noted.clock_lag) > static_cast<std::int64_t>(wall_clock::tolerance))
-    log().noted.clock_lag = lag;
 }
 
 void space_replica::pass_on(gossip::outgoing next) {
@@ -50,12 +42,13 @@ bool space_replica::serve(guest& each, gossip::instant time) {
   engine().detach(endpoint, time);
   if (whole) {
     engine().adopt_writes_of(other);
+    own_.time.learn(each.copy.time);
     const record_log::notes& theirs = each.copy.log->noted;
     if (!theirs.unsaved && saved_ == changes_) ++saved_;
-    if (theirs.complete && !std::exchange(log().noted.complete, true) &&
+    if (theirs.complete && !std::exchange(log().noted.complete, true) && !theirs.may_write &&
         !(client_ && client_->is_admitted())) {
-      log().noted.clock_lag = theirs.clock_lag;
-      if (!theirs.may_write) log().noted.may_write = false, engine().set_ban(gossip::write_ban::reader);
+      log().noted.may_write = false;
+      engine().set_ban(gossip::write_ban::reader);
     }
     ++changes_;
     merged_ = true;

@@ -28,6 +28,7 @@ class space_replica final : spaces::client::host {
   spaces::client& client() { return client_.value(); }
   bool has_client() const { return client_.has_value(); }
   record_log& log() { return *own_.log; }
+  record_log::entry take_entry() { return own_.time.note(), log().take(); }
 
   /// @name The tab that holds a slot
   /// @{
@@ -70,7 +71,7 @@ class space_replica final : spaces::client::host {
   std::size_t unsent() const override { return static_cast<std::size_t>(unsent_bytes()); }
   void hang_up() override { tell(message::hang_up); }
   void admit(const std::string&, bool may_write) override { log().noted.may_write = may_write; }
-  void on_server_time(std::uint64_t time) override;
+  void on_server_time(std::uint64_t time) override { own_.time.set(static_cast<std::int64_t>(time)); }
   void pass_on(gossip::outgoing next) override;
 
   local_copy own_;

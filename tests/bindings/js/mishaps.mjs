@@ -95,6 +95,10 @@ test("a torn entry, damage and a removed folder lose no more than they must", as
   assert.deepEqual([await hits(1), await hits(0)], [[5, 0], [5, 0]]);
   fs.writeFileSync(file_in(home), whole.with(40, whole[40] ^ 1));
   assert.deepEqual([await hits(0), fs.statSync(`${file_in(home)}.damaged`).size], [[0, 1], whole.length]);
+  const middle = 24 + whole.readUInt32LE(8);  // the header of the second entry
+  fs.writeFileSync(file_in(home), Buffer.from(whole).fill(0, middle, middle + 24));
+  assert.equal((await hits(0))[1], 1);
+  fs.rmSync(file_in(home));
 
   const space = await open("list", { folder: home });
   space.counter("hits").add(7), await space.keep();
@@ -122,6 +126,31 @@ test("a clock that is a day off delays no write", async (t) => {
     await until(() => [bob.map("map").value, bob.document("plan").value],
       [new Map([["again", `${error}`], ["ready", `${error}`]]), { again: error, ready: error }]);
   }
+});
+
+test("a clock that was a day behind and is corrected delays no write", async (t) => {
+  const hub = await server(), options = { server: hub.url, user: "ann", token: token("ann", "list"), folder: folder() };
+  for (const error of [-86_400_000, 0]) {
+    const run = script(`const { now } = Date; Date.now = () => now() + ${error};
+      const space = await open("list", { ...${JSON.stringify(options)}, WebSocket });
+      await space.ready(), space.map("map").set("key", "${error}"), await space.sync(), await space.close();`);
+    assert.deepEqual(await once(run, "exit"), [0, null]);
+  }
+  const bob = await client(t, hub, "bob");
+  await until(() => bob.map("map").get("key"), "0");
+});
+
+test("sync waits for the first of 300 visits without a server", async (t) => {
+  const hub = await server(), home = folder();
+  for (let visit = 0; visit < 300; ++visit) {
+    const space = await open("list", { user: "ann", folder: home });
+    space.counter("hits").add();
+    for (let key = 0; visit < 3 && key < 10; ++key) space.map("map").set(`${visit} ${key}`, "x".repeat(60_000));
+    await space.close();
+  }
+  const space = await client(t, hub, "ann", { folder: home });
+  await space.sync(), await hub.kill(), await space.discard(), await hub.start();
+  assert.equal(await hub.value("list", "hits"), 300);
 });
 
 test("an expired login loses nothing, a reader cannot write, and another user gets nothing", async (t) => {

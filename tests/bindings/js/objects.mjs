@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { setImmediate as next_task } from "node:timers/promises";
 import { open } from "hearsay/replica";
 import { client, events } from "./clients.mjs";
-import { server, until } from "./support.mjs";
+import { folder, server, until } from "./support.mjs";
 
 const hub = await server();
 const pair = async (t) => {
@@ -44,7 +44,7 @@ test("a wrong write throws an ordinary error, and changes nothing", async (t) =>
     [RangeError, () => notes.edit(2 ** 32, 1, "x")], [RangeError, () => notes.edit(2, 0, "x")], [RangeError, () => notes.edit(0, 9, "")],
     [RangeError, () => notes.apply([[0, 1, "b"], [9, 0, "c"]])], [RangeError, () => notes.mark(0, 9, "bold")],
     [TypeError, () => map.set("key", 5)], [RangeError, () => map.set("key", "x".repeat(70_000))], [TypeError, () => space.counter("map")],
-    [TypeError, () => space.map("")], [Error, () => plan.undo()],
+    [TypeError, () => space.map("")], [TypeError, () => plan.undo()],
   ]) assert.throws(write, (error) => error.constructor === Type && error.message.length > 10, String(write));
   assert.deepEqual([plan.value, notes.value, map.value], [{ list: [1] }, "a😀", new Map()]);
   plan.set("/half", ["\ud83d", "\\ud83d"]), notes.edit(0, 0, "\ud83d"), map.set("k", "\ufeff");
@@ -90,6 +90,16 @@ test("update makes one event, and a document takes all its writes back", async (
   plan.undo();
   assert.deepEqual([plan.value, plan.can_undo, plan.can_redo], [{}, false, true]);
   assert.equal(map.update(() => (map.set("k", "v"), map.get("k"))), "v");
+});
+
+test("a listener can be added within update, and a space can be opened while it is discarded", async () => {
+  const options = { folder: folder() }, space = await open("list", options), plan = space.document("plan");
+  const seen = plan.update(() => events(plan));
+  plan.set("/a", 1);
+  assert.equal(seen.length, 1);
+  const [, again] = await Promise.all([space.discard(), open("list", options)]);
+  assert.deepEqual(again.document("plan").value, {});
+  await again.close();
 });
 
 test("listeners get the events in order, also if one of them writes", async (t) => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-/* global space, indexedDB, IDBObjectStore, IDBDatabase */
+/* global IDBTransaction, dispatchEvent, space, indexedDB, IDBObjectStore, IDBDatabase */
 // Replicas in a real browser: reloads, several tabs, and a storage that fails.
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -97,12 +97,14 @@ test("tabs see each other without a server, and a write just before a reload sur
   assert.equal(await hits(await load(one, { user: "bob" }))(), 0);
 });
 
-test("a tab is not saved while the work of a closed tab has not reached the server", async (t) => {
+test("a tab is not saved while the work of another one has not reached the server", async (t) => {
   const hub = await server(), { tab, load } = await tabs(t, [hub]), [one, two] = [await tab(), await tab()];
   await hub.kill();
   await two.evaluate("space.counter('hits').add(), space.keep()");
   await until(hits(one), 1);
   await assert.rejects(two.evaluate("space.sync({ timeout: 300 })"), /has not saved/);  // a tab is no server
+  assert.equal(await one.evaluate("space.status.saved"), false);
+  await assert.rejects(one.evaluate("space.sync({ timeout: 300 })"), /has not saved/);
   await two.close();
   await until(() => slots(one), 1);
   assert.deepEqual(await (await load(one)).evaluate("[space.status.saved, space.status.kept]"), [false, true]);
@@ -135,6 +137,18 @@ test("while the storage fails, kept is false, and the server gets the writes", a
   });
   assert.deepEqual(await page.evaluate("[space.status.kept, space.status.problem]"), [false, "this device cannot save the space: the quota is exceeded"]);
   await page.evaluate("IDBDatabase.prototype.transaction = works, space.keep()");
+});
+
+test("an entry that follows a failed one does not count as kept", async (t) => {
+  const page = await (await tabs(t)).tab();
+  await assert.rejects(page.evaluate(async () => {
+    const hits = space.counter("hits"), { commit } = IDBTransaction.prototype;
+    let count = 0;
+    hits.add(), await space.keep();
+    IDBTransaction.prototype.commit = function () { ++count === 1 || count > 3 ? this.abort() : commit.call(this); };
+    for (const leaves of [false, true, true]) hits.add(), await undefined, leaves && dispatchEvent(new Event("pagehide"));
+    await space.keep({ timeout: 1000 });
+  }), /has not saved/);
 });
 
 test("discard ends the space in all tabs, and leaves nothing", async (t) => {
