@@ -2,9 +2,9 @@
 """add_cards.py SERVER TOKEN_FILE TITLE...: adds cards to the board of the team Design."""
 import sys
 import uuid
-
 import hearsay
 
 with hearsay.Node(server=sys.argv[1], space="team/design", token_file=sys.argv[2]) as node:
-    node.document("board").setdefault("cards", []).extend({"id": str(uuid.uuid4()), "title": each, "column": "To do"} for each in sys.argv[3:])
+    cards = [{"id": str(uuid.uuid4()), "title": each, "column": "To do"} for each in sys.argv[3:]]
+    node.document("board").setdefault("cards", []).extend(cards)
     node.sync(2)

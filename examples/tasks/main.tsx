@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // The login, and the space of the person's team.
-import { StrictMode, useState } from "react";
+import { StrictMode, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import { useSpace } from "hearsay/react";
 import { Board } from "./board";
@@ -8,11 +8,13 @@ import { Board } from "./board";
 /** The page remembers this, so that it can open the board offline. */
 export interface Account { user: string; name: string; team: string; servers: string[] }
 
+const remembered = (): Account | null => JSON.parse(localStorage.account ?? "null");
 const post = (path: string, body = "") => fetch(path, { method: "POST", body });
 
 function App() {
-  const [account, setAccount] = useState<Account | null>(() => JSON.parse(localStorage.account ?? "null"));
+  const [account, setAccount] = useState(remembered);
   const [expired, setExpired] = useState(false);
+  useEffect(() => { onstorage = () => setAccount(remembered()); }, []);  // a login or a logout in another tab
   async function token() {
     const answer = await post("/api/token");
     setExpired(answer.status === 401);
@@ -29,7 +31,8 @@ function App() {
   }
   async function logout() {
     if (!space?.status.saved && !confirm("Some changes are only on this device. Log out and drop them?")) return;
-    await Promise.allSettled([space?.discard(), post("/api/logout")]);
+    if (!await post("/api/logout").catch(() => false)) return alert("You are offline, so your login cannot end.");
+    await space?.discard();
     enter(null);
   }
   if (!account || expired) return <Login user={account?.user} enter={enter} />;

@@ -39,10 +39,11 @@ test("the offline application with a login", async (t) => {
   const shows = (page, ...lines) => until(() => page.$$eval("li, [role=status]", (all) => all.map((each) => each.textContent)), lines);
   const enter = async (page, name, text) => (await page.waitForSelector(`[name=${name}]`)).type(text);
   const login = async (page, user) => (await enter(page, "user", user), await enter(page, "password", "secret\n"), page);
-  const visit = async (user) => login(await (await device(t))(`http://localhost:${http_port}`), user);
+  const address = `http://localhost:${http_port}`, laptop = await device(t);
+  const visit = async (user, open) => login(await (open ?? await device(t))(address), user);
 
   await start_all();
-  const [ann, phone, bob] = [await visit("ann"), await visit("ann"), await visit("bob")];
+  const [ann, phone, bob] = [await visit("ann", laptop), await visit("ann"), await visit("bob")];
   await enter(ann, "title", "Milk\n");
   await shows(ann, "Milk", "Saved"), await shows(phone, "Milk", "Saved"), await shows(bob, "Saved");
 
@@ -58,7 +59,10 @@ test("the offline application with a login", async (t) => {
   await start_all();  // the backend has forgotten the login
   await login(ann, "ann");
   await shows(ann, "Milk", "Tea", "Saved"), await shows(phone, "Milk", "Tea", "Saved");
+  const second_tab = await laptop(address);
+  await shows(second_tab, "Milk", "Tea", "Saved"), await ann.bringToFront(), await shows(ann, "Milk", "Tea", "Saved");
   await ann.click("button::-p-text(Log out)");
+  await shows(second_tab);
   await until(() => ann.evaluate("indexedDB.databases()"), []);
-  await shows(await login(ann, "bob"), "Saved");
+  await shows(await login(ann, "bob"), "Saved"), await shows(second_tab, "Saved");
 });

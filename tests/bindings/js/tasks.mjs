@@ -16,7 +16,8 @@ const { BUILD, ROOT, SCREENSHOTS } = process.env, home = folder(), ports = [awai
 async function demo(t) {
   const running = start(`${ROOT}/examples/tasks/start`, [BUILD, home, ...ports]), lines = [];
   const stop = async () => {
-    if (running.exitCode === null && running.kill()) await once(running, "exit");
+    if (!running.kill()) return;
+    await once(running, "exit");
     await until(async () => (await Promise.all(ports.map(listens))).includes(true), false);
   };
   t.after(stop);
