@@ -114,9 +114,8 @@ class Folder {
   }
 }
 
-/** @type {import("./replica_space.js").Platform["open_store"]} */
-export async function open_store(space, { user = "", folder }) {
-  if (folder === undefined) return undefined;
+/** @type {(folder: string, space: string, user: string) => Promise<import("./replica_driver.js").Store>} */
+export async function open_folder(folder, space, user) {
   const made = new Folder(join(resolve(folder), `${space.replace(/[^\w-]+/g, "_").slice(0, 24)}-${digest(`${space} ${user}`)}`));
   try {
     return await made.open(), made;

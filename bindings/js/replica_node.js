@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // hearsay/replica in Node.js. replica.d.ts describes it.
 import { readFile } from "node:fs/promises";
-import { open_store } from "./replica_folder.js";
 import { open_on } from "./replica_space.js";
 
 export { Forbidden } from "./replica_module.js";
@@ -10,7 +9,8 @@ export { Forbidden } from "./replica_module.js";
 const node = {
   wasm: () => new URL("./replica.wasm", import.meta.url),
   read: (from) => (/^https?:/.test(String(from)) ? fetch(from) : readFile(/^file:/.test(String(from)) ? new URL(String(from)) : String(from))),
-  open_store,
+  // Loading that module takes a tenth of the start.
+  open_store: async (space, { folder, user = "" }) => folder === undefined ? undefined : (await import("./replica_folder.js")).open_folder(folder, space, user),
 };
 
 /** @type {(name: string, options?: import("./replica.js").Options) => Promise<import("./replica.js").Space>} */
