@@ -140,9 +140,10 @@ async function loads(count = Number(process.env.LOADS ?? 10_000)) {
     return await space.close(), cost;
   }
   await Promise.all(Array.from({ length: 20 }, async (_, device) => { while (done++ < count) await visit(device); }));
+  bytes = 0;
   const cost = await visit(0);
   server.kill(), await once(server, "exit");
-  return { [`bytes for a first write after ${count} loads`]: { hearsay: cost } };
+  return { [`bytes for a first write after ${count} loads`]: { hearsay: cost }, "bytes of that whole visit": { hearsay: bytes } };
 }
 
 const parts = { size, start, writes, opening, loads }, table = {};
