@@ -38,6 +38,7 @@ if(TARGET hearsay-server)
   hearsay_add_fuzz_target(server LIBS hearsay::client hearsay::spaces hearsay_jwt nlohmann_json::nlohmann_json MUTATIONS 1000
                           SOURCES ${PROJECT_SOURCE_DIR}/programs/server/tokens.cpp)
 endif()
+hearsay_add_fuzz_target(entries LIBS hearsay::gossip MUTATIONS 2000 SOURCES ${PROJECT_SOURCE_DIR}/bindings/js/core/record_log.cpp)
 if(TARGET hearsay_c)
   hearsay_add_fuzz_target(c LIBS hearsay::c hearsay::crdt MUTATIONS 500)
 endif()

@@ -42,7 +42,7 @@ export async function device(test) {
   return async (address) => {
     const page = await context.newPage();
     page.setDefaultTimeout(60_000);
-    page.on("pageerror", (error) => errors.push(error));
+    page.on("pageerror", (error) => /establish a connection|was interrupted/.test(error.message) || errors.push(error));  // Firefox, of a WebSocket
     return await page.goto(address), page;
   };
 }

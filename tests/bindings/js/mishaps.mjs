@@ -107,6 +107,15 @@ test("a torn entry, damage and a removed folder lose no more than they must", as
   assert.deepEqual(await hits(0), [8, 0]);
 });
 
+test("a copy of format 1 opens whole", async () => {
+  const home = folder(), inner = `${home}/list-0c91dd162ace2900`;
+  fs.mkdirSync(inner), fs.copyFileSync(`${process.env.ROOT}/tests/fuzz/corpus/entries/format_1`, `${inner}/entries`);
+  const space = await open("list", { folder: home, user: "ann" });
+  assert.deepEqual([space.counter("a").value, space.counters("b").get("x"), [...space.set("c").value], space.map("d").get("k"), space.expiring_map("e").get("k"),
+    space.text("f").value, space.document("g").value, space.tree("h").value.map((each) => each.value)], [3, 3, ["1", "2"], "2", "2", "2😀1😀", { l: [1, 2] }, [1, 2]]);
+  await space.close();
+});
+
 test("overwrites do not fill the folder", async (t) => {
   const home = folder(), space = await client(t, await server("--rate", "64MB"), "ann", { folder: home });
   for (let i = 0; i < scaled(4000); ++i) space.map("map").set(`key ${i % 10}`, String(i).padEnd(5000)), await space.keep();

@@ -153,6 +153,15 @@ test("a text has marks, cursors and undo, and can hold the changes of others bac
   await until(() => theirs.others, []);
 });
 
+test("a text forgets its oldest steps, and a presence has a limit", async () => {
+  const space = await open("limits"), note = space.text("note");
+  for (let step = 0; step < 150; ++step) note.edit(0, 0, "x"), note.undo(), note.redo();
+  for (let step = 0; step < 150; ++step) note.undo();
+  assert.equal(note.value.length, 50);
+  assert.throws(() => space.presence("here").set("x".repeat(5000)), RangeError);
+  await space.close();
+});
+
 test("a presence reaches the others, and ends with its replica", async (t) => {
   const [ann, bob] = await pair(t);
   ann.presence("here").set({ card: 7 });
