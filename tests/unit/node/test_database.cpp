@@ -20,7 +20,7 @@ hearsay::gossip::storage_write record(int number, std::size_t size = 10) {
   return {{}, {{std::to_string(number), hearsay::bytes(size)}}};
 }
 
-TEST_CASE_METHOD(folder, "the database commits delayed writes together, and notifies the node") {
+TEST_CASE_METHOD(temporary_folder, "the database commits delayed writes together, and notifies the node") {
   std::atomic<int> transactions = 0;
   database storage(path, 64 << 20);
   storage.load([](auto, auto) {});
@@ -31,7 +31,7 @@ TEST_CASE_METHOD(folder, "the database commits delayed writes together, and noti
 }
 
 // Compares with the time of the collection, but any one of many attempts will do on a busy machine.
-TEST_CASE_METHOD(folder, "anybody who waits, and a large amount, ends the collection") {
+TEST_CASE_METHOD(temporary_folder, "anybody who waits, and a large amount, ends the collection") {
   const int how = GENERATE(0, 1, 2, 3, 4);
   const std::size_t most_waiting = how == 4 ? 4'000 : 64 << 20;
   database storage(path, most_waiting);
@@ -47,7 +47,7 @@ TEST_CASE_METHOD(folder, "anybody who waits, and a large amount, ends the collec
   }));
 }
 
-TEST_CASE_METHOD(folder, "closing saves the writes that are being collected") {
+TEST_CASE_METHOD(temporary_folder, "closing saves the writes that are being collected") {
   int records = 0;
   for (int process = 0; process < 2; ++process) {
     database storage(path, 64 << 20);
@@ -57,7 +57,7 @@ TEST_CASE_METHOD(folder, "closing saves the writes that are being collected") {
   CHECK(records == 1);
 }
 
-TEST_CASE_METHOD(folder, "sync does not count a copy in a folder that was removed") {
+TEST_CASE_METHOD(temporary_folder, "sync does not count a copy in a folder that was removed") {
   auto options = quick_options();
   options.name = "alone";
   options.data_dir = path;
