@@ -44,8 +44,8 @@ class document_history {
   /// Leaves the document as it is.
   ~document_history();
 
-  /// @name See the mutators of `document`
   /// @{
+  /// Calls the mutator of `document` with this name, and notes what it has done.
   document set(document& x, replica& by, const json_path& path, const json& value) {
     return record(x, by, path, [&] { x.set(by, path, value); });
   }
