@@ -16,8 +16,8 @@ class document_history::parts {
   using action = detail::undoing::action;
   using step = std::vector<action>;
 
-  parts(std::size_t steps, std::size_t bytes)
-      : most_steps_(std::max<std::size_t>(steps, 1)), most_bytes_(bytes) {}
+  parts(std::size_t steps, std::size_t room)
+      : most_steps_(std::max<std::size_t>(steps, 1)), most_bytes_(room) {}
 
   document together(document& x, replica& by, detail::function_ref<void()> change) {
     const std::size_t before = running.size();
@@ -94,8 +94,8 @@ class document_history::parts {
   bool within_ = false;
 };
 
-document_history::document_history(std::size_t steps, std::size_t bytes)
-    : parts_(std::make_unique<parts>(steps, bytes)) {}
+document_history::document_history(std::size_t steps, std::size_t room)
+    : parts_(std::make_unique<parts>(steps, room)) {}
 document_history::document_history(document_history&&) noexcept = default;
 document_history& document_history::operator=(document_history&&) noexcept = default;
 document_history::~document_history() = default;

@@ -34,9 +34,9 @@ class document_history {
   /// The type of values and patches.
   using json = nlohmann::json;
 
-  /// A history of at most `steps` steps, which hold about `bytes` of old and new values at most. The last
+  /// A history of at most `steps` steps, which hold about `room` bytes of old and new values. The last
   /// step may be larger.
-  explicit document_history(std::size_t steps = 1000, std::size_t bytes = std::size_t{16} << 20);
+  explicit document_history(std::size_t steps = 1000, std::size_t room = std::size_t{16} << 20);
   /// Takes the steps of `other`, which can then only be destroyed or assigned to.
   document_history(document_history&& other) noexcept;
   /// The same.
