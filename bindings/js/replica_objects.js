@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The objects of a space, but for texts. replica.d.ts describes them.
+// The classes for all objects of a space except texts. replica.d.ts describes them.
 import { child, patched, steps_of } from "./json_value.js";
 import { json_of, position, string } from "./replica_module.js";
 

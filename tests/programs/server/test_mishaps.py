@@ -45,7 +45,7 @@ class SlowLink:
     def carry(self, source, sink, era):
         with contextlib.suppress(OSError), source:
             while data := source.recv(4096):
-                time.sleep(len(data) / (128 << 10))
+                time.sleep(len(data) / (128 << 10))  # limits the link to 128 KiB/s
                 if era == self.era:
                     sink.sendall(data)
 
