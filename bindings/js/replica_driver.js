@@ -87,10 +87,11 @@ export class Driver {
       problem: (text) => { this.#problems.server = text_of(text); },
       warning: (text) => this.warn(text_of(text)),
     }, () => this.#socket.unsent);
-    const damaged = this.core.call("start", 0, JSON.stringify(settings), this.#store?.entries);
+    const damaged = this.core.call("start", Number(this.stores), JSON.stringify(settings), this.#store?.entries);
     if (this.#store) [this.counts.kept, this.#store.entries] = [this.core.exports.logged(), new Uint8Array()];
-    if (damaged) await this.#store?.keep_damaged?.();
+    if (damaged) await this.#store?.keep_damaged();
     this.turn();
+    if (this.core.trapped) throw this.core.trapped;
     await this.#store?.start?.(this);
     // The application has had no chance to listen yet.
     if (damaged) setTimeout(() => (this.warn("the local copy was damaged, so its last changes are missing unless the server has them"), this.turn()));

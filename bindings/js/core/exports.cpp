@@ -69,17 +69,20 @@ void command(std::string_view what, std::string_view with, std::uint32_t slot) {
 }  // namespace
 
 /// Makes the input buffer so large, and returns its address, or 0.
-HEARSAY_EXPORT("room") const char* make_room(std::size_t size) {
-  return guarded([&] { input = std::string(size, '\0'); }) == 0 ? input.data() : nullptr;
+HEARSAY_EXPORT("room") const char* make_room(std::size_t size) try {
+  return (input = std::string(size, '\0')).data();
+} catch (const std::exception&) {
+  return nullptr;
 }
 
-/// Takes the options in JSON, and the entries of the slot. The result says whether they were damaged.
-HEARSAY_EXPORT("start") double start(std::uint32_t, std::size_t a, std::size_t b) {
+/// Takes whether there is a slot, the options in JSON, and the entries of the slot. The result says whether
+/// they were damaged.
+HEARSAY_EXPORT("start") double start(std::uint32_t stores, std::size_t a, std::size_t b) {
   return guarded([&] {
     const json given = json::parse(first(a));
     space = std::make_unique<space_replica>(
         spaces::client::options{given.at("servers"), given.at("space"), given.at("user")},
-        bytes_in(second(a, b)));
+        bytes_in(second(a, b)), stores != 0);
     tell_result(space->log().was_damaged());
   });
 }

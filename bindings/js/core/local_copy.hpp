@@ -16,10 +16,11 @@ namespace hearsay::js {
 
 /// An engine on the entries of one slot. Its id is new, since a browser can restore or copy a storage.
 struct local_copy {
-  explicit local_copy(std::span<const std::byte> entries)
+  /// Unless it `stores`, the engine has no storage, and so the memory has no second copy of the objects.
+  explicit local_copy(std::span<const std::byte> entries, bool stores = true)
       : log(std::make_shared<record_log>(entries)),
         time(log->noted),
-        engine(options(), replica(replica_id::random(), clock([this] { return time.now(); })),
+        engine(options(stores), replica(replica_id::random(), clock([this] { return time.now(); })),
                replica_id::random().value, now()) {
     if (!log->noted.may_write) engine.set_ban(gossip::write_ban::reader);
   }
@@ -53,8 +54,8 @@ struct local_copy {
   gossip::engine engine;
 
  private:
-  gossip::options options() const {
-    gossip::options made{.endpoint = "client", .storage = log};
+  gossip::options options(bool stores) const {
+    gossip::options made{.endpoint = "client", .storage = stores ? log : nullptr};
     made.role = gossip::role::writer;
     made.make_object = make_object;
     // Opening replays the batches since the last checkpoint, and half of the log after a time offline.

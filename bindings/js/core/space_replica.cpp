@@ -7,8 +7,9 @@
 
 namespace hearsay::js {
 
-space_replica::space_replica(const spaces::client::options& given, std::span<const std::byte> entries)
-    : own_(entries) {
+space_replica::space_replica(const spaces::client::options& given, std::span<const std::byte> entries,
+                             bool stores)
+    : own_(entries, stores) {
   spaces::check_name(given.space);
   if (!given.servers.empty())
     client_.emplace(given, engine(), static_cast<host&>(*this), replica_id::random().value, now());

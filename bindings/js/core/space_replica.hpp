@@ -21,8 +21,8 @@ class space_replica final : spaces::client::host {
   /// The time in which a slot has to be merged.
   static constexpr gossip::duration merging_time = std::chrono::seconds(30);
 
-  /// Without servers, there is no `client`.
-  space_replica(const spaces::client::options& given, std::span<const std::byte> entries);
+  /// Without servers, there is no `client`. See `local_copy` for the other arguments.
+  space_replica(const spaces::client::options& given, std::span<const std::byte> entries, bool stores);
 
   gossip::engine& engine() { return own_.engine; }
   spaces::client& client() { return client_.value(); }
