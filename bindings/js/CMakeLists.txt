@@ -37,8 +37,18 @@ file(GLOB documents CONFIGURE_DEPENDS ${root}/crdt/document/*.cpp ${root}/transp
 list(FILTER documents EXCLUDE REGEX "/dynamic/(any_object|status).cpp$") # these need a node
 file(GLOB_RECURSE engine CONFIGURE_DEPENDS ${root}/transport/gossip/*.cpp ${root}/transport/membership/*.cpp)
 file(GLOB client CONFIGURE_DEPENDS ${root}/transport/spaces/access.cpp ${root}/transport/spaces/client*.cpp ${root}/transport/spaces/message.cpp)
-set(parts core engine documents types client)
-set(levels -Os -Oz -Oz -Oz -Oz) # a write spends most of its time in `core`
+# Each write passes through `core` and `hot`. Of the copies of an inline function, the linker keeps the first one.
+string(JOIN | hot_names archives causal_context dot_index dot_text journal key_index slot_table text_tree assignment change document draft
+  first_content path_encoding path_store route transaction values
+  batch_log flush_queue object_state origins own_batches pending_updates recorder)
+set(hot ${types} ${documents} ${engine})
+list(FILTER hot INCLUDE REGEX "/(${hot_names})[.]cpp$")
+set(rest ${documents} ${types} ${client})
+foreach(part IN ITEMS engine rest)
+  list(REMOVE_ITEM ${part} ${hot})
+endforeach()
+set(parts hot core engine rest)
+set(levels -O2 -O2 -Oz -Oz)
 foreach(part level IN ZIP_LISTS parts levels)
   list(TRANSFORM ${part} REPLACE "^${root}/(.*)$" "#include \"\\1\"\n" OUTPUT_VARIABLE lines)
   string(JOIN "" lines ${lines})
@@ -50,11 +60,13 @@ foreach(part level IN ZIP_LISTS parts levels)
 endforeach()
 
 # conda-forge pairs Emscripten 4.0 with an older Binaryen, with which a link with -Os fails. So wasm-opt runs by itself.
+# It sorts the functions by their names and inlines no large ones, since gzip then finds similar code: each saves 7 %.
 find_program(HEARSAY_WASM_OPT wasm-opt HINTS ${tools} REQUIRED)
 set(features exception-handling bulk-memory nontrapping-float-to-int sign-ext mutable-globals reference-types multivalue)
 list(TRANSFORM features PREPEND --enable-)
 add_custom_command(OUTPUT replica.wasm DEPENDS ${objects} VERBATIM
   COMMAND ${run} ${HEARSAY_EMSCRIPTEN} -O1 -fwasm-exceptions ${objects} -o linked.wasm --no-entry -sSTANDALONE_WASM -sALLOW_MEMORY_GROWTH
-          -sSTACK_SIZE=1MB -sINITIAL_HEAP=1MB -sERROR_ON_UNDEFINED_SYMBOLS=0 -sWARN_ON_UNDEFINED_SYMBOLS=0 -Wl,--stack-first
-  COMMAND ${HEARSAY_WASM_OPT} -Oz --strip-debug ${features} linked.wasm -o replica.wasm)
+          -sSTACK_SIZE=1MB -sINITIAL_HEAP=1MB -sERROR_ON_UNDEFINED_SYMBOLS=0 -sWARN_ON_UNDEFINED_SYMBOLS=0 -Wl,--stack-first --profiling-funcs
+  COMMAND ${HEARSAY_WASM_OPT} -Oz --one-caller-inline-max-function-size=40 --reorder-functions-by-name --strip-debug ${features}
+          linked.wasm -o replica.wasm)
 add_custom_target(hearsay_wasm DEPENDS replica.wasm)
