@@ -33,15 +33,17 @@ const size = () => ({
 });
 
 function start() {
-  const time = (first_write) => median(Array.from({ length: 5 }, () => Number(execFileSync("node", ["--input-type=module", "--eval",
-    `const began = performance.now(); ${first_write}; console.log(Math.round(performance.now() - began)); process.exit()`]))));
-  return {
-    "ms from the import to the first write": {
-      hearsay: time('(await (await import("hearsay/replica")).open("a")).map("m").set("k", "v")'),
-      yjs: time('new (await import("yjs")).Doc().getMap("m").set("k", "v")'),
-      loro: time('new (await import("loro-crdt")).LoroDoc().getMap("m").set("k", "v")'),
-    },
+  const first_writes = {
+    hearsay: '(await (await import("hearsay/replica")).open("a")).map("m").set("k", "v")',
+    yjs: 'new (await import("yjs")).Doc().getMap("m").set("k", "v")',
+    loro: 'new (await import("loro-crdt")).LoroDoc().getMap("m").set("k", "v")',
   };
+  const time = (first_write) => JSON.parse(execFileSync("node", ["--input-type=module", "--eval",
+    `const used = process.cpuUsage(), began = performance.now(); ${first_write}; const { user, system } = process.cpuUsage(used);
+    const times = [performance.now() - began, (user + system) / 1000]; console.log(JSON.stringify(times)); process.exit()`]));
+  const rounds = Array.from({ length: 15 }, () => Object.values(first_writes).map(time));
+  const row = (which) => Object.fromEntries(Object.keys(first_writes).map((name, index) => [name, Math.round(median(rounds.map((each) => each[index][which])))]));
+  return { "ms from the import to the first write": row(0), "ms of processor time for that": row(1) };
 }
 
 /** Each library encodes an update for every write. hearsay does that in a microtask, so the loop awaits one for all of them. */
@@ -49,11 +51,12 @@ async function writes() {
   const keys = Array.from({ length: 20_000 }, (_, index) => `key ${index}`), rows = keys.slice(0, 100);
   const splice = (text, [at, count, inserted]) => (count && text.delete(at, count), inserted && text.insert(at, inserted));
   const libraries = {
-    async hearsay() {
-      const space = await open("writes"), [map, plan, text] = [space.map("m"), space.document("d"), space.text("t")];
+    async hearsay(options) {
+      const space = await open("writes", options), [map, plan, text] = [space.map("m"), space.document("d"), space.text("t")];
       return { map: (i) => map.set(keys[i], "value"), document: (i) => plan.set(`/rows/${rows[i % 100]}/price`, i), text: (i) => text.edit(...edits[i]),
         value: () => text.value, close: () => space.close() };
     },
+    "hearsay with a folder": () => libraries.hearsay({ folder: mkdtempSync(`${home}/folder`) }),
     yjs() {
       const doc = new Y.Doc(), [map, plan, text] = [doc.getMap("m"), doc.getMap("rows"), doc.getText("t")];
       for (const row of rows) plan.set(row, new Y.Map());
@@ -70,34 +73,33 @@ async function writes() {
   };
   const table = {};
   for (const work of ["map", "document", "text"]) {
-    for (const [name, make] of Object.entries(libraries)) {
-      const count = work === "text" ? edits.length : keys.length, times = [];
-      while (times.length < (work === "text" ? 1 : 3)) {
-        const one = await make(), began = (globalThis.gc(), process.cpuUsage());
-        for (let i = 0; i < count; ++i) await one[work](i);
-        const { user, system } = process.cpuUsage(began);
-        times.push((user + system) / count);
-        if (work === "text" && one.value() !== trace.endContent) throw new Error(`${name} has another text`);
-        await one.close();
-      }
-      (table[`µs for a write to a ${work}`] ??= {})[name] = Number(Math.min(...times).toFixed(1));
+    const count = work === "text" ? edits.length : keys.length, row = table[`µs for a write to a ${work}`] = {};
+    // The libraries take turns, since the speed of a machine drifts. The best round counts.
+    for (const [name, make] of Array(work === "text" ? 3 : 9).fill(Object.entries(libraries)).flat()) {
+      const one = await make(), began = (globalThis.gc(), process.cpuUsage());
+      for (let i = 0; i < count; ++i) await one[work](i);
+      const { user, system } = process.cpuUsage(began);
+      row[name] = Math.min(row[name] ?? Infinity, Number(((user + system) / count).toFixed(1)));
+      if (work === "text" && one.value() !== trace.endContent) throw new Error(`${name} has another text`);
+      await one.close();
     }
   }
   return table;
 }
 
-/** Types the trace into IndexedDB, and then loads the page again. hearsay's time includes compiling its module. Yjs gets a compacted copy. */
+/** Types the trace into IndexedDB, and then loads the page again. The times include loading the library from the browser's cache. Yjs gets a compacted copy. */
 async function opening() {
   const files = { "/replica.wasm": wasm, "/edits": JSON.stringify(edits), "/": "<!DOCTYPE html>",
-    "/all.js": bundle('export { open } from "hearsay/replica"; export * as Y from "yjs"; export { IndexeddbPersistence, storeState } from "y-indexeddb"') };
-  const types = { "/replica.wasm": "application/wasm", "/all.js": "text/javascript" };
-  const site = createServer(({ url }, response) => response.setHeader("content-type", types[url] ?? "text/html").end(files[url])).listen(0, "127.0.0.1");
+    "/hearsay.js": bundle('export { open } from "hearsay/replica"'), "/yjs.js": bundle('export * as Y from "yjs"; export { IndexeddbPersistence, storeState } from "y-indexeddb"') };
+  const types = { "/replica.wasm": "application/wasm", "/hearsay.js": "text/javascript", "/yjs.js": "text/javascript" };
+  const site = createServer(({ url }, response) => response.writeHead(200, { "content-type": types[url] ?? "text/html", "cache-control": "max-age=3600" })
+    .end(files[url])).listen(0, "127.0.0.1");
   await once(site, "listening");
   const browser = await puppeteer.launch({ executablePath: "/usr/bin/chromium-headless-shell", pipe: true, protocolTimeout: 0, userDataDir: `${home}/profile`, args: ["--no-sandbox"] });
-  const page = await browser.newPage(), row = {};
+  const page = await browser.newPage(), times = { hearsay: [], yjs: [] };
   async function visit(name, types) {
-    const { open, Y, IndexeddbPersistence, storeState } = await import("/all.js"), doc = new Y.Doc();
     const edits = types ? await (await fetch("/edits")).json() : [], began = performance.now();
+    const { open, Y, IndexeddbPersistence, storeState } = await import(`/${name}.js`), doc = Y && new Y.Doc();
     const space = name === "hearsay" && await open("paper"), text = space ? space.text("t") : doc.getText("t");
     for (const [index, [at, count, inserted]] of edits.entries()) {
       await (space ? text.edit(at, count, inserted) : doc.transact(() => (text.delete(at, count), text.insert(at, inserted))));
@@ -108,18 +110,16 @@ async function opening() {
     await (space ? space.close() : storeState(stored).then(() => storeState(stored, false)));
     return [Math.round(took), length];
   }
-  for (const name of ["hearsay", "yjs"]) {
-    const times = [];
-    for (let load = 0; load <= 5; ++load) {
+  for (let load = 0; load <= 21; ++load) {
+    for (const name in times) {
       await page.goto(`http://127.0.0.1:${site.address().port}/`);
       const [took, length] = await page.evaluate(visit, name, load === 0);
       if (load !== 0 && length !== trace.endContent.length) throw new Error(`${name} has stored another text`);
-      if (load !== 0) times.push(took);
+      if (load !== 0) times[name].push(took);
     }
-    row[name] = median(times);
   }
   await browser.close(), site.close();
-  return { "ms to open the stored text": row };
+  return { "ms to open the stored text": { hearsay: median(times.hearsay), yjs: median(times.yjs) } };
 }
 
 async function loads(count = Number(process.env.LOADS ?? 10_000)) {
