@@ -20,12 +20,13 @@ class document_history::parts {
       : most_steps_(std::max<std::size_t>(steps, 1)), most_bytes_(room) {}
 
   document together(document& x, replica& by, detail::function_ref<void()> change) {
+    if (!within_) notice_erasure(x);
     const std::size_t before = running.size();
     const bool inner = std::exchange(within_, true);
     try {
       document delta = detail::transaction::run(x, by, change);
       within_ = inner;
-      if (!inner) keep_running();
+      if (!inner) keep_running(), choose_witness(x, by);
       return delta;
     } catch (...) {
       within_ = inner;
@@ -37,6 +38,7 @@ class document_history::parts {
 
   document revert(document& x, replica& by, std::deque<step>& from, std::deque<step>& to) {
     if (within_) throw std::logic_error("document_history: undo and redo cannot be a part of another change");
+    notice_erasure(x);
     step inverse;
     std::size_t left = from.size();
     detail::undoing::new_ids renamed;
@@ -55,6 +57,7 @@ class document_history::parts {
     bytes_ += bytes_in(inverse);
     if (!inverse.empty()) to.push_back(std::move(inverse));
     is_open = false;
+    choose_witness(x, by);
     return delta;
   }
 
@@ -67,6 +70,35 @@ class document_history::parts {
     std::size_t sum = 0;
     for (const action& each : of) sum += each.size_bytes();
     return sum;
+  }
+
+  // A document forgets a dot only when its object is erased. Undo must not bring parts of it back then.
+  void notice_erasure(const document& x) {
+    if (witness_.counter == 0 || x.context().contains(witness_)) return;
+    done.clear(), undone.clear();
+    is_open = false, bytes_ = 0, witness_ = {};
+  }
+  // An own dot is the best one, since others can use their counters again after the erasure.
+  void choose_witness(const document& x, const replica& by) {
+    if (const std::uint64_t own = x.context().max(by.author()); own != 0) witness_ = {by.author(), own};
+    if (witness_.counter != 0) return;
+    x.context().for_each_interval([this](replica_id writer, interval seen) {
+      if (seen.hi > witness_.counter && detail::derivation_of(writer) == detail::derivation::none)
+        witness_ = {writer, seen.hi};
+    });
+  }
+
+  // Each action has two copies of its text, so typing must not make one for each key.
+  void join_typing() {
+    if (done.back().empty()) return;
+    const action& last = done.back().back();
+    action& next = running.front();
+    if (last.is != action::sort::edited || next.is != last.is || next.path != last.path ||
+        next.before.value != last.after.value)
+      return;
+    bytes_ -= last.size_bytes();
+    next.before = std::move(done.back().back().before);
+    done.back().pop_back();
   }
 
   void keep_running() {
@@ -92,6 +124,7 @@ class document_history::parts {
   const std::size_t most_steps_, most_bytes_;
   std::size_t bytes_ = 0;
   bool within_ = false;
+  dot witness_{};  // see `notice_erasure`
 };
 
 document_history::document_history(std::size_t steps, std::size_t room)
