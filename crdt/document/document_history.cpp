@@ -105,6 +105,7 @@ class document_history::parts {
     if (running.empty()) return;
     for (const step& each : std::exchange(undone, {})) bytes_ -= bytes_in(each);
     if (!std::exchange(is_open, true)) done.emplace_back();
+    join_typing();
     bytes_ += bytes_in(running);
     std::ranges::move(std::exchange(running, {}), std::back_inserter(done.back()));
     for (; done.size() > most_steps_ || (bytes_ > most_bytes_ && done.size() > 1); done.pop_front())

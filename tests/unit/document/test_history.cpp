@@ -197,4 +197,27 @@ TEST_CASE("document_history: it forgets the oldest steps beyond its limits") {
   CHECK(x.get("/t") == std::string(10'000, 'g'));
 }
 
+TEST_CASE("document_history: the keys of one step do not push earlier steps out") {
+  replica ann;
+  document x;
+  document_history mine(1000, 200'000);
+  mine.set(x, ann, "/t", as_text(std::string(10'000, 'a'))), mine.end_step();
+  for (int key = 0; key < 100; ++key) mine.splice(x, ann, "/t", 0, 0, "b");
+  mine.undo(x, ann);
+  CHECK(x.get("/t") == std::string(10'000, 'a'));
+  CHECK(mine.can_undo());
+}
+
+TEST_CASE("document_history: undo brings nothing back into an object that was erased") {
+  replica ann, bob;
+  document x;
+  document_history mine;
+  x.set(GENERATE(false, true) ? ann : bob, "", {{"secret", 1}, {"other", 2}});
+  mine.erase(x, ann, "/secret"), mine.end_step();
+  x = document();
+  mine.set(x, ann, "", {{"a", 1}, {"b", 2}, {"c", 3}});
+  while (mine.can_undo()) mine.undo(x, ann);
+  CHECK(x.get() == json::object());
+}
+
 }  // namespace history_test
