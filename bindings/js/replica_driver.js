@@ -106,8 +106,17 @@ export class Driver {
   command(what, data = "", slot = 0) {
     if (this.ended) return;
     if (this.#queued) this.turn();
-    this.core.call("command", slot, what, data);
+    this.#unattended(() => this.core.call("command", slot, what, data));
     this.turn();
+  }
+
+  /** Timers and sockets have no caller who could catch a trap. The event "close" reports it. @param {() => void} work */
+  #unattended(work) {
+    try {
+      work();
+    } catch (error) {
+      if (!this.core.trapped) throw error;
+    }
   }
 
   /** Dials at once unless there is a connection. @param {boolean} anew also then, since the network is another one */
@@ -155,10 +164,11 @@ export class Driver {
   }
 
   /** Lets the module do all that is due. */
-  turn() {
+  turn() { this.#unattended(this.#turn); }
+  #turn = () => {
     if (this.ended || this.updating !== undefined) return;
     this.#queued = false;
-    for (const each of this.after_writes) this.after_writes.delete(each), each();
+    ++this.turns;
     const pause = this.core.call("turn");
     const { exports } = this.core;
     [this.counts.changes, this.counts.saved] = [exports.changes(), exports.saved()];
@@ -201,7 +211,7 @@ export class Driver {
       this.#problems.storage = `this device cannot save the space: ${error?.message || error?.name || "its storage has refused it"}`;
       this.#retry_at = performance.now() + this.#retry;
       this.#retry = Math.min(2 * this.#retry, last_retry);
-      if (!this.ended) this.core.call("command", 0, "begin_anew");
+      if (!this.ended) this.#unattended(() => this.core.call("command", 0, "begin_anew"));
     }).finally(() => (--this.#writing, this.turn()));
     this.#entry = [new Uint8Array(), false];
   }

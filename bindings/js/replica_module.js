@@ -8,6 +8,7 @@ const messages = /** @type {const} */ (["failure", "result", "changed", "entry",
 /** @typedef {string | URL | BufferSource | WebAssembly.Module} Source */
 
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder("utf-8", { ignoreBOM: true })];
+const out_of_memory = 5;  // see `failure_kind`
 const usual_room = 1 << 16;  // bytes for the arguments of a call
 
 /** @param {Uint8Array} data */
@@ -83,6 +84,7 @@ export class Core {
         const [name, data] = [messages[what], this.#bytes().subarray(at >>> 0, (at >>> 0) + size)];
         if (name === "result") this.#result = JSON.parse(text_of(data));
         else if (name !== "failure") receivers[name](data, number);
+        else if (number === out_of_memory) throw new RangeError("the space needs more memory than its module can get");  // half of a change may be there
         else if (number < 4) this.#failure = new [Error, TypeError, RangeError, Forbidden][number](text_of(data));
       },
       run_update: () => {

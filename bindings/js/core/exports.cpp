@@ -11,7 +11,7 @@ namespace hearsay::js {
 namespace {
 
 /// The class of the error in JavaScript.
-enum class failure_kind : std::uint8_t { plain, type, range, forbidden, rethrown };
+enum class failure_kind : std::uint8_t { plain, type, range, forbidden, rethrown, memory };
 
 std::string input;
 std::unique_ptr<space_replica> space;
@@ -29,6 +29,8 @@ double guarded(detail::function_ref<void()> work) {
     return work(), 0;
   } catch (const failed_update&) {
     return fail(failure_kind::rethrown, {});
+  } catch (const std::bad_alloc&) {
+    return fail(failure_kind::memory, {});
   } catch (const gossip::access_error& error) {
     if (space->has_client()) space->client().renew_token(now());  // the user may have got the right meanwhile
     return fail(failure_kind::forbidden, error.what());
