@@ -8,7 +8,7 @@ import { Socket } from "./replica_socket.js";
  * @property {Uint8Array} entries those of this slot, when it was opened
  * @property {(entry: Uint8Array, replaces: boolean) => Promise<void>} write is fulfilled when the entry and all before it survive a crash
  * @property {(driver: Driver) => Promise<void>} [start] merges what else the device has
- * @property {() => Promise<void>} [keep_damaged] sets a copy of the entries aside
+ * @property {() => Promise<void>} keep_damaged sets a copy of the entries aside
  * @property {(frame: Uint8Array, slot: number) => void} [to_tab]
  * @property {(progress: Progress) => void} [tell] the other tabs
  * @property {() => Promise<void>} close

@@ -89,7 +89,7 @@ class Slots {
 
   /** The entries of one slot, or of all, at one moment. @param {number} [only] */
   async #read(only) {
-    const store = (await this.#connect()).transaction("entries").objectStore("entries"), range = only === undefined ? null : keys_of(only);
+    const store = (await this.#connect()).transaction("entries").objectStore("entries"), range = only === undefined ? IDBKeyRange.lowerBound([0]) : keys_of(only);
     const [keys, values] = await Promise.all([result_of(store.getAllKeys(range)), result_of(store.getAll(range))]);
     /** @type {Map<number, Uint8Array[]>} */
     const parts = new Map();
@@ -98,6 +98,13 @@ class Slots {
       if (slot === this.#slot) this.#last = number;
     });
     return new Map([...parts].map(([slot, each]) => [slot, joined(each)]));
+  }
+
+  /** The next write replaces the slot. A full storage must not keep the space from opening. */
+  async keep_damaged() {
+    const entries = (await this.#read(this.#slot)).get(this.#slot), transaction = (await this.#connect()).transaction("entries", "readwrite");
+    transaction.objectStore("entries").put(entries, "damaged");
+    await end_of(transaction).catch(() => {});
   }
 
   /** @type {(entry: Uint8Array, replaces: boolean) => Promise<void>} */

@@ -178,3 +178,16 @@ test("errors name what keeps the module from loading, and a page without HTTPS s
   home.headers = { "content-security-policy": "default-src 'self'" };
   await assert.rejects(tab(), /Add 'wasm-unsafe-eval'/);
 });
+
+test("a damaged slot is set aside, and the server has the rest", async (t) => {
+  const hub = await server(), { tab } = await tabs(t, [hub]), page = await tab();
+  await page.evaluate("space.counter('hits').add(), space.close()");
+  const in_store = (work) => page.evaluate(`new Promise((done) => { indexedDB.open("hearsay list ann").onsuccess = ({ target: { result } }) => {
+    const store = result.transaction("entries", "readwrite").objectStore("entries"), request = ${work};
+    store.transaction.oncomplete = () => (result.close(), done(String(request.result)));
+  }; })`);
+  await in_store("(store.clear(), store.put(new Uint8Array([1, 2, 3]), [0, 1]))");
+  await open_in(page, [hub]);
+  await until(hits(page), 1);
+  assert.equal(await in_store("store.get('damaged')"), "1,2,3");
+});
