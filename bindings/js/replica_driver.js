@@ -70,7 +70,7 @@ export class Driver {
     this.#target = target;
     this.#store = store;
     this.#has_server = options.server !== undefined;
-    this.#socket = new Socket(options.WebSocket ?? globalThis.WebSocket, options.token ?? "dev", (what, data) => this.command(what, data));
+    this.#socket = new Socket(options.WebSocket, options.token ?? "dev", (what, data) => this.command(what, data));
   }
 
   /** @type {(module: WebAssembly.Module, settings: { servers: string[], space: string, user: string }) => Promise<void>} */

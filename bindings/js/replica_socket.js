@@ -27,7 +27,7 @@ export class Socket {
   #report;
 
   /**
-   * @param {new (url: string, protocol: string) => WebSocket} Type
+   * @param {(new (url: string, protocol: string) => WebSocket) | undefined} Type Node.js takes 20 ms to load its own, so only `dial` asks for that
    * @param {string | (() => string | Promise<string>)} token
    * @param {(command: string, data?: string | Uint8Array) => void} report
    */
@@ -59,7 +59,7 @@ export class Socket {
   /** @param {Uint8Array} address */
   dial(address) {
     try {
-      const socket = this.#current = new this.#Type(text_of(address), "hearsay.1");
+      const socket = this.#current = new (this.#Type ?? WebSocket)(text_of(address), "hearsay.1");
       const report = (/** @type {string} */ command, /** @type {any} */ data = "") => socket === this.#current && this.#report(command, data);
       let why = "it does not answer, or has closed the connection";
       socket.binaryType = "arraybuffer";
