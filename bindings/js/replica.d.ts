@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 import type { Operation } from "./hearsay.js";
-import type { EditedText, Emits } from "./text.js";
+import type { EditedText, Emits, PlainText } from "./text.js";
 export type { Operation } from "./hearsay.js";
 export type { Mark, Person, Step } from "./text.js";
 
@@ -17,8 +17,8 @@ export interface Options {
   token?: string | (() => string | Promise<string>);
   /** The claim `sub` of the tokens. Each user has a copy of their own. Required with `token`. */
   user?: string;
-  /** What others see at the cursor of this person. The default is `user`. */
-  name?: string;
+  /** What others see at the cursor of this person. The default is `user`. A function is called for each `select` of a text. */
+  name?: string | (() => string);
   /** In Node.js: where to keep the copy. Without it, the copy is only in memory. */
   folder?: string;
   /** In a browser: asks it not to evict the data of this site. Firefox asks the person. */
@@ -185,6 +185,11 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   add(path: string, by?: number): void;
   /** Applies all operations, or none. */
   patch(operations: Operation[]): void;
+  /**
+   * The text at a path, for an editor. It stays with its element. The first edit creates it, or makes it out of the string there. Its `undo` is
+   * that of the document, which from now on remembers as with `{ undo: true }`.
+   */
+  text(path: string): PlainText & SharedObject;
 
   /** Undoes the last step of this page: the writes between two pauses of the script. What others have written stays. Needs `{ undo: true }`. */
   undo(): void;

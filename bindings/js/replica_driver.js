@@ -15,7 +15,7 @@ import { Socket } from "./replica_socket.js";
  * @property {() => Promise<void>} discard closes it, and removes all entries
  *
  * @typedef {{ changes: number, saved: number }} Progress How many changes a tab has made, and how many of them the server has.
- * @typedef {{ refresh(own: boolean): void }} Followed
+ * @typedef {import("./replica_objects.js").SharedObject} Followed
  * @typedef {import("./replica.js").Status} Status
  */
 
@@ -30,14 +30,16 @@ export class Driver {
   status = Object.freeze({ connected: false, saved: false, kept: false, ready: false, may_write: true, problem: undefined });
   /** @type {Map<number, Followed>} by their handles */
   followed = new Map();
+  /** @type {Set<Followed>} those that got a listener within `update`, where they could not follow */
+  to_follow = new Set();
   /** @type {Map<number, Progress>} the other slots whose changes are not among those of this tab */
   others = new Map();
   /** The changes of this tab, and how many of them the server and the storage have. */
   counts = { changes: 0, saved: 0, kept: 0 };
   /** @type {number | undefined} the handle whose `update` is running */
   updating;
-  /** @type {Set<() => void>} called once, after the writes that follow each other without a pause */
-  after_writes = new Set();
+  /** Stays the same for the writes that follow each other without a pause. */
+  turns = 0;
 
   #target; #store; #socket; #has_server;
   /** @type {Set<number>} */
@@ -182,7 +184,7 @@ export class Driver {
     for (const each of this.#waits) if (each()) this.#waits.delete(each);
     if (!this.#has_server) this.#alarm[this.#waits.size === 0 ? "unref" : "ref"]?.();  // so that Node.js can end
     if (exports.ban() === deleted) this.end(new Error("the space was deleted"), "discard").catch(() => {});  // the next visit tries again
-  }
+  };
 
   /** An alarm that rings too early costs less than setting it for each write. @param {number} pause */
   #wake_after(pause) {
@@ -249,9 +251,11 @@ export class Driver {
    */
   refresh(own) {
     if (this.updating !== undefined) return;
+    for (const each of this.to_follow) this.to_follow.delete(each), this.core.trapped ?? each.follow();
     for (const handle of this.#changed) {
       this.#changed.delete(handle);
-      if (!this.core.trapped) this.followed.get(handle)?.refresh(handle === own);
+      const object = this.followed.get(handle);
+      if (!this.core.trapped) object?.refresh(object.owner === own);
     }
     if (this.#dispatching || this.#events.length === 0) return;
     this.#dispatching = true;

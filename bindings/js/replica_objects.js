@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The classes for all objects of a space except texts. replica.d.ts describes them.
-import { child, patched, steps_of } from "./json_value.js";
+// The classes for all objects of a space except texts and documents. replica.d.ts describes them.
 import { json_of, position, string } from "./replica_module.js";
 
 /** @typedef {import("./replica_driver.js").Driver} Driver */
@@ -8,15 +7,16 @@ import { json_of, position, string } from "./replica_module.js";
 /** An object has a copy of its value in JavaScript only while somebody reads it or listens. */
 export class SharedObject extends EventTarget {
   #opened = 0;
-  #has_listened = false;  // within `update`, where it could not follow
 
-  /** @param {Driver} driver @param {string} kind @param {string} name */
-  constructor(driver, kind, name) {
+  /** @param {Driver} driver @param {string} kind @param {string} name @param {number} [whole] the handle of the document that has this part */
+  constructor(driver, kind, name, whole) {
     super();
     this.driver = driver;
     this.name = name;
     /** @type {number} */
-    this.handle = driver.core.call("open", 0, kind, name);
+    this.handle = driver.core.call("open", whole, kind, name);
+    /** The handle whose updates have the writes of this object. */
+    this.owner = whole ?? this.handle;
   }
 
   /** Takes news of the module, and returns the detail of their event, if there is one. @type {(news: any, own: boolean) => object | undefined} */
@@ -31,7 +31,7 @@ export class SharedObject extends EventTarget {
   /** Makes the copy current. Returns false within `update`, where it cannot be. */
   follow() {
     const { driver, handle } = this;
-    if (driver.updating === handle) return false;
+    if (driver.updating === this.owner) return false;
     if (!driver.followed.has(handle)) {
       this.receive(driver.core.call("news", handle), false);
       driver.followed.set(handle, this);
@@ -41,17 +41,17 @@ export class SharedObject extends EventTarget {
 
   /** @type {EventTarget["addEventListener"]} */
   addEventListener(type, listener, options) {
-    this.#has_listened = !this.driver.core.trapped && !this.follow();
+    if (!this.driver.core.trapped && !this.follow()) this.driver.to_follow.add(this);
     super.addEventListener(type, listener, options);
   }
 
   /** Calls an export that writes. */
   write(name = "write", a = "", b = "", x = 0, y = 0) {
-    const { driver, handle } = this;
-    driver.before_write(handle);
+    const { driver, handle, owner } = this;
+    driver.before_write(owner);
     const result = driver.core.call(name, handle, a, b, x, y);
     driver.written();
-    driver.refresh(handle);
+    driver.refresh(owner);
     return result;
   }
   /** @param {unknown} operation */
@@ -61,11 +61,11 @@ export class SharedObject extends EventTarget {
 
   /** @param {() => any} writes */
   update(writes) {
-    const { driver, handle } = this, outer = driver.updating;
-    driver.before_write(handle);
+    const { driver, handle, owner } = this, outer = driver.updating;
+    driver.before_write(owner);
     /** @type {any} */
     let result;
-    driver.updating = handle;
+    driver.updating = owner;
     try {
       driver.core.update(handle, () => {
         result = writes();
@@ -74,9 +74,8 @@ export class SharedObject extends EventTarget {
       return result;
     } finally {
       driver.updating = outer;
-      if (this.#has_listened && !driver.core.trapped) this.#has_listened = !this.follow();
       driver.written();
-      driver.refresh(handle);
+      driver.refresh(owner);
     }
   }
 
@@ -212,58 +211,6 @@ export class Tree extends Keyed {
   /** @type {(item: string, path?: string) => void} */
   delete(item, path) { this.carry_out({ do: "erase", item, path }); }
   empty_trash() { this.carry_out({ do: "empty_trash" }); }
-}
-
-export class JsonDocument extends SharedObject {
-  /** @type {any} */
-  #value = {};
-  #remembers = false;
-  #end_step = () => this.driver.core.call("apply", this.handle, '{"do":"end_step"}');
-
-  /** @type {SharedObject["receive"]} */
-  receive(patch, own) {
-    if (!patch?.length) return undefined;
-    this.#value = patch.reduce(patched, this.#value);
-    return { patch, own };
-  }
-  /** @type {SharedObject["write"]} */
-  write(...given) {
-    return this.#begin_step(), super.write(...given);
-  }
-  /** @param {() => any} writes */
-  update(writes) { return this.#begin_step(), super.update(writes); }
-  #begin_step() {
-    const { after_writes, core, ended } = this.driver;
-    if (!this.#remembers || ended || after_writes.has(this.#end_step)) return;
-    core.call("apply", this.handle, '{"do":"begin_step"}');
-    after_writes.add(this.#end_step);
-  }
-
-  get value() { return this.follow() ? this.#value : this.ask({}); }
-  get(path = "") {
-    if (!string("a path", path).includes("/~@") && this.follow()) return steps_of(path).reduce(child, this.#value);
-    return this.ask({ ask: "kind", path }).kind === "absent" ? undefined : this.ask({ ask: "value", path });
-  }
-  /** @param {string} path */
-  stable(path) { return this.ask({ ask: "stable", path }); }
-  /** @type {(path: string, value: any) => void} */
-  set(path, value) { this.write("write", string("a path", path), json_of(value)); }
-  /** @type {(path: string, value: any) => void} */
-  insert(path, value) { this.carry_out({ do: "insert", path, value }); }
-  /** @type {(path: string, to: number) => void} */
-  move(path, to) { this.carry_out({ do: "move", path, to: position(to) }); }
-  /** @param {string} path */
-  delete(path) { this.carry_out({ do: "erase", path }); }
-  /** @param {string} path */
-  add(path, by = 1) { this.carry_out({ do: "add", path, by }); }
-  /** @param {object[]} patch */
-  patch(patch) { this.carry_out({ do: "patch", patch }); }
-
-  remember() { this.#remembers ||= (this.driver.core.call("apply", this.handle, '{"do":"remember"}'), true); }
-  get can_undo() { return !this.driver.ended && this.ask({ ask: "history" }).can_undo; }
-  get can_redo() { return !this.driver.ended && this.ask({ ask: "history" }).can_redo; }
-  undo() { this.carry_out({ do: "undo" }); }
-  redo() { this.carry_out({ do: "redo" }); }
 }
 
 /** The values that the other replicas publish, by their ids. */

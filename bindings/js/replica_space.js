@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 // `open`, and the space that it returns. replica.d.ts describes them.
+import { JsonDocument } from "./replica_document.js";
 import { Driver } from "./replica_driver.js";
 import { compile, discarded, string } from "./replica_module.js";
-import { Counter, Counters, Elements, JsonDocument, Presence, Tree, Values } from "./replica_objects.js";
+import { Counter, Counters, Elements, Presence, Tree, Values } from "./replica_objects.js";
 import { server_address } from "./replica_socket.js";
 import { SharedText } from "./replica_text.js";
 
@@ -90,13 +91,14 @@ class Space extends EventTarget {
   presence(name) { return this.#plain(Presence, "presence", name); }
   /** @param {string} name */
   document(name, { undo = false } = {}) {
-    const found = this.#plain(JsonDocument, "document", name);
+    const found = this.#open("document", name, () => new JsonDocument(this.#driver, name, () => this.#all_cursors()));
     return undo && found.remember(), found;
   }
   /** @param {string} name */
-  text(name) {
-    const cursors = this.#cursors ??= { all: this.presence("hearsay.cursors"), person: this.#options.name ?? this.#options.user ?? "" };
-    return this.#open("text", name, () => new SharedText(this.#driver, name, cursors));
+  text(name) { return this.#open("text", name, () => new SharedText(this.#driver, name, this.#all_cursors())); }
+  #all_cursors() {
+    const { user = "", name = user } = this.#options;
+    return this.#cursors ??= { all: this.presence("hearsay.cursors"), person: typeof name === "function" ? name : () => name };
   }
 
   /** @param {string} name */

@@ -7,7 +7,7 @@ import { SharedObject } from "./replica_objects.js";
 /**
  * @typedef {import("./text.js").Step} Step
  * @typedef {import("./marks.js").Cut} Cut
- * @typedef {{ all: import("./replica_objects.js").Presence, person: string, at?: SharedText }} Cursors A page has one, in the text `at`.
+ * @typedef {{ all: import("./replica_objects.js").Presence, person: () => string, at?: SharedText }} Cursors A page has one, in the text `at`.
  */
 
 /** @type {(value: string, step: Step) => string} */
@@ -20,11 +20,18 @@ export class SharedText extends SharedObject {
   /** @type {Cut | undefined} */
   #cut_out;
   #cursors;
+  #place;  // its name in the cursors
   #reverting = false;
 
-  /** @param {import("./replica_driver.js").Driver} driver @param {string} name @param {Cursors} cursors */
-  constructor(driver, name, cursors) {
-    super(driver, "text", name);
+  /**
+   * @param {import("./replica_driver.js").Driver} driver
+   * @param {string} name or the path within `whole`
+   * @param {Cursors} cursors
+   * @param {SharedObject} [whole] a document
+   */
+  constructor(driver, name, cursors, whole) {
+    super(driver, whole ? "inner_text" : "text", name, whole?.handle);
+    this.#place = whole ? `${whole.name} ${name}` : name;
     this.#cursors = cursors;
     cursors.all.addEventListener("change", () => driver.followed.has(this.handle) && this.#announce());
   }
@@ -49,7 +56,7 @@ export class SharedText extends SharedObject {
   get marks() { return this.follow() ? this.#marks ??= this.ask({ ask: "marks" }) : this.ask({ ask: "marks" }); }
   get others() {
     return this.driver.ended ? [] : [...this.#cursors.all.others].flatMap(([key, each]) => {
-      const found = each?.text === this.name && this.ask({ ask: "positions", anchors: each.anchors ?? null });
+      const found = each?.text === this.#place && this.ask({ ask: "positions", anchors: each.anchors ?? null });
       return found ? { key, name: String(each.name), from: found[0], to: found[1] } : [];
     });
   }
@@ -108,7 +115,7 @@ export class SharedText extends SharedObject {
   select(from, to) {
     if (this.driver.ended) return;
     const { length } = this.value, within = (/** @type {number} */ place) => Math.min(position(place), length);
-    this.#cursors.all.set({ text: this.name, name: this.#cursors.person, anchors: this.ask({ ask: "anchors", from: within(from), to: within(to) }) });
+    this.#cursors.all.set({ text: this.#place, name: this.#cursors.person(), anchors: this.ask({ ask: "anchors", from: within(from), to: within(to) }) });
     this.#cursors.at = this;
   }
 

@@ -7,7 +7,7 @@ import { Decoration, EditorView, RectangleMarker, ViewPlugin, keymap, layer } fr
 import { difference, try_edit } from "./difference.js";
 import { colour_of } from "./field.js";
 
-/** @typedef {import("./text.js").EditedText} Text */
+/** @typedef {import("./text.js").PlainText} Text */
 /** @typedef {import("./text.js").Step} Step */
 /** @typedef {import("./codemirror.js").Style} Style */
 

@@ -15,8 +15,8 @@ export interface Emits<Events> extends EventTarget {
   removeEventListener(type: string, listener: EventListenerOrEventListenerObject | null, options?: EventListenerOptions | boolean): void;
 }
 
-/** A text that many people edit at once: that of a node, or that of a space. */
-export interface EditedText extends Emits<{
+/** A text that many people edit at once: that of a node, of a space, or within a document. */
+export interface PlainText extends Emits<{
   /** The text has changed: by `own` steps of `edit` or `apply` on this page, or by other `steps`. `cursor` is the place of an undo. */
   change: CustomEvent<{ steps: Step[]; own: Step[]; cursor?: number }>;
   /** `others` may have changed. */
@@ -38,9 +38,6 @@ export interface EditedText extends Emits<{
    * `moves`, that also holds between two calls, as for cut and paste.
    */
   apply(steps: Step[], options?: { moves?: boolean }): void;
-  /** Gives characters a mark. The program has to share the text as a `hearsay::common::text`. One that `joins` the last step is undone with it. */
-  mark(from: number, to: number, name: string, options?: { value?: string; grows?: boolean; joins?: boolean }): void;
-  unmark(from: number, to: number, name: string, options?: { joins?: boolean }): void;
   /** Undoes or repeats the last step of this page. */
   undo(): void;
   redo(): void;
@@ -52,6 +49,13 @@ export interface EditedText extends Emits<{
   close(): void;
   /** For bindings: keeps the text open, whoever closes it. Returns a function that ends this, and takes the cursor of this page away. */
   bind(): () => void;
+}
+
+/** One that can have marks. */
+export interface EditedText extends PlainText {
+  /** Gives characters a mark. The program has to share the text as a `hearsay::common::text`. One that `joins` the last step is undone with it. */
+  mark(from: number, to: number, name: string, options?: { value?: string; grows?: boolean; joins?: boolean }): void;
+  unmark(from: number, to: number, name: string, options?: { joins?: boolean }): void;
 }
 
 /** The text of a node. The page keeps each edit and mark until the node has it. */

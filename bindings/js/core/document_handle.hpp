@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include "crdt/document/route.hpp"
 #include "object_handle.hpp"
 #include "transport/dynamic/undo_steps.hpp"
 
 namespace hearsay::js {
 
-/// A document with its undo history. It also has the question `stable`. The news are a JSON Patch.
+/// A document with its undo history. It also has the question `stable`, which with `partly` allows the
+/// end of the path to be absent. The news are a JSON Patch.
 class document_handle final : public object_handle<document> {
  public:
   using object_handle::object_handle;
+  using object_handle::read;
 
   json apply(const json& operation) override {
     json result;
@@ -25,7 +28,11 @@ class document_handle final : public object_handle<document> {
     if (!question.contains("ask")) return object_handle::query(question);
     return read([&](const document& state) {
       if (question.at("ask") != "stable") return steps_.answer(state, question);
-      return json(state.stable(question.at("path").get<std::string>()).str());
+      const json_path path(question.at("path").get<std::string>());
+      if (!question.contains("partly")) return json(state.stable(path).str());
+      detail::route way(path);
+      way.pin(detail::causal_access::store(state), way.follow(detail::causal_access::store(state)));
+      return json(way.path().str());
     });
   }
 
@@ -35,6 +42,13 @@ class document_handle final : public object_handle<document> {
     const json_path at(path);
     change([&](document& state, replica& me) {
       steps_.write(state, me, at, [&] { state.set(me, at, parsed); });
+    });
+  }
+
+  /// Calls `work`, which changes only what is at a path. If it throws, its changes are taken back.
+  void change_at(const json_path& path, detail::function_ref<void(document&, replica&)> work) {
+    change([&](document& state, replica& me) {
+      steps_.together(state, me, [&] { steps_.write(state, me, path, [&] { work(state, me); }); });
     });
   }
 

@@ -110,11 +110,14 @@ HEARSAY_EXPORT("connected") bool is_connected() {
 }
 HEARSAY_EXPORT("ban") int ban() { return static_cast<int>(space->engine().ban()); }
 
-/// Takes the kind and the name. The result is the number of the handle.
-HEARSAY_EXPORT("open") double open_object(std::uint32_t, std::size_t a, std::size_t b) {
+/// Takes the kind and the name, or the handle of a document, "inner_text" and a path. The result is the
+/// number of the new handle.
+HEARSAY_EXPORT("open") double open_object(std::uint32_t whole, std::size_t a, std::size_t b) {
   return guarded([&] {
     const auto number = static_cast<std::uint32_t>(handles.size());
-    handles.push_back(open_handle(space->engine(), first(a), std::string(second(a, b)), number));
+    const std::string name(second(a, b));
+    handles.push_back(first(a) == "inner_text" ? open_inner_text(*handles.at(whole), name, number)
+                                               : open_handle(space->engine(), first(a), name, number));
     tell_result(number);
   });
 }

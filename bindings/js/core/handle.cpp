@@ -4,6 +4,7 @@
 #include <hearsay/wire.hpp>
 
 #include "document_handle.hpp"
+#include "inner_text_handle.hpp"
 #include "text_handle.hpp"
 
 namespace hearsay::js {
@@ -118,6 +119,10 @@ std::unique_ptr<handle> open_handle(gossip::engine& in, std::string_view kind, c
       return std::make_unique<keyed_handle<T>>(in, type, name, number);
     }
   });
+}
+
+std::unique_ptr<handle> open_inner_text(handle& whole, const std::string& path, std::uint32_t number) {
+  return std::make_unique<inner_text_handle>(dynamic_cast<document_handle&>(whole), path, number);
 }
 
 std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,

@@ -44,6 +44,9 @@ struct failed_update {};
 std::unique_ptr<handle> open_handle(gossip::engine& in, std::string_view kind, const std::string& name,
                                     std::uint32_t number);
 
+/// Opens the text at a path. `whole` has to be the handle of a document.
+std::unique_ptr<handle> open_inner_text(handle& whole, const std::string& path, std::uint32_t number);
+
 /// For `gossip::options::make_object`.
 std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
                                             const wire::limits& most);

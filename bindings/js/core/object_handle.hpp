@@ -15,6 +15,10 @@ class object_handle : public handle {
  public:
   object_handle(gossip::engine& in, kind type, const std::string& name, std::uint32_t number)
       : engine_(in), kind_(type), number_(number), object_(in.open<T>(name, now())) {}
+  /// A second handle for the object of another one.
+  template <class Other>
+  object_handle(const object_handle<T, Other>& of, std::uint32_t number)
+      : engine_(of.engine_), kind_(of.kind_), number_(number), object_(of.object_) {}
 
   json apply(const json& operation) override {
     json result;
@@ -76,6 +80,9 @@ class object_handle : public handle {
   bool is_followed() const { return box_ != nullptr; }
 
  private:
+  template <class, class>
+  friend class object_handle;
+
   gossip::engine& engine_;
   const kind kind_;
   const std::uint32_t number_;

@@ -1,33 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "text_handle.hpp"
 
-#include <cereal/types/utility.hpp>
-
-#include <hearsay/wire.hpp>
+#include "text_positions.hpp"
 
 namespace hearsay::js {
-namespace {
-
-constexpr gossip::duration typing_pause = std::chrono::seconds(1);  // ends a step
-
-std::size_t in_characters(const text& of, std::size_t position) {
-  return of.convert(position, text_unit::utf16, text_unit::characters);
-}
-std::size_t in_units(const text& of, std::size_t position) {
-  return of.convert(position, text_unit::characters, text_unit::utf16);
-}
-
-json positions_of(const text& in, const json& encoded) try {
-  const auto data = encoded.get<std::vector<std::uint8_t>>();
-  const auto [first, second] =
-      wire::decode<std::pair<text_anchor, text_anchor>>(std::as_bytes(std::span(data)));
-  const auto from = in.position(first), to = in.position(second);
-  return from && to ? json{in_units(in, *from), in_units(in, std::max(*from, *to))} : json();
-} catch (const std::exception&) {  // another client has published nonsense
-  return nullptr;
-}
-
-}  // namespace
 
 void text_handle::write(std::string_view inserted, std::string_view, std::size_t at, std::size_t count) {
   change([&](common::text& state, replica& me) {
@@ -88,12 +64,7 @@ json text_handle::query(const json& question) {
   return read([&](const common::text& state) -> json {
     const text& in = shown(state);
     if (question["ask"] == "positions") return positions_of(in, question.at("anchors"));
-    if (question["ask"] == "anchors") {
-      const std::size_t from = in_characters(in, question.at("from")),
-                        to = in_characters(in, question.at("to"));
-      return wire::encode(
-          std::pair(in.anchor(from, from == to ? text_side::left : text_side::right), in.anchor(to)));
-    }
+    if (question["ask"] == "anchors") return anchors_of(in, question);
     json all = json::array();
     for (const marked_span& each : state->marks.spans(in)) {
       all.push_back({{"from", in_units(in, each.position)},

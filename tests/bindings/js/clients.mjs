@@ -9,7 +9,8 @@ import { token } from "./support.mjs";
 export async function client(test, servers, user, { access = "write", ...options } = {}) {
   const remote = servers && { server: [servers].flat().map((each) => each.url), token: () => token(user, "list", access), WebSocket };
   const space = await open("list", { user, ...remote, ...options });
-  test.after(() => space.discard());
+  const ended = events(space, "close");
+  test.after(() => ended.length === 0 && space.discard());
   return space;
 }
 

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSL-1.0
+// A JSON document of a space, with its undo history. replica.d.ts describes it.
+import { child, patched, steps_of } from "./json_value.js";
+import { json_of, position, string } from "./replica_module.js";
+import { SharedObject } from "./replica_objects.js";
+import { SharedText } from "./replica_text.js";
+
+export class JsonDocument extends SharedObject {
+  /** @type {any} */
+  #value = {};
+  #remembers = false;
+  #step_began = -1;  // in this turn of the driver
+  /** @type {Map<string, SharedText>} by their stable paths */
+  #texts = new Map();
+  #cursors;
+
+  /** @param {import("./replica_driver.js").Driver} driver @param {string} name @param {() => import("./replica_text.js").Cursors} cursors */
+  constructor(driver, name, cursors) {
+    super(driver, "document", name);
+    this.#cursors = cursors;
+  }
+
+  /** @type {SharedObject["receive"]} */
+  receive(patch, own) {
+    if (!patch?.length) return undefined;
+    this.#value = patch.reduce(patched, this.#value);
+    return { patch, own };
+  }
+  /** @type {SharedObject["write"]} */
+  write(...given) {
+    return this.#begin_step(), super.write(...given);
+  }
+  /** @param {() => any} writes */
+  update(writes) { return this.#begin_step(), super.update(writes); }
+  #begin_step() {
+    const { turns, core, ended } = this.driver;
+    if (!this.#remembers || ended || this.#step_began === turns) return;
+    core.call("apply", this.handle, '{"do":"begin_step"}');
+    this.#step_began = turns;
+  }
+
+  get value() { return this.follow() ? this.#value : this.ask({}); }
+  get(path = "") {
+    if (!string("a path", path).includes("/~@") && this.follow()) return steps_of(path).reduce(child, this.#value);
+    return this.ask({ ask: "kind", path }).kind === "absent" ? undefined : this.ask({ ask: "value", path });
+  }
+  /** @param {string} path */
+  stable(path) { return this.ask({ ask: "stable", path }); }
+  /** @type {(path: string, value: any) => void} */
+  set(path, value) { this.write("write", string("a path", path), json_of(value)); }
+  /** @type {(path: string, value: any) => void} */
+  insert(path, value) { this.carry_out({ do: "insert", path, value }); }
+  /** @type {(path: string, to: number) => void} */
+  move(path, to) { this.carry_out({ do: "move", path, to: position(to) }); }
+  /** @param {string} path */
+  delete(path) { this.carry_out({ do: "erase", path }); }
+  /** @param {string} path */
+  add(path, by = 1) { this.carry_out({ do: "add", path, by }); }
+  /** @param {object[]} patch */
+  patch(patch) { this.carry_out({ do: "patch", patch }); }
+
+  /** @param {string} path */
+  text(path) {
+    const stable = this.ask({ ask: "stable", path: string("a path", path), partly: true });
+    const found = this.#texts.get(stable) ?? new SharedText(this.driver, stable, this.#cursors(), this);
+    this.#texts.set(stable, found), this.remember();
+    return found.opened();
+  }
+
+  remember() { this.#remembers ||= (this.driver.core.call("apply", this.handle, '{"do":"remember"}'), true); }
+  get can_undo() { return !this.driver.ended && this.ask({ ask: "history" }).can_undo; }
+  get can_redo() { return !this.driver.ended && this.ask({ ask: "history" }).can_redo; }
+  undo() { this.carry_out({ do: "undo" }); }
+  redo() { this.carry_out({ do: "redo" }); }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Texts within documents, in Node.js.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { client, events } from "./clients.mjs";
+import { random, scaled, seeds, server, until } from "./support.mjs";
+
+const edited = (value, [at, removed, inserted]) => value.slice(0, at) + inserted + value.slice(at + removed);
+async function pair(t) {
+  const hub = await server(), spaces = [await client(t, hub, "ann"), await client(t, hub, "bob")];
+  await Promise.all(spaces.map((each) => each.ready()));
+  return spaces.map((each) => each.document("plan"));
+}
+
+test("a key in a long text is one step, and the text stays with its element", async (t) => {
+  const [ann, bob] = await pair(t), long = "😀 word ".repeat(12_000);
+  ann.set("/todos", [{ done: false }]);
+  const mine = ann.text("/todos/0/notes");
+  mine.edit(0, 0, long);
+  await until(() => bob.get("/todos/0/notes"), long);
+  const theirs = bob.text("/todos/0/notes"), seen = events(theirs);
+  ann.insert("/todos/0", { notes: "other" }), mine.edit(80, 0, "x"), mine.edit(801, 2, "");
+  await until(() => seen, [{ steps: [[80, 0, "x"], [801, 2, ""]], own: [] }]);
+  assert(theirs === bob.text("/todos/1/notes") && theirs.value === bob.value.todos[1].notes);
+  mine.select(83, 87);
+  await until(() => theirs.others.map(({ name, from, to }) => [name, from, to]), [["ann", 83, 87]]);
+  assert.deepEqual(bob.text("/todos/0/notes").others, []);
+  ann.delete("/todos/1");
+  await until(() => theirs.value, "");
+  assert.throws(() => theirs.edit(0, 0, "x"), RangeError);
+});
+
+test("two people who edit a plain string at once keep it once", async (t) => {
+  const both = await pair(t), [ann, bob] = both;
+  for (const round of [1, 2]) {
+    ann.set("/title", "Milk"), ann.set("/round", round);
+    await until(() => bob.value, { title: "Milk", round });
+    ann.text("/title").edit(0, 0, "Oat "), bob.text("/title").edit(4, 0, "!");
+    for (const each of both) await until(() => each.value.title, "Oat Milk!");
+  }
+});
+
+test("its writes are a part of the document's updates and undo, and wrong ones change nothing", async (t) => {
+  const space = await client(t, null, "ann"), plan = space.document("plan"), title = plan.text("/title"), seen = events(title);
+  plan.set("", { title: "Milk", count: 1, list: ["a"] });
+  for (const [at, key] of [..."shake"].entries()) await title.edit(4 + at, 0, key);
+  assert.throws(() => plan.update(() => { title.edit(0, 4, "😀"), assert.equal(title.value, "😀shake"), title.edit(1, 0, "x"); }), RangeError);
+  for (const [Type, write] of [[RangeError, () => title.edit(9, 1, "")], [TypeError, () => title.mark(0, 1, "bold")],
+    [TypeError, () => plan.text("/count").edit(0, 0, "x")], [TypeError, () => plan.text("title")]]) assert.throws(write, Type);
+  assert.deepEqual([plan.value, title.value], [{ title: "Milkshake", count: 1, list: ["a"] }, "Milkshake"]);
+  title.undo();
+  assert.deepEqual([plan.value.title, seen.at(-1).cursor], ["Milk", 4]);
+  plan.redo(), plan.text("/list/0").edit(1, 0, "b");
+  assert.deepEqual([plan.value.list, seen.flatMap(({ steps, own }) => [...steps, ...own]).reduce(edited, "")], [["ab"], "Milkshake"]);
+
+  plan.delete("/title"), space.erase("plan"), plan.undo();
+  assert.deepEqual([plan.value, plan.can_undo], [{}, false]);
+});
+
+for (const seed of seeds(scaled(8))) test(`no letter is lost, and the steps lead to the value, also during compositions, seed ${seed}`, async (t) => {
+  const draw = random(seed), wanted = new Set();
+  const people = (await pair(t)).map((plan) => ({ plan, text: plan.text("/a/notes"), copy: "" }));
+  for (const each of people) each.text.addEventListener("change", ({ detail }) => { each.copy = [...detail.steps, ...detail.own].reduce(edited, each.copy); });
+  for (let step = 0; step < 300; ++step) {
+    const { text, copy } = people[draw(2)], letters = [...copy], first = draw(letters.length + 1), gone = letters.slice(first, first + (draw(4) ? 0 : 2));
+    const added = String.fromCodePoint((draw(2) ? 0x4e00 : 0x20000) + step);  // each letter is there once
+    assert.equal(text.value, copy);
+    text.edit(letters.slice(0, first).join("").length, gone.join("").length, added);
+    wanted.add(added), gone.forEach((each) => wanted.delete(each));
+    if (draw(5) === 0) text.hold(draw(2) === 0);
+    if (draw(3) === 0) await new Promise((next) => setTimeout(next, draw(8)));
+  }
+  for (const { text } of people) text.hold(false);
+  for (const each of people) await until(() => [[...each.copy].sort(), each.plan.value.a.notes === each.copy], [[...wanted].sort(), true]);
+});
