@@ -116,6 +116,15 @@ test("a copy of format 1 opens whole", async () => {
   await space.close();
 });
 
+test("a copy of a later format stays as it is", async () => {
+  const home = folder(), later = Buffer.from("f7df7f55c164b7e100000000020000000000000000000000", "hex");
+  const space = await open("list", { folder: home });
+  space.counter("hits").add(), await space.close();
+  fs.writeFileSync(file_in(home), later);
+  await assert.rejects(open("list", { folder: home }), /has format 2.*use a later version/);
+  assert.deepEqual(fs.readFileSync(file_in(home)), later);
+});
+
 test("overwrites do not fill the folder", async (t) => {
   const home = folder(), space = await client(t, await server("--rate", "64MB"), "ann", { folder: home });
   for (let i = 0; i < scaled(4000); ++i) space.map("map").set(`key ${i % 10}`, String(i).padEnd(5000)), await space.keep();

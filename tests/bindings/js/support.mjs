@@ -35,8 +35,8 @@ export function random(seed) {
 const keys = generateKeyPairSync("ec", { namedCurve: "P-256" }), home = folder();
 writeFileSync(`${home}/public.pem`, keys.publicKey.export({ type: "spki", format: "pem" }));
 
-export function token(sub, space, access = "write", seconds = 600) {
-  const iat = (performance.timeOrigin + performance.now()) / 1000;  // tests change Date.now
+export function token(sub, space, access = "write", seconds = 600, later = 0) {
+  const iat = (performance.timeOrigin + performance.now()) / 1000 + later;  // tests change Date.now
   const signed = [{ alg: "ES256" }, { sub, aud: "eu", iat, exp: iat + seconds, space, access }].map((each) => Buffer.from(JSON.stringify(each)).toString("base64url")).join(".");
   return `${signed}.${sign("sha256", Buffer.from(signed), { key: keys.privateKey, dsaEncoding: "ieee-p1363" }).toString("base64url")}`;
 }
@@ -71,9 +71,9 @@ export async function server(...options) {
   const words = ["--data-dir", folder(), "--listen", port, ...options.includes("--dev") ? [] : ["--token-key", `${home}/public.pem`, "--audience", "eu"], ...options];
   return {
     url: `ws://127.0.0.1:${port}/sync`,
-    async start() {
+    async start(env) {
       if (running.has(this.process)) return this;
-      this.process = start(process.env.SERVER, words, { stdio: "ignore" });
+      this.process = start(process.env.SERVER, words, { stdio: "ignore", env: { ...process.env, ...env } });
       this.process.unref();
       return await until(() => listens(port)), this;
     },

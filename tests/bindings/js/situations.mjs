@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Replicas in Node.js that are large, many, slow or long away, and their limits. ENTRIES sets the size of the large space.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { connect, createServer } from "node:net";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { open } from "hearsay/replica";
+import { client } from "./clients.mjs";
+import { effort, folder, scaled, server, start, token, until } from "./support.mjs";
+
+/** A link of so many bytes a second in each direction. After `forget`, its connections stay open and carry nothing, as behind a NAT. */
+async function link(t, hub, rate) {
+  const sockets = [];
+  let lives = 0;
+  const proxy = createServer((near) => {
+    const far = connect(new URL(hub.url).port, "127.0.0.1"), life = lives;
+    for (const [from, to] of [[near, far], [far, near]]) {
+      sockets.push(from.on("error", () => {}).on("close", () => life === lives && to.destroy()));
+      from.on("data", async (data) => {
+        from.pause(), await pause(1000 * data.length / rate), from.resume();
+        if (life === lives) to.write(data);
+      });
+    }
+  }).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  t.after(() => (proxy.close(), sockets.forEach((each) => each.destroy())));
+  return { url: `ws://127.0.0.1:${proxy.address().port}/sync`, forget: () => ++lives };
+}
+
+test("a large space with one large update reaches a second device, and opens again", async (t) => {
+  const count = Number(process.env.ENTRIES ?? scaled(200_000)), home = folder(), block = "x".repeat(scaled(10_000));
+  const hub = await server("--rate", "1GB", "--space-bytes", "1GB"), ann = await client(t, hub, "ann", { folder: home }), map = ann.map("map");
+  for (let key = 0; key < count; ++key) if (map.set(`${key}`, "v") ?? key % 10_000 === 0) await pause(0);
+  map.update(() => { for (let key = 0; key < 1000; ++key) map.set(`large ${key}`, block); });
+  await ann.sync(), await ann.close();
+  const bob = await client(t, hub, "bob");
+  await bob.ready();
+  for (const each of [bob, await client(t, null, "ann", { folder: home })])
+    assert.deepEqual([each.map("map").values.size, each.map("map").get("large 999")], [count + 1000, block]);
+});
+
+test("many clients write at once, and each gets all", async (t) => {
+  const hub = await server(), count = scaled(200);
+  const all = await Promise.all(Array.from({ length: count }, (_, index) => client(t, hub, `user ${index}`)));
+  await Promise.all(all.map(async (each) => { for (let i = 0; i < 3; ++i) each.counter("hits").add(), await each.sync(); }));
+  for (const each of all) await until(() => each.counter("hits").value, 3 * count);
+});
+
+test("offline work passes a link of 128 KiB/s in both directions", async (t) => {
+  const hub = await server(), slow = await link(t, hub, 128 << 10), home = folder(), count = scaled(200);
+  const offline = await open("list", { user: "ann", folder: home });
+  for (let key = 0; key < count; ++key) await offline.map("map").set(`${key}`, "x".repeat(10_000));
+  await offline.close();
+  await (await client(t, slow, "ann", { folder: home })).sync();
+  const bob = await client(t, slow, "bob");
+  await bob.ready();
+  assert.equal(bob.map("map").values.size, count);
+});
+
+if (effort >= 100) test("a connection that a NAT has forgotten is replaced", async (t) => {
+  const hub = await server(), nat = await link(t, hub, Infinity), space = await client(t, nat, "ann");
+  await space.ready(), nat.forget(), space.counter("hits").add(), await space.sync();
+  assert.equal(await hub.value("list", "hits"), 1);
+});
+
+test("a hanging disk delays neither a write nor the server, and is not reported as kept", async (t) => {
+  const hub = await server(), home = folder(), space = await client(t, hub, "ann", { folder: home }), real = fs.promises.open;
+  await space.ready();
+  let resume;
+  const hang = new Promise((done) => { resume = done; });
+  t.mock.method(fs.promises, "open", (...given) => hang.then(() => real(...given))), syncBuiltinESMExports();
+  for (let i = 0; i < 20; ++i) space.counter("hits").add(), await space.sync();
+  assert.deepEqual([space.status.saved, space.status.kept, await hub.value("list", "hits")], [true, false, 20]);
+  resume(), t.mock.restoreAll(), syncBuiltinESMExports(), await space.keep(), await space.close();
+  assert.equal((await client(t, null, "ann", { folder: home })).counter("hits").value, 20);
+});
+
+test("a device that was away for a month brings its writes, and nothing that others have deleted", async (t) => {
+  if (!process.env.FAKETIME_LIBRARY) return console.log("skipped: libfaketime is missing");
+  const home = folder(), month = 31 * 86_400, { now } = Date;
+  const hub = await server(), [ann, bob] = [await client(t, hub, "ann", { folder: home }), await client(t, hub, "bob")];
+  ann.map("map").set("old", "1"), ann.document("plan").set("/list", ["old"]), ann.text("note").edit(0, 0, "old "), await ann.sync(), await ann.close();
+  await until(() => [bob.map("map").get("old"), bob.document("plan").value, bob.text("note").value], ["1", { list: ["old"] }, "old "]);
+  bob.map("map").delete("old"), bob.document("plan").delete("/list/0"), bob.text("note").edit(0, 4, ""), await bob.sync(), await bob.close();
+  const away = await open("list", { user: "ann", folder: home });
+  away.map("map").set("new", "2"), away.document("plan").set("/list/-", "new"), away.text("note").edit(2, 0, "new"), await away.close();
+
+  await hub.kill(), await hub.start({ LD_PRELOAD: process.env.FAKETIME_LIBRARY, FAKETIME: `+${month}`, FAKETIME_DONT_FAKE_MONOTONIC: "1" });
+  t.mock.method(Date, "now", () => now() + 1000 * month);
+  const later = (user, more) => client(t, hub, user, { token: token(user, "list", "write", 600, month), ...more });
+  const cleo = await later("cleo");
+  await cleo.ready();
+  for (const each of [await later("ann", { folder: home }), cleo])
+    await until(() => [each.map("map").value, each.document("plan").value, each.text("note").value], [new Map([["new", "2"]]), { list: ["new"] }, "new"]);
+});
+
+test("a function for tokens that never answers is called again", async (t) => {
+  const hub = await server(), { setTimeout } = globalThis;
+  t.mock.method(globalThis, "setTimeout", (run, time, ...rest) => setTimeout(run, time === 30_000 ? 1 : time, ...rest));
+  let answers = false;
+  const space = await client(t, hub, "ann", { token: () => (answers ? token("ann", "list") : new Promise(() => {})) });
+  await until(() => /has not answered for 30 s/.test(space.status.problem));
+  answers = true;
+  await space.ready();
+});
+
+test("a space without more memory ends, and what was kept opens again", async (t) => {
+  const home = folder(), child = start(process.execPath, ["--wasm-max-mem-pages=400", "--input-type=module", "-e", `
+    const space = await (await import("hearsay/replica")).open("list", { user: "ann", folder: "${home}" });
+    let kept = 0;
+    space.addEventListener("close", ({ detail }) => console.log(JSON.stringify([kept, detail.message])));
+    try {
+      for (; ; ++kept) space.map("map").set(String(kept), "x".repeat(60_000)), await space.keep();
+    } catch {}`]);
+  const [[line], ending] = await Promise.all([once(child.stdout, "data"), once(child, "exit")]), [kept, message] = JSON.parse(line);
+  assert.deepEqual(ending, [0, null]);
+  assert.match(message, /needs more memory/);
+  assert(kept > 50 && (await client(t, null, "ann", { folder: home })).map("map").values.size >= kept);
+});
