@@ -43,7 +43,7 @@ if(HEARSAY_WITH_NODE)
     hearsay_add_folder(board NEEDS cli11)
   endif()
   if(TARGET hearsay_wasm AND TARGET hearsay_npm AND TARGET hearsay-server)
-    add_custom_target(tasks DEPENDS hearsay_npm hearsay-server) # what tasks/start needs
+    add_custom_target(tasks DEPENDS hearsay_npm hearsay-server) # what tasks/start and editor/start need
   endif()
   hearsay_add_folder(consul_services NEEDS json httplib)
   hearsay_add_folder(sessions NEEDS httplib)

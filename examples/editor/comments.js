@@ -2,14 +2,14 @@
 // Comments beside the text. Each is a mark of its own, named "comment THREAD TIME AUTHOR", so concurrent replies all stay.
 import { $, make } from "./elements.js";
 
-/** @typedef {import("hearsay").Mark} Mark */
+/** @typedef {import("hearsay/replica").Mark} Mark */
 /** @typedef {{ from: number, to: number, marks: Mark[], card: HTMLFormElement, shown?: string }} Thread */
 
 export class Comments {
   /** @type {Map<string, Thread>} */
   #threads = new Map();
 
-  /** @param {import("@codemirror/view").EditorView} view @param {import("hearsay").Text} text @param {() => string} author */
+  /** @param {import("@codemirror/view").EditorView} view @param {import("hearsay/replica").Text} text @param {() => string} author */
   constructor(view, text, author) {
     this.view = view;
     this.text = text;
@@ -24,14 +24,6 @@ export class Comments {
     const thread = Object.assign(this.#thread(id), { from, to });
     this.#show(id);
     thread.card.words.focus();
-  }
-
-  /** Returns a comment that the node has refused to its author. @param {Mark} mark */
-  take_back({ from, to, name, value }) {
-    const [kind, id] = name.split(" ");
-    if (kind !== "comment" || !value) return;
-    const { words } = Object.assign(this.#thread(id), { from, to }).card;
-    words.value = `${words.value}\n${value}`.trim();
   }
 
   /** @param {import("@codemirror/view").ViewUpdate} update */

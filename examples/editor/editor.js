@@ -2,7 +2,6 @@
 // A document that several people write and comment at once. This file connects the parts to the page.
 import { standardKeymap } from "@codemirror/commands";
 import { EditorView, keymap, placeholder } from "@codemirror/view";
-import { connect } from "hearsay";
 import { shared } from "hearsay/codemirror";
 import { colour_of } from "hearsay/field";
 import { Comments } from "./comments.js";
@@ -10,93 +9,71 @@ import { $, make } from "./elements.js";
 import { Formats, style } from "./formats.js";
 import { lines, toggle_heading } from "./lines.js";
 
-const node = connect(".");  // beside this page, which a proxy may serve under any path
-const text = node.text("document");
-const name = /** @type {HTMLInputElement} */ ($("name"));
-
-const tools = {
-  undo: () => text.undo(),
-  redo: () => text.redo(),
-  heading: () => toggle_heading(view),
-  bold: () => formats.toggle("bold"),
-  italic: () => formats.toggle("italic"),
-  link: () => with_words((words) => formats.ask_for_link(words)),
-  comment: () => with_words((words) => comments.begin(node.new_id(), words)),
-};
-const keys = { "Mod-b": tools.bold, "Mod-i": tools.italic, "Mod-k": tools.link, "Mod-Alt-m": tools.comment };
-
-/** @type {EditorView} */
-const view = new EditorView({
-  parent: $("sheet"),
-  extensions: [
-    shared(text, { style }),
-    lines,
-    keymap.of([...Object.entries(keys).map(([key, use]) => ({ key, run: () => (use(), true) })), ...standardKeymap]),
-    placeholder("Give it a title"),
-    EditorView.lineWrapping,
-    EditorView.scrollMargins.of(() => ({ top: $("notice").getBoundingClientRect().bottom })),
-    EditorView.contentAttributes.of({ "aria-label": "Document", spellcheck: "true", autocapitalize: "sentences" }),
-    EditorView.updateListener.of((update) => {
-      formats.update(update);
-      comments.update(update);
-      if (update.docChanged) show_size();
-    }),
-  ],
-});
-const formats = new Formats(view, text);
-const comments = new Comments(view, text, () => name.value || node.name);
-view.focus();
-
-for (const [id, use] of Object.entries(tools)) $(id).onclick = () => (view.focus(), use());
-$("tools").onmousedown = (event) => event.preventDefault();  // the text keeps the focus, and a phone its keyboard
-
-/** Uses the selection, or the word at the cursor. @param {(words: { from: number, to: number }) => void} use */
-function with_words(use) {
-  const { main } = view.state.selection;
-  const words = main.empty ? view.state.wordAt(main.head) : main;
-  if (words) use(words);
-  else tell("Select some words first.");
-}
-
-function show_size() {
-  document.title = $("title").textContent = view.state.doc.line(1).text.slice(0, 100).trim() || "Untitled";
-  const words = text.value.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
-  $("size").textContent = `${words.toLocaleString()} ${words === 1 ? "word" : "words"}`;
-  if (text.room < text.most / 10) $("size").append(` · room for ${Math.max(text.room, 0).toLocaleString()} more characters`);
-}
-
 let alarm = 0;
-/** Shows a message for a while. Without one, says whether the node is away. */
-function tell(message = "") {
+/** Shows a message for a while, and then the `lasting` one. */
+export function tell(message = "", lasting = "") {
   clearTimeout(alarm);
-  if (message) alarm = window.setTimeout(() => tell(), 8000);
-  const shown = message || (node.connected ? "" : "Your node does not answer. Go on writing: this browser sends it later.");
-  if ($("notice").textContent !== shown) $("notice").textContent = shown;
-  show_saved();
+  if (message) alarm = window.setTimeout(() => tell("", lasting), 8000);
+  if ($("notice").textContent !== (message || lasting)) $("notice").textContent = message || lasting;
 }
-const show_saved = () => $("saved").textContent = node.saved ? "Saved" : node.connected ? "Saving…" : node.kept ? "Kept in this browser" : "Not saved";
 
-try {  // a browser may have no storage
-  name.value = localStorage.name ?? "";
-  name.addEventListener("change", () => localStorage.name = name.value.trim());
-} catch { /* the name lasts until the page is closed */ }
-name.onchange = () => node.here(name.value.trim());
-node.addEventListener("progress", show_saved);
-node.addEventListener("refused", ({ detail }) => {
-  tell(detail.message);
-  if (detail.mark) comments.take_back(detail.mark);
-});
-node.addEventListener("delayed", ({ detail }) => node.connected && detail.status !== 0 && tell(detail.message));
-node.addEventListener("lost", () => tell());
-node.addEventListener("found", () => {
-  tell();
-  name.placeholder = node.name;
-  node.here(name.value);
-  text.ready().then(() => text.select(view.state.selection.main.from, view.state.selection.main.to));
-});
+/** @param {import("hearsay/replica").Text} text @param {() => string} author */
+export function show(text, author) {
+  const tools = {
+    undo: () => text.undo(),
+    redo: () => text.redo(),
+    heading: () => toggle_heading(view),
+    bold: () => formats.toggle("bold"),
+    italic: () => formats.toggle("italic"),
+    link: () => with_words((words) => formats.ask_for_link(words)),
+    comment: () => with_words((words) => comments.begin(Math.random().toString(36).slice(2), words)),
+  };
+  const keys = { "Mod-b": tools.bold, "Mod-i": tools.italic, "Mod-k": tools.link, "Mod-Alt-m": tools.comment };
 
-text.addEventListener("people", () => $("others").replaceChildren(...text.others.map(({ key, name }) => {
-  const face = Object.assign(make("li", [...name][0] ?? ""), { title: name, ariaLabel: name });
-  face.style.background = colour_of(key);
-  return face;
-})));
+  /** @type {EditorView} */
+  const view = new EditorView({
+    parent: $("sheet"),
+    extensions: [
+      shared(text, { style }),
+      lines,
+      keymap.of([...Object.entries(keys).map(([key, use]) => ({ key, run: () => (use(), true) })), ...standardKeymap]),
+      placeholder("Give it a title"),
+      EditorView.lineWrapping,
+      EditorView.scrollMargins.of(() => ({ top: $("notice").getBoundingClientRect().bottom })),
+      EditorView.contentAttributes.of({ "aria-label": "Document", spellcheck: "true", autocapitalize: "sentences" }),
+      EditorView.updateListener.of((update) => {
+        formats.update(update);
+        comments.update(update);
+        if (update.docChanged) show_size();
+      }),
+    ],
+  });
+  const formats = new Formats(view, text);
+  const comments = new Comments(view, text, author);
+  view.focus();
+
+  for (const [id, use] of Object.entries(tools)) $(id).onclick = () => (view.focus(), use());
+  $("tools").onmousedown = (event) => event.preventDefault();  // the text keeps the focus, and a phone its keyboard
+
+  /** Uses the selection, or the word at the cursor. @param {(words: { from: number, to: number }) => void} use */
+  function with_words(use) {
+    const { main } = view.state.selection;
+    const words = main.empty ? view.state.wordAt(main.head) : main;
+    if (words) use(words);
+    else tell("Select some words first.");
+  }
+
+  function show_size() {
+    document.title = $("title").textContent = view.state.doc.line(1).text.slice(0, 100).trim() || "Untitled";
+    const words = text.value.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
+    $("size").textContent = `${words.toLocaleString()} ${words === 1 ? "word" : "words"}`;
+  }
+
+  text.addEventListener("people", () => $("others").replaceChildren(...text.others.map(({ key, name }) => {
+    const face = Object.assign(make("li", [...name][0] ?? ""), { title: name, ariaLabel: name });
+    face.style.background = colour_of(key);
+    return face;
+  })));
+  show_size();
+  return { view, comments };
+}

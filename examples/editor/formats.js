@@ -14,7 +14,7 @@ export class Formats {
   /** What was switched on or off at the cursor, for the text that is typed next. @type {Map<string, boolean>} */
   #next = new Map();
 
-  /** @param {import("@codemirror/view").EditorView} view @param {import("hearsay").Text} text */
+  /** @param {import("@codemirror/view").EditorView} view @param {import("hearsay/replica").Text} text */
   constructor(view, text) {
     this.view = view;
     this.text = text;

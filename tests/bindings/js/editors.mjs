@@ -2,32 +2,33 @@
 // @ts-nocheck
 // The bindings for CodeMirror and for text fields on a replica, as Vite bundles them.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { build } from "vite";
 import { device, site } from "./browser.mjs";
-import { server, token, until } from "./support.mjs";
+import { folder, free_port, listens, server, start, token, until } from "./support.mjs";
 
 writeFileSync("index.html", `<!DOCTYPE html><title>Editors</title><textarea></textarea><script type="module">
   import { EditorView } from "@codemirror/view";
   import { shared } from "hearsay/codemirror";
   import { edit } from "hearsay/field";
   import { open } from "hearsay/replica";
-  window.start = async (options) => {
+  window.start = async (options, inner) => {
     const space = await open("list", options);
     await space.ready();
-    window.note = space.text("note");
+    window.note = inner ? space.document("plan").text("/note") : space.text("note");
     window.view = new EditorView({ parent: document.body, extensions: shared(note) });
     edit(note, document.querySelector("textarea"));
   };
 </script>`);
 await build({ logLevel: "error" });
 
-async function people(t, ...rights) {
+async function people(t, rights, inner = false) {
   const hub = await server(), { address } = await site(t, "dist"), pages = [];
   for (const [index, access] of rights.entries()) {
     const page = await (await device(t))(address), user = `user ${index}`;
-    await page.evaluate((options) => globalThis.start(options), { server: hub.url, user, token: token(user, "list", access) });
+    await page.evaluate((...given) => globalThis.start(...given), { server: hub.url, user, token: token(user, "list", access) }, inner);
     pages.push(page);
   }
   return pages;
@@ -36,7 +37,7 @@ const all_show = (pages, text) => Promise.all(pages.map((page) =>
   until(() => page.evaluate("[note.value, view.state.doc.toString(), document.querySelector('textarea').value]"), [text, text, text])));
 
 test("two people see each other's text, marks and cursor, and undo only their own typing", async (t) => {
-  const pages = await people(t, "write", "write"), [ann, bob] = pages;
+  const pages = await people(t, ["write", "write"]), [ann, bob] = pages;
   await ann.type(".cm-content", "milk");
   await all_show(pages, "milk");
   await ann.evaluate("note.mark(0, 4, 'bold')");
@@ -48,7 +49,7 @@ test("two people see each other's text, marks and cursor, and undo only their ow
 });
 
 test("an input method replaces one emoji by another", async (t) => {
-  const pages = await people(t, "write"), debug = await pages[0].createCDPSession();
+  const pages = await people(t, ["write"]), debug = await pages[0].createCDPSession();
   await pages[0].focus(".cm-content");
   for (const text of ["😀", "😁"]) await debug.send("Input.imeSetComposition", { text, selectionStart: 2, selectionEnd: 2 });
   await debug.send("Input.insertText", { text: "😁" });
@@ -57,9 +58,43 @@ test("an input method replaces one emoji by another", async (t) => {
 });
 
 test("the editors of a reader drop what is typed, and go on following", async (t) => {
-  const pages = await people(t, "write", "read"), [ann, reader] = pages;
+  const pages = await people(t, ["write", "read"]), [ann, reader] = pages;
   await reader.type(".cm-content", "x"), await reader.type("textarea", "y");
   await ann.type("textarea", "one");
   await all_show(pages, "one");
   assert.equal(await reader.evaluate("note.value"), "one");
+});
+
+test("a text within a document works in both editors, also during a composition", async (t) => {
+  const pages = await people(t, ["write", "write"], true), [ann, bob] = pages, debug = await ann.createCDPSession();
+  const compose = (text) => debug.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length });
+  await ann.type(".cm-content", "milk ");
+  await bob.waitForSelector('.hearsay-cursor[data-name="user 0"]'), await compose("にほ");
+  await until(() => bob.evaluate("note.value"), "milk にほ");
+  await bob.evaluate("document.querySelector('textarea').setSelectionRange(0, 0)"), await bob.type("textarea", "oat ");
+  await compose("にほん"), await debug.send("Input.insertText", { text: "日本" });
+  await all_show(pages, "oat milk 日本");
+  for (const key of ["Control", "z"]) await bob.keyboard.down(key);
+  await until(async () => !(await ann.evaluate("note.value")).startsWith("oat "));
+});
+
+test("the example editor starts offline, and sends what was typed there", async (t) => {
+  let port;
+  do port = await free_port(); while (await listens(port + 1));
+  const home = folder(), address = `http://127.0.0.1:${port}/`;
+  const demo = async () => {
+    const running = start(`${process.env.ROOT}/examples/editor/start`, [process.env.BUILD, home, port]);
+    t.after(() => running.kill());
+    return await once(running.stdout, "data"), await until(() => listens(port)), running;
+  };
+  const shows = (page, selector, text) => until(() => page.$$eval(selector, (all) => all[0]?.textContent), text);
+  const first = await demo(), [ann, bob] = [await (await device(t))(address), await (await device(t))(address)];
+  await shows(ann, "#saved", "Saved"), await ann.type("#name", "Ann\n"), await ann.type(".cm-content", "Milk");
+  await shows(bob, ".cm-line", "Milk"), await bob.waitForSelector(".hearsay-cursor[data-name=Ann]");
+  await ann.evaluate("navigator.serviceWorker.ready.then(() => {})");
+  first.kill(), await until(async () => await listens(port) || await listens(port + 1), false);
+
+  await ann.reload(), await shows(ann, ".cm-line", "Milk"), await ann.keyboard.type("Oat "), await shows(ann, "#saved", "Kept in this browser");
+  await demo(), await ann.reload(), await bob.reload();
+  await shows(bob, "#title", "Oat Milk");
 });
