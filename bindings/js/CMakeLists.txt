@@ -16,6 +16,13 @@ endif()
 cmake_path(GET HEARSAY_EMSCRIPTEN PARENT_PATH tools)
 cmake_path(GET tools PARENT_PATH prefix)
 set(run ${CMAKE_COMMAND} -E env PATH=/usr/local/bin:/usr/bin:/bin:${tools} CONDA_PREFIX=${prefix})
+execute_process(COMMAND ${run} ${HEARSAY_EMSCRIPTEN} -dumpversion OUTPUT_VARIABLE version OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+if(NOT version VERSION_GREATER_EQUAL 3.1.69) # that of Debian 13
+  message(STATUS "hearsay: hearsay/replica is left out of the npm package, since ${HEARSAY_EMSCRIPTEN} has the version '${version}', "
+                 "and not 3.1.69 or later (run scripts/get_emscripten)")
+  unset(HEARSAY_EMSCRIPTEN CACHE) # so that the next run looks again
+  return()
+endif()
 if(HEARSAY_CCACHE)
   set(cached EM_COMPILER_WRAPPER=${PROJECT_SOURCE_DIR}/cmake/cached_compiler)
 endif()
