@@ -99,7 +99,7 @@ export class Core {
       wall_ms: () => Date.now(),
       unsent,
       clock_time_get: (id, _, to) => (words().setBigUint64(to >>> 0, BigInt(Math.floor(id ? performance.now() : Date.now())) * 1_000_000n, true), 0),
-      random_get: (to, size) => (crypto.getRandomValues(this.#bytes().subarray(to >>> 0, (to >>> 0) + size)), 0),
+      fill_random: (to, size) => void crypto.getRandomValues(this.#bytes().subarray(to >>> 0, (to >>> 0) + size)),
       environ_sizes_get: (count, size) => (words().setUint32(count >>> 0, 0), words().setUint32(size >>> 0, 0), 0),
       environ_get: () => 0,
       emscripten_notify_memory_growth: () => {},

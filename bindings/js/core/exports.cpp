@@ -144,3 +144,8 @@ HEARSAY_EXPORT("unfollow") double unfollow(std::uint32_t which) {
 }
 
 }  // namespace hearsay::js
+
+#ifdef __wasm__
+// For `std::random_device`. That of Emscripten 3.1 aborts.
+extern "C" int getentropy(void* data, std::size_t size) { return hearsay::js::fill_random(data, size), 0; }
+#endif

@@ -48,6 +48,8 @@ HEARSAY_IMPORT("run_update") bool run_update();
 HEARSAY_IMPORT("steady_ms") double steady_ms();
 HEARSAY_IMPORT("wall_ms") double wall_ms();
 HEARSAY_IMPORT("unsent") double unsent_bytes();
+/// `crypto.getRandomValues`.
+HEARSAY_IMPORT("fill_random") void fill_random(void* data, std::size_t size);
 
 inline void tell(message what, std::span<const std::byte> data, std::uint32_t number = 0) {
   emit(what, data.data(), data.size(), number);
