@@ -100,11 +100,13 @@ class Slots {
     return new Map([...parts].map(([slot, each]) => [slot, joined(each)]));
   }
 
-  /** The next write replaces the slot. A full storage must not keep the space from opening. */
+  /** The next write replaces the slot. */
   async keep_damaged() {
-    const entries = (await this.#read(this.#slot)).get(this.#slot), transaction = (await this.#connect()).transaction("entries", "readwrite");
-    transaction.objectStore("entries").put(entries, "damaged");
-    await end_of(transaction).catch(() => {});
+    try {
+      const entries = (await this.#read(this.#slot)).get(this.#slot), transaction = (await this.#connect()).transaction("entries", "readwrite");
+      transaction.objectStore("entries").put(entries, `damaged ${this.#slot}`);
+      await end_of(transaction);
+    } catch { /* a full storage must not keep the space from opening */ }
   }
 
   /** @type {(entry: Uint8Array, replaces: boolean) => Promise<void>} */

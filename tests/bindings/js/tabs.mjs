@@ -189,5 +189,5 @@ test("a damaged slot is set aside, and the server has the rest", async (t) => {
   await in_store("(store.clear(), store.put(new Uint8Array([1, 2, 3]), [0, 1]))");
   await open_in(page, [hub]);
   await until(hits(page), 1);
-  assert.equal(await in_store("store.get('damaged')"), "1,2,3");
+  assert.equal(await in_store("store.get('damaged 0')"), "1,2,3");
 });
