@@ -9,13 +9,18 @@ import { $, make } from "./elements.js";
 import { Formats, style } from "./formats.js";
 import { lines, toggle_heading } from "./lines.js";
 
+const notices = { brief: "", lasting: "" };
+const show_notice = () => $("notice").textContent === (notices.brief || notices.lasting) || ($("notice").textContent = notices.brief || notices.lasting);
 let alarm = 0;
-/** Shows a message for a while, and then the `lasting` one. */
-export function tell(message = "", lasting = "") {
+
+/** Shows a message for a while. @param {string} message */
+export function tell(message) {
   clearTimeout(alarm);
-  if (message) alarm = window.setTimeout(() => tell("", lasting), 8000);
-  if ($("notice").textContent !== (message || lasting)) $("notice").textContent = message || lasting;
+  if (message) alarm = window.setTimeout(() => tell(""), 8000);
+  notices.brief = message, show_notice();
 }
+/** Shows a message until the next call. @param {string} message */
+export function warn(message) { notices.lasting = message, show_notice(); }
 
 /** @param {import("hearsay/replica").Text} text @param {() => string} author */
 export function show(text, author) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // Opens this device's copy of the document, and shows whether it is saved.
 import { open } from "hearsay/replica";
-import { show, tell } from "./editor.js";
+import { show, warn } from "./editor.js";
 import { $ } from "./elements.js";
 
 const name = /** @type {HTMLInputElement} */ ($("name"));
@@ -23,7 +23,7 @@ name.onchange = () => {
 function show_status() {
   const { saved, kept, connected, problem } = space.status;
   $("saved").textContent = saved ? "Saved" : connected ? "Saving…" : kept ? "Kept in this browser" : "Not saved";
-  tell("", problem && (connected ? problem : "The server does not answer. Go on writing: this browser sends it later."));
+  warn(problem ?? "");
 }
 space.addEventListener("status", show_status);
 show_status();
