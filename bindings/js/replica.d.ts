@@ -186,8 +186,8 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   /** Applies all operations, or none. */
   patch(operations: Operation[]): void;
   /**
-   * The text at a path, for an editor. It stays with its element. The first edit creates it, or makes it out of the string there. Its `undo` is
-   * that of the document, which from now on remembers as with `{ undo: true }`.
+   * The text at a path, for an editor. It stays with its element, which has to exist. The first edit creates it, or makes it out of the string there.
+   * Its `undo` is that of the document, which from now on remembers as with `{ undo: true }`.
    */
   text(path: string): PlainText & SharedObject;
 

@@ -5,11 +5,14 @@ import { json_of, position, string } from "./replica_module.js";
 import { SharedObject } from "./replica_objects.js";
 import { SharedText } from "./replica_text.js";
 
+const typing_pause = 1000;  // ms, as in core/text_handle.cpp
+
 export class JsonDocument extends SharedObject {
   /** @type {any} */
   #value = {};
-  #remembers = false;
-  #step_began = -1;  // in this turn of the driver
+  #wants_history = false;
+  /** @type {{ turn: number, text?: SharedText, typed_at: number }} the last step of undo, or the turn -1 before the first one */
+  #step = { turn: -1, typed_at: 0 };
   /** @type {Map<string, SharedText>} by their stable paths */
   #texts = new Map();
   #cursors;
@@ -27,16 +30,18 @@ export class JsonDocument extends SharedObject {
     return { patch, own };
   }
   /** @type {SharedObject["write"]} */
-  write(...given) {
-    return this.#begin_step(), super.write(...given);
-  }
+  write(...given) { return this.begin_step(), super.write(...given); }
   /** @param {() => any} writes */
-  update(writes) { return this.#begin_step(), super.update(writes); }
-  #begin_step() {
-    const { turns, core, ended } = this.driver;
-    if (!this.#remembers || ended || this.#step_began === turns) return;
-    core.call("apply", this.handle, '{"do":"begin_step"}');
-    this.#step_began = turns;
+  update(writes) { return this.begin_step(), super.update(writes); }
+  /** Comes before each write. A step of undo lasts for one turn of the driver, or as long as the typing in one text. @param {SharedText} [text] */
+  begin_step(text) {
+    const { turns, core, ended, updating } = this.driver, step = this.#step;
+    if (!this.#wants_history || ended || updating !== undefined) return;  // a history that began within an update would miss its failure
+    if (step.turn === -1) core.call("apply", this.handle, '{"do":"remember"}');
+    const types_on = text !== undefined && text === step.text && performance.now() - step.typed_at < typing_pause;
+    if (step.turn !== turns && !types_on) core.call("apply", this.handle, '{"do":"begin_step"}'), step.text = undefined;
+    if (text) [step.text, step.typed_at] = [text, performance.now()];
+    step.turn = turns;
   }
 
   get value() { return this.follow() ? this.#value : this.ask({}); }
@@ -67,7 +72,7 @@ export class JsonDocument extends SharedObject {
     return found.opened();
   }
 
-  remember() { this.#remembers ||= (this.driver.core.call("apply", this.handle, '{"do":"remember"}'), true); }
+  remember() { this.#wants_history = true; }
   get can_undo() { return !this.driver.ended && this.ask({ ask: "history" }).can_undo; }
   get can_redo() { return !this.driver.ended && this.ask({ ask: "history" }).can_redo; }
   undo() { this.carry_out({ do: "undo" }); }

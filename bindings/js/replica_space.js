@@ -97,8 +97,10 @@ class Space extends EventTarget {
   /** @param {string} name */
   text(name) { return this.#open("text", name, () => new SharedText(this.#driver, name, this.#all_cursors())); }
   #all_cursors() {
-    const { user = "", name = user } = this.#options;
-    return this.#cursors ??= { all: this.presence("hearsay.cursors"), person: typeof name === "function" ? name : () => name };
+    if (this.#cursors) return this.#cursors;
+    const { user = "", name = user } = this.#options, all = this.presence("hearsay.cursors");
+    all.addEventListener("change", () => this.#driver.followed.forEach((each) => each instanceof SharedText && each.announce()));
+    return this.#cursors = { all, person: typeof name === "function" ? name : () => name };
   }
 
   /** @param {string} name */

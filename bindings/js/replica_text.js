@@ -20,26 +20,30 @@ export class SharedText extends SharedObject {
   /** @type {Cut | undefined} */
   #cut_out;
   #cursors;
-  #place;  // its name in the cursors
+  #whole;
   #reverting = false;
 
   /**
    * @param {import("./replica_driver.js").Driver} driver
    * @param {string} name or the path within `whole`
    * @param {Cursors} cursors
-   * @param {SharedObject} [whole] a document
+   * @param {import("./replica_document.js").JsonDocument} [whole]
    */
   constructor(driver, name, cursors, whole) {
     super(driver, whole ? "inner_text" : "text", name, whole?.handle);
-    this.#place = whole ? `${whole.name} ${name}` : name;
+    this.#whole = whole;
     this.#cursors = cursors;
-    cursors.all.addEventListener("change", () => driver.followed.has(this.handle) && this.#announce());
   }
 
-  #announce() { for (const type of ["people", "marks"]) this.driver.post(this, new Event(type)); }
+  /** @type {SharedObject["write"]} */
+  write(...given) { return this.#whole?.begin_step(this), super.write(...given); }
+  /** @param {() => any} writes */
+  update(writes) { return this.#whole?.begin_step(this), super.update(writes); }
+
+  announce() { for (const type of ["people", "marks"]) this.driver.post(this, new Event(type)); }
 
   /** @param {boolean} own */
-  refresh(own) { super.refresh(own), this.#announce(); }
+  refresh(own) { super.refresh(own), this.announce(); }
 
   /** @type {SharedObject["receive"]} */
   receive(news, own) {
@@ -56,7 +60,7 @@ export class SharedText extends SharedObject {
   get marks() { return this.follow() ? this.#marks ??= this.ask({ ask: "marks" }) : this.ask({ ask: "marks" }); }
   get others() {
     return this.driver.ended ? [] : [...this.#cursors.all.others].flatMap(([key, each]) => {
-      const found = each?.text === this.#place && this.ask({ ask: "positions", anchors: each.anchors ?? null });
+      const found = each?.text === this.name && each.within === this.#whole?.name && this.ask({ ask: "positions", anchors: each.anchors ?? null });
       return found ? { key, name: String(each.name), from: found[0], to: found[1] } : [];
     });
   }
@@ -115,7 +119,8 @@ export class SharedText extends SharedObject {
   select(from, to) {
     if (this.driver.ended) return;
     const { length } = this.value, within = (/** @type {number} */ place) => Math.min(position(place), length);
-    this.#cursors.all.set({ text: this.#place, name: this.#cursors.person(), anchors: this.ask({ ask: "anchors", from: within(from), to: within(to) }) });
+    const anchors = this.ask({ ask: "anchors", from: within(from), to: within(to) });
+    this.#cursors.all.set({ text: this.name, within: this.#whole?.name, name: this.#cursors.person(), anchors });
     this.#cursors.at = this;
   }
 

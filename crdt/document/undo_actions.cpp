@@ -241,6 +241,9 @@ struct reversal {
 
   // A write of somebody else counts even if it has the same value.
   bool still_has(const action& done) const {
+    // An editor has made a text out of the string.
+    if (done.after.kind == json_kind::scalar && x.kind(done.path) == json_kind::text)
+      return x.get(done.path) == done.after.value;
     if (x.kind(done.path) != done.after.kind || value_of(picture_of(x, done.path)) != value_of(done.after))
       return false;
     if (done.after.kind != json_kind::scalar) return true;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <functional>
+#include <vector>
+
 #include "crdt/document/route.hpp"
 #include "object_handle.hpp"
 #include "transport/dynamic/undo_steps.hpp"
@@ -30,9 +33,7 @@ class document_handle final : public object_handle<document> {
       if (question.at("ask") != "stable") return steps_.answer(state, question);
       const json_path path(question.at("path").get<std::string>());
       if (!question.contains("partly")) return json(state.stable(path).str());
-      detail::route way(path);
-      way.pin(detail::causal_access::store(state), way.follow(detail::causal_access::store(state)));
-      return json(way.path().str());
+      return json(partly_stable(state, path).str());
     });
   }
 
@@ -45,17 +46,37 @@ class document_handle final : public object_handle<document> {
     });
   }
 
-  /// Calls `work`, which changes only what is at a path. If it throws, its changes are taken back.
-  void change_at(const json_path& path, detail::function_ref<void(document&, replica&)> work) {
+  /// Calls `prepare`, which undo leaves alone, and then `work`, which changes only what is at a path. If one
+  /// of them throws, all their changes are taken back.
+  void change_at(const json_path& path, detail::function_ref<void(document&, replica&)> prepare,
+                 detail::function_ref<void(document&, replica&)> work) {
     change([&](document& state, replica& me) {
-      steps_.together(state, me, [&] { steps_.write(state, me, path, [&] { work(state, me); }); });
+      steps_.together(state, me, [&] {
+        prepare(state, me);
+        steps_.write(state, me, path, [&] { work(state, me); });
+      });
     });
   }
 
   void update() override {
-    change(
-        [this](document& state, replica& me) { steps_.together(state, me, [&] { run_writes(state, me); }); });
+    const std::uint64_t outer = std::exchange(running_update_, ++updates_);
+    const std::size_t earlier = restorers_.size();
+    try {
+      change([this](document& state, replica& me) {
+        steps_.together(state, me, [&] { run_writes(state, me); });
+      });
+    } catch (...) {
+      for (; restorers_.size() > earlier; restorers_.pop_back()) restorers_.back()();
+      running_update_ = outer;
+      throw;
+    }
+    running_update_ = outer;
+    if (outer == 0) restorers_.clear();
   }
+  /// The number of the innermost call of `update` that is running, or 0.
+  std::uint64_t running_update() const { return running_update_; }
+  /// Calls `restore` if that one fails, or one around it.
+  void on_failure(std::function<void()> restore) { restorers_.push_back(std::move(restore)); }
 
   json take_news() override {
     json patch;
@@ -66,8 +87,25 @@ class document_handle final : public object_handle<document> {
   void unfollow() override { object_handle::unfollow(), seen_ = {}; }
 
  private:
+  // A write would create a map in place of a list that has not arrived yet, and that would hide the list.
+  static json_path partly_stable(const document& state, const json_path& path) {
+    const detail::path_store& store = detail::causal_access::store(state);
+    detail::route way(path);
+    const detail::route::spot known = way.follow(store);
+    const bool in_map = store.live() && state.kind(way.path(known.steps)) == json_kind::map;
+    for (std::size_t step = known.steps + (in_map ? 1 : 0); step < way.tokens.size(); ++step) {
+      if (way.tokens[step].is_end() || way.tokens[step].index())
+        throw std::out_of_range(fmt::format("document: there is no element {}: create it, or wait for ready",
+                                            way.quoted(step + 1)));
+    }
+    way.pin(store, known);
+    return way.path();
+  }
+
   dynamic::undo_steps steps_;
   document seen_;  // by the news so far
+  std::uint64_t updates_ = 0, running_update_ = 0;
+  std::vector<std::function<void()>> restorers_;
 };
 
 }  // namespace hearsay::js

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "inner_text_handle.hpp"
 
-#include <algorithm>
-
-#include "crdt/document/route.hpp"
-#include "crdt/document/text_edits.hpp"
 #include "text_positions.hpp"
 
 namespace hearsay::js {
@@ -27,19 +23,6 @@ std::string_view first_units(std::string_view of, std::size_t count) {
     units += units_of(of[size++]);
   if (units != count) throw std::out_of_range("text: the edit ends after the text, or splits a character");
   return of.substr(0, size);
-}
-
-std::size_t characters_in(std::string_view bytes) {
-  return static_cast<std::size_t>(std::ranges::count_if(bytes, detail::begins_character));
-}
-
-// A copy of the characters at a path, with their dots.
-text text_at(const document& state, const json_path& path) {
-  const detail::path_store& store = detail::causal_access::store(state);
-  text made;
-  if (const auto& more = store[detail::route(path).require(store)].more)
-    detail::causal_access::store(made) = more->text;
-  return made;
 }
 
 }  // namespace
@@ -70,56 +53,65 @@ void inner_text_handle::make_text(document& state, replica& me) const {
 
 void inner_text_handle::catch_up(const document& state) {
   std::string current = string_in(state);
-  const auto edits =
-      is_followed() ? detail::text_edits(shown_, current, shown_) : std::vector<detail::text_edit>();
-  const std::string_view old = shown_;
+  const std::string_view old = view_.shown;
+  const auto edits = is_followed() ? detail::text_edits(old, current, old) : std::vector<detail::text_edit>();
   std::size_t done = 0, at = 0;
   for (const auto& [from, to, inserted] : edits) {
     at += units_in(old.substr(done, from - done));
-    steps_.push_back({at, units_in(old.substr(from, to - from)), inserted});
+    view_.steps.push_back({at, units_in(old.substr(from, to - from)), inserted});
     at += units_in(inserted), done = to;
   }
-  shown_ = std::move(current);
+  view_.shown = std::move(current);
 }
 
 void inner_text_handle::write(std::string_view inserted, std::string_view, std::size_t at,
                               std::size_t count) {
+  if (const std::uint64_t running = whole_.running_update(); running != 0 && running != saved_in_) {
+    whole_.on_failure([this, before = view_] { view_ = before; });
+    saved_in_ = running;
+  }
   if (!held_) whole_.read([this](const document& state) { catch_up(state); });
-  const std::string_view front = first_units(shown_, at),
-                         gone = first_units(std::string_view(shown_).substr(front.size()), count);
+  const std::string_view front = first_units(view_.shown, at),
+                         gone = first_units(std::string_view(view_.shown).substr(front.size()), count);
   if (gone.empty() && inserted.empty()) return;
-  std::string edited = std::string(shown_).replace(front.size(), gone.size(), inserted);
-  const gossip::instant time = now();
-  if (!typed_at_ || time - *typed_at_ >= typing_pause) whole_.apply({{"do", "begin_step"}});
-  whole_.change_at(path_, [&](document& state, replica& me) {
+  // Undo leaves the old characters alone, since others may have edited them by then.
+  const auto keep_string = [this](document& state, replica& me) {
+    if (state.kind(path_) == json_kind::scalar && !string_in(state).empty()) make_text(state, me);
+  };
+  whole_.change_at(path_, keep_string, [&](document& state, replica& me) {
     make_text(state, me);
-    if (held_ && string_in(state) != shown_) return void(state.assign(me, path_, shown_, edited));
-    state.splice(me, path_, characters_in(front), characters_in(gone), inserted);
+    if (!held_) return void(state.splice(me, path_, characters_in(front), characters_in(gone), inserted));
+    if (!view_.dots) view_.dots.emplace(view_.shown, characters_at(state, path_));
+    view_.dots->splice(state, me, path_, characters_in(front), characters_in(gone), inserted);
   });
-  if (is_followed()) steps_.push_back({at, count, inserted});
-  shown_ = std::move(edited);
-  typed_at_ = time;
+  if (is_followed()) view_.steps.push_back({at, count, inserted});
+  view_.shown.replace(front.size(), gone.size(), inserted);
+}
+
+void inner_text_handle::hold(bool held) {
+  if (std::exchange(held_, held) == held) return;
+  view_.dots.reset();
+  whole_.read([&](const document& state) {
+    if (held && state.kind(path_) == json_kind::text)
+      view_.dots.emplace(view_.shown, characters_at(state, path_));
+  });
 }
 
 json inner_text_handle::apply(const json& operation) {
   const std::string what = operation.at("do");
   if (what == "mark")
     throw std::invalid_argument("a text within a document has no marks: use the function text of the space");
-  if (what == "hold") {
-    held_ = operation.at("held") == true && is_followed();
-  } else {
-    typed_at_.reset();
-    whole_.apply(operation);
-  }
+  what == "hold" ? hold(operation.at("held") == true && is_followed()) : void(whole_.apply(operation));
   return announce(), nullptr;
 }
 
 json inner_text_handle::query(const json& question) {
   return whole_.read([&](const document& state) -> json {
-    if (!question.contains("ask")) return held_ ? shown_ : string_in(state);
+    if (!question.contains("ask")) return held_ ? view_.shown : string_in(state);
     if (question["ask"] == "marks") return json::array();
-    if (state.kind(path_) != json_kind::text || (held_ && string_in(state) != shown_)) return nullptr;
-    const text copy = text_at(state, path_);
+    if (state.kind(path_) != json_kind::text || (held_ && string_in(state) != view_.shown)) return nullptr;
+    text copy;
+    detail::causal_access::store(copy) = characters_at(state, path_);
     return question["ask"] == "anchors" ? anchors_of(copy, question)
                                         : positions_of(copy, question.at("anchors"));
   });
@@ -129,13 +121,12 @@ json inner_text_handle::take_news() {
   const bool first = !is_followed();
   if (!held_) whole_.read([this](const document& state) { catch_up(state); });
   deliver([](bool) {});
-  return first ? json(shown_) : std::exchange(steps_, json::array());
+  return first ? json(view_.shown) : std::exchange(view_.steps, json::array());
 }
 
 void inner_text_handle::unfollow() {
   object_handle::unfollow();
-  shown_ = {};
-  steps_.clear();
+  view_ = {};
   held_ = false;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "document_handle.hpp"
+#include "held_characters.hpp"
 
 namespace hearsay::js {
 
@@ -41,15 +42,22 @@ class inner_text_handle final : public object_handle<document, bare_inbox> {
   void unfollow() override;
 
  private:
+  /// What JavaScript shows once it has taken the news.
+  struct view {
+    std::string shown;
+    json steps = json::array();           ///< the next news
+    std::optional<held_characters> dots;  ///< while it is held, unless the document has no text yet
+  };
+
   std::string string_in(const document& state) const;
   void make_text(document& state, replica& me) const;
   void catch_up(const document& state);
+  void hold(bool held);
 
   document_handle& whole_;
   const json_path path_;
-  std::optional<gossip::instant> typed_at_;  // while the last step goes on
-  std::string shown_;                        // after the news so far, and `steps_`
-  json steps_ = json::array();
+  view view_;
+  std::uint64_t saved_in_ = 0;  // the last update of the document that can restore `view_`
   bool held_ = false;
 };
 

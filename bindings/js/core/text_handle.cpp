@@ -5,6 +5,8 @@
 
 namespace hearsay::js {
 
+constexpr gossip::duration typing_pause = std::chrono::seconds(1);  // ends a step
+
 void text_handle::write(std::string_view inserted, std::string_view, std::size_t at, std::size_t count) {
   change([&](common::text& state, replica& me) {
     const std::size_t from = in_characters(shown(state), at);

@@ -4,7 +4,6 @@
 #include <cereal/types/utility.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -15,9 +14,6 @@
 
 // What the handles of both kinds of texts need. The positions of JavaScript count units of UTF-16.
 namespace hearsay::js {
-
-/// Ends a step of the undo history.
-inline constexpr gossip::duration typing_pause = std::chrono::seconds(1);
 
 inline std::size_t in_characters(const text& of, std::size_t position) {
   return of.convert(position, text_unit::utf16, text_unit::characters);

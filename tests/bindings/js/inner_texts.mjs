@@ -43,7 +43,7 @@ test("two people who edit a plain string at once keep it once", async (t) => {
 
 test("its writes are a part of the document's updates and undo, and wrong ones change nothing", async (t) => {
   const space = await client(t, null, "ann"), plan = space.document("plan"), title = plan.text("/title"), seen = events(title);
-  plan.set("", { title: "Milk", count: 1, list: ["a"] });
+  await plan.set("", { title: "Milk", count: 1, list: ["a"] });
   for (const [at, key] of [..."shake"].entries()) await title.edit(4 + at, 0, key);
   assert.throws(() => plan.update(() => { title.edit(0, 4, "😀"), assert.equal(title.value, "😀shake"), title.edit(1, 0, "x"); }), RangeError);
   for (const [Type, write] of [[RangeError, () => title.edit(9, 1, "")], [TypeError, () => title.mark(0, 1, "bold")],
@@ -56,6 +56,49 @@ test("its writes are a part of the document's updates and undo, and wrong ones c
 
   plan.delete("/title"), space.erase("plan"), plan.undo();
   assert.deepEqual([plan.value, plan.can_undo], [{}, false]);
+});
+
+test("undo of the first edit leaves the string, and the edits of others", async (t) => {
+  const both = await pair(t), [ann, bob] = both, mine = ann.text("/title");
+  ann.set("/title", "Milk");
+  await until(() => bob.value.title, "Milk");
+  mine.edit(0, 0, "Oat "), mine.undo(), bob.text("/title").edit(4, 0, "!");
+  for (const each of both) await until(() => each.value.title, "Milk!");
+  bob.undo();
+  await until(() => mine.value, "Milk");
+  ann.undo();
+  assert.deepEqual(ann.value, {});
+});
+
+test("an edit during a composition goes to its own letters", async (t) => {
+  const [ann, bob] = await pair(t);
+  const cases = [["one cat", [4, 1, "b"], [[6, 1, "r"]], "one bar"], ["x", [1, 0, "好"], [[1, 0, "好"]], "x好好"],
+    ["go", [2, 0, "o"], [[2, 0, "o"], [2, 1, ""]], "goo"], ["abcd", [2, 0, "-"], [[0, 4, "😀"]], "😀-"]];
+  for (const [index, [first, theirs, own, wanted]] of cases.entries()) {
+    const path = `/case ${index}`, mine = ann.text(path);
+    mine.edit(0, 0, first), mine.hold(true);
+    await until(() => bob.get(path), first);
+    bob.text(path).edit(...theirs);
+    await until(() => ann.get(path), edited(first, theirs));
+    assert.throws(() => ann.update(() => (mine.edit(0, 0, "never"), mine.edit(99, 0, ""))), RangeError);
+    for (const step of own) mine.edit(...step);
+    assert.equal(mine.value, own.reduce(edited, first));
+    mine.hold(false);
+    assert.equal(mine.value, wanted);
+  }
+});
+
+test("a text needs its element, and a step of undo is a turn or the typing in one text", async (t) => {
+  const plan = (await client(t, null, "ann")).document("plan");
+  assert.throws(() => plan.text("/todos/0/notes"), { name: "RangeError", message: /no element .\/todos\/0/ });
+  plan.set("/cards", {}), plan.add("/count", 10);
+  assert.throws(() => plan.update(() => (plan.text("/cards/7/notes"), plan.add("/count", 5), plan.delete("no path"))), TypeError);
+  assert.equal(plan.can_undo, false);
+  const notes = plan.text("/cards/7/notes");
+  await plan.set("/before", true);
+  for (const [at, key] of [..."tea"].entries()) await (notes.edit(at, 0, key), plan.set("/typed", at));
+  plan.undo();
+  assert.deepEqual(plan.value, { cards: {}, count: 10, before: true });
 });
 
 for (const seed of seeds(scaled(8))) test(`no letter is lost, and the steps lead to the value, also during compositions, seed ${seed}`, async (t) => {

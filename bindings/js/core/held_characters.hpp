@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include <hearsay/document/document.hpp>
+
+#include "crdt/document/route.hpp"
+#include "crdt/document/text_edits.hpp"
+
+namespace hearsay::js {
+
+inline std::size_t characters_in(std::string_view bytes) {
+  return static_cast<std::size_t>(std::ranges::count_if(bytes, detail::begins_character));
+}
+
+/// The characters at a path, which has to have a text.
+inline const detail::dot_text& characters_at(const document& state, const json_path& path) {
+  static const detail::dot_text none;
+  const detail::path_store& store = detail::causal_access::store(state);
+  const auto& more = store[detail::route(path).require(store)].more;
+  return more ? more->text : none;
+}
+
+/// The dots of the characters that an editor shows while it keeps the changes of others back. They lead its
+/// edits to the right places in the text of a document. Positions count characters.
+class held_characters {
+ public:
+  /// Characters of `shown` that the text lacks get no dot.
+  held_characters(std::string_view shown, const detail::dot_text& live) {
+    const std::string current = live.substr(0, live.size());
+    std::size_t done = 0, position = 0;
+    const auto keep = [&](std::size_t end) {
+      const std::size_t count = characters_in(shown.substr(done, end - done));
+      append(dots_, live, position, count), position += count;
+    };
+    for (const auto& [from, to, inserted] : detail::text_edits(shown, current, shown)) {
+      keep(from);
+      dots_.resize(dots_.size() + characters_in(shown.substr(from, to - from)));
+      position += characters_in(inserted), done = to;
+    }
+    keep(shown.size());
+  }
+
+  /// Like `document::splice`. What others have typed between the removed characters stays.
+  void splice(document& state, replica& me, const json_path& path, std::size_t at, std::size_t count,
+              std::string_view inserted) {
+    const auto find = [&](dot each) {
+      return each.counter == 0 ? std::nullopt : characters_at(state, path).find(each);
+    };
+    std::vector<std::size_t> gone;
+    for (const dot each : std::span(dots_).subspan(at, count)) {
+      if (const auto found = find(each); found && found->second) gone.push_back(found->first);
+    }
+    for (std::size_t end = gone.size(), first = end; end != 0; end = first) {
+      for (--first; first != 0 && gone[first - 1] + 1 == gone[first];) --first;
+      state.splice(me, path, gone[first], end - first, {});
+    }
+    std::optional<std::pair<std::size_t, bool>> left;
+    for (std::size_t index = at; index != 0 && !left;) left = find(dots_[--index]);
+    const std::size_t position = left ? left->first + (left->second ? 1 : 0) : 0;
+    state.splice(me, path, position, 0, inserted);
+
+    std::vector<dot> edited(dots_.begin(), dots_.begin() + static_cast<std::ptrdiff_t>(at));
+    append(edited, characters_at(state, path), position, characters_in(inserted));
+    edited.insert(edited.end(), dots_.begin() + static_cast<std::ptrdiff_t>(at + count), dots_.end());
+    dots_ = std::move(edited);
+  }
+
+ private:
+  static void append(std::vector<dot>& to, const detail::dot_text& of, std::size_t position,
+                     std::size_t count) {
+    of.for_each_part(position, count, [&](const detail::text_piece& piece, interval counters) {
+      for (std::uint64_t each = counters.lo; each <= counters.hi; ++each)
+        to.push_back({piece.first.by, each});
+    });
+  }
+
+  std::vector<dot> dots_;
+};
+
+}  // namespace hearsay::js
