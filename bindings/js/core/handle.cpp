@@ -7,6 +7,17 @@
 #include "inner_text_handle.hpp"
 #include "text_handle.hpp"
 
+namespace hearsay {
+
+// See `detail::merge_and_tell`. `absorb` would build a stored text a second time, only to report that it is
+// new.
+bool merge_news(common::text& state, const common::text& delta) {
+  if (!state.is_bottom()) return !state.absorb(delta).is_bottom();
+  return state.merge(delta), !state.is_bottom();
+}
+
+}  // namespace hearsay
+
 namespace hearsay::js {
 namespace {
 

@@ -127,10 +127,7 @@ void object_state::merge_part(any_value& part, bool with_receipt) {
   assert(noted_.empty() && "a flush would send what this part changes");
   const std::uint64_t before = version_++;  // in case of an exception
   listeners_.observe_keys(state_.address(), false, [&] {
-    // Some types find their news by building them again, which for the first part is all of it.
-    const bool is_first = state_.is_bottom();
-    if (is_first) state_.merge(part);
-    if (is_first ? state_.is_bottom() : !state_.merge_news(part)) version_ = before;
+    if (!state_.merge_news(part)) version_ = before;
     return version_ != before;
   });
   outcome_.changed |= version_ != before;
