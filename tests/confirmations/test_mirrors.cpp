@@ -138,4 +138,8 @@ TEST_CASE("after a roll call, every mirror shows the write, also one that starts
   CHECK(confirmed > 0);
 }
 
+TEST_CASE("a late version vector does not replace what a new mirror has confirmed") {
+  CHECK(storm(678'385'042).run() > 0);
+}
+
 }  // namespace mirrors

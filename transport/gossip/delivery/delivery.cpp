@@ -431,7 +431,7 @@ void delivery::answer(replica_id sender, const inquiry& asked) {
   body.leaving = !stays();
   if (with_.options.mirror)
     std::ranges::transform(asked.batches, body.kept.begin(),
-                           [this](const auto& each) { return with_.catching_up.show(each); });
+                           [&](const auto& each) { return with_.catching_up.show(each, sender); });
   if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
 }
 

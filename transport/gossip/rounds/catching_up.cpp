@@ -44,14 +44,21 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   folds_ = folds;
   first_peer_ = from.id;
   goal_.assign(theirs.begin(), theirs.end());
+  // The vector may be older than a confirmation of this mirror. What other peers have asked for is in it, or
+  // may be nowhere.
+  for (const version_vector::entry& each : promised_[from.id].entries()) {
+    const bool listed = std::ranges::count(theirs, each.origin, &version_vector::entry::origin) != 0;
+    if (listed || !folded || theirs.empty()) goal_.push_back(each);
+  }
   check();
 }
 
-std::uint64_t catching_up::show(const version_vector::entry& batches) {
+std::uint64_t catching_up::show(const version_vector::entry& batches, replica_id via) {
   if (done_) return visible(with_.origins, with_.postponed.waiting_for_program(), batches.origin);
   const auto listed = std::ranges::find(goal_, batches.origin, &version_vector::entry::origin);
   version_vector::entry& wanted = listed != goal_.end() ? *listed : goal_.emplace_back(batches);
   wanted.sequence = std::max(wanted.sequence, batches.sequence);
+  promised_[via].raise(batches.origin, batches.sequence);
   return batches.sequence;
 }
 
@@ -68,7 +75,7 @@ void catching_up::check() {
            (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
   };
   done_ = goal_.empty() && std::ranges::none_of(with_.gaps.all(), refused);
-  if (done_) with_.notes.eras_known(true);
+  if (done_) with_.notes.eras_known(true), promised_.clear();
 }
 
 }  // namespace hearsay::gossip

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <map>
 #include <span>
 #include <vector>
 
@@ -44,16 +45,17 @@ class catching_up {
   void check();
   /// For an `options::mirror`: how many batches of this origin its program will see. The program reads
   /// nothing before the node has caught up. Until then, these batches become part of the goal, and all of
-  /// them count.
-  std::uint64_t show(const version_vector::entry& batches);
+  /// them count. `via` is the peer that has brought the question.
+  std::uint64_t show(const version_vector::entry& batches, replica_id via);
   /// The result of the last `check`.
   bool done() const { return done_; }
 
  private:
   const needs with_;
   replica_id first_peer_{};
-  std::vector<version_vector::entry> goal_;  // what it had, and this node still lacks
-  std::uint64_t folds_ = 0;                  // the sum of the origins of its folds
+  std::vector<version_vector::entry> goal_;        // what it had, and this node still lacks
+  std::uint64_t folds_ = 0;                        // the sum of the origins of its folds
+  std::map<replica_id, version_vector> promised_;  // by `show`, for each peer; until the node has caught up
   bool done_;
 };
 
