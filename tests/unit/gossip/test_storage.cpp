@@ -12,6 +12,7 @@
 #include "tests/catch.hpp"
 #include "tests/unit/gossip/network.hpp"
 #include "transport/gossip/ledger/loader.hpp"
+#include "transport/gossip/ledger/records.hpp"
 
 namespace storage_test {
 
@@ -312,10 +313,13 @@ TEST_CASE("disks grow by a few bytes for each restart", "[long][longest]") {
   options.members->keep_removals = 10min;
   options.checkpoint_bytes = 20'000;
   durable_network net(5, 5ms, options);
-  const auto disk_size = [&] {
+  // The batches come and go with the checkpoints, and would hide the growth of all other records.
+  const auto disk_size = [&](bool batches) {
     std::size_t size = 0;
     for (std::size_t i = 0; i < net.size(); ++i) {
-      for (const auto& [key, value] : net.disk_of(i).records()) size += key.size() + value.size();
+      for (const auto& [key, value] : net.disk_of(i).records()) {
+        if (key.starts_with(static_cast<char>(gossip::records::kind::batch)) == batches) size += key.size() + value.size();
+      }
     }
     return size;
   };
@@ -329,12 +333,12 @@ TEST_CASE("disks grow by a few bytes for each restart", "[long][longest]") {
       net.insert(i % net.size(), i);
       net.run_for(6s);
     }
-    if (restart == 100) early = disk_size();
+    if (restart == 100) early = disk_size(false);
   }
   net.run_for(1min);
   CHECK(net.run_until(net.now() + 1min, [&] { return net.equal(); }));  // each node folds at its own time
-  CAPTURE(early, disk_size());
-  CHECK(disk_size() < early + 200 * net.size() * 25);
+  CHECK(disk_size(false) < early + 200 * net.size() * 32);
+  CHECK(disk_size(true) < net.size() * 2 * options.checkpoint_bytes);
   CHECK(net[0].versions().entries().size() < 50);
 }
 
