@@ -191,3 +191,19 @@ test("a damaged slot is set aside, and the server has the rest", async (t) => {
   await until(hits(page), 1);
   assert.equal(await in_store("store.get('damaged 0')"), "1,2,3");
 });
+
+test("open does not wait long for a large slot, and is not saved until it has that", { skip: is_firefox }, async (t) => {
+  const hub = await server("--rate", "64MB"), { home, new_tab, tab } = await tabs(t), [first, second] = [await tab(), await tab()];
+  await second.evaluate("for (let key = 0; key < 100; ++key) space.map('map').set(`${key}`, 'x'.repeat(50_000)); space.keep()");
+  await first.close(), await second.close();
+  const page = await new_tab(`${home.address}/blank`);
+  await page.evaluate(() => {  // only the timer of `open` rings, at once
+    const real = globalThis.works = setTimeout;
+    globalThis.held = [];
+    globalThis.setTimeout = (run, time) => (time === 2000 ? real(run) : void globalThis.held.push(run));
+  });
+  await open_in(page, [hub]);
+  assert.equal(await page.evaluate("space.status.saved"), false);
+  await page.evaluate("setTimeout = works, held.forEach((run) => run()), space.sync()");
+  assert.equal(Object.keys(await hub.value("list", "map")).length, 100);
+});
