@@ -4,7 +4,7 @@ import importlib.util
 import os
 import sys
 
-from hosts import Host, behind, main, names, nat, site, skip_unless, together, until
+from hosts import SECRET, Host, behind, main, names, nat, site, skip_unless, start_member, together, until
 
 
 def test_an_old_agent_stays_a_member_and_restarts():
@@ -38,10 +38,10 @@ def test_an_old_agent_carries_bytes_between_two_shared_folders():
     skip_unless(importlib.util.find_spec("hearsay"), "the package for Python")
     old, writer, reader = site("old", "writer", "reader")
     old.program = os.environ["OLD_AGENT"]
-    old.start("--data-dir", "data", "--listen", "tcp://192.0.2.1:7400", "--allow-insecure-network")  # release 0.2 has no secret
+    start_member(old)
     for host, then in ((writer, "pages['a'] = page; node.sync(2, 60)"), (reader, "assert pages['a'] == page")):
         host.sh(sys.executable, "-c", f"""import random, hearsay
-with hearsay.Node(shared_dir="{host.folder}/data", allow_insecure_network=True, seeds=["tcp://192.0.2.1:7400"]) as node:
+with hearsay.Node(shared_dir="{host.folder}/data", secret="{SECRET}", seeds=["tcp://192.0.2.1:7400"]) as node:
     pages, page = node.bytes_map("pages"), random.Random(1).randbytes(2 << 20)
     {then}""")
 
