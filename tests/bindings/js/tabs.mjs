@@ -200,7 +200,7 @@ test("open does not wait long for a large slot, and is not saved until it has th
   await page.evaluate(() => {  // only the timer of `open` rings, at once
     const real = globalThis.works = setTimeout;
     globalThis.held = [];
-    globalThis.setTimeout = (run, time) => (time === 2000 ? real(run) : void globalThis.held.push(run));
+    globalThis.setTimeout = (run, time, ...rest) => (time === 2000 ? real(run) : (globalThis.held.push(() => run(...rest)), 0));
   });
   await open_in(page, [hub]);
   assert.equal(await page.evaluate("space.status.saved"), false);
