@@ -29,7 +29,6 @@ struct picture {
 // Bytes that differ if the value of a scalar, a counter or a text does.
 short_string content_at(const path_store& store, slot_number x, json_kind kind) {
   if (kind >= json_kind::list) return {};
-  if (kind == json_kind::text) return shortened(json_of(store, x, kind, false).get_ref<const std::string&>());
   if (kind != json_kind::scalar) return shortened(json_of(store, x, kind, false).dump());
   const json_item* const found = store.scalar(x);
   if (found != nullptr && found->announced() != 0) return shortened(json_of(store, x, *found, false).dump());
