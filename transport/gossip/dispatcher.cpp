@@ -101,7 +101,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, with_.options.wire), now);
   if (with_.group) with_.group->heard(frame.sender, now);
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
-  if (kind == kind::inquiry) return with_.delivery.on_inquiry(frame.sender, body(inquiry()), now);
+  if (kind == kind::inquiry) return with_.inquiries.on_inquiry(frame.sender, body(inquiry()), now);
   if (kind == kind::confirmation)
     return with_.delivery.on_confirmation(frame.sender, body(confirmation()), now);
   if (kind == kind::grant) return with_.tickets.on_grant(frame.sender, body(grant()), now);

@@ -19,6 +19,7 @@
 #include "transport/gossip/comparison/comparison.hpp"
 #include "transport/gossip/delivery/delivery.hpp"
 #include "transport/gossip/delivery/group.hpp"
+#include "transport/gossip/delivery/inquiries.hpp"
 #include "transport/gossip/fold_policy.hpp"
 #include "transport/gossip/id_changes.hpp"
 #include "transport/gossip/ledger/origins.hpp"
@@ -58,6 +59,7 @@ class dispatcher {
     ticket_exchange& tickets;
     gossip::succession& succession;
     const std::unique_ptr<gossip::group>& group;
+    gossip::inquiries& inquiries;
     gossip::delivery& delivery;
     clock_watch& clocks;
     id_changes& ids;

@@ -418,7 +418,7 @@ bool engine::can_save() const {
 
 bool engine::published() const { return parts_->ledger.own.published(); }
 
-bool engine::awaits_storage() const { return !published() || parts_->delivery.owes_answers(); }
+bool engine::awaits_storage() const { return !published() || parts_->inquiries.owes_answers(); }
 
 bool engine::pending() const { return parts_->ledger.flushes.pending() || !published(); }
 

@@ -83,9 +83,12 @@ struct engine_parts {
                                  ledger.tickets, ledger.written, ledger.own, ledger.retention, catching_up,
                                  tickets}};
   std::unique_ptr<gossip::group> group;  ///< null without members
+  gossip::inquiries inquiries{{options, identity, ledger.origins, ledger.versions, ledger.durability, peers,
+                               out, catching_up, rounds, holders, group},
+                              [this] { return delivery.stays(); }};
   gossip::delivery delivery{{options, identity, ledger.origins, ledger.versions, ledger.gaps, ledger.flushes,
                              ledger.written, ledger.own, ledger.survivors, ledger.durability, peers, out,
-                             seeds, catching_up, rounds, holders, group, succession}};
+                             seeds, catching_up, rounds, holders, inquiries, group, succession}};
 
   // status/
   gossip::survey survey;
@@ -101,9 +104,10 @@ struct engine_parts {
                                      folds, catching_up, holders, group, delivery, policy},
                                     [this](replica_id who) { return forgotten(who); }};
   gossip::dispatcher dispatcher{
-      {options,   stats,    events,  identity,   ledger.origins, peers,  out,    fragments, seeds,
-       presences, contacts, answers, comparison, catching_up,    folds,  rounds, tickets,   succession,
-       group,     delivery, clocks,  ids,        policy,         limits, survey}};
+      {options,   stats,  events,    identity,   ledger.origins, peers,      out,
+       fragments, seeds,  presences, contacts,   answers,        comparison, catching_up,
+       folds,     rounds, tickets,   succession, group,          inquiries,  delivery,
+       clocks,    ids,    policy,    limits,     survey}};
 
  private:
   loaded load_storage(start how, instant now);

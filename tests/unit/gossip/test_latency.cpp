@@ -7,7 +7,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/unit/gossip/network.hpp"
-#include "transport/gossip/delivery/delivery.hpp"
+#include "transport/gossip/delivery/inquiries.hpp"
 
 namespace latency_test {
 
@@ -94,7 +94,7 @@ TEST_CASE("only so many inquiries wait for the disk") {
   both.run_for(20ms);
   const hearsay::replica_id hub = both[0].self().id();
   const std::uint64_t before = both.frames(kind::confirmation);
-  for (std::uint64_t asker = 1; asker <= gossip::delivery::most_unanswered + 3; ++asker) {
+  for (std::uint64_t asker = 1; asker <= gossip::inquiries::most_unanswered + 3; ++asker) {
     const gossip::inquiry asked{1, {asker}, both[1].self().id(), {{hub, both[0].sealed()}}};
     both[1].receive(
         hearsay::wire::seal(static_cast<std::uint8_t>(kind::inquiry), hearsay::wire::cluster_tag("hearsay"),

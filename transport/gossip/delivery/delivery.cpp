@@ -59,7 +59,6 @@ bool delivery::all_kept(const mark& relayed, const std::vector<replica_id>& by) 
   });
 }
 
-// True if this node goes on keeping its data, so that it counts as a copy.
 bool delivery::stays() const { return !with_.options.mirror && !leave_ && (!stop_ || with_.options.storage); }
 
 std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, instant now) {
@@ -207,7 +206,8 @@ void delivery::proceed_leave(instant now) {
   if (with_.succession.is_ending()) return;  // members take no tickets from a node that has left
   if (std::exchange(my.handed_over, true)) {
     // Members that leave at the same time may still need an answer.
-    my.over = asked_at_ + 4 * delivery_pause <= now || my.moved + 2 * limits.probe_timeout <= now;
+    my.over =
+        with_.inquiries.asked_at() + 4 * delivery_pause <= now || my.moved + 2 * limits.probe_timeout <= now;
     return;
   }
   // The announcement comes last, because the other members drop this node as soon as they get it.
@@ -387,68 +387,14 @@ bool delivery::awaits_eras(const peer& from, instant now) {
   return true;
 }
 
-void delivery::on_inquiry(replica_id sender, const inquiry& body, instant now) {
-  // In a space, nobody speaks for another node.
-  if (with_.options.role && (body.asker != sender || body.holder != with_.identity.id())) return;
-  if (body.holder != with_.identity.id()) {
-    peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
-    if (holder == nullptr) return;
-    // A leaf would hear of the batches only with the next of the `pushes`.
-    const std::uint64_t hash = with_.versions.hash();
-    if (with_.peers.one_way().contains(holder->id) && std::exchange(holder->pushed, hash) != hash)
-      with_.rounds.offer_to(*holder, now);
-    return with_.out.send(holder->endpoint, body);
-  }
-  asked_at_ = now;
-  // An asker that repeats its inquiry must not take this node for silent, if the disk is slow or hangs.
-  const bool repeated = unanswered_.erase(body.asker) != 0;
-  with_.durability.hurry();
-  if (repeated || unanswered_.size() >= most_unanswered || !expects_more(body)) return answer(sender, body);
-  unanswered_.emplace(body.asker, open_inquiry{sender, body});
-}
-
-// True if the answer would lack only what the storage is about to confirm, or what a mirror is about to get.
-// The asker would have to ask again.
-bool delivery::expects_more(const inquiry& asked) const {
-  const auto is_here = [&](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
-  if (with_.options.mirror) return with_.catching_up.done() && !std::ranges::all_of(asked.batches, is_here);
-  return std::ranges::all_of(asked.batches, is_here) && !is_saved({asked.batches}) &&
-         with_.durability.is_writing();
-}
-
 void delivery::wake() {
   if (active()) next_ = instant{0};
-  std::erase_if(unanswered_, [this](const auto& each) {
-    if (expects_more(each.second.body)) return false;
-    answer(each.second.sender, each.second.body);
-    return true;
-  });
-}
-
-void delivery::answer(replica_id sender, const inquiry& asked) {
-  confirmation body = with_.holders.answer(asked);
-  body.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
-  body.leaving = !stays();
-  if (with_.options.mirror)
-    std::ranges::transform(asked.batches, body.kept.begin(),
-                           [&](const auto& each) { return with_.catching_up.show(each, sender); });
-  if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
-}
-
-// A member that has announced that it left is no peer any more, but waits for the confirmation of that.
-const std::string* delivery::endpoint_of(replica_id who) const {
-  if (const peer* const remote = with_.peers.find(who)) return &remote->endpoint;
-  const membership::member* const member = with_.group ? with_.group->known().find(who) : nullptr;
-  return member != nullptr && !member->profile.endpoint.empty() ? &member->profile.endpoint : nullptr;
+  with_.inquiries.answer_waiting();
 }
 
 void delivery::on_confirmation(replica_id sender, const confirmation& body, instant now) {
   if (with_.options.role && (body.holder != sender || body.asker != with_.identity.id())) return;
-  if (body.asker != with_.identity.id()) {
-    const std::string* const to = sender == body.holder ? endpoint_of(body.asker) : nullptr;
-    if (to != nullptr) with_.out.send(*to, body);
-    return;
-  }
+  if (body.asker != with_.identity.id()) return with_.inquiries.pass_on(sender, body);
   answered_at_ = now;
   if (with_.holders.on_confirmation(body, now)) progressed(now);
   // It lacks something, and the rounds may not draw it for a while.

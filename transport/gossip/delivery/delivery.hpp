@@ -21,6 +21,7 @@
 
 #include "transport/gossip/delivery/group.hpp"
 #include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/delivery/inquiries.hpp"
 #include "transport/gossip/delivery/succession.hpp"
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
@@ -55,9 +56,10 @@ class delivery {
     peer_table& peers;
     outbox& out;
     const seed_list& seeds;
-    gossip::catching_up& catching_up;
+    const gossip::catching_up& catching_up;
     gossip::rounds& rounds;
     gossip::holders& holders;
+    gossip::inquiries& inquiries;
     const std::unique_ptr<gossip::group>& group;
     gossip::succession& succession;
   };
@@ -69,9 +71,6 @@ class delivery {
   static constexpr duration stop_courtesy = std::chrono::milliseconds(200);
   /// Without a timeout, `stop` ends after this time in any case.
   static constexpr duration stop_limit = std::chrono::minutes(5);
-
-  /// The most inquiries whose answers wait. Further ones are answered at once.
-  static constexpr std::size_t most_unanswered = 64;
 
   explicit delivery(const needs& with) : with_(with) {}
 
@@ -90,6 +89,8 @@ class delivery {
   bool knows_members() const;
   /// @}
 
+  /// True if this node goes on keeping its data, so that it counts as a copy.
+  bool stays() const;
   /// True once the node is closed, if it has updates that came too late.
   bool has_late_updates() const;
   /// True while some call waits.
@@ -98,10 +99,6 @@ class delivery {
   /// Returns true until the peer has answered.
   bool awaits_eras(const peer& from, instant now);
 
-  /// Answers an inquiry, or passes it on.
-  void on_inquiry(replica_id sender, const inquiry& body, instant now);
-  /// True while inquiries wait for the storage, or for their batches.
-  bool owes_answers() const { return !unanswered_.empty(); }
   /// Takes a confirmation, or passes it on. Throws `decode_error`.
   void on_confirmation(replica_id sender, const confirmation& body, instant now);
   /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.
@@ -140,15 +137,10 @@ class delivery {
 
     instant deadline() const { return std::min(moved + patience, limit); }
   };
-  struct open_inquiry {
-    replica_id sender;  // the asker, or a hub
-    inquiry body;
-  };
 
   wait begin(instant now);
   last_wait begin_last(duration patience, duration limit, instant now);
   bool take_mark(wait& of);
-  bool stays() const;
   bool is_saved(const mark& updates) const;
   bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
   std::size_t majority() const;
@@ -163,9 +155,6 @@ class delivery {
             instant now);
   void ask(replica_id who, std::span<const mark* const> marks, instant now);
   const peer* way_to(replica_id who) const;
-  bool expects_more(const inquiry& asked) const;
-  void answer(replica_id sender, const inquiry& asked);
-  const std::string* endpoint_of(replica_id who) const;
 
   const needs with_;
   std::vector<sync_wait> syncs_;
@@ -176,10 +165,8 @@ class delivery {
   bool knows_eras_ = false;               // see `awaits_eras`
   std::uint64_t confirmed_ = 1;           // some other node keeps the writes up to this `own_writes::number`
   instant answered_at_ = instant::min();  // when a peer has last answered an inquiry
-  instant asked_at_ = instant::min();     // when a peer has last sent one
   std::optional<std::uint64_t> closed_;   // `own_batches::sealed` when the node was closed
   std::map<replica_id, std::vector<const mark*>> wanted_;  // during `tick`
-  std::map<replica_id, open_inquiry> unanswered_;          // by asker
   instant next_ = instant::max();
 };
 

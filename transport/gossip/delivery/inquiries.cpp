@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/delivery/inquiries.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace hearsay::gossip {
+
+void inquiries::on_inquiry(replica_id sender, const inquiry& body, instant now) {
+  // In a space, nobody speaks for another node.
+  if (with_.options.role && (body.asker != sender || body.holder != with_.identity.id())) return;
+  if (body.holder != with_.identity.id()) {
+    peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
+    if (holder == nullptr) return;
+    // A leaf would hear of the batches only with the next of the `pushes`.
+    const std::uint64_t hash = with_.versions.hash();
+    if (with_.peers.one_way().contains(holder->id) && std::exchange(holder->pushed, hash) != hash)
+      with_.rounds.offer_to(*holder, now);
+    return with_.out.send(holder->endpoint, body);
+  }
+  asked_at_ = now;
+  // An asker that repeats its inquiry must not take this node for silent, if the disk is slow or hangs.
+  const bool repeated = unanswered_.erase(body.asker) != 0;
+  with_.durability.hurry();
+  if (repeated || unanswered_.size() >= most_unanswered || !expects_more(body)) return answer(sender, body);
+  unanswered_.emplace(body.asker, open_inquiry{sender, body});
+}
+
+void inquiries::pass_on(replica_id sender, const confirmation& body) {
+  const std::string* const to = sender == body.holder ? endpoint_of(body.asker) : nullptr;
+  if (to != nullptr) with_.out.send(*to, body);
+}
+
+// True if the answer would lack only what the storage is about to confirm, or what a mirror is about to get.
+// The asker would have to ask again.
+bool inquiries::expects_more(const inquiry& asked) const {
+  const auto is_here = [&](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
+  if (with_.options.mirror) return with_.catching_up.done() && !std::ranges::all_of(asked.batches, is_here);
+  const auto is_saved = [&](const auto& each) {
+    return with_.durability.stored(each.origin) >= each.sequence;
+  };
+  return std::ranges::all_of(asked.batches, is_here) && !std::ranges::all_of(asked.batches, is_saved) &&
+         with_.durability.is_writing();
+}
+
+void inquiries::answer_waiting() {
+  std::erase_if(unanswered_, [this](const auto& each) {
+    if (expects_more(each.second.body)) return false;
+    answer(each.second.sender, each.second.body);
+    return true;
+  });
+}
+
+void inquiries::answer(replica_id sender, const inquiry& asked) {
+  confirmation body = with_.holders.answer(asked);
+  body.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
+  body.leaving = !stays_();
+  if (with_.options.mirror)
+    std::ranges::transform(asked.batches, body.kept.begin(),
+                           [&](const auto& each) { return with_.catching_up.show(each, sender); });
+  if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
+}
+
+// A member that has announced that it left is no peer any more, but waits for the confirmation of that.
+const std::string* inquiries::endpoint_of(replica_id who) const {
+  if (const peer* const remote = with_.peers.find(who)) return &remote->endpoint;
+  const membership::member* const member = with_.group ? with_.group->known().find(who) : nullptr;
+  return member != nullptr && !member->profile.endpoint.empty() ? &member->profile.endpoint : nullptr;
+}
+
+}  // namespace hearsay::gossip
