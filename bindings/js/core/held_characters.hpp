@@ -14,6 +14,7 @@
 
 namespace hearsay::js {
 
+/// For valid UTF-8. It is faster than `detail::count_characters`, which checks that.
 inline std::size_t characters_in(std::string_view bytes) {
   return static_cast<std::size_t>(std::ranges::count_if(bytes, detail::begins_character));
 }
@@ -49,20 +50,16 @@ class held_characters {
   /// Like `document::splice`. What others have typed between the removed characters stays.
   void splice(document& state, replica& me, const json_path& path, std::size_t at, std::size_t count,
               std::string_view inserted) {
-    const auto find = [&](dot each) {
-      return each.counter == 0 ? std::nullopt : characters_at(state, path).find(each);
-    };
     std::vector<std::size_t> gone;
     for (const dot each : std::span(dots_).subspan(at, count)) {
-      if (const auto found = find(each); found && found->second) gone.push_back(found->first);
+      if (const auto found = find(characters_at(state, path), each); found && found->second)
+        gone.push_back(found->first);
     }
     for (std::size_t end = gone.size(), first = end; end != 0; end = first) {
       for (--first; first != 0 && gone[first - 1] + 1 == gone[first];) --first;
       state.splice(me, path, gone[first], end - first, {});
     }
-    std::optional<std::pair<std::size_t, bool>> left;
-    for (std::size_t index = at; index != 0 && !left;) left = find(dots_[--index]);
-    const std::size_t position = left ? left->first + (left->second ? 1 : 0) : 0;
+    const std::size_t position = place_between(characters_at(state, path), at, at + count);
     state.splice(me, path, position, 0, inserted);
 
     std::vector<dot> edited(dots_.begin(), dots_.begin() + static_cast<std::ptrdiff_t>(at));
@@ -72,6 +69,28 @@ class held_characters {
   }
 
  private:
+  // The position of a character, and whether it is still there.
+  static std::optional<std::pair<std::size_t, bool>> find(const detail::dot_text& in, dot which) {
+    return which.counter == 0 ? std::nullopt : in.find(which);
+  }
+
+  // Where an insertion goes that has the dots before `left` on its left, and those from `right` on on its
+  // right. It follows its left neighbour. If somebody has removed that one, earlier insertions of this editor
+  // can be on either side of the tombstone, so the nearest characters that are still there bound the place.
+  std::size_t place_between(const detail::dot_text& in, std::size_t left, std::size_t right) const {
+    std::optional<std::size_t> tombstone;
+    std::size_t lowest = 0, highest = in.size();
+    while (left != 0 && lowest == 0) {
+      const auto found = find(in, dots_[--left]);
+      if (found && found->second) lowest = found->first + 1;
+      if (found && !found->second && !tombstone) tombstone = found->first;
+    }
+    for (; tombstone && right < dots_.size() && highest == in.size(); ++right) {
+      if (const auto found = find(in, dots_[right]); found && found->second) highest = found->first;
+    }
+    return std::max(lowest, std::min(tombstone.value_or(0), highest));
+  }
+
   static void append(std::vector<dot>& to, const detail::dot_text& of, std::size_t position,
                      std::size_t count) {
     of.for_each_part(position, count, [&](const detail::text_piece& piece, interval counters) {

@@ -73,7 +73,8 @@ test("undo of the first edit leaves the string, and the edits of others", async 
 test("an edit during a composition goes to its own letters", async (t) => {
   const [ann, bob] = await pair(t);
   const cases = [["one cat", [4, 1, "b"], [[6, 1, "r"]], "one bar"], ["x", [1, 0, "好"], [[1, 0, "好"]], "x好好"],
-    ["go", [2, 0, "o"], [[2, 0, "o"], [2, 1, ""]], "goo"], ["abcd", [2, 0, "-"], [[0, 4, "😀"]], "😀-"]];
+    ["go", [2, 0, "o"], [[2, 0, "o"], [2, 1, ""]], "goo"], ["abcd", [2, 0, "-"], [[0, 4, "😀"]], "😀-"],
+    ["abc", [1, 1, ""], [[2, 0, "2"], [2, 0, "1"], [1, 0, "0"], [3, 0, "-"]], "a0-12c"], ["a b c", [2, 1, "B"], [[3, 0, "2"], [3, 0, "1"]], /^a (B12|12B) c$/]];
   for (const [index, [first, theirs, own, wanted]] of cases.entries()) {
     const path = `/case ${index}`, mine = ann.text(path);
     mine.edit(0, 0, first), mine.hold(true);
@@ -84,7 +85,7 @@ test("an edit during a composition goes to its own letters", async (t) => {
     for (const step of own) mine.edit(...step);
     assert.equal(mine.value, own.reduce(edited, first));
     mine.hold(false);
-    assert.equal(mine.value, wanted);
+    wanted instanceof RegExp ? assert.match(mine.value, wanted) : assert.equal(mine.value, wanted);
   }
 });
 
@@ -101,8 +102,8 @@ test("a text needs its element, and a step of undo is a turn or the typing in on
   assert.deepEqual(plan.value, { cards: {}, count: 10, before: true });
 });
 
-for (const seed of seeds(scaled(8))) test(`no letter is lost, and the steps lead to the value, also during compositions, seed ${seed}`, async (t) => {
-  const draw = random(seed), wanted = new Set();
+for (const seed of seeds(scaled(8))) test(`no letter is lost or misplaced, and the steps lead to the value, also during compositions, seed ${seed}`, async (t) => {
+  const draw = random(seed), wanted = new Set(), views = [];
   const people = (await pair(t)).map((plan) => ({ plan, text: plan.text("/a/notes"), copy: "" }));
   for (const each of people) each.text.addEventListener("change", ({ detail }) => { each.copy = [...detail.steps, ...detail.own].reduce(edited, each.copy); });
   for (let step = 0; step < 300; ++step) {
@@ -111,9 +112,11 @@ for (const seed of seeds(scaled(8))) test(`no letter is lost, and the steps lead
     assert.equal(text.value, copy);
     text.edit(letters.slice(0, first).join("").length, gone.join("").length, added);
     wanted.add(added), gone.forEach((each) => wanted.delete(each));
+    views.push(letters.toSpliced(first, gone.length, added));
     if (draw(5) === 0) text.hold(draw(2) === 0);
     if (draw(3) === 0) await new Promise((next) => setTimeout(next, draw(8)));
   }
   for (const { text } of people) text.hold(false);
   for (const each of people) await until(() => [[...each.copy].sort(), each.plan.value.a.notes === each.copy], [[...wanted].sort(), true]);
+  for (const view of views) assert.deepEqual([...people[0].copy].filter((each) => view.includes(each)), view.filter((each) => wanted.has(each)));
 });
