@@ -55,9 +55,12 @@ export class SharedText extends SharedObject {
     return { steps, own: [], cursor: steps.reduce((end, [at, removed, inserted]) => Math.max(end, at + removed) - removed + inserted.length, 0) };
   }
 
-  get value() { return this.follow() ? this.#value : this.ask({}); }
+  /** A text within a document follows only for a listener, because it then takes time for each change of the document. */
+  #has_copy() { return (!this.#whole || this.driver.followed.has(this.handle)) && this.follow(); }
+
+  get value() { return this.#has_copy() ? this.#value : this.ask({}); }
   /** @returns {import("./text.js").Mark[]} */
-  get marks() { return this.follow() ? this.#marks ??= this.ask({ ask: "marks" }) : this.ask({ ask: "marks" }); }
+  get marks() { return this.#has_copy() ? this.#marks ??= this.ask({ ask: "marks" }) : this.ask({ ask: "marks" }); }
   get others() {
     return this.driver.ended ? [] : [...this.#cursors.all.others].flatMap(([key, each]) => {
       const found = each?.text === this.name && each.within === this.#whole?.name && this.ask({ ask: "positions", anchors: each.anchors ?? null });

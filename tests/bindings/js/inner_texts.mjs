@@ -102,6 +102,18 @@ test("a text needs its element, and a step of undo is a turn or the typing in on
   assert.deepEqual(plan.value, { cards: {}, count: 10, before: true });
 });
 
+test("texts that are only read, or are closed, take no part in the changes of their document", async (t) => {
+  const plan = (await client(t, null, "ann")).document("plan"), notes = Array.from({ length: 2000 }, (_, index) => `card ${index}`);
+  plan.set("/notes", notes);
+  const texts = notes.map((_, index) => plan.text(`/notes/${index}`)), [seen] = texts.slice(0, 2).map((each) => events(each));
+  assert.deepEqual(texts.map((each) => each.value), notes);
+  texts[1].close();
+  const refreshes = texts.map((each) => t.mock.method(each, "refresh").mock);
+  plan.set("/notes/0", "card"), plan.set("/notes/1", "one"), plan.set("/notes/2", "two");
+  assert.deepEqual([texts.slice(0, 3).map((each) => each.value), seen.length], [["card", "one", "two"], 1]);
+  assert.equal(refreshes.filter((each) => each.callCount() !== 0).length, 1);
+});
+
 for (const seed of seeds(scaled(8))) test(`no letter is lost or misplaced, and the steps lead to the value, also during compositions, seed ${seed}`, async (t) => {
   const draw = random(seed), wanted = new Set(), views = [];
   const people = (await pair(t)).map((plan) => ({ plan, text: plan.text("/a/notes"), copy: "" }));
