@@ -5,14 +5,12 @@ import { json_of, position, string } from "./replica_module.js";
 import { SharedObject } from "./replica_objects.js";
 import { SharedText } from "./replica_text.js";
 
-const typing_pause = 1000;  // ms, as in core/text_handle.cpp
-
 export class JsonDocument extends SharedObject {
   /** @type {any} */
   #value = {};
   #wants_history = false;
-  /** @type {{ turn: number, text?: SharedText, typed_at: number }} the last step of undo, or the turn -1 before the first one */
-  #step = { turn: -1, typed_at: 0 };
+  /** @type {{ turn: number, text?: SharedText }} the last step of undo, or the turn -1 before the first one */
+  #step = { turn: -1 };
   /** @type {Map<string, SharedText>} by their stable paths */
   #texts = new Map();
   #cursors;
@@ -38,9 +36,9 @@ export class JsonDocument extends SharedObject {
     const { turns, core, ended, updating } = this.driver, step = this.#step;
     if (!this.#wants_history || ended || updating !== undefined) return;  // a history that began within an update would miss its failure
     if (step.turn === -1) core.call("apply", this.handle, '{"do":"remember"}');
-    const types_on = text !== undefined && text === step.text && performance.now() - step.typed_at < typing_pause;
+    const types_on = text?.types_on() && text === step.text;
     if (step.turn !== turns && !types_on) core.call("apply", this.handle, '{"do":"begin_step"}'), step.text = undefined;
-    if (text) [step.text, step.typed_at] = [text, performance.now()];
+    if (text) step.text = text;
     step.turn = turns;
   }
 

@@ -10,6 +10,8 @@ import { SharedObject } from "./replica_objects.js";
  * @typedef {{ all: import("./replica_objects.js").Presence, person: () => string, at?: SharedText }} Cursors A page has one, in the text `at`.
  */
 
+const typing_pause = 1000;  // ms that end a step of undo
+
 /** @type {(value: string, step: Step) => string} */
 const edited = (value, [at, removed, inserted]) => value.slice(0, at) + inserted + value.slice(at + removed);
 
@@ -22,6 +24,8 @@ export class SharedText extends SharedObject {
   #cursors;
   #whole;
   #reverting = false;
+  #held = false;
+  #typed_at = -Infinity;  // Infinity during a composition, whose unfinished letters undo must not bring back
 
   /**
    * @param {import("./replica_driver.js").Driver} driver
@@ -39,6 +43,13 @@ export class SharedText extends SharedObject {
   write(...given) { return this.#whole?.begin_step(this), super.write(...given); }
   /** @param {() => any} writes */
   update(writes) { return this.#whole?.begin_step(this), super.update(writes); }
+
+  /** Notes an edit, and returns whether it belongs to the same step of undo as the last one. */
+  types_on() {
+    const now = performance.now(), last = this.#typed_at;
+    this.#typed_at = this.#held ? Infinity : now;
+    return now - last < typing_pause;
+  }
 
   announce() { for (const type of ["people", "marks"]) this.driver.post(this, new Event(type)); }
 
@@ -69,7 +80,10 @@ export class SharedText extends SharedObject {
   }
 
   /** @type {(at: number, removed: number, inserted: string) => void} */
-  edit(at, removed, inserted = "") { this.write("write", string("the inserted text", inserted), "", position(at), position(removed)); }
+  edit(at, removed, inserted = "") {
+    if (!this.#whole && !this.types_on()) this.driver.core.call("apply", this.handle, '{"do":"end_step"}');
+    this.write("write", string("the inserted text", inserted), "", position(at), position(removed));
+  }
 
   /** @param {Step[]} steps */
   apply(steps, { moves = false } = {}) {
@@ -131,7 +145,9 @@ export class SharedText extends SharedObject {
   hold(held) {
     if (this.driver.ended) return;
     this.follow();
-    this.driver.core.call("apply", this.handle, JSON.stringify({ do: "hold", held: Boolean(held) }));
+    this.#held = Boolean(held);
+    if (!held) this.#typed_at = Math.min(this.#typed_at, performance.now());
+    this.driver.core.call("apply", this.handle, JSON.stringify({ do: "hold", held: this.#held }));
     this.driver.refresh();
   }
 

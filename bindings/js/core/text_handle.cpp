@@ -5,22 +5,17 @@
 
 namespace hearsay::js {
 
-constexpr gossip::duration typing_pause = std::chrono::seconds(1);  // ends a step
-
 void text_handle::write(std::string_view inserted, std::string_view, std::size_t at, std::size_t count) {
   change([&](common::text& state, replica& me) {
     const std::size_t from = in_characters(shown(state), at);
     const std::size_t size = count == 0 ? 0 : in_characters(shown(state), at + count) - from;
     if (size == 0 && inserted.empty()) return;
-    const gossip::instant time = now();
-    const bool begins = !typed_at_ || time - *typed_at_ >= typing_pause;
-    if (begins) typing_.end_step();
+    if (!in_step_) typing_.end_step();
     state.update(&common::text_fields::text, [&](text& live) {
       const text delta = typing_.replace(held_ ? seen_ : live, me, from, size, inserted);
       if (held_) live.merge(delta), held_steps_.push_back({at, count, inserted}), announce();
     });
-    if (begins) marks_.typed();
-    typed_at_ = time;
+    if (!std::exchange(in_step_, true)) marks_.typed();
   });
 }
 
@@ -34,15 +29,14 @@ void text_handle::mark(const json& given) {
                            given.value("grows", false)};
     state.update(&common::text_fields::marks,
                  [&](marks& all) { marks_.write(all, in, me, span, adds, joins); });
-    if (!joins) typed_at_.reset();
+    if (!joins) in_step_ = false;
   });
   announce();
 }
 
 void text_handle::revert(bool redo) {
   change([&](common::text& state, replica& me) {
-    typed_at_.reset();
-    held_ = false;
+    in_step_ = held_ = false;
     bool typed = false;
     state.update(&common::text_fields::marks,
                  [&](marks& all) { typed = marks_.revert(all, state->text, me, redo); });
@@ -56,6 +50,7 @@ void text_handle::revert(bool redo) {
 json text_handle::apply(const json& operation) {
   const std::string what = operation.at("do");
   if (what == "mark") mark(operation);
+  if (what == "end_step") in_step_ = false;
   if (what == "undo" || what == "redo") revert(what == "redo");
   if (what == "hold") held_ = operation.at("held") == true && is_followed(), announce();
   return nullptr;

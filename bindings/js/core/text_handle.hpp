@@ -13,7 +13,7 @@ namespace hearsay::js {
 /// | operation | |
 /// |---|---|
 /// | `mark` | `from`, `to`, `name`, `value` or null, `grows`, `joins` |
-/// | `undo`, `redo` | |
+/// | `undo`, `redo`, `end_step` | |
 /// | `hold` | `held`: the news leave the changes of others out, and positions are those without them |
 ///
 /// The questions are `marks`, `anchors` for `from` and `to`, and `positions` for such `anchors`.
@@ -36,8 +36,8 @@ class text_handle final : public object_handle<common::text> {
 
   text_history typing_{detail::mark_history::most_steps};
   detail::mark_history marks_;
-  std::optional<gossip::instant> typed_at_;  // while the last step goes on
-  text seen_;                                // by the news so far, and with the edits during `held_`
+  bool in_step_ = false;  // whether the next edit belongs to the last step
+  text seen_;             // by the news so far, and with the edits during `held_`
   bool held_ = false;
   json held_steps_ = json::array();
 };

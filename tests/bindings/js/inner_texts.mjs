@@ -41,6 +41,18 @@ test("two people who edit a plain string at once keep it once", async (t) => {
   }
 });
 
+test("a pause ends a step of undo, but not during a composition", async (t) => {
+  const space = await client(t, null, "ann"), now = performance.now.bind(performance);
+  let paused = 0;
+  t.mock.method(performance, "now", () => now() + paused);
+  for (const text of [space.text("note"), space.document("plan").text("/note")]) {
+    await text.edit(0, 0, "a"), paused += 2000;
+    text.hold(true), await text.edit(1, 0, "ni"), paused += 2000, await text.edit(1, 2, "你"), paused += 2000, text.hold(false);
+    await text.edit(2, 0, "!"), paused += 2000, await text.edit(3, 0, "?");
+    assert.deepEqual([1, 2, 3].map(() => (text.undo(), text.value)), ["a你!", "a", ""]);
+  }
+});
+
 test("its writes are a part of the document's updates and undo, and wrong ones change nothing", async (t) => {
   const space = await client(t, null, "ann"), plan = space.document("plan"), title = plan.text("/title"), seen = events(title);
   await plan.set("", { title: "Milk", count: 1, list: ["a"] });
