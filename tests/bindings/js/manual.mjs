@@ -54,6 +54,9 @@ test("the offline application with a login", async (t) => {
   await shows(ann, "Milk", "Tea", "Beer", "Saved on this device");
   await ann.click("button::-p-text(Undo)");
   await shows(ann, "Milk", "Tea", "Saved on this device");
+  const dialogs = [];
+  ann.on("dialog", (each) => (dialogs.push(each.type()), each.accept()));
+  await ann.click("button::-p-text(Log out)"), await until(() => dialogs, ["confirm", "alert"]);
   await ann.reload();
 
   await start_all();  // the backend has forgotten the login
