@@ -17,13 +17,17 @@ const file_in = (home) => `${home}/${fs.readdirSync(home)[0]}/entries`;
 
 for (const seed of seeds(scaled(4))) test(`no confirmed write is lost or doubled while replicas and servers are killed, seed ${seed}`, async (t) => {
   const draw = random(seed), first = await server(), servers = [first, await first.follower()];
-  const users = ["ann", "bob"].map((name) => ({ name, home: folder(), written: 0, confirmed: new Set() }));
+  const users = ["ann", "bob", "cleo"].map((name) => ({ name, home: name === "cleo" ? undefined : folder(), written: 0, confirmed: new Set() }));
   const run = async (user) => {
     const options = { server: servers.map((each) => each.url), user: user.name, token: token(user.name, "list"), folder: user.home };
     const child = script(`const space = await open("list", { ...${JSON.stringify(options)}, WebSocket }), all = space.document("all");
+      const notes = all.text("/notes");
       for (let i = ${user.written += 100_000}; ; ++i) {
-        all.update(() => (all.set("/list/-", "${user.name} " + i), all.add("/counts/${user.name} " + i), all.set("/filler", "x".repeat(i % 7 ? 0 : 20_000) + i)));
-        (i % 3 ? space.keep() : space.sync()).then(() => console.log(i));
+        all.update(() => {
+          all.set("/list/-", "${user.name} " + i), all.add("/counts/${user.name} " + i), all.set("/filler", "x".repeat(i % 7 ? 0 : 20_000) + i);
+          notes.edit(notes.value.length, 0, "${user.name} " + i + ";");
+        });
+        (i % 3 && ${user.home !== undefined} ? space.keep() : space.sync()).then(() => console.log(i));
         await new Promise((next) => setTimeout(next, i % 5));
       }`);
     const lines = createInterface(child.stdout).on("line", (line) => user.confirmed.add(`${user.name} ${line}`));
@@ -40,12 +44,13 @@ for (const seed of seeds(scaled(4))) test(`no confirmed write is lost or doubled
   await Promise.all(spaces.map((each) => each.sync()));
   for (const read of [...servers.map((each) => () => each.value("list", "all")), ...spaces.map((each) => () => each.document("all").value)]) {
     await until(async () => {
-      const { list = [], counts = {} } = await read() ?? {}, found = new Set(list);
+      const { list = [], counts = {}, notes = "" } = await read() ?? {}, found = new Set(list), typed = notes.split(";").slice(0, -1);
       return {
         lost: users.flatMap((each) => [...each.confirmed].filter((item) => !found.has(item))), doubled: list.length - found.size,
         torn: [...list, ...Object.keys(counts)].filter((item) => counts[item] !== 1 || !found.has(item)),
+        typed: String(typed.sort()) === String(list.toSorted()),
       };
-    }, { lost: [], doubled: 0, torn: [] });
+    }, { lost: [], doubled: 0, torn: [], typed: true });
   }
   await Promise.all(servers.map((each) => each.kill()));
 });

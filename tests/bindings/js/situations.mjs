@@ -50,15 +50,27 @@ test("many clients write at once, and each gets all", async (t) => {
   for (const each of all) await until(() => each.counter("hits").value, 3 * count);
 });
 
+test("a replica that opens nothing has all objects when it is offline, and its folder stays small", async (t) => {
+  const hub = await server("--rate", "64MB"), home = folder(), idle = await client(t, hub, "ann", { folder: home }), bob = await client(t, hub, "bob");
+  await idle.ready();
+  for (let i = 0; i < 400; ++i) bob.map("map").set("key", String(i).padEnd(5000)), await bob.sync();
+  bob.document("plan").text("/notes").edit(0, 0, "tea"), await bob.sync(), bob.counter("end").add();
+  await until(() => idle.counter("end").value, 1), await idle.close();
+  assert(fs.statSync(`${home}/${fs.readdirSync(home)[0]}/entries`).size < 1_000_000);
+  const offline = await client(t, null, "ann", { folder: home });
+  assert.deepEqual([offline.map("map").get("key").trim(), offline.document("plan").value], ["399", { notes: "tea" }]);
+});
+
 test("offline work passes a link of 128 KiB/s in both directions", async (t) => {
   const hub = await server(), slow = await link(t, hub, 128 << 10), home = folder(), count = scaled(200);
   const offline = await open("list", { user: "ann", folder: home });
   for (let key = 0; key < count; ++key) await offline.map("map").set(`${key}`, "x".repeat(10_000));
+  offline.document("plan").text("/notes").edit(0, 0, "word ".repeat(100 * count));
   await offline.close();
   await (await client(t, slow, "ann", { folder: home })).sync();
   const bob = await client(t, slow, "bob");
   await bob.ready();
-  assert.equal(bob.map("map").values.size, count);
+  assert.deepEqual([bob.map("map").values.size, bob.document("plan").text("/notes").value.length], [count, 500 * count]);
 });
 
 if (effort >= 100) test("a connection that a NAT has forgotten is replaced", async (t) => {
