@@ -86,6 +86,7 @@ void inner_text_handle::write(std::string_view inserted, std::string_view, std::
   });
   if (is_followed()) view_.steps.push_back({at, count, inserted});
   view_.shown.replace(front.size(), gone.size(), inserted);
+  if (held_) announce();  // the document has not changed if others have removed the same characters
 }
 
 void inner_text_handle::hold(bool held) {

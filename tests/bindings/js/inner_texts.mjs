@@ -86,7 +86,8 @@ test("an edit during a composition goes to its own letters", async (t) => {
   const [ann, bob] = await pair(t);
   const cases = [["one cat", [4, 1, "b"], [[6, 1, "r"]], "one bar"], ["x", [1, 0, "好"], [[1, 0, "好"]], "x好好"],
     ["go", [2, 0, "o"], [[2, 0, "o"], [2, 1, ""]], "goo"], ["abcd", [2, 0, "-"], [[0, 4, "😀"]], "😀-"],
-    ["abc", [1, 1, ""], [[2, 0, "2"], [2, 0, "1"], [1, 0, "0"], [3, 0, "-"]], "a0-12c"], ["a b c", [2, 1, "B"], [[3, 0, "2"], [3, 0, "1"]], /^a (B12|12B) c$/]];
+    ["abc", [1, 1, ""], [[2, 0, "2"], [2, 0, "1"], [1, 0, "0"], [3, 0, "-"]], "a0-12c"], ["abc", [1, 1, ""], [[1, 1, ""], [2, 0, "!"]], "ac!"],
+    ["a b c", [2, 1, "B"], [[3, 0, "2"], [3, 0, "1"]], /^a (B12|12B) c$/]];
   for (const [index, [first, theirs, own, wanted]] of cases.entries()) {
     const path = `/case ${index}`, mine = ann.text(path);
     mine.edit(0, 0, first), mine.hold(true);
@@ -94,8 +95,7 @@ test("an edit during a composition goes to its own letters", async (t) => {
     bob.text(path).edit(...theirs);
     await until(() => ann.get(path), edited(first, theirs));
     assert.throws(() => ann.update(() => (mine.edit(0, 0, "never"), mine.edit(99, 0, ""))), RangeError);
-    for (const step of own) mine.edit(...step);
-    assert.equal(mine.value, own.reduce(edited, first));
+    own.reduce((before, step) => (mine.edit(...step), assert.equal(mine.value, edited(before, step)), mine.value), first);
     mine.hold(false);
     wanted instanceof RegExp ? assert.match(mine.value, wanted) : assert.equal(mine.value, wanted);
   }
