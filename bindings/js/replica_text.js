@@ -144,11 +144,17 @@ export class SharedText extends SharedObject {
   /** @param {boolean} held */
   hold(held) {
     if (this.driver.ended) return;
-    this.follow();
+    held ? this.follow() : this.#end_composition();
     this.#held = Boolean(held);
-    if (!held) this.#typed_at = Math.min(this.#typed_at, performance.now());
     this.driver.core.call("apply", this.handle, JSON.stringify({ do: "hold", held: this.#held }));
     this.driver.refresh();
+  }
+
+  #end_composition() { [this.#held, this.#typed_at] = [false, Math.min(this.#typed_at, performance.now())]; }
+
+  close() {
+    super.close();
+    if (!this.driver.followed.has(this.handle)) this.#end_composition();  // the module has ended the hold
   }
 
   bind() {

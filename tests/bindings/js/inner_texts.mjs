@@ -50,6 +50,8 @@ test("a pause ends a step of undo, but not during a composition", async (t) => {
     text.hold(true), await text.edit(1, 0, "ni"), paused += 2000, await text.edit(1, 2, "你"), paused += 2000, text.hold(false);
     await text.edit(2, 0, "!"), paused += 2000, await text.edit(3, 0, "?");
     assert.deepEqual([1, 2, 3].map(() => (text.undo(), text.value)), ["a你!", "a", ""]);
+    text.hold(true), await text.edit(0, 0, "a"), text.close(), paused += 2000, await text.edit(1, 0, "b"), text.undo();
+    assert.equal(text.value, "a");
   }
 });
 
@@ -119,7 +121,7 @@ test("texts that are only read, or are closed, take no part in the changes of th
   plan.set("/notes", notes);
   const texts = notes.map((_, index) => plan.text(`/notes/${index}`)), [seen] = texts.slice(0, 2).map((each) => events(each));
   assert.deepEqual(texts.map((each) => each.value), notes);
-  texts[1].close();
+  texts[1].close(), texts[2].undo(), texts[2].redo();
   const refreshes = texts.map((each) => t.mock.method(each, "refresh").mock);
   plan.set("/notes/0", "card"), plan.set("/notes/1", "one"), plan.set("/notes/2", "two");
   assert.deepEqual([texts.slice(0, 3).map((each) => each.value), seen.length], [["card", "one", "two"], 1]);
