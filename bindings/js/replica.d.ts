@@ -10,6 +10,23 @@ export type { Mark, Person, Step } from "./text.js";
  */
 export function open(name: string, options?: Options): Promise<Space>;
 
+/**
+ * Parts of a value for `set` and `insert` of a document or a tree. They read as plain JSON, and merge in another way: a string that several people
+ * edit, a whole number to which everybody adds, and an array or object that is only replaced as a whole.
+ */
+export function as_text(characters?: string): Wrapped<string>;
+export function as_counter(start?: number): Wrapped<number>;
+export function as_atom<Value>(value: Value): Wrapped<Value>;
+declare class Wrapped<Value> {
+  private readonly kind: string;
+  readonly value: Value;
+}
+export type { Wrapped };
+/** A value in which any part may be wrapped. */
+export type Written<Value> = Wrapped<Value> | (Value extends readonly (infer Each)[] ? (Each[] extends Value ? Written<Each>[] : WrittenParts<Value>)
+  : Value extends object ? WrittenParts<Value> : Value);
+type WrittenParts<Value> = { [Key in keyof Value]: Written<Value[Key]> };
+
 export interface Options {
   /** The address of a sync server, or of several that have the same spaces. It can be relative to the page. Without one, only this device has the space. */
   server?: string | URL | (string | URL)[];
@@ -174,7 +191,10 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   get(path?: string): any;
   /** The path with ids instead of indexes. It stays right while others insert, move and delete elements. */
   stable(path: string): string;
-  /** Replaces a value, or adds a key. Missing parents become objects. A path that ends with "/-" appends to a list, and creates it. */
+  /**
+   * Replaces a value, or adds a key. A path that ends with "/-" appends to a list, and creates it. A text or a counter keeps its kind.
+   * Missing parents become objects.
+   */
   set(path: string, value: unknown): void;
   /** Inserts an element. The path ends with its index, or with "-" for the end. */
   insert(path: string, value: unknown): void;
@@ -183,7 +203,7 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   delete(path: string): void;
   /** Adds a whole number to a counter, by default 1. Creates the counter if nothing is at the path. */
   add(path: string, by?: number): void;
-  /** Applies all operations, or none. */
+  /** Applies all operations, or none. They write plain values, also in place of a text or a counter. */
   patch(operations: Operation[]): void;
   /**
    * The text at a path, for an editor. It stays with its element, which has to exist. The first edit creates it, or makes it out of the string there.
@@ -215,7 +235,7 @@ export interface Tree<Value> extends SharedObject, Emits<{ change: CustomEvent<{
   parent(item: string): string;
   children(parent?: string): string[];
   /** Returns the id of the new item. Without `at`, it becomes the last child. */
-  insert(parent: string, value: Value, at?: number): string;
+  insert(parent: string, value: Value | Written<Value>, at?: number): string;
   move(item: string, parent: string, at?: number): void;
   /** Sets a path in the value of an item. */
   set(item: string, path: string, value: unknown): void;

@@ -3,6 +3,7 @@
 import { open_store } from "./replica_indexeddb.js";
 import { open_on } from "./replica_space.js";
 
+export { as_atom, as_counter, as_text } from "./replica_kinds.js";
 export { Forbidden } from "./replica_module.js";
 
 /** @type {import("./replica_space.js").Platform} */

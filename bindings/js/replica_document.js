@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // A JSON document of a space, with its undo history. replica.d.ts describes it.
 import { child, patched, steps_of } from "./json_value.js";
+import { kinds_in } from "./replica_kinds.js";
 import { json_of, position, string } from "./replica_module.js";
 import { SharedObject } from "./replica_objects.js";
 import { SharedText } from "./replica_text.js";
@@ -50,9 +51,13 @@ export class JsonDocument extends SharedObject {
   /** @param {string} path */
   stable(path) { return this.ask({ ask: "stable", path }); }
   /** @type {(path: string, value: any) => void} */
-  set(path, value) { this.write("write", string("a path", path), json_of(value)); }
+  set(path, value) {
+    string("a path", path);
+    const as = kinds_in(value);
+    as ? this.carry_out({ do: "set", path, value, as }) : this.write("write", path, json_of(value));
+  }
   /** @type {(path: string, value: any) => void} */
-  insert(path, value) { this.carry_out({ do: "insert", path, value }); }
+  insert(path, value) { this.carry_out({ do: "insert", path, value, as: kinds_in(value) }); }
   /** @type {(path: string, to: number) => void} */
   move(path, to) { this.carry_out({ do: "move", path, to: position(to) }); }
   /** @param {string} path */

@@ -158,9 +158,17 @@ export class Core {
   }
 }
 
-/** Like `JSON.stringify`, but throws for what that would change silently. @param {any} value */
-export function json_of(value) {
-  const checked = (/** @type {string} */ _, /** @type {any} */ each) => {
+/** A result of `as_text`, `as_counter` or `as_atom`. */
+export class Wrapped {
+  /** @param {string} kind @param {unknown} value */
+  constructor(kind, value) { this.kind = kind, this.value = value; }
+}
+
+/** Like `JSON.stringify`, but throws for what that would change silently. @param {any} value @param {boolean} [unwraps] if the kinds travel beside it */
+export function json_of(value, unwraps = false) {
+  const checked = (/** @type {string} */ _, /** @type {any} */ given) => {
+    if (given instanceof Wrapped && !unwraps) throw new TypeError(`only set and insert of a document or a tree take as_${given.kind}: use a plain value here`);
+    const each = given instanceof Wrapped ? given.value : given;
     if (typeof each === "number" ? !Number.isFinite(each) : each instanceof Map || each instanceof Set || ArrayBuffer.isView(each) || each instanceof ArrayBuffer)
       throw new TypeError(`${each} is no JSON value`);
     return each;

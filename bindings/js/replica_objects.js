@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // The classes for all objects of a space except texts and documents. replica.d.ts describes them.
+import { kinds_in } from "./replica_kinds.js";
 import { json_of, position, string } from "./replica_module.js";
 
 /** @typedef {import("./replica_driver.js").Driver} Driver */
@@ -54,8 +55,8 @@ export class SharedObject extends EventTarget {
     driver.refresh(owner);
     return result;
   }
-  /** @param {unknown} operation */
-  carry_out(operation) { return this.write("apply", json_of(operation)); }
+  /** @param {Record<string, unknown>} operation */
+  carry_out(operation) { return this.write("apply", json_of(operation, operation.as !== undefined)); }
   /** @param {object} question */
   ask(question) { return this.driver.core.call("query", this.handle, json_of(question)); }
 
@@ -203,11 +204,11 @@ export class Tree extends Keyed {
   parent(item) { return this.ask({ ask: "parent", item }); }
   children(item = "root") { return this.ask({ ask: "children", item }); }
   /** @type {(parent: string, value: any, at?: number) => string} */
-  insert(parent, value, at) { return this.carry_out({ do: "insert", parent, value, at: at === undefined ? at : position(at) }); }
+  insert(parent, value, at) { return this.carry_out({ do: "insert", parent, value, as: kinds_in(value), at: at === undefined ? at : position(at) }); }
   /** @type {(item: string, parent: string, at?: number) => void} */
   move(item, parent, at) { this.carry_out({ do: "move", item, parent, at: at === undefined ? at : position(at) }); }
   /** @type {(item: string, path: string, value: any) => void} */
-  set(item, path, value) { this.carry_out({ do: "set", item, path, value }); }
+  set(item, path, value) { this.carry_out({ do: "set", item, path, value, as: kinds_in(value), keep: true }); }
   /** @type {(item: string, path?: string) => void} */
   delete(item, path) { this.carry_out({ do: "erase", item, path }); }
   empty_trash() { this.carry_out({ do: "empty_trash" }); }

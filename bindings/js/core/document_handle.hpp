@@ -6,6 +6,7 @@
 
 #include "crdt/document/route.hpp"
 #include "object_handle.hpp"
+#include "transport/dynamic/document_operations.hpp"
 #include "transport/dynamic/undo_steps.hpp"
 
 namespace hearsay::js {
@@ -37,12 +38,14 @@ class document_handle final : public object_handle<document> {
     });
   }
 
-  /// Sets a path to a value in JSON.
+  /// Sets a path to a value in JSON. A text or a counter there keeps its kind.
   void write(std::string_view path, std::string_view value, std::size_t, std::size_t) override {
     const json parsed = json::parse(value);
     const json_path at(path);
     change([&](document& state, replica& me) {
-      steps_.write(state, me, at, [&] { state.set(me, at, parsed); });
+      json spare;
+      steps_.write(state, me, at,
+                   [&] { state.set(me, at, dynamic::keeping_kind(state, at, parsed, spare)); });
     });
   }
 
@@ -95,8 +98,9 @@ class document_handle final : public object_handle<document> {
     const bool in_map = store.live() && state.kind(way.path(known.steps)) == json_kind::map;
     for (std::size_t step = known.steps + (in_map ? 1 : 0); step < way.tokens.size(); ++step) {
       if (way.tokens[step].is_end() || way.tokens[step].index())
-        throw std::out_of_range(fmt::format("document: there is no element {}: create it, or wait for ready",
-                                            way.quoted(step + 1)));
+        throw std::out_of_range(
+            fmt::format("document: there is no element {}: wait for ready, or create it or its parent",
+                        way.quoted(step + 1)));
     }
     way.pin(store, known);
     return way.path();

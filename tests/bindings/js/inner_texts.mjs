@@ -3,6 +3,7 @@
 // Texts within documents, in Node.js.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { as_atom, as_counter, as_text } from "hearsay/replica";
 import { client, events } from "./clients.mjs";
 import { random, scaled, seeds, server, until } from "./support.mjs";
 
@@ -39,6 +40,25 @@ test("two people who edit a plain string at once keep it once", async (t) => {
     ann.text("/title").edit(0, 0, "Oat "), bob.text("/title").edit(4, 0, "!");
     for (const each of both) await until(() => each.value.title, "Oat Milk!");
   }
+});
+
+test("texts, counters and atoms are made with their records, and keep their kinds in a set", async (t) => {
+  const both = await pair(t), [ann, bob] = both, row = { "a/~": as_text("Boil water."), votes: as_counter(1), at: [as_atom({ x: 1 })], on: new Date(0) };
+  ann.set("/rows/-", row), ann.insert("/rows/0", as_text("first"));
+  await until(() => bob.value, { rows: ["first", { "a/~": "Boil water.", votes: 1, at: [{ x: 1 }], on: "1970-01-01T00:00:00.000Z" }] });
+  ann.set("/rows/1/a~1~0", "Boil milk."), ann.set("/rows/1/votes", 5), ann.text("/rows/0").edit(0, 0, "the ");
+  bob.text("/rows/1/a~1~0").edit(0, 0, "1. "), bob.add("/rows/1/votes"), bob.set("/rows/0", "first row");
+  for (const each of both) await until(() => [each.get("/rows/0"), each.get("/rows/1/a~1~0"), each.get("/rows/1/votes")], ["the first row", "1. Boil milk.", 6]);
+
+  const tree = (await client(t, null, "cleo")).tree("tree"), item = tree.insert("root", { votes: as_counter(2) }), cycle = [as_text()];
+  tree.set(item, "/at", as_atom([1]));
+  assert.deepEqual(tree.get(item), { votes: 2, at: [1] });
+  cycle.push(cycle, cycle);
+  const before = ann.value;
+  for (const write of [() => ann.set("/rows/1/at/0/x", 2), () => tree.set(item, "/at/0", 2), () => ann.set("/x", cycle), () => ann.set("/x", as_counter(0.5)),
+    () => ann.set("/x", as_counter(NaN)), () => as_text(1), () => as_atom([as_text()]), () => ann.patch([{ op: "add", path: "/x", value: as_text() }])])
+    assert.throws(write, TypeError, String(write));
+  assert.equal(ann.value, before);
 });
 
 test("a pause ends a step of undo, but not during a composition", async (t) => {
