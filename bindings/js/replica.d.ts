@@ -193,7 +193,8 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   stable(path: string): string;
   /**
    * Replaces a value, or adds a key. A path that ends with "/-" appends to a list, and creates it. A text or a counter keeps its kind.
-   * Missing parents become objects.
+   * Missing parents become objects. But until the space is `ready`, a number below a missing parent throws a RangeError: the parent may be a
+   * list that has not arrived yet.
    */
   set(path: string, value: unknown): void;
   /** Inserts an element. The path ends with its index, or with "-" for the end. */

@@ -43,6 +43,11 @@ export class JsonDocument extends SharedObject {
     step.turn = turns;
   }
 
+  /** A missing parent becomes an object, which would hide a list that has not arrived yet. Throws if the path suggests one. @param {string} path */
+  #refuse_guess(path) {
+    if (!this.driver.status.ready && /\/(\d|-\/)/.test(path)) this.ask({ ask: "stable", path: path.replace(/\/-$/, ""), partly: true });
+  }
+
   get value() { return this.follow() ? this.#value : this.ask({}); }
   get(path = "") {
     if (!string("a path", path).includes("/~@") && this.follow()) return steps_of(path).reduce(child, this.#value);
@@ -52,7 +57,7 @@ export class JsonDocument extends SharedObject {
   stable(path) { return this.ask({ ask: "stable", path }); }
   /** @type {(path: string, value: any) => void} */
   set(path, value) {
-    string("a path", path);
+    this.#refuse_guess(string("a path", path));
     const as = kinds_in(value);
     as ? this.carry_out({ do: "set", path, value, as }) : this.write("write", path, json_of(value));
   }
@@ -63,7 +68,7 @@ export class JsonDocument extends SharedObject {
   /** @param {string} path */
   delete(path) { this.carry_out({ do: "erase", path }); }
   /** @param {string} path */
-  add(path, by = 1) { this.carry_out({ do: "add", path, by }); }
+  add(path, by = 1) { this.#refuse_guess(string("a path", path)), this.carry_out({ do: "add", path, by }); }
   /** @param {object[]} patch */
   patch(patch) { this.carry_out({ do: "patch", patch }); }
 
