@@ -5,6 +5,7 @@ import datetime
 import math
 import os
 import select
+import signal
 import sys
 import threading
 import time
@@ -40,10 +41,16 @@ def ttl_ms(ttl: Seconds | None) -> int:
 def start_thread(work: Callable[[], object], kind: type[threading.Thread] = threading.Thread) -> threading.Thread | None:
     """Returns None if no thread can start, as while the interpreter ends."""
     thread = kind(target=work, name="hearsay", daemon=True)
+    # The signal handlers of uWSGI crash on a thread that it does not know.
+    # Elsewhere the mask stays as it is, since the processes that a listener starts would inherit it.
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals() - {signal.SIGSEGV}) if "uwsgi" in sys.modules else None
     try:
         thread.start()
     except RuntimeError:
         return None
+    finally:
+        if mask is not None:
+            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
     return thread
 
 
