@@ -175,6 +175,13 @@ FUNCTION(stop_before_sigterm) {
   return stop_at_sigterm(node) ? Py_NewRef(Py_None) : PyErr_NoMemory();
 }
 
+FUNCTION(stop_after_interpreter) {
+  static int registered;
+  ARGUMENTS("", NULL);
+  registered = registered || Py_AtExit(stop_watched_nodes) == 0;
+  return PyBool_FromLong(registered);
+}
+
 FUNCTION(stop_before_fork) {
   hearsay_node* node;
   ARGUMENTS("n", &node);
@@ -193,14 +200,17 @@ FUNCTION(call_after_forks) {
 /* The module */
 
 static PyMethodDef functions[] = {
-    ENTRY(version),        ENTRY(new_secret),          ENTRY(node_open),        ENTRY(node_leave),
-    ENTRY(node_stop),      ENTRY(node_info),           ENTRY(node_add_peer),    ENTRY(node_set_tags),
-    ENTRY(node_erase),     ENTRY(node_forget),         ENTRY(node_export),      ENTRY(node_import),
-    ENTRY(node_restore),   ENTRY(node_set_online),     ENTRY(node_sync),        ENTRY(node_catch_up),
-    ENTRY(watch_object),   ENTRY(watch_items),         ENTRY(watch_events),     ENTRY(watch_log),
-    ENTRY(watch_fd),       ENTRY(watch_next),          ENTRY(watch_stop),       ENTRY(divert_sigterm),
-    ENTRY(die_of_sigterm), ENTRY(stop_before_sigterm), ENTRY(stop_before_fork), ENTRY(call_after_forks),
-    ENTRY(node_set_token), ENTRY(watch_tokens),        {NULL, NULL, 0, NULL}};
+    ENTRY(version),          ENTRY(new_secret),          ENTRY(node_open),
+    ENTRY(node_leave),       ENTRY(node_stop),           ENTRY(node_info),
+    ENTRY(node_add_peer),    ENTRY(node_set_tags),       ENTRY(node_erase),
+    ENTRY(node_forget),      ENTRY(node_export),         ENTRY(node_import),
+    ENTRY(node_restore),     ENTRY(node_set_online),     ENTRY(node_sync),
+    ENTRY(node_catch_up),    ENTRY(watch_object),        ENTRY(watch_items),
+    ENTRY(watch_events),     ENTRY(watch_log),           ENTRY(watch_fd),
+    ENTRY(watch_next),       ENTRY(watch_stop),          ENTRY(divert_sigterm),
+    ENTRY(die_of_sigterm),   ENTRY(stop_before_sigterm), ENTRY(stop_before_fork),
+    ENTRY(call_after_forks), ENTRY(node_set_token),      ENTRY(stop_after_interpreter),
+    ENTRY(watch_tokens),     {NULL, NULL, 0, NULL}};
 
 /* The module has one `error_for`, and the classes of one interpreter mean nothing to another. */
 static int import_into(PyObject* module) {

@@ -59,12 +59,17 @@ static struct {
   watched* first;
 } nodes;
 
-static void* stop_nodes(void* unused) {
-  char byte;
-  if (read(nodes.told, &byte, 1) != 1) return unused;
+void stop_watched_nodes(void) {
+  if (nodes.process != getpid()) return;
   pthread_mutex_lock(&nodes.mutex);
   __atomic_store_n(&nodes.ending, 1, __ATOMIC_SEQ_CST);
   for (const watched* each = nodes.first; each != NULL; each = each->next) hearsay_node_stop(each->node);
+}
+
+static void* stop_nodes(void* unused) {
+  char byte;
+  if (read(nodes.told, &byte, 1) != 1) return unused;
+  stop_watched_nodes();
   end_by_sigterm();
   return unused;
 }

@@ -14,6 +14,8 @@ void end_by_sigterm(void);
 /* SIGTERM stops the node, which saves or hands over its updates, and then ends the process. That needs no
  * GIL. Returns 0 if the system refuses. */
 int stop_at_sigterm(hearsay_node* node);
+/* Stops all these nodes for the end of the process. No other function of this file returns afterwards. */
+void stop_watched_nodes(void);
 /* Call this before the node is closed. */
 void forget_at_sigterm(hearsay_node* node);
 /* Never returns if SIGTERM is stopping the nodes. The program would get an exception that is not its fault.

@@ -207,6 +207,14 @@ def _close_all() -> None:
         each.close()
 
 
+def _close_at_exit() -> None:
+    # While one thread ends a worker of uWSGI, the others still take requests. With a stopped node, these would fail, or read old values.
+    serves_on = _uwsgi.has_threads() and multiprocessing.parent_process() is None
+    for each in reversed(list(_open.values())):
+        if not (serves_on and each.is_running and each.running().outlive_interpreter()):
+            each.close()
+
+
 def _end_at_sigterm(descriptor: int) -> None:
     process = os.getpid()
     wait_until_readable(descriptor)
@@ -243,7 +251,7 @@ class _Exit:
         if not self.wraps:
             self.wraps, self.at_once, os._exit = True, os._exit, _exit_in_order
         if self.finalizer is None or not self.finalizer.still_active():
-            self.finalizer = multiprocessing.util.Finalize(None, _close_all, exitpriority=-100)
+            self.finalizer = multiprocessing.util.Finalize(None, _close_at_exit, exitpriority=-100)
         # A Pool ends its workers with SIGTERM, also at the end of a `with` block whose tasks are all done. So these leave in order.
         if multiprocessing.parent_process() is not None and self.diverted_in != os.getpid():
             self.diverted_in = os.getpid()
@@ -279,7 +287,7 @@ def _in_child() -> None:
 def _at_exit() -> None:
     # After a plain fork, multiprocessing can fail before its finalizers, since it tries to join the children of the parent.
     if os.getpid() != _first_pid:
-        _close_all()
+        _close_at_exit()
 
 
 os.register_at_fork(before=_before_fork, after_in_parent=_in_parent, after_in_child=_in_child)

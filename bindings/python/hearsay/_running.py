@@ -108,6 +108,14 @@ class Running:
             raise
         return self._handed_over
 
+    def outlive_interpreter(self) -> bool:
+        """Lets a node with a shared folder stop only when no thread can run Python any more. Returns False if it has to be closed now."""
+        if not self.shares or self._logger is None or not _native.stop_after_interpreter():
+            return False
+        self._end_listeners(threading.current_thread(), self._logger)
+        self.deliver()
+        return True
+
     def abandon(self) -> None:
         """In a child process, closes the descriptors of the parent's streams."""
         for each in list(self._streams):
@@ -124,16 +132,19 @@ class Running:
             log.warning("the function for tokens has failed: %r", error)
         _native.node_set_token(self.handle, token)
 
+    def _end_listeners(self, caller: threading.Thread, *others: Listener) -> None:
+        """They end before the node. They may still write, and the interpreter can abort if it ends while one of them prints."""
+        with self._changing:
+            listeners = [*self._listeners, *others]
+        for each in listeners:
+            each._stream.close()
+        end = time.monotonic() + LISTENERS_END
+        for each in listeners:
+            each._join(end, caller)
+
     def _end(self, leaving: bool, caller: threading.Thread) -> None:
         try:
-            # Listeners end first. They may still write, and the interpreter can abort if it ends while one of them prints.
-            with self._changing:
-                listeners = list(self._listeners)
-            for each in listeners:
-                each._stream.close()
-            end = time.monotonic() + LISTENERS_END
-            for each in listeners:
-                each._join(end, caller)
+            self._end_listeners(caller)
             if leaving:
                 self._handed_over = cooperatively(lambda: _native.node_leave(self.handle))
                 if not self._handed_over:

@@ -18,6 +18,11 @@ def is_master() -> bool:
     return uwsgi is not None and hasattr(uwsgi, "masterpid") and bool(uwsgi.masterpid() == os.getpid())
 
 
+def has_threads() -> bool:
+    """Whether a worker takes requests on several threads."""
+    return bool(getattr(sys.modules.get("uwsgi"), "cores", 1) > 1)
+
+
 def prepare_master(node: _native.Node, shares: bool) -> None:
     if shares:  # the workers need only the folder
         _native.stop_before_fork(node)

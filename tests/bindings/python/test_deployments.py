@@ -2,13 +2,17 @@
 """One Django site under the real servers of Debian: under load, while workers are replaced, reloaded and killed."""
 import collections
 import concurrent.futures
+import contextlib
 import http.client
+import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import socket
 import sys
+import textwrap
 import threading
 
 import pytest
@@ -125,6 +129,47 @@ def test_a_site_counts_exactly_and_knows_its_users(settings, name):
     assert clients.counts["confirmed"] * PAGE_BYTES > 64 << 20
     assert len(set(clients.workers)) > 3
     assert 0 <= visits_in(settings) - clients.counts["confirmed"] <= clients.counts["unconfirmed"]
+
+
+def test_the_node_of_a_uwsgi_worker_runs_as_long_as_its_threads(tmp_path_factory, settings):
+    require(["uwsgi"])
+    tmp_path = tmp_path_factory.mktemp("end")  # the path of a socket has to be short
+    (tmp_path / "late_writer.py").write_text(textwrap.dedent("""
+        import atexit, ctypes
+
+        @atexit.register  # runs after the handlers of hearsay, when another thread can still take a request
+        def end():
+            visit()
+            cache.node.counter("ends").add(1)
+            ctypes.pythonapi.Py_IncRef(ctypes.py_object(cache.node))  # as the frames of that thread do
+
+        from shop import application, cache, visit
+        """))
+
+    def worker():
+        with socket.socket(socket.AF_UNIX) as stats:
+            stats.connect(str(tmp_path / "stats"))
+            return json.load(stats.makefile())["workers"][0]
+
+    def takes_signals(thread):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            return not int(re.search(r"SigBlk:\s*(\w+)", (thread / "status").read_text())[1], 16) & 1 << (signal.SIGHUP - 1)
+
+    with socket.create_server(("127.0.0.1", 0)) as listening:
+        command = [each.format(fd=listening.fileno()) for each in SERVERS["uwsgi"]]
+        command += ["--processes=1", "--lazy-apps", "--threads=2", f"--stats={tmp_path}/stats"]
+        command += [f"--pythonpath={tmp_path}", "--module=late_writer"]
+        clients = Clients(listening.getsockname())
+        with process(*command, pass_fds=[listening.fileno()], **settings) as server:
+            clients.visit()
+            until(lambda: worker()["status"], "idle")  # a busy one would skip `atexit`
+            # The handlers of uWSGI crash on a thread that it does not know.
+            pid = str(worker()["pid"])
+            until(lambda: [each.name for each in pathlib.Path("/proc", pid, "task").iterdir() if takes_signals(each)], [pid])
+            server.terminate()
+            server.wait(PATIENCE)
+    assert visits_in(settings) == 2
+    assert output_of(sys.executable, "-c", "import shop; print(shop.cache.node.counter('ends'))", **settings) == "1"
 
 
 def test_the_jobs_of_rq_count_exactly(tmp_path, settings):

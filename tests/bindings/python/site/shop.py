@@ -12,7 +12,8 @@ from django.urls import path
 
 settings.configure(
     SECRET_KEY="test", ALLOWED_HOSTS=["*"], ROOT_URLCONF=__name__, MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"],
-    LOGGING={"version": 1, "handlers": {"errors": {"class": "logging.StreamHandler"}}, "root": {"handlers": ["errors"]}},
+    LOGGING={"version": 1, "disable_existing_loggers": False, "handlers": {"errors": {"class": "logging.StreamHandler"}},
+             "root": {"handlers": ["errors"]}},
     SESSION_ENGINE="django.contrib.sessions.backends.cache",
     CACHES={"default": {"BACKEND": "hearsay.django.Cache", "LOCATION": os.environ["SHOP_CACHE"]}})
 
