@@ -72,7 +72,7 @@ TEST_CASE("document: the copies of two replicas count once, and bring back no el
   document third = both.b;
   both.b.erase(both.bob, "/l/0");
   const document erase = both.a.erase(both.alice, "/l"), by_third = merge_and_repair(third, erase);
-  merge_and_repair(both.b, GENERATE_COPY(erase, by_third));
+  merge_and_repair(both.b, GENERATE(true, false) ? erase : by_third);
   merge_and_repair(both.b, by_third);
   CHECK(both.met()["l"] == json{"b", "c"});
 }
