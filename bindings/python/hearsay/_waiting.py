@@ -38,19 +38,28 @@ def ttl_ms(ttl: Seconds | None) -> int:
     return timeout_ms(ttl)
 
 
+def _start_real_thread(start: Callable[[], object]) -> None:
+    """Under uWSGI, the thread blocks all signals, since the handlers crash on a thread that they do not know. Elsewhere it does not,
+    since the processes that a listener starts would inherit that.
+    """
+    before = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals() - {signal.SIGSEGV}) if "uwsgi" in sys.modules else None
+    try:
+        start()
+    finally:
+        if before is not None:
+            signal.pthread_sigmask(signal.SIG_SETMASK, before)
+
+
 def start_thread(work: Callable[[], object], kind: type[threading.Thread] = threading.Thread) -> threading.Thread | None:
     """Returns None if no thread can start, as while the interpreter ends."""
     thread = kind(target=work, name="hearsay", daemon=True)
-    # The signal handlers of uWSGI crash on a thread that it does not know.
-    # Elsewhere the mask stays as it is, since the processes that a listener starts would inherit it.
-    mask = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals() - {signal.SIGSEGV}) if "uwsgi" in sys.modules else None
     try:
-        thread.start()
+        if has_greenlets():  # others run during this call, and need the signals
+            thread.start()
+        else:
+            _start_real_thread(thread.start)
     except RuntimeError:
         return None
-    finally:
-        if mask is not None:
-            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
     return thread
 
 
@@ -144,7 +153,7 @@ def cooperatively(work: Callable[[], T]) -> T:
     call = _Call(work, wake)
     try:
         try:
-            start(call.run, ())
+            _start_real_thread(lambda: start(call.run, ()))
         except RuntimeError:  # the interpreter ends
             call.run()
         wait_until_readable(read)

@@ -106,6 +106,26 @@ def test_a_wait_goes_on_if_eventlet_wakes_it_for_nothing(tmp_path):
     """)) == "waited"
 
 
+def test_under_uwsgi_only_the_thread_of_the_greenlets_takes_signals(tmp_path, patch):
+    assert output_of(*script(tmp_path, f"""
+    {patch}
+    import signal, threading, types
+    sys.modules["uwsgi"] = types.ModuleType("uwsgi")
+    from hearsay._waiting import cooperatively, start_thread
+
+    def is_blocked():
+        return signal.SIGHUP in signal.pthread_sigmask(signal.SIG_BLOCK, ())
+
+    seen = []
+    starters = [threading.Thread(target=lambda: start_thread(lambda: seen.append(is_blocked())).join()) for _ in range(2)]
+    for each in starters:
+        each.start()
+    for each in starters:
+        each.join()
+    print(seen, is_blocked(), cooperatively(is_blocked))
+    """)) == "[False, False] False True"
+
+
 def test_the_greenlets_of_listeners_end_in_a_child(tmp_path, patch):
     assert output_of(*script(tmp_path, f"""
     {patch}
