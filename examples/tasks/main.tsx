@@ -31,7 +31,7 @@ function App() {
   }
   async function logout() {
     if (!space?.status.saved && !confirm("Some changes are only on this device. Log out and drop them?")) return;
-    if (!await post("/api/logout").catch(() => false)) return alert("You are offline, so your login cannot end.");
+    if (!(await post("/api/logout").catch(() => undefined))?.ok) return alert("The server does not answer, so you stay logged in.");
     await space?.discard();
     enter(null);
   }

@@ -90,4 +90,9 @@ test("two teams, two servers, a phone that is offline, and a script", async (t) 
   running.kill(1);
   await login(bob, "bob");
   await until(cards(ann), [[launch, "From Python", "Sketch on the train"], [colours, icons], [interviews]]);
+
+  // A proxy answers for a backend that is down.
+  await ann.evaluate("fetch = async () => new Response('', { status: 502 }), confirm = () => true, alert = (text) => { window.told = text; }");
+  await ann.bringToFront(), await ann.click("button::-p-text(Log out)");
+  await until(() => ann.evaluate("window.told ?? localStorage.account"), "The server does not answer, so you stay logged in.");
 });
