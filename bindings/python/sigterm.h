@@ -14,7 +14,8 @@ void end_by_sigterm(void);
 /* SIGTERM stops the node, which saves or hands over its updates, and then ends the process. That needs no
  * GIL. Returns 0 if the system refuses. */
 int stop_at_sigterm(hearsay_node* node);
-/* Stops all these nodes for the end of the process. No other function of this file returns afterwards. */
+/* Stops all these nodes for the end of the process. The functions below never return
+ * afterwards, and neither does `stop_at_sigterm`. */
 void stop_watched_nodes(void);
 /* Call this before the node is closed. */
 void forget_at_sigterm(hearsay_node* node);
