@@ -86,6 +86,31 @@ TEST_CASE("a leaf that reaches one server gets a majority") {
   CHECK(copies >= 3);
 }
 
+TEST_CASE("a majority includes the members that only a holder knows") {
+  members all(1);
+  all.add(all.options);
+  all.set_behind_nat(1, GENERATE(false, true));
+  all.run_for(1min);
+  all.cut({1});
+  while (all.size() < 5) all.add(all.options);
+  REQUIRE(all.run_until(all.now() + 5s, [&] { return all[0].members().size() == 5; }));
+  all.cut({0, 1});
+  REQUIRE(all[1].members().size() == 2);
+  all.write(1, set, 1);
+  CHECK_FALSE(all.sync(1, gossip::copy_count::majority));
+  all.heal();
+  all.run_for(1min);
+  CHECK(all.sync(1, gossip::copy_count::majority));
+}
+
+TEST_CASE("a majority shrinks although a holder has counted members that have left since") {
+  members all(4);
+  all.write(0, set, 1);
+  REQUIRE(all.sync(0, 4));
+  for (const std::size_t i : {2U, 3U}) REQUIRE(all.leave(i));
+  CHECK(all.sync(0, gossip::copy_count::majority));
+}
+
 TEST_CASE("sync covers the writes of earlier processes that the members have forgotten") {
   members all(2);
   all.cut({1});

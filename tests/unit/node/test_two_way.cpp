@@ -214,7 +214,8 @@ TEST_CASE("a member that only dials out counts in no majority", "[two_way]") {
   node& leaf = leaves.front();
   leaf.open<g_counter>("n").update(plus(1));
   const auto hubs = leaf.sync(node::majority, deadline);  // its hub asks the other server
-  CHECK((hubs.enough && hubs.members == 2));
+  CHECK(hubs.enough);
+  CHECK(hubs.members == 2);
   CHECK(leaf.sync(5, deadline).members == 5);
 
   second->stop();  // without leaving

@@ -12,6 +12,7 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration delivery_pause = std::chrono::milliseconds(25);  // the longest between two looks at a wait
+constexpr duration recount_pause = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -74,14 +75,28 @@ bool delivery::knows_members() const {
   return with_.catching_up.done() || (with_.peers.known() == 0 && !with_.seeds.may_answer());
 }
 
-std::size_t delivery::majority() const {
+std::size_t delivery::count_voters(const wait& of) const {
   std::size_t voters = with_.group->voters();
-  if (with_.catching_up.done()) return voters / 2 + 1;
-  // A new node knows only some members. One that knows none must not take itself for the cluster.
-  for (const replica_id who : with_.group->others())
-    voters = std::max<std::size_t>(voters, with_.holders.of(who).voters);
+  // A confirmation can overtake the news that members have joined, so the count of each holder applies, too.
+  // A new node knows only some members, and takes any count that it has got.
+  for (const replica_id who : with_.group->others()) {
+    if (!with_.catching_up.done() || (of.own && with_.holders.holds(who, *of.own)))
+      voters = std::max<std::size_t>(voters, with_.holders.of(who).voters);
+  }
+  if (with_.catching_up.done()) return voters;
+  // A node that knows no member must not take itself for the cluster.
   const bool unsure = !knows_members() || (with_.seeds.unanswered() && !with_.group->remembers_others());
-  return std::max<std::size_t>(voters / 2 + 1, unsure && !with_.group->detector().is_leaf() ? 2 : 1);
+  return std::max<std::size_t>(voters, unsure && !with_.group->detector().is_leaf() ? 2 : 0);
+}
+
+// A higher count may also include members that have left, and then only a later answer corrects it.
+void delivery::recount(sync_wait& of, const copy_count& so_far, instant now) {
+  if (!with_.group || of.copies != copy_count::majority || so_far.enough || now < of.next_recount) return;
+  of.next_recount = now + recount_pause;
+  const std::size_t voters = with_.group->voters();
+  for (const replica_id who : so_far.others) {
+    if (with_.holders.of(who).voters > voters) wanted_[who].push_back(&*of.own);
+  }
 }
 
 // A client and its server are the only two copies that it can count.
@@ -102,10 +117,10 @@ void delivery::count_at_server(sync_wait& of, copy_count& result, instant now) {
 void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   if (!with_.group) return count_at_server(of, result, now);
   const bool vote = of.copies == copy_count::majority;
-  result = {.wanted = vote ? majority() : of.copies};
-  if (vote)
-    result.voters = std::max(with_.group->voters(), 2 * result.wanted - 2);  // a new node knows only some
-  if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of)) return;
+  const bool marked = !has_late_updates() && with_.own.unsent().empty() && take_mark(of);
+  const std::size_t voters = vote ? count_voters(of) : 0;
+  result = {.wanted = vote ? voters / 2 + 1 : of.copies, .voters = voters};
+  if (!marked) return;
   const group& members = *with_.group;
   const bool saved = is_saved(*of.own);
   const std::size_t itself = stays() && !(vote && members.detector().is_leaf()) ? 1 : 0;
@@ -365,7 +380,10 @@ void delivery::tick(instant now) {
     return !result || result->enough;
   });
   for (sync_wait& each : syncs_) {
-    if (const auto result = each.result.lock()) count_copies(each, *result, now);
+    const auto result = each.result.lock();
+    if (!result) continue;
+    count_copies(each, *result, now);
+    recount(each, *result, now);
   }
   std::erase_if(rolls_, [](const roll_wait& each) { return each.result.expired(); });
   for (roll_wait& each : rolls_) {
