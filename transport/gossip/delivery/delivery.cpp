@@ -48,11 +48,7 @@ bool delivery::take_mark(wait& of) {
   return of.own.has_value();
 }
 
-bool delivery::is_saved(const mark& updates) const {
-  return std::ranges::all_of(updates.batches, [&](const auto& each) {
-    return with_.durability.stored(each.origin) >= each.sequence;
-  });
-}
+bool delivery::is_saved(const mark& updates) const { return with_.durability.has_stored(updates.batches); }
 
 bool delivery::all_kept(const mark& relayed, const std::vector<replica_id>& by) const {
   return std::ranges::all_of(relayed.batches, [&](const version_vector::entry& each) {

@@ -36,10 +36,7 @@ void inquiries::pass_on(replica_id sender, const confirmation& body) {
 bool inquiries::expects_more(const inquiry& asked) const {
   const auto is_here = [&](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
   if (with_.options.mirror) return with_.catching_up.done() && !std::ranges::all_of(asked.batches, is_here);
-  const auto is_saved = [&](const auto& each) {
-    return with_.durability.stored(each.origin) >= each.sequence;
-  };
-  return std::ranges::all_of(asked.batches, is_here) && !std::ranges::all_of(asked.batches, is_saved) &&
+  return std::ranges::all_of(asked.batches, is_here) && !with_.durability.has_stored(asked.batches) &&
          with_.durability.is_writing();
 }
 

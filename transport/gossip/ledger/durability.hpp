@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 
 #include <hearsay/gossip/detail/identity.hpp>
@@ -59,6 +61,11 @@ class durability {
   std::uint64_t stored(replica_id origin) {
     return with_.recorder ? with_.recorder->saved(origin, with_.origins.reached(origin))
                           : with_.origins.reached(origin);
+  }
+  /// True if `stored` has reached all of these batches.
+  bool has_stored(std::span<const version_vector::entry> batches) {
+    return std::ranges::all_of(batches,
+                               [&](const auto& each) { return stored(each.origin) >= each.sequence; });
   }
 
   /// Ends the time in which the storage collects the batches of other nodes, because a peer waits for them.
