@@ -16,6 +16,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/churn/witness.hpp"
+#include "tests/effort.hpp"
 #include "tests/seeds.hpp"
 
 namespace churn::storm_test {
@@ -243,7 +244,7 @@ TEST_CASE("a write follows those of the process before it, even if its clock is 
 TEST_CASE("while processes come and go, no dot is used twice, and no write is lost or comes back") {
   constexpr std::size_t most_failures = 10;
   std::uint64_t storms = 0, failures = 0, folds = 0, tickets = 0;
-  for (const std::uint64_t seed : testing::seeds(200, 20'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(200U), 20'000)) {
     ++storms;
     storm weather(seed);
     try {

@@ -519,5 +519,6 @@ const first = only ? Number(only) : randomInt(2 ** 31);
 let seed = only ? first : 1852868554;  // a frozen tab wakes up after another one has taken over its work
 process.on("exit", (code) => code !== 0 && console.error(`The seed ${seed} fails.`));  // also in a listener
 if (!only) await run(seed);
-for (seed = first; seed < first + (only ? 1 : 200); ++seed) await run(seed);
+const count = only ? 1 : 200 * Number(process.env.HEARSAY_EFFORT ?? 100) / 100;
+for (seed = first; seed < first + count; ++seed) await run(seed);
 nodes.stdin.end();
