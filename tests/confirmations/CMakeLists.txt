@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: BSL-1.0
-hearsay_add_unit_test(confirmations hearsay::sim BY_SOURCE)
+hearsay_add_unit_test(confirmations hearsay::sim OPTIMIZED BY_SOURCE)
