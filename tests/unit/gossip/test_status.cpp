@@ -90,23 +90,25 @@ TEST_CASE("the lag of a frozen member is the time of the writes that it has miss
   auto found = all.status();
   CHECK(has_only(found, problem_kind::member_dead, "n2"));
   CHECK(std::abs(seconds(found.members.at(1).lag) - 45) < 2);
-  SECTION("it ends with its return") {
-    all.resume(2);
-    all.run_for(10s);
-    found = all.status();
-    CHECK(problems(found).empty());
-    CHECK(seconds(found.members.at(1).lag) == 0);
-  }
-  SECTION("the member stays in the status for days, until it is forgotten") {
-    all.crash(2);
-    all.run_for(26h);
-    found = all.status();
-    CHECK(has_only(found, problem_kind::member_dead, "n2"));
-    CHECK(seconds(found.members.at(1).lag) > 25 * 3600);
-    all[0].forget("n2", all.now());
-    all.run_for(1s);
-    CHECK((problems(all.status()).empty() && all.status().members.size() == 1));
-  }
+  all.resume(2);
+  all.run_for(10s);
+  found = all.status();
+  CHECK(problems(found).empty());
+  CHECK(seconds(found.members.at(1).lag) == 0);
+}
+
+TEST_CASE("a dead member stays in the status for days, until it is forgotten", "[long]") {
+  watched all;
+  all.write_for(2s);
+  all.crash(2);
+  all.write_for(45s);
+  all.run_for(26h);
+  const auto found = all.status();
+  CHECK(has_only(found, problem_kind::member_dead, "n2"));
+  CHECK(seconds(found.members.at(1).lag) > 25 * 3600);
+  all[0].forget("n2", all.now());
+  all.run_for(1s);
+  CHECK((problems(all.status()).empty() && all.status().members.size() == 1));
 }
 
 TEST_CASE("a member behind a link that is too slow falls behind, and catches up") {

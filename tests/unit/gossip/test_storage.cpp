@@ -169,7 +169,7 @@ TEST_CASE("peers see a batch when the storage has confirmed it, and not before")
   CHECK(net.counted(0) == net.counted(1));
 }
 
-TEST_CASE("checkpoints keep the storage small, and contain everything") {
+TEST_CASE("checkpoints keep the storage small, and contain everything", "[long]") {
   gossip::options options;
   options.chunk_bytes = 10'000;
   durable_network net(2, 1ms, options);
