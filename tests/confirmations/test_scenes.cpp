@@ -15,7 +15,8 @@ constexpr std::int64_t day = 86'400'000;
 
 /// Members with disks.
 struct members : sim::cluster {
-  explicit members(std::size_t count, gossip::options with = {}) : cluster(1), options(std::move(with)) {
+  explicit members(std::size_t count, gossip::options with = {}, std::uint64_t seed = 1)
+      : cluster(seed), options(std::move(with)) {
     use_disks(1ms);
     options.members->forget_after = 20min;
     options.seeds = {name(0), name(1)};
@@ -46,6 +47,15 @@ struct members : sim::cluster {
     (*this)[0].erase(tokens::names.at(object), now());
     run_for(1s);
     restart_with_data(i, options);
+  }
+  /// Cuts nodes 0 and 1 off from three new members, of which only node 0 has heard.
+  void miss_growth() {
+    run_for(1min);
+    cut({1});
+    while (size() < 5) add(options);
+    REQUIRE(run_until(now() + 5s, [&] { return (*this)[0].members().size() == 5; }));
+    cut({0, 1});
+    REQUIRE((*this)[1].members().size() == 2);
   }
   void churn(std::size_t i, int times) {
     for (; times > 0; --times, run_for(20ms)) tokens::overwrite((*this)[i], 1, 1'000, now());
@@ -90,12 +100,7 @@ TEST_CASE("a majority includes the members that only a holder knows") {
   members all(1);
   all.add(all.options);
   all.set_behind_nat(1, GENERATE(false, true));
-  all.run_for(1min);
-  all.cut({1});
-  while (all.size() < 5) all.add(all.options);
-  REQUIRE(all.run_until(all.now() + 5s, [&] { return all[0].members().size() == 5; }));
-  all.cut({0, 1});
-  REQUIRE(all[1].members().size() == 2);
+  all.miss_growth();
   all.write(1, set, 1);
   CHECK_FALSE(all.sync(1, gossip::copy_count::majority));
   all.heal();
@@ -104,11 +109,25 @@ TEST_CASE("a majority includes the members that only a holder knows") {
 }
 
 TEST_CASE("a majority shrinks although a holder has counted members that have left since") {
-  members all(4);
+  members all(6);
+  all.add(all.options);
+  all.set_behind_nat(6);
+  all.run_for(1min);
   all.write(0, set, 1);
-  REQUIRE(all.sync(0, 4));
-  for (const std::size_t i : {2U, 3U}) REQUIRE(all.leave(i));
+  REQUIRE(all.sync(0, 7));
+  for (const std::size_t i : {3U, 4U, 5U}) REQUIRE(all.leave(i));
+  all.cut(0, 2), all.cut(2, 0);  // so this member cannot correct its count
   CHECK(all.sync(0, gossip::copy_count::majority));
+}
+
+TEST_CASE("two members that leave together are not the last ones if one of them knows others") {
+  const auto seed = GENERATE(range(1U, 21U));
+  CAPTURE(seed);
+  members all(2, {}, seed);
+  all.miss_growth();
+  all[0].leave(all.now());
+  all.write(1, set, 1);
+  CHECK_FALSE(all.leave(1));
 }
 
 TEST_CASE("sync covers the writes of earlier processes that the members have forgotten") {

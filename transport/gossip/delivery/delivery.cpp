@@ -12,7 +12,6 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration delivery_pause = std::chrono::milliseconds(25);  // the longest between two looks at a wait
-constexpr duration recount_pause = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -71,28 +70,23 @@ bool delivery::knows_members() const {
   return with_.catching_up.done() || (with_.peers.known() == 0 && !with_.seeds.may_answer());
 }
 
-std::size_t delivery::count_voters(const wait& of) const {
+std::size_t delivery::count_voters() const {
   std::size_t voters = with_.group->voters();
-  // A confirmation can overtake the news that members have joined, so the count of each holder applies, too.
-  // A new node knows only some members, and takes any count that it has got.
-  for (const replica_id who : with_.group->others()) {
-    if (!with_.catching_up.done() || (of.own && with_.holders.holds(who, *of.own)))
-      voters = std::max<std::size_t>(voters, with_.holders.of(who).voters);
-  }
   if (with_.catching_up.done()) return voters;
-  // A node that knows no member must not take itself for the cluster.
+  // A new node knows only some members. One that knows none must not take itself for the cluster.
+  for (const replica_id who : with_.group->others())
+    voters = std::max<std::size_t>(voters, with_.holders.of(who).voters);
   const bool unsure = !knows_members() || (with_.seeds.unanswered() && !with_.group->remembers_others());
   return std::max<std::size_t>(voters, unsure && !with_.group->detector().is_leaf() ? 2 : 0);
 }
 
-// A higher count may also include members that have left, and then only a later answer corrects it.
-void delivery::recount(sync_wait& of, const copy_count& so_far, instant now) {
-  if (!with_.group || of.copies != copy_count::majority || so_far.enough || now < of.next_recount) return;
-  of.next_recount = now + recount_pause;
-  const std::size_t voters = with_.group->voters();
-  for (const replica_id who : so_far.others) {
-    if (with_.holders.of(who).voters > voters) wanted_[who].push_back(&*of.own);
-  }
+// Returns false if a member has counted more voters than `most`: a confirmation can overtake the news that
+// members have joined. Its count may also include members that have left since, so this asks it again.
+bool delivery::check_voters(replica_id who, std::size_t most, instant now) {
+  const holders::holder& known = with_.holders.of(who);
+  if (known.voters <= most) return true;
+  if (known.next_question + delivery_pause <= now) wanted_.try_emplace(who);
+  return false;
 }
 
 // A client and its server are the only two copies that it can count.
@@ -113,10 +107,9 @@ void delivery::count_at_server(sync_wait& of, copy_count& result, instant now) {
 void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   if (!with_.group) return count_at_server(of, result, now);
   const bool vote = of.copies == copy_count::majority;
-  const bool marked = !has_late_updates() && with_.own.unsent().empty() && take_mark(of);
-  const std::size_t voters = vote ? count_voters(of) : 0;
+  const std::size_t voters = vote ? count_voters() : 0;
   result = {.wanted = vote ? voters / 2 + 1 : of.copies, .voters = voters};
-  if (!marked) return;
+  if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of)) return;
   const group& members = *with_.group;
   const bool saved = is_saved(*of.own);
   const std::size_t itself = stays() && !(vote && members.detector().is_leaf()) ? 1 : 0;
@@ -129,7 +122,8 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
     if ((vote && each.is_leaf()) || with_.holders.of(who).leaving == true) continue;
     if (!with_.holders.holds(who, *of.own)) {
       lacking.push_back(who);
-    } else if (names.insert(each.profile.name).second) {
+    } else if ((!vote || check_voters(who, 2 * result.wanted - 1, now)) &&
+               names.insert(each.profile.name).second) {
       result.others.push_back(who);
     }
   }
@@ -174,9 +168,13 @@ void delivery::leave(instant now) {
 }
 
 // A member that is dead has not left, and neither has a seed that never answered. This node may be cut off.
-bool delivery::is_last_member() const {
+bool delivery::is_last_member(instant now) {
   const bool unheard = with_.seeds.unanswered() && !with_.written.origins.empty();
-  return knows_members() && !unheard && !with_.group->misses_others();
+  if (!knows_members() || unheard || with_.group->misses_others()) return false;
+  const auto knows_more = [&, voters = with_.group->voters()](replica_id who) {
+    return !check_voters(who, voters, now);
+  };
+  return std::ranges::count_if(with_.group->others(), knows_more) == 0;
 }
 
 void delivery::proceed_leave(instant now) {
@@ -193,7 +191,7 @@ void delivery::proceed_leave(instant now) {
   std::vector<replica_id> heirs = all;
   if (!my.handed_over)
     std::erase_if(heirs, [&](replica_id who) { return with_.holders.of(who).leaving == true; });
-  const bool last = heirs.empty() && (my.handed_over || is_last_member());
+  const bool last = heirs.empty() && (my.handed_over || is_last_member(now));
   if (last) heirs = all;
   std::vector<replica_id> holding;
   // Silent members are skipped, because the time to leave could run out before they are declared dead.
@@ -376,10 +374,7 @@ void delivery::tick(instant now) {
     return !result || result->enough;
   });
   for (sync_wait& each : syncs_) {
-    const auto result = each.result.lock();
-    if (!result) continue;
-    count_copies(each, *result, now);
-    recount(each, *result, now);
+    if (const auto result = each.result.lock()) count_copies(each, *result, now);
   }
   std::erase_if(rolls_, [](const roll_wait& each) { return each.result.expired(); });
   for (roll_wait& each : rolls_) {

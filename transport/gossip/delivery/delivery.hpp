@@ -123,7 +123,6 @@ class delivery {
   struct sync_wait : wait {
     std::size_t copies = 0;
     std::weak_ptr<copy_count> result{};
-    instant next_recount{0};
   };
   struct roll_wait : wait {
     std::weak_ptr<roll_call> result{};
@@ -144,9 +143,9 @@ class delivery {
   bool take_mark(wait& of);
   bool is_saved(const mark& updates) const;
   bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
-  std::size_t count_voters(const wait& of) const;
-  void recount(sync_wait& of, const copy_count& so_far, instant now);
-  bool is_last_member() const;
+  std::size_t count_voters() const;
+  bool check_voters(replica_id who, std::size_t most, instant now);
+  bool is_last_member(instant now);
   void count_at_server(sync_wait& of, copy_count& result, instant now);
   void count_copies(sync_wait& of, copy_count& result, instant now);
   void proceed_roll(roll_wait& of, roll_call& call, instant now);
