@@ -8,9 +8,9 @@
 #include <string_view>
 #include <utility>
 
+#include "crdt/document/change.hpp"
 #include "object_access.hpp"
 #include "transport/dynamic/carry_out.hpp"
-#include "transport/dynamic/document_operations.hpp"
 #include "transport/dynamic/structured.hpp"
 
 namespace hearsay::c {
@@ -196,8 +196,7 @@ hearsay_status hearsay_apply(hearsay_object* object, const char* operation, char
 hearsay_status hearsay_document_set(hearsay_object* document, const char* path, size_t path_size,
                                     const char* value) {
   return write_at(document, path, path_size, value, [](auto& state, auto& me, auto& at, const json& parsed) {
-    json spare;
-    state.set(me, at, hearsay::dynamic::keeping_kind(state, at, parsed, spare));
+    hearsay::detail::set_keeping_kind(state, me, at, parsed);
   });
 }
 

@@ -59,7 +59,7 @@ export class JsonDocument extends SharedObject {
   set(path, value) {
     this.#refuse_guess(string("a path", path));
     const as = kinds_in(value);
-    as ? this.carry_out({ do: "set", path, value, as }) : this.write("write", path, json_of(value));
+    as ? this.carry_out({ do: "set", path, value, as, keep: true }) : this.write("write", path, json_of(value));
   }
   /** @type {(path: string, value: any) => void} */
   insert(path, value) { this.carry_out({ do: "insert", path, value, as: kinds_in(value) }); }

@@ -119,7 +119,13 @@ bool assignment::holds(slot_number x, const json& value) const {
 void assignment::write_target(const target& to, const json* before, const json& value) {
   const json_kind kind = state_.kind_of(to.old);
   const bool resets = kind == json_kind::counter || (kind == json_kind::text && !is_wrapped(value, kind));
-  resets && !assigns_ ? replace(to, value) : write(to, before, value, !assigns_);
+  if (kind == json_kind::counter && keeps_ && !assigns_ && value.is_number_integer() && is_huge(value)) {
+    const auto amount = amount_of(value);
+    if (!amount)
+      throw std::invalid_argument("document: a counter cannot hold " + value.dump() + "; erase it first");
+    return replace(to, as_counter(*amount));
+  }
+  resets && !keeps_ ? replace(to, value) : write(to, before, value, !assigns_);
 }
 
 void assignment::write(const target& to, const json* before, const json& value, bool again) {

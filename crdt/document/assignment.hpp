@@ -19,10 +19,11 @@ namespace hearsay::detail {
 /// what is there now.
 class assignment {
  public:
-  enum class mode : std::uint8_t { set, assign };
+  /// `keep` is like `set`, but also keeps a text or a counter at the node that the program has named.
+  enum class mode : std::uint8_t { set, keep, assign };
 
   assignment(draft& to, mode how)
-      : draft_(to), state_(to.state()), first_(to), assigns_(how == mode::assign) {}
+      : draft_(to), state_(to.state()), first_(to), assigns_(how == mode::assign), keeps_(how != mode::set) {}
 
   /// Writes a value to the node that the program has named.
   void write_target(const draft::target& to, const nlohmann::json* before, const nlohmann::json& value);
@@ -52,7 +53,7 @@ class assignment {
   draft& draft_;
   const path_store& state_;
   first_content first_;
-  bool assigns_;
+  bool assigns_, keeps_;
 };
 
 }  // namespace hearsay::detail

@@ -48,6 +48,10 @@ class document_change {
   const path_store& state_;
 };
 
+/// Like `document::set`, but a text or a counter at the path itself also gets only the difference.
+void set_keeping_kind(document& state, replica& by, const json_path& path, const nlohmann::json& value,
+                      const nlohmann::json* before = nullptr);
+
 /// Makes the changes of a JSON Patch, one after the other.
 void carry_out_patch(document& state, replica& by, const nlohmann::json& operations);
 

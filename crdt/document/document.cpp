@@ -33,6 +33,11 @@ document write(document& state, replica& by, const json_path& path, const nlohma
 
 }  // namespace
 
+void detail::set_keeping_kind(document& state, replica& by, const json_path& path,
+                              const nlohmann::json& value, const nlohmann::json* before) {
+  write(state, by, path, before, value, mode::keep);
+}
+
 document document::set(replica& by, const json_path& path, const json& value) {
   return write(*this, by, path, nullptr, value, mode::set);
 }

@@ -14,6 +14,7 @@
 #include <hearsay/document/detail/element_ids.hpp>
 #include <hearsay/document/detail/transaction.hpp>
 
+#include "crdt/document/change.hpp"
 #include "seen_path.hpp"
 
 namespace hearsay::dynamic {
@@ -144,11 +145,11 @@ void write(document& state, replica& me, operation_reader& in, const std::string
   const bool assigns = what == "set" || what == "assign";
   const json* const before =
       assigns && in.has("before") ? &value_in(in, spare_before, "before", "before_as") : nullptr;
-  if (what == "set" && in.has("keep") && in.member("keep") == true)
-    value = &keeping_kind(state, path, *value, spare);
+  const bool keeps = what == "set" && in.has("keep") && in.member("keep") == true;
   in.require_no_others();
   if (assigns && before == nullptr && path == json_path() && state.is_bottom())
     return detail::transaction::begin(state, me, *value);
+  if (keeps) return detail::set_keeping_kind(state, me, path, *value, before);
   if (what == "set")
     return void(before != nullptr ? state.set(me, path, *before, *value) : state.set(me, path, *value));
   if (what == "assign")
@@ -157,12 +158,6 @@ void write(document& state, replica& me, operation_reader& in, const std::string
 }
 
 }  // namespace
-
-const json& keeping_kind(const document& state, const json_path& path, const json& value, json& spare) {
-  if (!value.is_string() && !value.is_number_integer()) return value;
-  const json_kind kept = value.is_string() ? json_kind::text : json_kind::counter;
-  return state.kind(path) == kept ? spare = wrapped(value, to_string(kept)) : value;
-}
 
 const json& value_in(operation_reader& in, json& spare, const char* name, const char* kinds_name) {
   const json& plain = in.member(name);

@@ -16,10 +16,6 @@ any_object::outcome change_document(document& state, replica& me, operation_read
                                     const std::string& what);
 nlohmann::json ask_document(const document_contents& state, operation_reader& in, const std::string& what);
 
-/// Returns the value, or a wrapped copy in `spare` if it is to replace a text or a counter.
-const nlohmann::json& keeping_kind(const document& state, const json_path& path, const nlohmann::json& value,
-                                   nlohmann::json& spare);
-
 /// Reads a member, and wraps the parts that the member `kinds` names. Returns it, or a changed copy in
 /// `spare`.
 const nlohmann::json& value_in(operation_reader& in, nlohmann::json& spare, const char* name = "value",

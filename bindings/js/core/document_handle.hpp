@@ -4,9 +4,9 @@
 #include <functional>
 #include <vector>
 
+#include "crdt/document/change.hpp"
 #include "crdt/document/route.hpp"
 #include "object_handle.hpp"
-#include "transport/dynamic/document_operations.hpp"
 #include "transport/dynamic/undo_steps.hpp"
 
 namespace hearsay::js {
@@ -43,9 +43,7 @@ class document_handle final : public object_handle<document> {
     const json parsed = json::parse(value);
     const json_path at(path);
     change([&](document& state, replica& me) {
-      json spare;
-      steps_.write(state, me, at,
-                   [&] { state.set(me, at, dynamic::keeping_kind(state, at, parsed, spare)); });
+      steps_.write(state, me, at, [&] { detail::set_keeping_kind(state, me, at, parsed); });
     });
   }
 

@@ -6,7 +6,7 @@ import random
 import pytest
 
 import hearsay
-from support import PATIENCE
+from support import PATIENCE, until
 
 
 def test_random_changes_do_what_they_do_to_plain_values(node):
@@ -43,6 +43,16 @@ def test_random_changes_do_what_they_do_to_plain_values(node):
                 results.append(type(error))
         assert results[0] == results[1], statement
         assert json.dumps(plan.copy(), sort_keys=True) == json.dumps(plain, sort_keys=True), statement
+
+
+def test_two_assignments_to_a_counter_add_only_their_differences(node, peer):
+    here, there = node.document("plan"), peer.document("plan")
+    here["votes"] = hearsay.as_counter(100)
+    until(there.copy, {"votes": 100})
+    peer.online = False
+    here["votes"], there["votes"] = 101, 110
+    peer.online = True
+    until(there.copy, {"votes": 111})
 
 
 def test_two_nodes_merge_at_every_depth(node, peer):
