@@ -94,7 +94,7 @@ class document_history::parts {
     const action& last = done.back().back();
     action& next = running.front();
     if (last.is != action::sort::edited || next.is != last.is || next.path != last.path ||
-        next.before.value != last.after.value)
+        next.before.runs != last.after.runs)
       return;
     bytes_ -= last.size_bytes();
     next.before = std::move(done.back().back().before);

@@ -138,6 +138,12 @@ void draft::splice(const target& to, dot_text& text, std::size_t position, std::
   delta_.put(reach(to), typed);
 }
 
+void draft::restore(const target& to, dot_text& text, dot erased, std::string_view characters) {
+  dot_text typed;
+  text.restore(pen_.used, pen_.author, erased, characters, seen_, typed);
+  delta_.put(reach(to), typed);
+}
+
 void draft::move(const target& element, std::uint64_t more_moves, const std::string& place) {
   const json_item* last = nullptr;
   if (element.old != no_slot) {

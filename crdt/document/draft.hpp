@@ -68,6 +68,8 @@ class draft {
   /// Replaces characters of `text`, which is a copy of the one at the target.
   void splice(const target& to, dot_text& text, std::size_t position, std::size_t count,
               std::string_view characters);
+  /// Brings erased characters back into such a copy; see `dot_text::restore`.
+  void restore(const target& to, dot_text& text, dot erased, std::string_view characters);
   /// Gives an element another place. The birth stays as it is, so an erase of the element wins against this.
   void move(const target& element, std::uint64_t more_moves, const std::string& place);
 

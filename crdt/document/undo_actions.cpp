@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "change.hpp"
 #include "route.hpp"
 
 namespace hearsay::detail::undoing {
@@ -17,6 +18,13 @@ using sort = action::sort;
 std::string parent_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
 std::string last_step(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 std::string step_of(dot id) { return last_step((json_path() / id).str()); }
+
+// The node at a path, or `no_slot`.
+slot_number slot_at(const document& x, const std::string& path) {
+  const route way{json_path(path)};
+  const auto [at, steps] = way.follow(causal_access::store(x));
+  return steps == way.tokens.size() ? at : no_slot;
+}
 
 picture picture_of(const document& x, const std::string& path, std::string step = {}) {
   picture made{x.kind(path), std::move(step)};
@@ -30,6 +38,7 @@ picture picture_of(const document& x, const std::string& path, std::string step 
     std::ranges::sort(made.children, {}, &picture::step);
   } else if (made.kind != json_kind::absent) {
     made.value = x.get(path);
+    if (made.kind == json_kind::text) made.runs = runs_at(x, slot_at(x, path));
   }
   return made;
 }
@@ -56,7 +65,7 @@ json value_of(const picture& of) {
 }
 
 std::size_t bytes_of(const picture& of) {
-  std::size_t sum = sizeof(of) + of.step.size();
+  std::size_t sum = sizeof(of) + of.step.size() + of.runs.size() * sizeof(character_run);
   sum += of.value.is_string()       ? of.value.get_ref<const std::string&>().size()
          : of.value.is_structured() ? of.value.dump().size()
                                     : 0;
@@ -121,6 +130,9 @@ void compare(const std::string& path, const picture& before, const picture& afte
   if (before.kind == json_kind::absent && after.kind == json_kind::absent) return;
   if (after.kind == json_kind::absent) return to.push_back({sort::gone, path, before});
   if (before.kind != after.kind) {
+    // A scalar has become a text or a counter. That content is not this person's own.
+    if (before.kind == json_kind::scalar && after.kind < json_kind::list && before.value == after.value)
+      return to.push_back({sort::replaced, path, before, after});
     // Others may add to a new map, list, text or counter. So its content is taken back piece by piece.
     const picture empty{after.kind,
                         {},
@@ -133,7 +145,7 @@ void compare(const std::string& path, const picture& before, const picture& afte
   }
   if (before.kind == json_kind::map) return compare_maps(path, before, after, to);
   if (before.kind == json_kind::list) return compare_lists(path, before, after, to, focus);
-  if (before.value == after.value) return;
+  if (before.value == after.value && before.runs == after.runs) return;
   const bool counts = before.kind == json_kind::counter && before.value.is_number_integer() &&
                       after.value.is_number_integer();
   to.push_back({counts                           ? sort::counted
@@ -178,13 +190,6 @@ void rename_steps(picture& of, const new_ids& all) {
   for (picture& each : of.children) rename_steps(each, all);
 }
 
-// The node at a path, or `no_slot`.
-slot_number slot_at(const document& x, const std::string& path) {
-  const route way{json_path(path)};
-  const auto [at, steps] = way.follow(causal_access::store(x));
-  return steps == way.tokens.size() ? at : no_slot;
-}
-
 void for_each_item(const document& x, const std::string& path,
                    function_ref<void(dot, const json_item&)> use) {
   if (const slot_number at = slot_at(x, path); at != no_slot) causal_access::store(x)[at].items.for_each(use);
@@ -215,8 +220,10 @@ struct reversal {
     if (found == json_kind::absent) return put(path, old);
     if (found != old.kind) return;
     if (found != json_kind::map && causal_access::store(x).is_marked(slot_at(x, path), found)) return;
-    if (found == json_kind::counter && old.value.is_number_integer())
+    if (found == json_kind::counter && old.value.is_number_integer()) {
       write(path, [&] { x.increment(by, path, old.value); });
+      set_keeping_kind(x, by, path, x.get(path));  // only writes a marker, for `was_erased_since`
+    }
     if (found == json_kind::text)
       write(path, [&] { x.splice(by, path, 0, 0, old.value.get_ref<const std::string&>()); });
     for (std::size_t i = 0; i < old.children.size(); ++i) {
@@ -292,9 +299,12 @@ struct reversal {
           x.increment(by, path, static_cast<std::int64_t>(back));
         });
       case sort::edited:
-        if (found == json_kind::text)
-          write(path, [&] { x.assign(by, path, done.after.value, done.before.value); });
-        return;
+        if (found != json_kind::text) return;
+        return write(path, [&] {
+          const auto& old = done.before.value.get_ref<const std::string&>();
+          if (!reverse_edit(x, by, slot_at(x, path), old, done.before.runs, done.after.runs))
+            x.assign(by, path, done.after.value, done.before.value);
+        });
       case sort::inserted:
         if (found != json_kind::absent) write(path, [&] { x.erase(by, path); });
         return;

@@ -11,6 +11,8 @@
 #include <hearsay/crdt/detail/function_ref.hpp>
 #include <hearsay/document/document.hpp>
 
+#include "text_reversal.hpp"
+
 /// What a change has done to a document, in a form that can be taken back after others have changed it, too.
 namespace hearsay::detail::undoing {
 
@@ -20,6 +22,7 @@ struct picture {
   std::string step{};               ///< from its parent: an escaped key, or `~@` and an id
   nlohmann::json value{};           ///< of a scalar, a counter or a text
   std::vector<picture> children{};  ///< of a list, or of a map by ascending step
+  character_runs runs{};            ///< of a text
 };
 
 /// The steps of elements that have returned as copies, by their old steps.
@@ -30,7 +33,7 @@ struct action {
   enum class sort : std::uint8_t {
     made,      ///< a key was added: `after` has a scalar, or an empty value of another kind
     gone,      ///< a key was erased: `before`
-    replaced,  ///< `before` has become `after`, which is a scalar or an empty value of another kind
+    replaced,  ///< `before` has become `after`, which is a scalar, or an empty or equal value of another kind
     counted,   ///< a counter
     edited,    ///< a text
     inserted,  ///< an element

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <random>
 #include <string>
 #include <vector>
@@ -185,6 +186,65 @@ TEST_CASE("document_history: undo keeps what others have written at the same tim
   x.merge(y);
   mine.undo(x, ann);
   CHECK(x.get() == parsed(R"({"done":true,"n":11,"t":"milk and tea"})"));
+}
+
+TEST_CASE("document_history: two people who type the same letters undo only their own") {
+  // The oracle is a second text, in which Bob types capitals. It has the same dots, and so the same order.
+  for (std::uint64_t seed = 1; seed <= testing::scaled(std::uint64_t{500}); ++seed) {
+    CAPTURE(seed);
+    const auto run = [seed](char bobs_first) {
+      writer both[] = {{std::mt19937_64(seed), replica(replica_id{1})},
+                       {std::mt19937_64(~seed), replica(replica_id{2})}};
+      document copies[2];
+      copies[1].merge(copies[0].set(both[0].me, "/t", as_text()));
+      for (int turn = 0; turn < 40; ++turn) {
+        const std::size_t who = both[0].below(2), choice = both[0].below(10);
+        writer& one = both[who];
+        document& x = copies[who];
+        const std::size_t size = x.get("/t").get<std::string>().size(), at = one.below(size + 1);
+        const std::string letters(1 + one.below(2),
+                                  static_cast<char>((who == 0 ? 'a' : bobs_first) + turn % 2));
+        if (choice < 5)
+          one.history.splice(x, one.me, "/t", at, who == 0 && at < size ? one.below(2) : 0, letters);
+        if (choice < 2) one.history.end_step();
+        if (choice == 5) one.history.undo(x, one.me);
+        if (choice == 6) one.history.redo(x, one.me);
+        if (choice > 6) x.merge(copies[1 - who]);
+      }
+      copies[0].merge(copies[1]);
+      while (both[0].history.can_undo()) both[0].history.undo(copies[0], both[0].me);
+      return std::pair<std::string, std::string>(copies[0].get("/t"), copies[1].get("/t"));
+    };
+    auto [left, bobs_view] = run('A');
+    REQUIRE(left.find_first_of("ab") == std::string::npos);
+    for (const char each : {'A', 'B'})
+      REQUIRE(std::ranges::count(left, each) >= std::ranges::count(bobs_view, each));
+    for (char& each : left) each = each == 'A' ? 'a' : 'b';
+    REQUIRE(run('a').first == left);
+  }
+}
+
+TEST_CASE("document_history: undo keeps a value that has only changed its kind, if others have edited it") {
+  replica ann, bob;
+  document x;
+  document_history mine;
+  x.set(bob, "", {{"t", "milk"}, {"n", 5}});
+  mine.set(x, ann, "/t", as_text("milk")), mine.set(x, ann, "/n", as_counter(5));
+  x.splice(bob, "/t", 4, 0, "!"), x.increment(bob, "/n", 1);
+  mine.undo(x, ann);
+  CHECK(x.get() == parsed(R"({"n":6,"t":"milk!"})"));
+}
+
+TEST_CASE("document_history: redo adds to a counter to which somebody has added during the undo") {
+  replica ann, bob;
+  document x;
+  document_history mine;
+  mine.increment(x, ann, "/n", 5);
+  document y = x;
+  mine.undo(x, ann);
+  x.merge(y.increment(bob, "/n", 1));
+  mine.redo(x, ann);
+  CHECK(x.get("/n") == 6);
 }
 
 TEST_CASE("document_history: it forgets the oldest steps beyond its limits") {
