@@ -3,6 +3,7 @@
 // Nodes repair documents and trees by themselves.
 
 #include <chrono>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/seeds.hpp"
 
 namespace saving::repairs_test {
 
@@ -21,7 +23,7 @@ using nlohmann::json;
 /// Three nodes with disks. Node 2 is the one that goes offline.
 template <class T>
 struct devices : sim::cluster {
-  devices() : cluster(1) {
+  explicit devices(std::uint64_t seed = 1) : cluster(seed) {
     use_disks(1ms);
     options.seeds = {name(0), name(1), name(2)};
     options.hello_max = 2s;
@@ -90,6 +92,26 @@ TEST_CASE("nodes keep a map whole that is set and erased at once, and drop a def
     state.set(me, "/m", map), state.set_default(me, "/visits", as_counter());
   });
   CHECK(json::parse(all.met()) == json{{"m", map}, {"visits", 42}});
+}
+
+TEST_CASE("a restart changes no document that was repaired before") {
+  const std::uint64_t seed = GENERATE(from_range(testing::seeds(60, 2000)));
+  CAPTURE(seed);
+  std::mt19937_64 random(seed);
+  devices<document> all(seed);
+  all.update(0, [](document& state, replica& me) { state.set(me, "/notes", as_text("Mix")); });
+  all.met();
+  for (char letter = 'a'; letter < 'm'; ++letter) {
+    if (random() % 3 == 0) all.cut({static_cast<std::size_t>(random() % 3)}), all.run_for(5s);
+    all.update(random() % 3, [&](document& state, replica& me) {
+      if (!state.contains("/notes")) return;
+      random() % 5 == 0 ? state.erase(me, "/notes")
+                        : state.set(me, "/notes", as_text(state.get("/notes").get<std::string>() + letter));
+    });
+  }
+  const std::string settled = all.met();
+  for (std::size_t i = 0; i < 3; ++i) all.restart_with_data(i, all.options);
+  CHECK(all.met() == settled);
 }
 
 TEST_CASE("all of a value outlives an erasure of the document that its writer has missed") {

@@ -32,6 +32,8 @@ std::shared_ptr<gossip::object> known_object(const std::string& name, std::uint3
     return std::make_shared<gossip::replicated<set>>(name, most);
   if (type == gossip::type_tag(hearsay::type_name<counter>()))
     return std::make_shared<gossip::replicated<counter>>(name, most);
+  if (type == gossip::type_tag(hearsay::type_name<hearsay::document>()))
+    return std::make_shared<gossip::replicated<hearsay::document>>(name, most);
   return nullptr;
 }
 

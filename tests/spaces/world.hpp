@@ -14,6 +14,7 @@
 #include <string>
 
 #include <hearsay/common.hpp>
+#include <hearsay/document.hpp>
 #include <hearsay/sim/disk.hpp>
 #include <hearsay/spaces.hpp>
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { as_atom, as_counter, as_text } from "hearsay/replica";
 import { client, events } from "./clients.mjs";
-import { random, scaled, seeds, server, until } from "./support.mjs";
+import { folder, random, scaled, seeds, server, until } from "./support.mjs";
 
 const edited = (value, [at, removed, inserted]) => value.slice(0, at) + inserted + value.slice(at + removed);
 async function pair(t) {
@@ -59,6 +59,17 @@ test("texts, counters and atoms are made with their records, and keep their kind
     () => ann.set("/x", as_counter(NaN)), () => as_text(1), () => as_atom([as_text()]), () => ann.patch([{ op: "add", path: "/x", value: as_text() }])])
     assert.throws(write, TypeError, String(write));
   assert.equal(ann.value, before);
+});
+
+test("a record that was set offline stays whole although somebody has deleted its key", async (t) => {
+  const hub = await server(), home = { folder: folder() }, ann = await client(t, hub, "ann"), first = await client(t, hub, "bob", home);
+  ann.document("plan").set("/pie", { tags: ["egg"], votes: as_counter(5), notes: as_text("Mix") });
+  await until(() => first.document("plan").get("/pie/votes"), 5), await first.close();
+  ann.document("plan").delete("/pie"), await ann.sync();
+  const offline = await client(t, null, "bob", home), pie = { tags: ["egg"], votes: 6, notes: "Mix well" };
+  offline.document("plan").set("/pie", pie), await offline.close();
+  const bob = await client(t, hub, "bob", home);
+  for (const each of [ann, bob]) await until(() => each.document("plan").value, { pie });
 });
 
 test("a pause ends a step of undo, but not during a composition", async (t) => {
@@ -165,4 +176,32 @@ for (const seed of seeds(scaled(8))) test(`no letter is lost or misplaced, and t
   for (const { text } of people) text.hold(false);
   for (const each of people) await until(() => [[...each.copy].sort(), each.plan.value.a.notes === each.copy], [[...wanted].sort(), true]);
   for (const view of views) assert.deepEqual([...people[0].copy].filter((each) => view.includes(each)), view.filter((each) => wanted.has(each)));
+});
+
+for (const seed of seeds(scaled(5))) test(`a set keeps what others have typed and counted, through offline visits and wrong clocks, seed ${seed}`, async (t) => {
+  const draw = random(seed), hub = await server(), homes = [folder(), folder(), folder()], letters = [], { now } = Date;
+  const visit = (device, online) => client(t, online ? hub : null, `user ${device}`, { folder: homes[device] });
+  let votes = 1000, clock_error = 0;  // a counter near 0 would begin again
+  t.mock.method(Date, "now", () => now() + clock_error);
+  for (const device of homes.keys()) {
+    const space = await visit(device, true);
+    if (device === 0) space.document("plan").set("/rows/-", { notes: as_text(), votes: as_counter(votes), place: as_atom({}) });
+    await space.ready(), await space.sync(), await space.close();
+  }
+  for (let step = 0; step < 60; ++step) {
+    clock_error = draw(4) === 0 ? -86_400_000 : 0;
+    const online = draw(2) === 0, space = await visit(draw(homes.length), online), plan = space.document("plan"), row = plan.get("/rows/0");
+    const letter = String.fromCodePoint(0x4e00 + step), at = draw(row.notes.length + 1), more = draw(9) - 4;
+    const next = { notes: edited(row.notes, [at, 0, letter]), votes: row.votes + more, place: as_atom({ [step]: true }) };
+    [() => plan.set("/rows/0", next),
+      () => Object.entries(next).forEach(([key, value]) => plan.set(`/rows/0/${key}`, value)),
+      () => (plan.text("/rows/0/notes").edit(at, 0, letter), plan.add("/rows/0/votes", more))][draw(3)]();
+    letters.push(letter), votes += more;
+    if (online) await space.sync();
+    await space.close();
+  }
+  clock_error = 0;
+  const summary = (row) => [[...row.notes].sort(), row.votes, Object.keys(row.place).length];
+  for (const space of await Promise.all(homes.map((_, device) => visit(device, true))))
+    await until(() => space.document("plan").value.rows.map(summary), [[letters, votes, 1]]);
 });

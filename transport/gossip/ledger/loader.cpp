@@ -104,6 +104,7 @@ std::vector<object_delta> restore_train(ledger& into, train saved, const records
     const auto refused = found.refused.find(saved.first);
     const bool accepted =
         orphan || refused == found.refused.end() || std::ranges::count(refused->second, each.object) == 0;
+    into.opener.note_stored(saved.first);
     into.deltas.apply(std::move(each), saved.first,
                       accepted ? delta_intake::source::storage : delta_intake::source::peer, now);
   }

@@ -38,6 +38,7 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
     const std::size_t budget = how.at_once          ? object_state::all_at_once
                                : to->second.merging ? std::min(delta.size_bytes(), merge_budget())
                                                     : merge_budget();
+    locked->allow_repairs(how.repairs && !with_.identity.reads_only());
     static const causal_context none;  // the receipt waits with the rest
     object_state::merged result = locked->merge(std::exchange(delta.decoded, {}), with_.identity.wall(),
                                                 budget, waits ? none : delta.receipt);

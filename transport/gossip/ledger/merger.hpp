@@ -48,6 +48,7 @@ class merger {
     bool unbatched = false;      ///< see `unbatched_changes`
     bool merged_before = false;  ///< see `set_aside_delta`
     bool at_once = false;        ///< the merge must be finished afterwards
+    bool repairs = true;         ///< false keeps the object from answering with a repair
   };
   /// The result of a merge.
   struct outcome {

@@ -33,7 +33,8 @@ std::shared_ptr<object> opener::open(opening& steps, instant now) {
     steps.check([&](delta_parts& delta, bool merged_before) {
       return !with_.stamps.check(*fresh, delta, {}, merged_before, now);
     });
-    if (steps.copy(slot.waiting, with_.options, with_.identity.wall())) return nullptr;
+    const auto repairs = [this](const set_aside_delta& each) { return may_repair(each); };
+    if (steps.copy(slot.waiting, with_.options, with_.identity.wall(), repairs)) return nullptr;
     attach(at, steps, now);
   }
   if (!std::exchange(slot.used, true)) with_.objects.report_conflict(key.name);
@@ -89,6 +90,13 @@ object_table::row* opener::make_for_program(const object_key& key, instant now) 
   return at;
 }
 
+// The storage has its batches by origin, and its states in parts. So the object passes through states that it
+// never had, and a repair of those could remove what an earlier process has rescued.
+bool opener::may_repair(const set_aside_delta& delta) const {
+  return !with_.identity.reads_only() && !delta.merged_before &&
+         (delta.batch == dot() || !stored_.contains(delta.batch));
+}
+
 // Gives an object what it needs before the first delta.
 void opener::prepare(const object_table::row& at, object& fresh, instant now) {
   const auto& [key, slot] = at;
@@ -126,7 +134,10 @@ void opener::attach(object_table::row* at, opening& steps, instant now) {
     // A receipt without parts covers all deltas before it.
     if (steps.has_merged(each) || (each.parts.encoded.empty() && !all_merged)) continue;
     auto refused =
-        with_.merger.merge(at, each.parts, now, {.merged_before = each.merged_before, .at_once = true}).waits;
+        with_.merger
+            .merge(at, each.parts, now,
+                   {.merged_before = each.merged_before, .at_once = true, .repairs = may_repair(each)})
+            .waits;
     all_merged &= !refused;
     if (refused && !each.parts.encoded.empty())
       with_.postponed.postpone(key, std::move(each), std::move(*refused), now);

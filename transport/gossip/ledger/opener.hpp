@@ -56,8 +56,11 @@ class opener {
   void open_known_types(instant now);
   /// The same for one object.
   void open_if_known(object_table::row* which, instant now);
+  /// Notes a batch from the storage. Its deltas cause no repairs.
+  void note_stored(dot batch) { stored_.insert(batch); }
 
  private:
+  bool may_repair(const set_aside_delta& delta) const;
   object_table::row* make_for_program(const object_key& key, instant now);
   void prepare(const object_table::row& at, object& fresh, instant now);
   void attach(object_table::row* at, opening& steps, instant now);
@@ -65,6 +68,7 @@ class opener {
   const needs with_;
   bool opens_known_ = false;    // see `open_known_types`
   std::uint64_t attached_ = 0;  // objects that have got a state
+  causal_context stored_;       // see `note_stored`; it grows only while the storage is loaded
 };
 
 }  // namespace hearsay::gossip

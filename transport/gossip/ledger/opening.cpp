@@ -32,6 +32,7 @@ void opening::merge(copied_delta& delta) {
   // one, and ThreadSanitizer would report programs that use another.
   object::turn locked;
   while (!locked) locked = object_->try_turn();
+  locked->allow_repairs(delta.repairs);
   object_state::merged result =
       locked->merge(std::move(delta.parts.decoded), wall_, object_state::all_at_once, delta.parts.receipt);
   outcome_.changed |= result.changed;
@@ -55,7 +56,8 @@ void opening::check(hearsay::detail::function_ref<bool(delta_parts&, bool)> acce
   }
 }
 
-bool opening::copy(const set_aside_deltas& from, const options& limits, std::uint64_t wall) {
+bool opening::copy(const set_aside_deltas& from, const options& limits, std::uint64_t wall,
+                   hearsay::detail::function_ref<bool(const set_aside_delta&)> may_repair) {
   limits_ = limits.wire;
   wall_ = wall;
   const std::size_t few = 2 * limits.flush_bytes, step = std::max(few, 4 * limits.chunk_bytes);
@@ -73,7 +75,8 @@ bool opening::copy(const set_aside_deltas& from, const options& limits, std::uin
     return !checked_.empty();
   size = 0;
   for (const set_aside_delta* const each : next) {
-    if (copied_.empty() || copied_.back().whole) copied_.push_back({each->number, each->merged_before});
+    if (copied_.empty() || copied_.back().whole)
+      copied_.push_back({each->number, each->merged_before, may_repair(*each)});
     delta_parts& to = copied_.back().parts;
     for (; to.encoded.size() < each->parts.encoded.size(); size += to.encoded.back().size()) {
       if (size > step) return true;

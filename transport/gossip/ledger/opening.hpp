@@ -47,7 +47,8 @@ class opening {
   void check(hearsay::detail::function_ref<bool(delta_parts&, bool)> accepts);
   /// Copies the next deltas, unless so few are left that the engine can merge them at once. Returns true if
   /// there is work. `wall` is the time for `object_state::merge`.
-  bool copy(const set_aside_deltas& from, const options& limits, std::uint64_t wall);
+  bool copy(const set_aside_deltas& from, const options& limits, std::uint64_t wall,
+            hearsay::detail::function_ref<bool(const set_aside_delta&)> may_repair);
   /// True if the object has merged this delta.
   bool has_merged(const set_aside_delta& delta) const { return merged_.contains(delta.number); }
   /// What these merges have done.
@@ -60,6 +61,7 @@ class opening {
   struct copied_delta {
     std::uint64_t number = 0;  // see `set_aside_delta`
     bool merged_before = false;
+    bool repairs = false;
     delta_parts parts{};
     bool whole = false;  // it has all its parts
     bool failed = false;

@@ -88,6 +88,11 @@ object_state::merged object_state::merge(decoded_parts parts, std::uint64_t wall
   return take_outcome();
 }
 
+void object_state::allow_repairs(bool allowed) {
+  repairs_ = rescues_ && allowed;
+  if (!repairs_) rescued_.reset();
+}
+
 void object_state::answer_with(const any_value& delta) {
   answers_ ? answers_->merge(delta) : void(answers_ = delta.copy());
 }

@@ -47,7 +47,6 @@ void object::adopt(const options& sizes) {
   update_bytes_ = sizes.update_bytes;
   wire_ = sizes.wire;
   rescues_ = sizes.repair_merges && state_.type().repairs;
-  repairs_ = rescues_ && !sizes.is_client();  // it may become a reader, and its server meets the same damage
   keep_removals_for(sizes.keep_removals);
 }
 

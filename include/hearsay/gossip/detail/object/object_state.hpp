@@ -61,6 +61,8 @@ class object_state {
   /// passed at `wall`, and the object adds the `receipt`.
   merged merge(decoded_parts parts, std::uint64_t wall, std::size_t budget = all_at_once,
                const causal_context& receipt = {});
+  /// Says whether the next merges may answer with repairs, if `options::repair_merges` is on.
+  void allow_repairs(bool allowed);
   /// All receipts of the object; see `gossip::receipts`.
   const causal_context& all_receipts() { return receipts_.all(); }
   /// True if merging the delta would change nothing. O(state).
@@ -195,8 +197,8 @@ class object_state {
   inboxes listeners_;
   receipts receipts_;
   gossip::authors authors_;
-  bool repairs_ = false;  // see `options::repair_merges`
-  bool rescues_ = false;  // likewise, for the writes that outlive an erasure
+  bool rescues_ = false;  // see `options::repair_merges`
+  bool repairs_ = false;  // see `allow_repairs`
 
  private:
   // Calls `make(changes)`, which changes the state for another node or for a deadline.
