@@ -100,7 +100,8 @@ export class Driver {
   }
 
   get stores() { return this.#store !== undefined; }
-  get is_saving() { return this.#writing !== 0; }
+  /** Also while the engine has yet to hand over what it has received. */
+  get is_saving() { return this.#writing !== 0 || (this.stores && !this.ended && !this.core.exports.written()); }
   /** True unless the last attempt to reach a server has failed. */
   get expects_server() { return this.#has_server && this.#problems.server === ""; }
 

@@ -104,7 +104,10 @@ HEARSAY_EXPORT("changes") double changes() { return static_cast<double>(space->c
 HEARSAY_EXPORT("saved") double saved() { return static_cast<double>(space->saved()); }
 HEARSAY_EXPORT("logged") double logged() { return static_cast<double>(space->logged()); }
 HEARSAY_EXPORT("has_entry") bool has_entry() { return space->log().has_changes(); }
-HEARSAY_EXPORT("complete") bool is_complete() { return space->log().noted.complete; }
+HEARSAY_EXPORT("written") bool is_written() { return space->engine().is_written(); }
+HEARSAY_EXPORT("complete") bool is_complete() {
+  return space->log().noted.complete || space->engine().caught_up();
+}
 HEARSAY_EXPORT("connected") bool is_connected() {
   return space->has_client() && space->client().is_admitted();
 }

@@ -67,7 +67,9 @@ void space_replica::count_changes() {
   if (engine().can_save() && !engine().pending() && (!merged_ || engine().is_written()))
     logged_ = changes_, merged_ = false;
   log().noted.unsaved = saved_ != changes_;
-  log().noted.complete |= engine().caught_up();
+  // The next visit relies on this note. Objects that a peer has sent as a whole reach the log only with a
+  // checkpoint.
+  if (!log().noted.complete) log().noted.complete = engine().caught_up() && engine().is_written();
 }
 
 // A wait of the engine has a timer of 25 ms. So there is one only while the server can answer it.

@@ -8,7 +8,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { connect, createServer } from "node:net";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { open } from "hearsay/replica";
+import { as_counter, as_text, open } from "hearsay/replica";
 import { client } from "./clients.mjs";
 import { effort, folder, scaled, server, start, token, until } from "./support.mjs";
 
@@ -61,6 +61,18 @@ test("a replica that opens nothing has all objects when it is offline, and its f
   assert.deepEqual([offline.map("map").get("key").trim(), offline.document("plan").value], ["399", { notes: "tea" }]);
 });
 
+test("what a device has shown during a brief visit is there offline", async (t) => {
+  const hub = await server(), ann = await client(t, hub, "ann");
+  for (let visit = 1; visit <= 30; ++visit) {
+    ann.counter("hits").add(), await ann.sync();
+    const home = { folder: folder() }, brief = await client(t, hub, "bob", home);
+    await (visit % 2 ? brief.ready() : until(() => brief.counter("hits").value, visit)), await brief.close();
+    const offline = await client(t, null, "bob", home);
+    assert.equal(offline.counter("hits").value, visit);
+    await offline.close();
+  }
+});
+
 test("offline work passes a link of 128 KiB/s in both directions", async (t) => {
   const hub = await server(), slow = await link(t, hub, 128 << 10), home = folder(), count = scaled(200);
   const offline = await open("list", { user: "ann", folder: home });
@@ -95,10 +107,13 @@ test("a device that was away for a month brings its writes, and nothing that oth
   if (!process.env.FAKETIME_LIBRARY) return console.log("skipped: libfaketime is missing");
   const home = folder(), month = 31 * 86_400, { now } = Date;
   const hub = await server(), [ann, bob] = [await client(t, hub, "ann", { folder: home }), await client(t, hub, "bob")];
+  ann.document("card").set("", { notes: as_text("old tea"), votes: as_counter(1) });
   ann.map("map").set("old", "1"), ann.document("plan").set("/list", ["old"]), ann.text("note").edit(0, 0, "old "), await ann.sync(), await ann.close();
   await until(() => [bob.map("map").get("old"), bob.document("plan").value, bob.text("note").value], ["1", { list: ["old"] }, "old "]);
+  await until(() => bob.document("card").get("/votes"), 1), bob.document("card").set("", { notes: "tea", votes: 3 });
   bob.map("map").delete("old"), bob.document("plan").delete("/list/0"), bob.text("note").edit(0, 4, ""), await bob.sync(), await bob.close();
   const away = await open("list", { user: "ann", folder: home });
+  away.document("card").set("", { notes: "old tea!", votes: 11 });
   away.map("map").set("new", "2"), away.document("plan").set("/list/-", "new"), away.text("note").edit(2, 0, "new"), await away.close();
 
   await hub.kill(), await hub.start({ LD_PRELOAD: process.env.FAKETIME_LIBRARY, FAKETIME: `+${month}`, FAKETIME_DONT_FAKE_MONOTONIC: "1" });
@@ -106,8 +121,10 @@ test("a device that was away for a month brings its writes, and nothing that oth
   const later = (user, more) => client(t, hub, user, { token: token(user, "list", "write", 600, month), ...more });
   const cleo = await later("cleo");
   await cleo.ready();
-  for (const each of [await later("ann", { folder: home }), cleo])
+  for (const each of [await later("ann", { folder: home }), cleo]) {
     await until(() => [each.map("map").value, each.document("plan").value, each.text("note").value], [new Map([["new", "2"]]), { list: ["new"] }, "new"]);
+    await until(() => each.document("card").value, { notes: "tea!", votes: 13 });
+  }
 });
 
 test("a function for tokens that never answers is called again", async (t) => {
