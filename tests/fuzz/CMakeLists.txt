@@ -33,7 +33,7 @@ if(HEARSAY_WITH_NODE)
   hearsay_add_fuzz_target(keys LIBS hearsay::node PkgConfig::libsodium cppzmq MUTATIONS 100)
   hearsay_add_fuzz_target(network LIBS hearsay::node MUTATIONS 300)
 endif()
-hearsay_add_fuzz_target(spaces LIBS hearsay::sim hearsay::spaces MUTATIONS 100 SOURCES ../spaces/world.cpp)
+hearsay_add_fuzz_target(spaces LIBS hearsay::sim hearsay::spaces hearsay::document MUTATIONS 100 SOURCES ../spaces/world.cpp)
 if(TARGET hearsay-server)
   hearsay_add_fuzz_target(server LIBS hearsay::client hearsay::spaces hearsay_jwt nlohmann_json::nlohmann_json MUTATIONS 1000
                           SOURCES ${PROJECT_SOURCE_DIR}/programs/server/tokens.cpp)
