@@ -58,7 +58,9 @@ TEST_CASE_METHOD(shared_folder_test,
   }
   all.clear();
   CHECK(visits(*start()).value() == total);
-  CHECK(log.text() == "");
+  // A node can end while it dials the next keeper, which logs that. No other line is expected.
+  CAPTURE(log.text());
+  CHECK(log.count("") == log.count("without a ZeroMQ handshake"));
   CHECK(std::distance(fs::directory_iterator(path), {}) == 2);  // the database and the secret
 }
 
