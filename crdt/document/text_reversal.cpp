@@ -18,10 +18,9 @@ causal_context dots_in(const character_runs& runs) {
 
 // Removes so many characters from the front of a string, and returns them.
 std::string_view take_characters(std::string_view& from, std::uint64_t count) {
-  std::size_t size = 0;
-  while (size < from.size() && (!begins_character(from[size]) || count-- != 0)) ++size;
-  const std::string_view taken = from.substr(0, size);
-  from.remove_prefix(size);
+  constexpr std::uint64_t unknown_size = 0;
+  const std::string_view taken = from.substr(0, length_of(from, count, unknown_size));
+  from.remove_prefix(taken.size());
   return taken;
 }
 

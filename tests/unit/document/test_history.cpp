@@ -55,7 +55,7 @@ struct writer {
       case 2:
         return void(history.move(x, me, at, below(3)));
       case 3:
-        return void(history.splice(x, me, at, below(2), below(2), "xy"));
+        return void(history.splice(x, me, at, below(2), below(2), "é😀"));
       case 4:
         return void(history.increment(x, me, at, 3));
       case 5:
