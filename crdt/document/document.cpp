@@ -6,6 +6,7 @@
 #include <hearsay/document/document.hpp>
 
 #include "change.hpp"
+#include "copies.hpp"
 
 namespace hearsay {
 
@@ -98,6 +99,8 @@ document document::resolve(const causal_context& arrived) const {
       return store_.resolve({by, run.lo}, each, answer.context_), true;
     });
   });
+  detail::add_dead_seals(store_, arrived, answer.context_);
+  detail::keep_copied_sums(store_, answer.context_, answer.store_);
   return answer;
 }
 

@@ -113,6 +113,26 @@ TEST_CASE("document: an erase that has seen the set removes the copy, and no oth
   CHECK(both.met()["l"] == json{"new"});
 }
 
+TEST_CASE("document: rescues go on after the last of 64 seals") {
+  two both({{"l", {"a"}}});
+  for (int round = 0; round < 70; ++round) {
+    both.a.erase(both.alice, "/l"), both.b.set(both.bob, "/l", {"a"});
+    REQUIRE(both.met()["l"] == json{"a"});
+  }
+}
+
+TEST_CASE("document: a replica that never learns of the erase of its claim stops copying") {
+  two both({{"l", {"a"}}});
+  document answer = both.a.erase(both.alice, "/l");
+  both.a.merge(both.b.set(both.bob, "/l", {"a"}));
+  both.a.erase(both.alice, "/l");
+  for (int round = 0; !answer.is_bottom(); ++round) {
+    REQUIRE(round <= 65);
+    answer = merge_and_repair(both.a, merge_and_repair(both.b, answer));
+  }
+  CHECK(both.met() == json::object());
+}
+
 TEST_CASE("document: remnants are the maps that an erase has left in part") {
   two both({{"l", {{{"t", {{"title", "x"}}}}}}, {"whole", {{"a", 1}}}});
   both.a.erase(both.alice, "/l/0/t"), both.b.set(both.bob, "/l/0/t/done", true);

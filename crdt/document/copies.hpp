@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The copies with which a replica rescues a list, a text or a counter. docs/internals/documents.md has the
+// rules.
+#pragma once
+
+#include <cstdint>
+
+#include <hearsay/document/detail/path_store.hpp>
+
+namespace hearsay::detail {
+
+/// A copy has a base of its own, its *seal*. The counter of the seal is this number, which no replica
+/// reaches, plus the number of times that the content has been copied.
+inline constexpr std::uint64_t before_seals = std::uint64_t{1} << 40;
+/// A later copy gets no seal. This ends an exchange of copies and removals with a replica that never learns
+/// that its claim has gone.
+inline constexpr std::uint64_t last_seal = before_seals + 64;
+
+inline bool is_copy(replica_id by) { return by == derived_writer(derivation::rescue, false, by.value); }
+inline bool is_seal(dot base) {
+  return is_copy(base.by) && base.counter > before_seals && base.counter <= last_seal;
+}
+
+/// The kind of a marker whose content a `set` can keep, or else `absent`.
+json_kind kept_kind(const path_store::leaf& leaf);
+
+/// What rescues have brought back of a container, and its seals. Sums that are erased do not count.
+causal_context copies_at(const path_store& store, slot_number x, json_kind kind);
+
+/// Adds to `removed` the copies around a new leaf, if somebody has erased their claim before they arrived.
+void drop_unclaimed(const path_store& store, dot event, const path_store::leaf& arrived,
+                    causal_context& removed);
+
+/// If `removed` has copies, adds the seals `among` these dots that have gone before. A replica that still has
+/// one of them, and a claim, then notices the loss.
+void add_dead_seals(const path_store& store, const causal_context& among, causal_context& removed);
+
+/// Makes a delta erase the copied sums among `removed`, instead of removing them. The writer of a sum can
+/// continue it, and the next copy then needs the same dot.
+void keep_copied_sums(const path_store& store, const causal_context& removed, path_store& delta);
+
+}  // namespace hearsay::detail
