@@ -12,6 +12,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/seeds.hpp"
 
 namespace saving::repairs_test {
@@ -94,8 +95,32 @@ TEST_CASE("nodes keep a map whole that is set and erased at once, and drop a def
   CHECK(json::parse(all.met()) == json{{"m", map}, {"visits", 42}});
 }
 
+TEST_CASE("the disk of a node gets a repair before the erase that has caused it") {
+  devices<document> all;
+  all.options.flush_delay = 1s;
+  all.restart_with_data(2, all.options);
+  const auto set = [](document& state, replica& me) { state.set(me, "/l", {"a"}); };
+  all.update(0, set);
+  all.met();
+  all.cut({2});
+  all.update(0, [](document& state, replica& me) { state.erase(me, "/l"), state.set(me, "/erased", true); });
+  all.update(2, set);
+  all.heal();
+  // The node is busy, so its updates wait for the next flush.
+  for (int step = 0; !all.app(2)->read([](const document& state) { return state.contains("/erased"); });
+       ++step) {
+    REQUIRE(step < 1000);
+    all[2].update(
+        all.app(2), [](document& state, replica& me) { state.set(me, "/busy", true); }, all.now());
+    all.run_for(50ms);
+  }
+  all.run_for(50ms);
+  all.restart_with_data(2, all.options);
+  CHECK(json::parse(all.met())["l"] == json{"a"});
+}
+
 TEST_CASE("a restart changes no document that was repaired before") {
-  const std::uint64_t seed = GENERATE(from_range(testing::seeds(60, 2000)));
+  const std::uint64_t seed = GENERATE(from_range(testing::seeds(testing::scaled(60U), 2000)));
   CAPTURE(seed);
   std::mt19937_64 random(seed);
   devices<document> all(seed);

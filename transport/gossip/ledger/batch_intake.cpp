@@ -89,12 +89,17 @@ void batch_intake::commit(train whole, instant now) {
   const bool next = first == with_.origins.reached(origin) + 1;  // else this node looks ahead
   assert(next || first == with_.origins.merged(origin) + 1);
   std::vector<object_key> refused;
+  const std::uint64_t touches = with_.flushes.touches();
   for (whole_delta& each : whole.deltas) {
     object_key key = each.object;
     if (with_.deltas.apply(std::move(each), whole.first, delta_intake::source::peer, now).refused)
       refused.push_back(std::move(key));
   }
   with_.direct.repeat_writes(now);  // before the disk gets the erasure
+  // The same holds for a repair, which no later process would make. A batch of the own origin has to take its
+  // number first.
+  if (with_.recorder && with_.flushes.touches() != touches && origin != with_.identity.id())
+    with_.own.flush(now);
   with_.notes.on_peer_data();
   with_.stats.merged += whole.batches.size();
   if (!next) {

@@ -12,6 +12,7 @@
 
 #include "transport/gossip/ledger/delta_intake.hpp"
 #include "transport/gossip/ledger/direct_writes.hpp"
+#include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/merger.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
@@ -39,6 +40,7 @@ class batch_intake {
     const object_table& objects;
     std::optional<gossip::recorder>& recorder;
     write_notes& notes;
+    const flush_queue& flushes;
     own_batches& own;
     const postponed_deltas& postponed;
     gossip::merger& merger;

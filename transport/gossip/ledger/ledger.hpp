@@ -81,8 +81,8 @@ struct ledger {
   // The three sources of such deltas.
   direct_writes direct{{identity, objects, recorder, unbatched, flushes, written, notes, own, survivors,
                         erased, opener, deltas}};
-  batch_intake batches{{options, stats, events, identity, trains, origins, objects, recorder, notes, own,
-                        postponed, merger, deltas, direct}};
+  batch_intake batches{{options, stats, events, identity, trains, origins, objects, recorder, notes, flushes,
+                        own, postponed, merger, deltas, direct}};
   copy_intake copied{{origins, objects, gaps, recorder, unbatched, notes, logged, deltas}};
 
   // These parts remove expired data, and save the rest.
