@@ -13,7 +13,6 @@
 #include <string_view>
 #include <utility>
 
-#include "copies.hpp"
 #include "list_plan.hpp"
 #include "matching.hpp"
 #include "text_edits.hpp"
@@ -219,10 +218,8 @@ void assignment::write_map(const target& to, const json* before, const json& val
 void assignment::claim(const target& to, json_kind kind) {
   const path_store::markers old = state_.markers_of(to.old, kind);
   if (old.bases.empty() && old.claims.empty()) return draft_.mark(to, kind);
-  // For a copy without a seal, one marker of the claim becomes the base. If the copy is still on its way, a
-  // base would let this replica rescue the container as it is now, which would remove that copy.
-  const bool needs_base = old.bases.empty() && !copies_at(state_, to.old, kind).empty();
-  for (std::size_t i = needs_base ? 1 : 0; i < old.claims.size(); ++i) draft_.remove(old.claims[i]);
+  // If an erase has taken the base, and no copy has brought a seal, one marker of the claim becomes the base.
+  for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) draft_.remove(old.claims[i]);
   draft_.mark(to, kind);
   draft_.mark(to, kind);
 }

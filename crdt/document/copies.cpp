@@ -2,6 +2,7 @@
 #include "copies.hpp"
 
 #include <algorithm>
+#include <set>
 #include <variant>
 
 namespace hearsay::detail {
@@ -13,6 +14,20 @@ bool is_within_element(const path_store& store, slot_number x, const auto& match
     if (store[x].is_element && matches(store[x].step().id())) return true;
   }
   return false;
+}
+
+slot_number container_of(const path_store::leaf& leaf) {
+  return std::holds_alternative<path_store::birth>(leaf.inner) ? (*leaf.in)[leaf.at].parent : leaf.at;
+}
+
+void for_each_copy(const path_store& store, const causal_context& among,
+                   function_ref<void(dot, const path_store::leaf&)> f) {
+  among.for_each_interval([&](replica_id by, interval within) {
+    if (!is_copy(by)) return;
+    store.for_each(by, within, [&](interval run, const path_store::leaf& each) {
+      return f({by, run.lo}, each), true;
+    });
+  });
 }
 
 }  // namespace
@@ -37,9 +52,9 @@ causal_context copies_at(const path_store& store, slot_number x, json_kind kind)
 void drop_unclaimed(const path_store& store, dot event, const path_store::leaf& arrived,
                     causal_context& removed) {
   if (!is_copy(event.by) || removed.contains(event)) return;
-  slot_number x = arrived.at;
+  const slot_number x = container_of(arrived);
   json_kind kind = is_seal(event) ? kept_kind(arrived) : json_kind::absent;
-  if (std::holds_alternative<path_store::birth>(arrived.inner)) kind = json_kind::list, x = store[x].parent;
+  if (std::holds_alternative<path_store::birth>(arrived.inner)) kind = json_kind::list;
   if (std::holds_alternative<dot_text::leaf>(arrived.inner)) kind = json_kind::text;
   if (const auto* const sum = std::get_if<const tally*>(&arrived.inner); sum != nullptr && !(*sum)->erased())
     kind = json_kind::counter;
@@ -52,28 +67,29 @@ void drop_unclaimed(const path_store& store, dot event, const path_store::leaf& 
 }
 
 void add_dead_seals(const path_store& store, const causal_context& among, causal_context& removed) {
-  if (count_derived(removed, derivation::rescue, false) == 0) return;
+  std::set<std::uint64_t> containers;
+  for_each_copy(store, removed, [&](dot, const path_store::leaf& each) {
+    containers.insert(before_seals(store, container_of(each)));
+  });
+  if (containers.empty()) return;
   among.for_each_interval([&](replica_id by, interval run) {
-    if (is_seal({by, run.lo}) &&
+    const dot first{by, run.lo};
+    if (is_seal(first) && containers.contains(before_seals(first)) &&
         store.for_each(by, run, [](interval, const path_store::leaf&) { return false; }))
       removed.insert(by, run);
   });
 }
 
 void keep_copied_sums(const path_store& store, const causal_context& removed, path_store& delta) {
-  removed.for_each_interval([&](replica_id by, interval within) {
-    if (!is_copy(by)) return;
-    store.for_each(by, within, [&](interval run, const path_store::leaf& each) {
-      const auto* const sum = std::get_if<const tally*>(&each.inner);
-      if (sum == nullptr || is_within_element(store, each.at, [&](dot id) { return removed.contains(id); }))
-        return true;
-      dot_sums erased, news;
-      causal_context ignored;
-      erased.insert({by, run.lo}, **sum);
-      erased.cancel(ignored, news);
-      delta.put(delta.reach(store, each.at), erased);
-      return true;
-    });
+  for_each_copy(store, removed, [&](dot which, const path_store::leaf& each) {
+    const auto* const sum = std::get_if<const tally*>(&each.inner);
+    if (sum == nullptr || is_within_element(store, each.at, [&](dot id) { return removed.contains(id); }))
+      return;
+    dot_sums erased, news;
+    causal_context ignored;
+    erased.insert(which, **sum);
+    erased.cancel(ignored, news);
+    delta.put(delta.reach(store, each.at), erased);
   });
 }
 

@@ -10,16 +10,23 @@
 
 namespace hearsay::detail {
 
-/// A copy has a base of its own, its *seal*. The counter of the seal is this number, which no replica
-/// reaches, plus the number of times that the content has been copied.
-inline constexpr std::uint64_t before_seals = std::uint64_t{1} << 40;
+/// A copy has a base of its own, its *seal*. The counter of a seal has this bit, which no replica reaches, 32
+/// bits of the hash of its path, and a byte for its *generation*: how often the content has been copied.
+inline constexpr std::uint64_t seal_bit = std::uint64_t{1} << 40;
 /// A later copy gets no seal. This ends an exchange of copies and removals with a replica that never learns
 /// that its claim has gone.
-inline constexpr std::uint64_t last_seal = before_seals + 64;
+inline constexpr std::uint64_t last_generation = 64;
+
+/// The counter of generation 0.
+inline std::uint64_t before_seals(const path_store& store, slot_number x) {
+  return seal_bit | (store.hash_of(x) >> 32 << 8);
+}
+inline std::uint64_t before_seals(dot seal) { return seal.counter >> 8 << 8; }
 
 inline bool is_copy(replica_id by) { return by == derived_writer(derivation::rescue, false, by.value); }
 inline bool is_seal(dot base) {
-  return is_copy(base.by) && base.counter > before_seals && base.counter <= last_seal;
+  return is_copy(base.by) && base.counter / seal_bit == 1 &&
+         base.counter <= before_seals(base) + last_generation;
 }
 
 /// The kind of a marker whose content a `set` can keep, or else `absent`.
@@ -32,8 +39,8 @@ causal_context copies_at(const path_store& store, slot_number x, json_kind kind)
 void drop_unclaimed(const path_store& store, dot event, const path_store::leaf& arrived,
                     causal_context& removed);
 
-/// If `removed` has copies, adds the seals `among` these dots that have gone before. A replica that still has
-/// one of them, and a claim, then notices the loss.
+/// Adds the seals `among` these dots that have gone before, if `removed` has copies of their container. A
+/// replica that still has one of them, and a claim, then notices the loss.
 void add_dead_seals(const path_store& store, const causal_context& among, causal_context& removed);
 
 /// Makes a delta erase the copied sums among `removed`, instead of removing them. The writer of a sum can

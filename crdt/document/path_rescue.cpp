@@ -117,7 +117,8 @@ class rescuer {
       if (!removes(base)) continue;
       made_.context.insert(base);  // so that a replica which has more of the content answers, too
       if (!is_seal(base))
-        base = {derived_writer(derivation::rescue, false, stable_hash(base, salt)), before_seals};
+        base = {derived_writer(derivation::rescue, false, stable_hash(base, salt)), before_seals(state_, x)};
+      const std::uint64_t last_seal = before_seals(base) + last_generation;
       lost[base.by] = std::max(lost[base.by], base.counter);
       const dot latest{base.by, std::clamp(std::max(seen_.max(base.by), delta_seen_.max(base.by)),
                                            base.counter, last_seal + 1)};
@@ -125,8 +126,8 @@ class rescuer {
       steps = std::max(steps, latest.counter - base.counter + (is_used ? 1 : 0));
     }
     for (const auto& [by, counter] : lost) {
-      made_.context.insert(by, {before_seals + 1, counter + steps});
-      if (counter + steps <= last_seal) mark(x, kind, {by, counter + steps});
+      made_.context.insert(by, {before_seals({by, counter}) + 1, counter + steps});
+      if (is_seal({by, counter + steps})) mark(x, kind, {by, counter + steps});
     }
     return steps;
   }

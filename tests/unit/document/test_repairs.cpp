@@ -133,6 +133,28 @@ TEST_CASE("document: a replica that never learns of the erase of its claim stops
   CHECK(both.met() == json::object());
 }
 
+TEST_CASE("document: the removal of a copy says nothing about other containers") {
+  two both({{"j", as_text("old")}, {"k", {"a"}}});
+  both.a.erase(both.alice, "/j"), both.a.erase(both.alice, "/k"), both.b.set(both.bob, "", both.b.get());
+  document eraser = both.a;
+  eraser.merge(both.b);
+  both.meet();
+  both.a.erase(both.alice, "/j"), both.a.set(both.alice, "/j", as_text("new"));
+  const document removal = merge_and_repair(both.a, eraser.erase(both.alice, "/k"));
+  REQUIRE_FALSE(removal.is_bottom());
+  both.a.merge(merge_and_repair(both.b, removal));
+  CHECK(both.met() == json{{"j", "new"}});
+}
+
+TEST_CASE("document: a container that has missed one repair gets the next one") {
+  two both({{"l", {"a"}}});
+  const document erase = both.a.erase(both.alice, "/l");
+  both.b.set(both.bob, "/l", {"a", "b"}), both.b.merge(erase);
+  both.meet();
+  both.a.erase(both.alice, "/l"), both.b.set(both.bob, "/l", {"b", "c"});
+  CHECK(both.met()["l"] == json{"b", "c"});
+}
+
 TEST_CASE("document: remnants are the maps that an erase has left in part") {
   two both({{"l", {{{"t", {{"title", "x"}}}}}}, {"whole", {{"a", 1}}}});
   both.a.erase(both.alice, "/l/0/t"), both.b.set(both.bob, "/l/0/t/done", true);
