@@ -71,9 +71,14 @@ endforeach()
 find_program(HEARSAY_WASM_OPT wasm-opt HINTS ${tools} REQUIRED)
 set(features exception-handling bulk-memory nontrapping-float-to-int sign-ext mutable-globals reference-types multivalue)
 list(TRANSFORM features PREPEND --enable-)
+set(optimize ${HEARSAY_WASM_OPT} -Oz --one-caller-inline-max-function-size=40 --reorder-functions-by-name --strip-debug ${features})
+if(HEARSAY_CCACHE)
+  list(PREPEND optimize ${root}/cmake/cached_filter linked.wasm replica.wasm)
+else()
+  list(APPEND optimize linked.wasm -o replica.wasm)
+endif()
 add_custom_command(OUTPUT replica.wasm DEPENDS ${objects} VERBATIM
   COMMAND ${run} ${HEARSAY_EMSCRIPTEN} -O1 -fwasm-exceptions ${objects} -o linked.wasm --no-entry -sSTANDALONE_WASM -sALLOW_MEMORY_GROWTH
           -sSTACK_SIZE=1MB -sINITIAL_HEAP=1MB -sERROR_ON_UNDEFINED_SYMBOLS=0 -sWARN_ON_UNDEFINED_SYMBOLS=0 -Wl,--stack-first --profiling-funcs
-  COMMAND ${HEARSAY_WASM_OPT} -Oz --one-caller-inline-max-function-size=40 --reorder-functions-by-name --strip-debug ${features}
-          linked.wasm -o replica.wasm)
+  COMMAND ${optimize})
 add_custom_target(hearsay_wasm DEPENDS replica.wasm)

@@ -45,6 +45,21 @@ class Caches(Case):
         self.succeed("ninja", "-C", clone / "build")
         return run(clone / "build/main").returncode, "cache_hit" in (self.folder / "log").read_text()
 
+    def test_a_filter(self):
+        tool, log = self.folder / "tool", self.folder / "runs"
+        write(self.folder, {"tool": f'#!/bin/sh\n[ "$1" = --version ] || {{ echo ran >"{log}"; sed "s/^/$1/" "$2" >"$4"; }}'})
+        tool.chmod(0o755)
+
+        def filtered(option, text):
+            write(self.folder, {"in": text, "runs": ""})
+            self.succeed(ROOT / "cmake/cached_filter", self.folder / "in", self.folder / "out", tool, option)
+            return (self.folder / "out").read_text().strip(), "ran" in log.read_text()
+
+        self.assertEqual([filtered(*each) for each in ("a1", "a2", "b1", "a1")], [("a1", True), ("a2", True), ("b1", True), ("a1", False)])
+        for number in range(10):
+            filtered("c", str(number))
+        self.assertEqual(len(list((self.folder / "hearsay/filtered").iterdir())), 10)
+
     def test_the_compiler(self):
         first, second = self.clone("first"), self.clone("the second/clone")
         self.assertEqual(self.build(first), (1, False))
