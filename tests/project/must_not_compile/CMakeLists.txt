@@ -6,8 +6,12 @@ set(includes "-I$<JOIN:$<TARGET_PROPERTY:hearsay_sim,INTERFACE_INCLUDE_DIRECTORI
 
 # Parsing the headers would take most of the time, so a first test precompiles them.
 file(CONFIGURE OUTPUT common.hpp CONTENT "#include <hearsay/crdt.hpp>\n#include <hearsay/node.hpp>\n#include <hearsay/wire.hpp>\n")
+set(instantiate "")
+if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+  set(instantiate -fpch-instantiate-templates)
+endif()
 hearsay_test(must_not_compile.headers COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -x c++-header common.hpp -o common.hpp.gch "${includes}"
-         COMMAND_EXPAND_LISTS)
+         ${instantiate} COMMAND_EXPAND_LISTS)
 set_tests_properties(must_not_compile.headers PROPERTIES FIXTURES_SETUP common_headers)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
