@@ -9,6 +9,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/seeds.hpp"
 
 namespace mirrors {
@@ -131,7 +132,7 @@ class storm {
 
 TEST_CASE("after a roll call, every mirror shows the write, also one that starts later") {
   std::size_t confirmed = 0;
-  for (const std::uint64_t seed : testing::seeds(80, 2000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(80U), 2000)) {
     CAPTURE(seed);
     CHECK_NOTHROW(confirmed += storm(seed).run());
   }

@@ -7,6 +7,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/confirmations/fleet.hpp"
+#include "tests/effort.hpp"
 #include "tests/seeds.hpp"
 
 namespace confirmations {
@@ -373,7 +374,7 @@ TEST_CASE("a new node can leave although the peer that it has asked for the data
 TEST_CASE("what a node confirms in a storm is true, and stays true") {
   constexpr std::size_t most_failures = 30;
   tally counts;
-  for (const std::uint64_t seed : testing::seeds(400, 20'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(400U), 20'000)) {
     ++counts["storms"];
     try {
       storm(seed, counts).run();
@@ -384,7 +385,7 @@ TEST_CASE("what a node confirms in a storm is true, and stays true") {
   }
   for (const auto& [what, count] : counts) fmt::print("{}: {}\n", what, count);
   CHECK(counts["failed"] == 0);
-  if (counts["storms"] < 100) return;  // a replay
+  if (counts["storms"] < 80) return;  // a replay, or a low effort
   for (const char* each : {"sync confirmed", "sync refused", "leave confirmed", "leave refused",
                            "stop confirmed", "stop refused", "status confirmed", "status refused", "exports",
                            "rollbacks", "healthy ends", "refused deltas"}) {

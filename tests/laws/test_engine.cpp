@@ -246,6 +246,7 @@ TEST_CASE("a replay line runs one law on one history") {
 TEST_CASE("a law that fails with a long history", "[.]") {
   auto world = laws::random_world();
   world.shrink_tries = 0;
+  world.cases = 100;
   laws::sections(laws::check<toy::set<mistake::compacts_over_gaps>>(world));
 }
 

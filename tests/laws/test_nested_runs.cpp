@@ -32,7 +32,7 @@ TEMPLATE_TEST_CASE("nested types equal plain containers", "[laws]", (or_map<int,
   // Without `laws::check`, which would compile all other laws for these large types.
   const laws::history<TestType> none;
   const laws::options world = testing::scaled(laws::skewed_world());
-  for (std::uint64_t seed = world.seed; seed < world.seed + 4 * world.cases; ++seed) {
+  for (std::uint64_t seed = world.seed; seed < world.seed + testing::scaled(4U) * world.cases; ++seed) {
     auto choices = laws::source::random(seed);
     choices.verbose(true);
     laws::trial<TestType> run(none, choices);

@@ -8,6 +8,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/seeds.hpp"
 #include "tests/sim/oracle_objects.hpp"
 
@@ -19,7 +20,7 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   add_objects(oracle);
   add_values(oracle);
   std::size_t failures = 0;
-  for (const std::uint64_t seed : testing::seeds(200, 20'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(200U), 20'000)) {
     try {
       oracle.run(seed);
     } catch (const sim::violation& failure) {
@@ -37,7 +38,7 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
       all.erases, all.corrected_clocks, all.states, all.excused, all.storms_with_absences, all.stops,
       all.restores, all.tidyings, all.storms_with_nats, all.moves, all.fragments);
   CHECK(failures == 0);
-  if (all.storms < 100) return;  // a replay
+  if (all.storms < 40) return;  // a replay, or a low effort
   CHECK(all.cut_updates > 0);
   CHECK(all.pairs > 0);
   CHECK(all.excused < all.storms / 10);

@@ -11,6 +11,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/seeds.hpp"
 
 namespace storm_test {
@@ -229,7 +230,7 @@ void run(std::uint64_t seed, tally& totals) {
 void run(const std::vector<std::uint64_t>& seeds) {
   tally totals;
   for (const std::uint64_t seed : seeds) run(seed, totals);
-  if (totals.engines.size() == 1) return;  // a replay
+  if (totals.engines.size() < 40) return;  // a replay, or a low effort
   // Checks that the runs have reached the rare cases.
   using c = gossip::counters;
   CHECK(totals.sum(&c::full_vectors) > 0);
@@ -262,13 +263,7 @@ void run(const std::vector<std::uint64_t>& seeds) {
 }  // namespace
 
 TEST_CASE("no fault breaks an invariant, and a core that heals converges and falls silent") {
-  run(sim::seeds(100, 100));
-}
-
-TEST_CASE("no invariant breaks in many random runs", "[long]") {
-  auto seeds = testing::seeds(200, 10'000);
-  if (seeds.size() > 100) seeds.erase(seeds.begin(), seeds.begin() + 100);  // those of the test above
-  run(seeds);
+  run(testing::seeds(testing::scaled(200U), 10'000));
 }
 
 }  // namespace storm_test

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/seeds.hpp"
 #include "tests/spaces/world.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
@@ -291,7 +292,7 @@ TEST_CASE(
     "through crashes, backups, expiring tokens and full spaces, no write is lost, and no reader writes") {
   constexpr std::size_t most_failures = 10;
   std::uint64_t storms = 0, failures = 0, confirmations = 0, loads = 0, refusals = 0, busy = 0;
-  for (const std::uint64_t seed : testing::seeds(200, 20'000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(200U), 20'000)) {
     ++storms;
     storm weather(seed);
     try {

@@ -110,13 +110,13 @@ TEMPLATE_LIST_TEST_CASE("every type: the laws hold in large histories and long r
 
 TEMPLATE_LIST_TEST_CASE("every type: the laws hold in all small histories", "[laws][long]", listed) {
   auto world = laws::small_world();
-  world.budget = UINT64_MAX;
+  world.budget = testing::scaled(100) < 100 ? testing::scaled(world.budget) : UINT64_MAX;
   using T = typename TestType::type;
   // These offer so many mutations that the last step would take minutes.
   if (std::same_as<T, record<every_type::growing_note>> || std::same_as<T, document> ||
       std::same_as<T, tree<ew_flag>>)
     --world.steps;
-  // A lower effort does not lower the number of histories.
+  // At a lower effort, their budget would end within the first few mutations.
   if (versatile<T> && testing::scaled(100) < 100) --world.steps;
   static const auto found = laws::check<typename TestType::type>(testing::scaled(world));
   laws::sections(found);

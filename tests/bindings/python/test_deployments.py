@@ -20,7 +20,8 @@ import pytest
 from support import PATIENCE, output_of, process, scaled, until
 
 SITE = pathlib.Path(__file__).parent / "site"
-PAGE_BYTES, VISITS = 500_000, 180  # more than the 64 MiB of a node's log
+FULL_EFFORT = scaled(100) >= 100
+PAGE_BYTES, VISITS = (500_000, 180) if FULL_EFFORT else (50_000, 60)  # the former is more than the 64 MiB of a node's log
 GUNICORN = [sys.executable, "-m", "gunicorn", "--workers=3", "--max-requests=60", "--max-requests-jitter=30", "--bind=fd://{fd}"]
 SERVERS = {
     "gunicorn": [*GUNICORN, "shop:application"],
@@ -29,7 +30,7 @@ SERVERS = {
               "--disable-logging", "--http-socket=fd://{fd}", "--module=shop:application"],
     "uvicorn": [sys.executable, "-m", "uvicorn", "--workers=3", "--lifespan=off", "--log-level=warning", "--fd={fd}", "shop:asgi"],
 }
-if scaled(100) == 100:
+if FULL_EFFORT:
     SERVERS |= {
         "gunicorn-preload": [*GUNICORN, "--preload", "shop:application"],
         "gunicorn-gevent": [*GUNICORN, "--worker-class=gevent", "shop:application"],
@@ -126,7 +127,7 @@ def test_a_site_counts_exactly_and_knows_its_users(settings, name):
                 successor.terminate()
                 successor.wait(PATIENCE)
     print(clients.counts, len(set(clients.workers)), "workers")
-    assert clients.counts["confirmed"] * PAGE_BYTES > 64 << 20
+    assert clients.counts["confirmed"] >= VISITS * 3 // 4
     assert len(set(clients.workers)) > 3
     assert 0 <= visits_in(settings) - clients.counts["confirmed"] <= clients.counts["unconfirmed"]
 

@@ -15,7 +15,7 @@ import tempfile
 import time
 
 import hearsay
-from support import PATIENCE, line_of, process, script, until
+from support import PATIENCE, line_of, process, scaled, script, until
 
 JOB = """
     import os, sys, hearsay
@@ -147,7 +147,7 @@ class Storm:
 def test_what_real_processes_confirm_is_true(tmp_path):
     seed = int(os.environ.get("HEARSAY_SEED", os.environ.get("HEARSAY_NEW_SEEDS", 1)))
     print(f"HEARSAY_SEED={seed}")
-    end = time.monotonic() + float(os.environ.get("HEARSAY_STORM_SECONDS", 60))
+    end = time.monotonic() + float(os.environ.get("HEARSAY_STORM_SECONDS", scaled(60)))
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as running:  # a short path, for the sockets
         storm = Storm(seed, folder, script(tmp_path, JOB))
         for each in storm.agents:

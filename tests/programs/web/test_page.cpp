@@ -10,6 +10,7 @@
 
 #include "browser.hpp"
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/examples/example.hpp"
 #include "tests/process/process.hpp"
 
@@ -117,6 +118,7 @@ TEST_CASE("random edits at four pages and two nodes end in one text") {
   two_pages pages;
   const auto seed = std::random_device{}();
   CAPTURE(seed);
+  const std::size_t edits = testing::scaled(400U);
   // Each window has two connections, which edit at any place without a pause.
   for (std::size_t i = 0; i < 2; ++i) {
     pages.at(i).run(R"(
@@ -128,10 +130,10 @@ TEST_CASE("random edits at four pages and two nodes end in one text") {
         window.texts = [0, 1].map(() => {
           const node = connect();
           const text = node.text("note");
-          let edits = 400;
+          let edits = arguments[1];
           const next = () => {
             if (text.seen === 0) return setTimeout(next, 5);
-            if (edits === 400) {
+            if (edits === arguments[1]) {
               const { follow } = node;
               node.follow = function () { ++repeated; return follow.call(this); };
             }
@@ -146,7 +148,7 @@ TEST_CASE("random edits at four pages and two nodes end in one text") {
           return text;
         });
       });)",
-                    {seed + i});
+                    {seed + i, edits});
   }
   std::string all;
   for (std::size_t i = 0; i < 2; ++i) pages.wait(i, "window.left === 0");
@@ -160,7 +162,7 @@ TEST_CASE("random edits at four pages and two nodes end in one text") {
     if (std::ranges::count(seen, all) == 6) break;
     all.clear();
   }
-  CHECK(all.size() > 500);
+  CHECK(all.size() > edits);
   for (std::size_t i = 0; i < 2; ++i) CHECK(pages.at(i).run("return window.repeated") == 0);
 }
 
