@@ -165,7 +165,7 @@ TEST_CASE("a dot index finds the slots of dots") {
   }
 }
 
-TEST_CASE("the time to add dots between many others is not quadratic") {
+TEST_CASE("the time to add dots between many others is not quadratic", "[long]") {
   dot_index index;
   constexpr std::uint64_t n = 300'000;
   for (const std::uint64_t first : {0u, 64u}) {

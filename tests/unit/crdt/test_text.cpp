@@ -460,7 +460,7 @@ TEST_CASE("text: a long string can be erased by somebody who has received it in 
   }
 }
 
-TEST_CASE("text: what is replaced again and again does not take more and more memory") {
+TEST_CASE("text: what is replaced again and again does not take more and more memory", "[long]") {
   std::vector<replica> people;
   for (std::uint64_t id = 1; id <= 3; ++id) people.push_back(replica_with_id(id));
   text value, log, newest_first;

@@ -183,18 +183,18 @@ TEST_CASE("the connection to a peer that reads nothing is closed after a while",
   listener lazy(bench.context);
   bench.send(lazy.endpoint, "hello");
   REQUIRE(bench.until([&] { return bench.count.connects == 1; }));
-  const std::string large(100'000, 'x');
+  const hearsay::bytes large(100'000);
   // At some point the buffers of both sides are full. Any frame that is still accepted restarts the timeout.
   std::uint64_t in_a_row = 0;
   while (bench.count.stalled == 0) {
     const auto dropped = bench.count.dropped_full;
-    bench.send(lazy.endpoint, large);
+    bench.pool->send(lazy.endpoint, hearsay::bytes(large), bench.now);
     in_a_row = bench.count.dropped_full > dropped ? in_a_row + 1 : 0;
     if (bench.count.stalled == 0) bench.now += bench.options.stall_timeout / 4;
   }
   CHECK(in_a_row >= 5);  // more if the peer's kernel has still acknowledged bytes meanwhile
   CHECK(bench.count.disconnects == 1);
-  bench.send(lazy.endpoint, large);
+  bench.send(lazy.endpoint, "again");
   CHECK(bench.count.dials == 1);  // after a pause
 }
 

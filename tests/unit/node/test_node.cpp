@@ -213,7 +213,7 @@ TEST_CASE("calls in quick succession wake an idle node every time", "[node]") {
   CHECK(std::chrono::steady_clock::now() - begin < 10s);
 }
 
-TEST_CASE("a million updates do not queue up", "[node]") {
+TEST_CASE("a million updates do not queue up", "[node][long]") {
   hearsay::node here(quick_options());
   hearsay::node there(quick_options({here.endpoint()}));
   auto mine = here.open<hearsay::g_counter>("n");

@@ -19,6 +19,7 @@
 #include <hearsay/crdt.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/examples/program.hpp"
 #include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
@@ -98,7 +99,7 @@ TEST_CASE("a child that is forked while a node starts or stops keeps no port or 
   const folder home;
   auto options = quick_options({}, "tcp://127.0.0.1:" + std::to_string(free_port()));
   if (GENERATE(false, true)) options.data_dir = home.path("data");
-  for (int round = 0; round < 40; ++round) {
+  for (int round = 0; round < testing::scaled(40); ++round) {
     std::vector<pid_t> children;
     std::atomic<bool> done = false;
     std::thread forks([&] {
