@@ -205,3 +205,25 @@ for (const seed of seeds(scaled(5))) test(`a set keeps what others have typed an
   for (const space of await Promise.all(homes.map((_, device) => visit(device, true))))
     await until(() => space.document("plan").value.rows.map(summary), [[letters, votes, 1]]);
 });
+
+test("a record that is set offline stays whole through two erases, and through an undo", async (t) => {
+  const hub = await server(), homes = {};
+  async function visit(user, online, action = () => {}) {
+    const space = await client(t, online ? hub : null, user, { folder: homes[user] ??= folder() });
+    await action(space.document("plan", { undo: true }));
+    if (online) await space.sync();
+    await space.close();
+  }
+  const row = (count) => ({ notes: "Mix" + "!".repeat(count), tags: ["egg"], votes: 100 + count });
+  const shows = (count) => (plan) => until(() => plan.get("/row"), row(count));
+  await visit("ann", true, (plan) => plan.set("/row", { ...row(0), notes: as_text("Mix"), votes: as_counter(100) }));
+  await visit("bob", true, shows(0));
+  await visit("bob", false, (plan) => plan.delete("/row"));
+  await visit("ann", true, (plan) => plan.set("/row", row(1)));
+  await visit("ann", false, (plan) => plan.set("/row", row(2)));
+  await visit("bob", true, shows(1));
+  await visit("cleo", true, async (plan) => (await shows(1)(plan), plan.delete("/row"), plan.set("/erased", true)));
+  await visit("ann", true, (plan) => until(() => plan.value, { row: row(2), erased: true }));
+  await visit("dan", true, async (plan) => (await shows(2)(plan), plan.delete("/row"), plan.undo()));
+  for (const user of Object.keys(homes)) await visit(user, true, shows(2));
+});
