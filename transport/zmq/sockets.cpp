@@ -110,6 +110,9 @@ zmq::socket_t make_socket(zmq::context_t& context, role role, const node_options
   if (role == role::inbox) {
     s.set(router_handover, 0);   // a peer cannot take over a connection by using its routing id
     s.set(router_mandatory, 1);  // reports a full queue or a closed connection; the default drops silently
+    // With a domain, libzmq refuses ZMTP 1 and 2, for which it takes HTTP and most noise. It would abort the
+    // process if such bytes arrived while the socket closes. Without a `doorman`, it checks nothing else.
+    s.set(zap_domain, "hearsay");
     return s;
   }
   s.set(probe_router, 0);  // no empty message on connecting

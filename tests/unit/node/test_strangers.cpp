@@ -223,6 +223,7 @@ TEST_CASE("connections that do not speak ZeroMQ do no harm", "[strangers]") {
     browser.send("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     // To ZeroMQ this looks like an early version of its protocol with a long message to come.
     browser.send(std::string(1000, 'x'));
+    CHECK(browser.closed());  // otherwise, such a connection can abort a node that stops
     CHECK(host.still_converges());
     return;
   }
