@@ -223,7 +223,6 @@ TEST_CASE("connections that do not speak ZeroMQ do no harm", "[strangers]") {
     browser.send("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     // To ZeroMQ this looks like an early version of its protocol with a long message to come.
     browser.send(std::string(1000, 'x'));
-    CHECK(browser.closed());  // otherwise, such a connection can abort a node that stops
     CHECK(host.still_converges());
     return;
   }
@@ -247,6 +246,16 @@ TEST_CASE("connections that do not speak ZeroMQ do no harm", "[strangers]") {
   CHECK(host.eventually([](const auto& t) { return t.handshakes_failed >= 1; }));
   CHECK(host.log.await("without a ZeroMQ handshake") == 1);
   CHECK(host.still_converges());
+}
+
+// If libzmq accepted it, such a connection could abort the process of a node that stops.
+TEST_CASE("a connection that looks like an early version of ZMTP is closed at once", "[strangers]") {
+  auto options = quick_options();
+  options.handshake_timeout = 10min;
+  const hearsay::node node(options);
+  raw_connection browser(port_of(node.endpoint()));
+  browser.send("GET / HTTP/1.1\r\n");
+  CHECK(browser.closed());
 }
 
 TEST_CASE("nodes of another cluster stay apart", "[strangers]") {
