@@ -70,3 +70,18 @@ mark_as_advanced(HEARSAY_UNOPTIMIZED)
 foreach(target IN LISTS HEARSAY_UNOPTIMIZED)
   target_compile_options(${target} PRIVATE -O0)
 endforeach()
+
+# The linker keeps the first copy of each inline function. Most programs are not optimized in the configuration Debug, and the libraries
+# would call their slow copies. So the libraries come first, as options do.
+if(HEARSAY_LLD)
+  get_property(libraries GLOBAL PROPERTY HEARSAY_COMPONENTS)
+  list(TRANSFORM libraries PREPEND hearsay_)
+  set(debug_program "$<AND:$<CONFIG:Debug>,$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>>")
+  foreach(library IN LISTS libraries)
+    get_target_property(type ${library} TYPE)
+    if(type STREQUAL STATIC_LIBRARY AND NOT library IN_LIST HEARSAY_UNOPTIMIZED)
+      set(first "SHELL:-Wl,--whole-archive \"$<TARGET_FILE:${library}>\" -Wl,--no-whole-archive")
+      target_link_options(${library} INTERFACE "$<BUILD_INTERFACE:$<${debug_program}:${first}>>")
+    endif()
+  endforeach()
+endif()
