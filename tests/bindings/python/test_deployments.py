@@ -179,8 +179,8 @@ def test_the_jobs_of_rq_count_exactly(tmp_path, settings):
     settings["env"]["SHOP_PAGE_BYTES"] = str(2 << 20)
     url = f"unix://{tmp_path}/redis"
     worker = [sys.executable, "-c", f"import redis, rq, shop; rq.Worker(['default'], connection=redis.from_url({url!r})).work(burst=True)"]
-    with process("redis-server", "--port", 0, "--save", "", "--unixsocket", "redis", cwd=tmp_path):
-        until((tmp_path / "redis").exists)
+    with process("redis-server", "--port", 0, "--save", "", "--unixsocket", "redis", cwd=tmp_path) as server:
+        assert any(b"ready to accept" in line.lower() for line in server.stdout)  # the socket's file exists before Redis listens
         queue = rq.Queue(connection=redis.from_url(url))
         jobs = [queue.enqueue("shop.visit") for _ in range(40)]
         with process(*worker, **settings) as first:
