@@ -10,6 +10,7 @@
 
 using testing::board_node;
 using testing::browser;
+using testing::shared_browser;
 using json = nlohmann::json;
 
 namespace {
@@ -56,21 +57,14 @@ struct three_pages {
           "[...document.querySelectorAll('.people')].every((each) => each.textContent.length > 2)");
     }
   }
-  ~three_pages() { close(); }
-  void close() {
-    for (auto& window : windows) {
-      if (!window.empty()) at_window(window).open("about:blank");
-    }
-  }
   board_node& node(int i) { return i == 0 ? ann : i == 1 ? bob : cleo; }
-  browser& at(int i) { return at_window(windows[i]); }
+  browser& at(int i) {
+    one.select_window(windows[i]);
+    return one;
+  }
   /// Presses a button, which may be in a closed menu.
   void press(int i, const std::string& button) {
     at(i).run("document.querySelector(arguments[0]).click()", {button});
-  }
-  browser& at_window(const std::string& window) {
-    one.select_window(window);
-    return one;
   }
   void on_all(const std::string& holds) {
     for (int i = 0; i < 3; ++i) at(i).until(holds);
@@ -104,11 +98,6 @@ struct three_pages {
   board_node ann, bob, cleo;
   std::string windows[3];
 };
-
-browser& shared_browser() {
-  static browser one;
-  return one;
-}
 
 }  // namespace
 
@@ -221,7 +210,6 @@ TEST_CASE("people on a killed node disappear, and its page reports the lost conn
   CHECK(pages.at(2).run("return document.getElementById('name').value") == "Cleo");
   pages.at(2).until("!document.getElementById('undo').disabled");  // still possible after a reload
   pages.no_errors();
-  pages.close();
 }
 
 TEST_CASE("notes move by keyboard and touch, and a title that looks like HTML is shown as text") {
@@ -383,7 +371,6 @@ TEST_CASE("typed and pasted text is kept while events of the node arrive late") 
   one.until(shows("Note", written + ")"));
   CHECK(node.note(id).at("text") == written + ")");
   CHECK(one.run("return document.activeElement.value") == written + ")");
-  one.open("about:blank");
 }
 
 TEST_CASE("two pages of one node work at the same time") {
@@ -404,10 +391,6 @@ TEST_CASE("two pages of one node work at the same time") {
   CHECK(one.run("return document.documentElement.scrollWidth <= innerWidth") == true);
   one.select_window(second);
   CHECK(one.run("return document.documentElement.scrollWidth <= innerWidth") == true);
-  for (const auto& each : {first, second}) {
-    one.select_window(each);
-    one.open("about:blank");
-  }
 }
 
 TEST_CASE("the page shows 1,000 notes, and an edit by another person changes only its own card") {
@@ -443,7 +426,6 @@ TEST_CASE("the page shows 1,000 notes, and an edit by another person changes onl
   // Printed only, since these times depend on the machine.
   std::printf("1,000 notes: loaded in %s ms, longest frame %.0f ms\n", loaded.c_str(),
               one.run("return longest").get<double>());
-  one.open("about:blank");
 }
 
 TEST_CASE("an example fills an empty board, and its notes can be searched, checked, deleted and restored") {
@@ -510,5 +492,4 @@ TEST_CASE("an example fills an empty board, and its notes can be searched, check
                                                 {{"type", "pointerUp"}, {"button", 0}}})}});
   one.until(columns + " === 'Later,To do,Doing,Done'");
   CHECK(one.run("return document.documentElement.dataset.error ?? ''") == "");
-  one.open("about:blank");
 }

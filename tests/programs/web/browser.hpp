@@ -100,6 +100,16 @@ class browser {
              {{"enabled", true}});  // each window behaves as the active one
     return made;
   }
+  /// Closes all windows but the first, which keeps the browser alive.
+  void close_windows() {
+    if (first_.empty()) window();
+    for (const std::string each : ask("GET", session_ + "/window/handles", nullptr)) {
+      if (each == first_) continue;
+      select_window(each);
+      ask("DELETE", session_ + "/window", nullptr);
+    }
+    select_window(first_);
+  }
   /// Selects the window for the following calls.
   void select_window(const std::string& window) {
     if (std::exchange(selected_, window) != window) ask("POST", session_ + "/window", {{"handle", window}});
@@ -195,5 +205,13 @@ class browser {
   std::string first_;
   std::string selected_;
 };
+
+/// One browser for all test cases, since it takes seconds to start. Each call closes the pages of the
+/// previous case. The cases share no storage, because each has ports of its own.
+inline browser& shared_browser() {
+  static browser one;
+  one.close_windows();
+  return one;
+}
 
 }  // namespace testing

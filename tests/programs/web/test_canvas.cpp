@@ -17,7 +17,7 @@ TEST_CASE("two people draw on one canvas") {
   std::vector<std::string> ports;
   for (int i = 0; i < 4; ++i) ports.push_back(std::to_string(testing::free_port()));
   std::unique_ptr<testing::process> nodes[2];
-  testing::browser one;
+  auto& one = testing::shared_browser();
   std::string windows[2];
   for (std::size_t i = 0; i < 2; ++i) {
     nodes[i] =

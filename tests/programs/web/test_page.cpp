@@ -83,7 +83,7 @@ struct two_pages {
   }();
   std::unique_ptr<testing::process> nodes[2];
   std::string addresses[2];
-  testing::browser one;
+  testing::browser& one = testing::shared_browser();
   std::string windows[2];
 };
 
