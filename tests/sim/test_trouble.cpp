@@ -22,6 +22,26 @@ namespace {
 using names = or_set<std::uint64_t>;
 using numbers = std::bitset<4096>;
 
+/// In the text, each element is a run of a character of its own. Words would not do: the text of a damaged
+/// node can end within a word, and what that node appends then divides the word on all others.
+constexpr std::size_t run_length = 4;
+std::string run_of(std::uint64_t element) {
+  std::string run;
+  for (std::size_t i = 0; i < run_length; ++i)  // U+4000 + element
+    run += {'\xe4', static_cast<char>(0x80 + element / 64), static_cast<char>(0x80 + element % 64)};
+  return run;
+}
+
+/// The elements of which a text has all characters, each once.
+numbers elements_in(const std::string& text) {
+  std::array<std::size_t, numbers().size()> counts{};
+  for (std::size_t at = 0; at < text.size(); at += 3)
+    ++counts[static_cast<std::size_t>((text.at(at + 1) & 63) * 64 + (text.at(at + 2) & 63))];
+  numbers found;
+  for (std::size_t each = 0; each < counts.size(); ++each) found[each] = counts[each] == run_length;
+  return found;
+}
+
 /// Three members that write all the time. The first one has trouble with its disk and its clock.
 class members {
  public:
@@ -67,19 +87,17 @@ class members {
     all_[i].update(
         all_[i].open<text>("text"),
         [&](auto& text, auto& me) {
-          return text.insert(me, random_() % 2 == 0 ? 0 : text.size(), "<" + std::to_string(element) + ">");
+          return text.insert(me, random_() % 2 == 0 ? 0 : text.size(), run_of(element));
         },
         all_.now());
+    had_[i].set(element);
   }
 
   /// The elements that a node has in both objects.
   numbers elements(std::size_t i) {
-    const std::string words = all_[i].open<text>("text")->read([](const text& all) { return all.str(); });
-    numbers in_text, in_set;
-    for (std::size_t end = words.find('>'); end != std::string::npos; end = words.find('>', end + 1)) {
-      const std::size_t each = std::strtoull(&words[words.rfind('<', end) + 1], nullptr, 10);
-      if (each <= last_) in_text.set(each);  // damage can leave parts of words
-    }
+    const numbers in_text =
+        all_[i].open<text>("text")->read([](const text& all) { return elements_in(all.str()); });
+    numbers in_set;
     all_[i].open<names>("names")->read([&](const names& set) {
       for (const std::uint64_t each : set) in_set.set(each);
     });
@@ -103,7 +121,7 @@ class members {
     check();
   }
 
-  /// What one of the healthy nodes has had never disappears.
+  /// What one of the healthy nodes has written or received never disappears.
   void check() {
     for (std::size_t i = 1; i < 3; ++i) {
       const auto here = elements(i);
