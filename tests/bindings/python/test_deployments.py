@@ -17,17 +17,19 @@ import threading
 
 import pytest
 
-from support import PATIENCE, output_of, process, scaled, until
+from support import PATIENCE, line_of, output_of, process, scaled, until
 
 SITE = pathlib.Path(__file__).parent / "site"
 FULL_EFFORT = scaled(100) >= 100
 PAGE_BYTES, VISITS = (500_000, 180) if FULL_EFFORT else (50_000, 60)  # the former is more than the 64 MiB of a node's log
-GUNICORN = [sys.executable, "-m", "gunicorn", "--workers=3", "--max-requests=60", "--max-requests-jitter=30", "--bind=fd://{fd}"]
+REQUESTS = 60 if FULL_EFFORT else 35  # of a worker. Some reach that before the reload.
+GUNICORN = [sys.executable, "-m", "gunicorn", "--workers=3", f"--max-requests={REQUESTS}", f"--max-requests-jitter={REQUESTS // 2}",
+            "--bind=fd://{fd}"]
 SERVERS = {
     "gunicorn": [*GUNICORN, "shop:application"],
     "gunicorn-gevent-preload": [*GUNICORN, "--preload", "--worker-class=gevent", "shop:application"],
-    "uwsgi": ["uwsgi", "--plugin=python3", "--master", "--processes=3", "--max-requests=60", "--min-worker-lifetime=1", "--die-on-term",
-              "--disable-logging", "--http-socket=fd://{fd}", "--module=shop:application"],
+    "uwsgi": ["uwsgi", "--plugin=python3", "--master", "--processes=3", f"--max-requests={REQUESTS}", "--min-worker-lifetime=1",
+              "--die-on-term", "--disable-logging", "--http-socket=fd://{fd}", "--module=shop:application"],
     "uvicorn": [sys.executable, "-m", "uvicorn", "--workers=3", "--lifespan=off", "--log-level=warning", "--fd={fd}", "shop:asgi"],
 }
 if FULL_EFFORT:
@@ -124,11 +126,13 @@ def test_a_site_counts_exactly_and_knows_its_users(settings, name):
             with serve() as successor:
                 clients.run(VISITS // 3, server.terminate)
                 server.wait(PATIENCE)
+                confirmed = clients.counts["confirmed"]
+                clients.run(4)  # the old workers may have served all visits so far
+                assert clients.counts["confirmed"] > confirmed
                 successor.terminate()
                 successor.wait(PATIENCE)
     print(clients.counts, len(set(clients.workers)), "workers")
     assert clients.counts["confirmed"] >= VISITS * 3 // 4
-    assert len(set(clients.workers)) > 3
     assert 0 <= visits_in(settings) - clients.counts["confirmed"] <= clients.counts["unconfirmed"]
 
 
@@ -180,7 +184,7 @@ def test_the_jobs_of_rq_count_exactly(tmp_path, settings):
     url = f"unix://{tmp_path}/redis"
     worker = [sys.executable, "-c", f"import redis, rq, shop; rq.Worker(['default'], connection=redis.from_url({url!r})).work(burst=True)"]
     with process("redis-server", "--port", 0, "--save", "", "--unixsocket", "redis", cwd=tmp_path) as server:
-        assert any(b"ready to accept" in line.lower() for line in server.stdout)  # the socket's file exists before Redis listens
+        until(lambda: "ready to accept" in line_of(server.stdout).lower())  # the socket's file exists before Redis listens
         queue = rq.Queue(connection=redis.from_url(url))
         jobs = [queue.enqueue("shop.visit") for _ in range(40)]
         with process(*worker, **settings) as first:
