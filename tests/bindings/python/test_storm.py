@@ -147,7 +147,6 @@ class Storm:
 def test_what_real_processes_confirm_is_true(tmp_path):
     seed = int(os.environ.get("HEARSAY_SEED", os.environ.get("HEARSAY_NEW_SEEDS", 1)))
     print(f"HEARSAY_SEED={seed}")
-    end = time.monotonic() + float(os.environ.get("HEARSAY_STORM_SECONDS", scaled(60)))
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as running:  # a short path, for the sockets
         storm = Storm(seed, folder, script(tmp_path, JOB))
         for each in storm.agents:
@@ -155,6 +154,7 @@ def test_what_real_processes_confirm_is_true(tmp_path):
         storm.calm_down()
         storm.run_job(megabytes=70)  # more than a node sets aside
         storm.calm_down()
+        end = time.monotonic() + float(os.environ.get("HEARSAY_STORM_SECONDS", scaled(60)))
         while time.monotonic() < end:
             action = storm.random.choice([storm.run_job] * 4 + [storm.wait_for_majority, storm.leave, storm.erase, storm.roll_back])
             print(action.__name__)
