@@ -56,6 +56,9 @@ class Caches(Case):
             return (self.folder / "out").read_text().strip(), "ran" in log.read_text()
 
         self.assertEqual([filtered(*each) for each in ("a1", "a2", "b1", "a1")], [("a1", True), ("a2", True), ("b1", True), ("a1", False)])
+        for each in (self.folder / "hearsay/filtered").iterdir():
+            each.write_text("")
+        self.assertEqual(filtered("a", "1"), ("a1", True))
         for number in range(10):
             filtered("c", str(number))
         self.assertEqual(len(list((self.folder / "hearsay/filtered").iterdir())), 10)
