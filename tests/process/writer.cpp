@@ -105,9 +105,17 @@ int main(int argc, char** argv) {
     const auto elements =
         set.read([](const auto& all) { return std::set<std::string>(all.begin(), all.end()); });
     const std::string words = text.read([](const auto& all) { return all.str(); });
-    for (std::size_t at = 0, end = 0; (end = words.find('>', at)) != words.npos; at = end + 1) {
-      const std::string each = words.substr(at + 1, end - at - 1);
-      if (elements.contains(each)) child::print_line(each);
+    // Words can nest, since a node with a damaged disk may append to a text that ends within a word.
+    std::vector<std::string> begun;
+    for (const char each : words) {
+      if (each == '<') {
+        begun.emplace_back();
+      } else if (!begun.empty() && each != '>') {
+        begun.back() += each;
+      } else if (!begun.empty()) {
+        if (elements.contains(begun.back())) child::print_line(begun.back());
+        begun.pop_back();
+      }
     }
     child::print_line(fmt::format("count {}, text {}, {} collisions", count.value(),
                                   std::hash<std::string>()(words), node.stats().gossip.collisions));
