@@ -76,6 +76,26 @@ def test_a_laptop_goes_home_and_returns_and_nobody_is_declared_dead():
     assert public.members()["laptop"]["id"] == process
 
 
+def test_a_laptop_that_moves_closes_just_the_connections_to_its_old_address():
+    def accepted(address):
+        return laptop.sh("ss", "-Htn", "state", "established", "src", f"{address}:7400").split()[3::4]
+
+    old, new = "192.0.2.3", "192.0.2.33"
+    for number, listen in enumerate(("0.0.0.0", "[::]")):
+        public = Host(f"server{number}", f"wan{number}", "192.0.2.1").start(HEARSAY_SECRET=SECRET)
+        laptop = Host(f"laptop{number}", f"wan{number}", old)
+        laptop.plug(f"usb{number}", "198.51.100.1")
+        laptop.start(*SEED, "--listen", f"tcp://{listen}:7400", "--name", laptop.name, HEARSAY_SECRET=SECRET)
+        phone = Host(f"phone{number}", f"usb{number}", "198.51.100.2").start("--seed", "tcp://198.51.100.1:7400", HEARSAY_SECRET=SECRET)
+        together(public, laptop, phone)
+        until(lambda: len(accepted(old)), 1)
+        kept = accepted("198.51.100.1")
+        laptop.move(f"wan{number}", new)
+        until(lambda: len(accepted(new)), 1)
+        assert accepted(old) == []  # frames would vanish in it until a timeout
+        assert accepted("198.51.100.1") == kept != []
+
+
 def test_a_laptop_starts_without_a_network_and_its_updates_arrive():
     public, laptop = server(), Host("laptop", nat("home", "192.0.2.10").name, None)
     laptop.start(*SEED, HEARSAY_SECRET=SECRET)

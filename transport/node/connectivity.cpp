@@ -66,7 +66,7 @@ bool connectivity::follow_network(gossip::engine& engine, instant now) {
     engine.reconnect(now);
   }
   // The system would find out only after `stall_timeout` that the connections are dead.
-  if (new_network) network_->close_links();
+  if (new_network) network_->close_after_move();
   if (new_network || moves) seeds_.restart();
   introduce(engine.self().id());
   return moves;

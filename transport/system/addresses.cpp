@@ -71,6 +71,12 @@ bool is_local_address(std::string_view address) {
   return ::connect(probe.get(), to->get(), to->size) == 0;
 }
 
+bool has_lost_address(int socket) {
+  socket_address near;
+  const std::string address = ::getsockname(socket, near.get(), &near.size) == 0 ? text_of(near.get()) : "";
+  return !address.empty() && !is_local_address(address);
+}
+
 std::string source_address(std::string_view to) {
   auto far = socket_address::of(to, discard_port);
   if (!far) return {};

@@ -28,6 +28,8 @@ struct socket_address {
 
 /// Whether this machine has the address now. True if the system cannot tell, because it has no file left.
 bool is_local_address(std::string_view address);
+/// Whether the machine has lost the address to which a socket is bound. False for a closed descriptor.
+bool has_lost_address(int socket);
 /// The address that this machine uses to reach another one. Empty if there is no route. Sends nothing.
 std::string source_address(std::string_view to);
 /// The addresses of all interfaces that are up, except loopback addresses and link-local ones of IPv6.

@@ -129,13 +129,16 @@ void connection_guard::close_oldest(const std::string& owner, const cost_functio
     if (each.owner == owner && cost(each) != 0) sockets.emplace(each.number, socket);
   }
   for (const auto& [number, socket] : sockets) {
-    const auto found = connections_.find(socket);
-    const std::uint64_t saved = cost(found->second);
-    shut_down(socket, found->second.port, found->second.ends);
-    connections_.erase(found);
+    const std::uint64_t saved = cost(connections_.at(socket));
+    close(socket);
     if (saved >= excess) return;
     excess -= saved;
   }
+}
+
+void connection_guard::close(int socket) {
+  if (const auto found = connections_.extract(socket))
+    shut_down(socket, found.mapped().port, found.mapped().ends);
 }
 
 void connection_guard::keep(const std::function<bool(const std::string& owner)>& matches) {

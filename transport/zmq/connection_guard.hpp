@@ -50,6 +50,8 @@ class connection_guard {
   std::size_t check(instant now);
   /// Logs a warning if the system has refused to count the bytes of a connection. Does so only once.
   void warn_if_uncounted(reporter& log, instant now);
+  /// Closes the connection with this descriptor, if there is one.
+  void close(int socket);
   /// Closes the connections without an owner, and those whose owner does not match.
   void keep(const std::function<bool(const std::string& owner)>& matches);
 

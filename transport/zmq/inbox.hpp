@@ -71,6 +71,8 @@ class inbox {
   void on_events(transport_counters& counters, reporter& log, gossip::instant now);
   /// Closes the connections whose keys may not connect any more.
   void close_untrusted();
+  /// Closes the connection with this descriptor.
+  void close(int socket) { guard_.close(socket); }
 
   /// Adds what `zmq_poll` has to watch. Returns when it has to end at the latest.
   gossip::instant add_to(std::vector<zmq_pollitem_t>& items, gossip::instant now);

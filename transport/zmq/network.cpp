@@ -263,6 +263,16 @@ void network::close_untrusted() {
   for (const std::string& routing_id : ties_.select(untrusted)) ties_.remove(routing_id);
 }
 
+void network::close_after_move() {
+  links_.close(0);
+  // Until a new link is up, `send` would choose these connections, and lose the news of the move in them.
+  const auto dead = [](const tie_table::entry& each) { return has_lost_address(each.socket); };
+  for (const std::string& routing_id : ties_.select(dead)) {
+    in_.close(ties_.find(routing_id)->socket);  // the address may return, and the peer has to greet again
+    untie(routing_id);
+  }
+}
+
 void network::close(gossip::duration linger) {
   in_.set_linger(detail::timeout_ms(linger));
   links_.close(detail::timeout_ms(linger));

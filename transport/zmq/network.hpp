@@ -69,8 +69,8 @@ class network {
 
   /// Closes the connections of nodes that are not trusted any more.
   void close_untrusted();
-  /// Closes the links, because their source address is gone.
-  void close_links() { links_.close(0); }
+  /// Closes the links, and the accepted connections to addresses that the machine has lost.
+  void close_after_move();
   /// Closes all connections to others. The destructor then waits at most `linger` for frames that are on
   /// their way, and until the port is free.
   void close(gossip::duration linger);
