@@ -149,7 +149,7 @@ TEST_CASE("document: a record with another id is another element") {
   CHECK(both.a.get(kept / "id") == "gas");
 }
 
-TEST_CASE("document: reorder moves few elements, also where places are crowded") {
+TEST_CASE("document: reorder moves few elements, also where places are crowded", "[long]") {
   two both({{"l", {"a", "b", "c", "d"}}});
   CHECK(both.a.reorder(both.alice, "/l", {3, 0, 1, 2}).metrics().dots == 1);
   CHECK(both.a.get("/l") == json{"d", "a", "b", "c"});
