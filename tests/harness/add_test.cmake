@@ -4,14 +4,14 @@
 
 find_program(HEARSAY_PYTHON python3 HINTS /usr/bin DOC "Runs the watchdog of each test")
 
-# hearsay_test(<name> [BUILDS_LIBRARY] [HOST_NETWORK] COMMAND <word>...): runs a command or a target under the watchdog. The limit is
-# 5 minutes, or 30 with `--all` and for a test that builds the library. The test has a network of its own, unless it asks for HOST_NETWORK.
+# hearsay_test(<name> [BUILDS_LIBRARY] [HOST_NETWORK] COMMAND <word>...): runs a command or a target under the watchdog. tests/README.md
+# lists the time limits. The test has a network of its own, unless it asks for HOST_NETWORK.
 function(hearsay_test name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "BUILDS_LIBRARY;HOST_NETWORK;COMMAND_EXPAND_LISTS" "" "COMMAND")
   set(seconds 300)
   if("$ENV{HEARSAY_NIGHTLY}" STREQUAL "1")
     set(seconds 36000)
-  elseif(arg_BUILDS_LIBRARY OR CMAKE_CROSSCOMPILING OR (HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)) # emulators are slow
+  elseif(arg_BUILDS_LIBRARY OR CMAKE_CROSSCOMPILING OR ((HEARSAY_TEST_ALL OR HEARSAY_SANITIZE) AND NOT HEARSAY_TEST_CI)) # emulators are slow
     set(seconds 1800)
   endif()
   list(GET arg_COMMAND 0 program)
