@@ -96,6 +96,15 @@ def test_a_laptop_that_moves_closes_just_the_connections_to_its_old_address():
         assert accepted("198.51.100.1") == kept != []
 
 
+def test_a_leaf_gets_answers_again_when_the_address_of_its_server_returns():
+    public, laptop = server(), behind(nat("home", "192.0.2.10"), "laptop").start(*SEED, HEARSAY_SECRET=SECRET)
+    together(public, laptop)
+    public.move("wan", "192.0.2.9")
+    until(lambda: "192.0.2.9:" in public.log())
+    public.move("wan", "192.0.2.1")
+    together(public, laptop)
+
+
 def test_a_laptop_starts_without_a_network_and_its_updates_arrive():
     public, laptop = server(), Host("laptop", nat("home", "192.0.2.10").name, None)
     laptop.start(*SEED, HEARSAY_SECRET=SECRET)
