@@ -37,7 +37,8 @@ if FULL_EFFORT:
         "gunicorn-preload": [*GUNICORN, "--preload", "shop:application"],
         "gunicorn-gevent": [*GUNICORN, "--worker-class=gevent", "shop:application"],
         "gunicorn-uvicorn": [*GUNICORN, "--worker-class=uvicorn.workers.UvicornWorker", "shop:asgi"],
-        "uwsgi-lazy-threads": [*SERVERS["uwsgi"], "--lazy-apps", "--threads=2"],
+        # With threads, uWSGI 2.0.21 can deadlock at the end of a worker, also without hearsay (unbit/uwsgi#2480). The master then kills it.
+        "uwsgi-lazy-threads": [*SERVERS["uwsgi"], "--lazy-apps", "--threads=2", "--worker-reload-mercy=10"],
     }
 
 
