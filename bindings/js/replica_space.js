@@ -23,6 +23,16 @@ const spaces = new Map();
 /** @type {Set<Promise<void>>} of discarded copies, whose locks `open` may need */
 const removals = new Set();
 
+/** @type {(platform: Platform, source: Options["wasm"]) => Promise<WebAssembly.Module>} */
+async function load_module(platform, source) {
+  try {
+    source ??= platform.wasm();
+  } catch (cause) {
+    throw new Error("hearsay cannot find replica.wasm, since this bundle has no usable import.meta.url. Name the file's place with the option wasm", { cause });
+  }
+  return compile(source, platform.read);
+}
+
 class Space extends EventTarget {
   #driver; #options; #forget;
   #ending = new AbortController();
@@ -46,7 +56,7 @@ class Space extends EventTarget {
   static async start(space, servers, platform) {
     const options = space.#options;
     await Promise.allSettled(removals);
-    const [module, store] = await Promise.allSettled([compile(options.wasm ?? platform.wasm(), platform.read), platform.open_store(space.name, options)]);
+    const [module, store] = await Promise.allSettled([load_module(platform, options.wasm), platform.open_store(space.name, options)]);
     try {
       if (store.status === "rejected") throw store.reason;
       space.#driver = new Driver(space, store.value, options);

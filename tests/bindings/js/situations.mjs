@@ -151,3 +151,15 @@ test("a space without more memory ends, and what was kept opens again", async (t
   const { size } = (await client(t, null, "ann", { folder: home })).map("map").values;
   assert(kept > 10 && size >= kept, `${kept} keys were kept, and ${size} are there`);
 });
+
+test("a bundle without import.meta asks for the option wasm, and then opens the space", async () => {
+  const home = folder();
+  fs.cpSync("node_modules/hearsay", home, { recursive: true });
+  fs.writeFileSync(`${home}/replica_node.js`, fs.readFileSync(`${home}/replica_node.js`, "utf8").replaceAll("import.meta", "({})"));  // as esbuild does
+  const bundled = await import(`${home}/replica_node.js`), options = { folder: folder() };
+  await assert.rejects(bundled.open("list", options), /option wasm/);
+  const space = await bundled.open("list", { ...options, wasm: `${home}/replica.wasm` });
+  space.counter("visits").add(2);
+  assert.equal(space.counter("visits").value, 2);
+  await space.close();
+});
