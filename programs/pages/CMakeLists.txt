@@ -5,6 +5,7 @@ target_link_libraries(hearsay-pages PRIVATE hearsay_common hearsay_web CLI11::CL
 
 # The modules for pages, as `npm pack` would pack them.
 file(GLOB files CONFIGURE_DEPENDS ../web/*.js ../web/*.d.ts ../web/package.json ../web/README.md ${PROJECT_SOURCE_DIR}/LICENSE)
+set(bundle "")
 if(TARGET hearsay_wasm)
   file(GLOB replica CONFIGURE_DEPENDS ../../bindings/js/*.js ../../bindings/js/*.d.ts)
   list(APPEND files ${replica} ${PROJECT_BINARY_DIR}/bindings/js/replica.wasm)
@@ -12,6 +13,7 @@ if(TARGET hearsay_wasm)
   find_program(HEARSAY_ESBUILD esbuild DOC "Bundles hearsay/replica for Node.js")
   if(HEARSAY_ESBUILD)
     set(bundle COMMAND ${HEARSAY_ESBUILD} package/replica_node.js --outdir=package --allow-overwrite --bundle --platform=node --format=esm
+               --target=esnext # or a tsconfig.json above the build folder would choose one
                --external:*/replica_folder.js "--banner:js=// SPDX-License-Identifier: BSL-1.0" --log-level=warning)
   endif()
 endif()
