@@ -85,6 +85,7 @@ def test_a_laptop_that_moves_closes_just_the_connections_to_its_old_address():
         public = Host(f"server{number}", f"wan{number}", "192.0.2.1").start(HEARSAY_SECRET=SECRET)
         laptop = Host(f"laptop{number}", f"wan{number}", old)
         laptop.plug(f"usb{number}", "198.51.100.1")
+        laptop.sh("sh", "-c", "echo 1 >/proc/sys/net/ipv6/bindv6only")  # ZeroMQ accepts IPv4 all the same
         laptop.start(*SEED, "--listen", f"tcp://{listen}:7400", "--name", laptop.name, HEARSAY_SECRET=SECRET)
         phone = Host(f"phone{number}", f"usb{number}", "198.51.100.2").start("--seed", "tcp://198.51.100.1:7400", HEARSAY_SECRET=SECRET)
         together(public, laptop, phone)

@@ -31,6 +31,20 @@ std::string text_of(const sockaddr* address) {
   return link_local ? std::string() : copy.text();
 }
 
+std::string bound_address(int socket) {
+  socket_address near;
+  return ::getsockname(socket, near.get(), &near.size) == 0 ? text_of(near.get()) : "";
+}
+
+// Like the sockets of ZeroMQ, it takes IPv4-mapped addresses whatever the default of the system is.
+detail::descriptor probe_for(const socket_address& address) {
+  auto probe = udp_socket(address.storage.sin6_family);
+  const int off = 0;
+  if (probe.get() >= 0 && address.storage.sin6_family == AF_INET6)
+    ::setsockopt(probe.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
+  return probe;
+}
+
 }  // namespace
 
 std::optional<socket_address> socket_address::of(std::string_view address, std::uint16_t port) {
@@ -64,7 +78,7 @@ std::string socket_address::text() const {
 bool is_local_address(std::string_view address) {
   auto from = socket_address::of(address, 0), to = socket_address::of(address, discard_port);
   if (!from || !to) return false;
-  const auto probe = udp_socket(from->storage.sin6_family);
+  const auto probe = probe_for(*from);
   if (probe.get() < 0) return errno != EAFNOSUPPORT;
   // Some machines let programs bind any address, but none lets them send from it.
   if (::bind(probe.get(), from->get(), from->size) != 0) return errno != EADDRNOTAVAIL;
@@ -72,20 +86,16 @@ bool is_local_address(std::string_view address) {
 }
 
 bool has_lost_address(int socket) {
-  socket_address near;
-  const std::string address = ::getsockname(socket, near.get(), &near.size) == 0 ? text_of(near.get()) : "";
+  const std::string address = bound_address(socket);
   return !address.empty() && !is_local_address(address);
 }
 
 std::string source_address(std::string_view to) {
   auto far = socket_address::of(to, discard_port);
   if (!far) return {};
-  const auto probe = udp_socket(far->storage.sin6_family);
-  socket_address near;
-  if (::connect(probe.get(), far->get(), far->size) != 0 ||
-      ::getsockname(probe.get(), near.get(), &near.size) != 0)
-    return {};
-  const std::string found = text_of(near.get());
+  const auto probe = probe_for(*far);
+  if (::connect(probe.get(), far->get(), far->size) != 0) return {};
+  const std::string found = bound_address(probe.get());
   return found == "0.0.0.0" ? std::string() : found;  // a route without any address
 }
 
