@@ -23,7 +23,7 @@ const is_held = (address) => new Promise((done) => {
  * @param {fs.FileHandle} [handle] of the folder
  */
 async function lock(folder, handle) {
-  const taken = new Error(`another process uses the folder ${folder}: end it, or give each process a folder of its own`);
+  const taken = new Error(`another process or thread uses the folder ${folder}: end it, or give each one a folder of its own`);
   if (!handle) return listen(`\\\\.\\pipe\\hearsay-${digest(await fs.realpath(folder))}`).catch(() => Promise.reject(taken));
   const within = process.platform === "linux" ? `/proc/self/fd/${handle.fd}` : folder;  // the address of a socket has about 100 bytes
   const own = `${randomBytes(6).toString("hex")}.lock`;

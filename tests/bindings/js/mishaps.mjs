@@ -66,7 +66,7 @@ test("a process that writes once and ends loses nothing, and two cannot share a 
   await space.sync(), await space.ready();
   assert.deepEqual([space.counter("hits").value, await hub.value("list", "hits")], [11, 11]);
   const second = script(`await open("list", { folder: "${home}" }).catch((error) => console.log(error.message));`);
-  assert.match(String((await once(second.stdout, "data"))[0]), /another process uses the folder/);
+  assert.match(String((await once(second.stdout, "data"))[0]), /another process or thread uses the folder/);
 });
 
 test("a replica starts offline with what it had, and close does not drop the only copy of a change", async (t) => {
