@@ -11,7 +11,7 @@ import { token } from "./support.mjs";
 
 export const is_firefox = Boolean(process.env.FIREFOX);
 export const browser = await puppeteer.launch(is_firefox ? { browser: "firefox", executablePath: process.env.FIREFOX, timeout: 0 } : {
-  executablePath: process.env.CHROMIUM, pipe: true, timeout: 0,
+  executablePath: process.env.CHROMIUM, pipe: true, timeout: 0, env: { ...process.env, LD_PRELOAD: "" },  // without libfaketime
   args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP plain.example 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"] });
 after(() => browser.close());
 
@@ -48,10 +48,10 @@ export async function device(test) {
 }
 
 /** Opens the space "list" as the variable `space` of a page. */
-export const open_in = (page, servers = [], options = {}) => page.evaluate(async (server, options) => {
+export const open_in = (page, servers = [], options = {}) => page.evaluate(async (server, { module = "/replica.js", ...options }) => {
   const user = options.user ?? "ann", token = async () => {
     const answer = await fetch(`/token?user=${user}`);
     return answer.ok ? answer.text() : Promise.reject(new Error("please log in"));
   };
-  globalThis.space = await (await import("/replica.js")).open("list", { user, ...server.length !== 0 && { server, token }, ...options });
+  globalThis.space = await (await import(module)).open("list", { user, ...server.length !== 0 && { server, token }, ...options });
 }, servers.map((each) => each.url), options);

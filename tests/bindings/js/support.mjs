@@ -66,19 +66,22 @@ export const listens = (port) => new Promise((done) => {
   const socket = connect(port, "127.0.0.1", () => (socket.destroy(), done(true))).on("error", () => done(false));
 });
 
-export async function server(...options) {
+export const server = (...options) => server_with({}, ...options);
+
+/** A server of another release, or on a data folder that exists. */
+export async function server_with({ program = process.env.SERVER, data = folder() }, ...options) {
   const port = await free_port();
-  const words = ["--data-dir", folder(), "--listen", port, ...options.includes("--dev") ? [] : ["--token-key", `${home}/public.pem`, "--audience", "eu"], ...options];
+  const words = ["--data-dir", data, "--listen", port, ...options.includes("--dev") ? [] : ["--token-key", `${home}/public.pem`, "--audience", "eu"], ...options];
   return {
     url: `ws://127.0.0.1:${port}/sync`,
     async start(env) {
       if (running.has(this.process)) return this;
-      this.process = start(process.env.SERVER, words, { stdio: "ignore", env: { ...process.env, ...env } });
+      this.process = start(program, words, { stdio: "ignore", env: { ...process.env, ...env } });
       this.process.unref();
       return await until(() => listens(port)), this;
     },
     kill() { return kill(this.process); },
-    follower() { return server("--follow", this.url, "--token-file", `${home}/admin.jwt`); },
+    follower(setup = {}) { return server_with(setup, "--follow", this.url, "--token-file", `${home}/admin.jwt`); },
     async ask(method, path) {
       const headers = { authorization: `Bearer ${token("backend", "*", "admin")}` };
       return (await fetch(`http://127.0.0.1:${port}${path}`, { method, headers })).json();
