@@ -133,13 +133,19 @@ foreach(release IN LISTS releases)
     set_tests_properties(released.${release}.redis PROPERTIES ENVIRONMENT REDIS_MODULE=$<TARGET_FILE:hearsay_redis>)
   endif()
 
-  # The first run builds the agent of the release, which takes too long for .ci/run.
+  # The first run builds the programs of the release, which takes too long for .ci/run. Both tests use one build folder.
   file(STRINGS commits.txt commit REGEX "^${release} ")
   if(commit AND TARGET hearsay AND HEARSAY_PYTHON AND with_longest)
     string(REPLACE "${release} " "" commit "${commit}")
     hearsay_test(released.${release}.mixed_cluster BUILDS_LIBRARY
                  COMMAND ${with_package} ${CMAKE_CURRENT_SOURCE_DIR}/mixed_cluster $<TARGET_FILE:hearsay> ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
-    set_tests_properties(released.${release}.mixed_cluster PROPERTIES COST 5
+    set(mixed released.${release}.mixed_cluster)
+    if(TARGET hearsay-server AND TARGET hearsay_wasm AND release VERSION_GREATER_EQUAL 0.4)
+      hearsay_test(released.${release}.mixed_spaces BUILDS_LIBRARY HOST_NETWORK
+                   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mixed_spaces ${PROJECT_BINARY_DIR} ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
+      list(APPEND mixed released.${release}.mixed_spaces)
+    endif()
+    set_tests_properties(${mixed} PROPERTIES COST 5 RESOURCE_LOCK build_of_${commit}
                          ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER};CMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}")
   endif()
 endforeach()
