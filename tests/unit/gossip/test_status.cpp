@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string>
 
 #include <hearsay/crdt.hpp>
 #include <hearsay/sim.hpp>
+#include <hearsay/version.hpp>
 
 #include "tests/catch.hpp"
 
@@ -13,6 +16,9 @@ using namespace std::chrono_literals;
 namespace gossip = hearsay::gossip;
 using gossip::problem_kind;
 using words = hearsay::or_set<std::string>;
+
+const std::string own_version =
+    fmt::format("{}.{}.{}", HEARSAY_VERSION_MAJOR, HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH);
 
 /// Members with disks, of which the first one is asked.
 class watched : public hearsay::sim::cluster {
@@ -76,7 +82,7 @@ TEST_CASE("a healthy cluster that is being written has no problem and no lag") {
   CHECK((found.ready && found.objects == 1 && found.objects_only_here == 0));
   REQUIRE(found.members.size() == 2);
   for (const auto& each : found.members) {
-    CHECK((each.state == "alive" && each.version == "0.4.0"));
+    CHECK((each.state == "alive" && each.version == own_version));
     CHECK(seconds(each.lag) < 0.5);
     CHECK(seconds(each.clock_offset) == 0);
   }
@@ -276,7 +282,7 @@ TEST_CASE("two new nodes do not make each other ready") {
 TEST_CASE("each status asks the next members of a large cluster, and lists ten problems of a kind") {
   watched all(45);
   const auto answered = [](const gossip::engine_status& of) {
-    return std::ranges::count(of.members, "0.4.0", &gossip::member_status::version);
+    return std::ranges::count(of.members, own_version, &gossip::member_status::version);
   };
   CHECK(answered(all.status()) == 32);
   CHECK(answered(all.status()) == 44);
