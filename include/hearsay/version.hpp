@@ -5,6 +5,6 @@
 /// own version number.
 #define HEARSAY_VERSION_MAJOR 0
 /// The minor version.
-#define HEARSAY_VERSION_MINOR 4
+#define HEARSAY_VERSION_MINOR 5
 /// The patch version.
 #define HEARSAY_VERSION_PATCH 0
