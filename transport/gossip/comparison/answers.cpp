@@ -51,9 +51,9 @@ claims claims_of(const answers::needs& of) {
   claims found;
   found.strays = of.unbatched.count();
   const auto waiting = of.postponed.waiting_for_program();
-  std::map<replica_id, std::uint64_t> most = of.origins.ahead();
+  std::map<replica_id, std::uint64_t> most = of.origins.merged_ahead();
   for (const version_vector::entry& each : of.versions.entries())
-    most[each.origin] = of.origins.merged(each.origin);
+    most[each.origin] = std::max(most[each.origin], each.sequence);
   if (of.own.sealed() != 0 && !of.own.is_folded()) most[of.identity.id()] = of.own.sealed();
   for (const auto& [origin, sequence] : of.versions.entries()) {
     const auto first = waiting.find(origin);

@@ -14,10 +14,9 @@ constexpr unsigned most_tries = 3;             // of a question
 constexpr unsigned most_tries_with_parts = 6;  // which would be lost
 constexpr unsigned most_passes = 5;            // while the peer itself copies objects
 constexpr duration retry_min = std::chrono::milliseconds(250);
-constexpr duration pull_pause = std::chrono::milliseconds(100);   // between requests for the last batches
-constexpr duration last_wait = std::chrono::seconds(10);          // for these
-constexpr duration offer_pause = std::chrono::milliseconds(500);  // between two offers to a peer
-constexpr duration repair_min = std::chrono::milliseconds(100);   // between two repairs
+constexpr duration pull_pause = std::chrono::milliseconds(100);  // between requests for the last batches
+constexpr duration last_wait = std::chrono::seconds(10);         // for these
+constexpr duration repair_min = std::chrono::milliseconds(100);  // between two repairs
 constexpr duration repair_max = std::chrono::minutes(1);
 constexpr duration listing_pause = std::chrono::minutes(10);  // see `next_listing_`
 constexpr duration hold_time = std::chrono::seconds(10);      // see `hold_back`
@@ -31,7 +30,7 @@ void comparison::offer_to(peer& to, instant now) {
   // This node catches up first. It waits for no offer, since the peer may be holding back, too.
   if (held && compared_with_ == replica_id{}) begin_all(to, true, now);
   if (held || now < to.next_offer) return;
-  to.next_offer = now + offer_pause;
+  to.next_offer = now + with_.peers.wait_for(to);  // until then, its requests may have crossed this offer
   const auto mine = with_.versions.entries();
   with_.out.send(to.endpoint, offer{{mine.begin(), mine.end()}});
   ++with_.stats.offers;
@@ -59,8 +58,21 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
   const bool audit = std::ranges::equal(body.vector, with_.versions.entries());
   // An older peer confirms updates, and tells of erasures, only to a node that has caught up.
   const bool follows = !stays_behind_ || from.answers_inquiries == false;
-  if (audit ? follows_audit(from, now) : follows && std::ranges::any_of(body.vector, ahead))
-    begin_all(from, !audit, now);
+  if (!(audit ? follows_audit(from, now) : follows && std::ranges::any_of(body.vector, ahead))) return;
+  // A peer makes an offer in place of batches. If this node waits for them, it probably waits in vain.
+  if (has_awaited_batches(body.vector)) run_->successor = from.id;
+  begin_all(from, !audit, now);
+}
+
+// True if a peer with this version vector has some of the last batches that the comparison lacks.
+bool comparison::has_awaited_batches(std::span<const version_vector::entry> theirs) const {
+  if (!run_ || run_->now_in != phase::catching_up) return false;
+  const auto has = [&](const version_vector::entry& last) {
+    const auto found = std::ranges::lower_bound(theirs, last.origin, {}, &version_vector::entry::origin);
+    return !with_.origins.contains(last) && found != theirs.end() && found->origin == last.origin &&
+           !with_.origins.contains(*found);
+  };
+  return std::ranges::any_of(run_->last->vector, has) || std::ranges::any_of(run_->last->later, has);
 }
 
 void comparison::begin_all(const peer& with, bool lagging, instant now) {
@@ -143,6 +155,8 @@ void comparison::pass(instant now) {
   run& my = *run_;
   my.first.reset();
   my.last.reset();
+  my.began = now;
+  my.successor = {};
   with_.questions.begin_pass();
   const auto ask_about = [&](const object_key& key) {
     with_.questions.ask(is_open(key) ? question{.object = key, .tells = question::about::sum}
@@ -187,15 +201,22 @@ void comparison::catch_up(instant now) {
     for (const version_vector::entry& each : *entries) {
       if (with_.origins.contains(each)) continue;
       all_here = false;
-      if (with_.fragments.brings_batch(each.origin, now)) my.give_up = now + last_wait;
+      if (with_.fragments.brings_batch(each.origin, now)) my.progressed = now;
       behind += each.sequence - std::min(each.sequence, with_.origins.received(each.origin));
     }
   }
-  if (std::exchange(my.behind, behind) > behind) my.give_up = now + last_wait;  // a long train takes its time
+  if (std::exchange(my.behind, behind) > behind) my.progressed = now;  // a long train takes its time
   const bool settled = my.last->strays == my.first->strays;
   if (all_here) with_.copies.on_last_batches();
-  if (my.give_up <= now && !all_here) return cut_off(now);
-  if (my.give_up <= now)
+  const duration waited = now - my.progressed;
+  if (!all_here && waited >= last_wait) return cut_off(now);
+  // The log of a third node may still bring the batches. But once the wait has cost as much time as the copy,
+  // a new copy is the better bet.
+  if (const peer* const next = with_.peers.find(my.successor); next && !all_here && waited >= my.copy_time) {
+    cut_off(now);
+    return begin_all(*next, true, now);
+  }
+  if (waited >= last_wait)
     std::ranges::for_each(with_.copies.waiting(),
                           [this](const object_key& key) { with_.questions.skip(key); });
   if (settled && all_here && with_.copies.handed_over()) return finish(now);
@@ -284,8 +305,8 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
   if (asked.claims && body.claims && at_end) {
     my.last = std::move(body.claims);
     enter(phase::catching_up);
-    my.pull = now;
-    my.give_up = now + last_wait;
+    my.pull = my.progressed = now;
+    my.copy_time = now - my.began;
     with_.copies.tick(now);
     return catch_up(now);
   }

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <vector>
 
 #include <hearsay/gossip/detail/identity.hpp>
@@ -150,14 +151,18 @@ class comparison {
     fetch asked{};                           // while awaiting
     unsigned tries = 0;
     unsigned passes = 0;
-    instant retry{0};                  // when to go on in the current phase
-    instant pull = instant::max();     // while catching up: when to request the last batches again
-    instant give_up = instant::max();  // if they do not come
-    std::uint64_t behind = 0;          // how many of them were missing at the last look
+    instant retry{0};               // when to go on in the current phase
+    instant pull = instant::max();  // while catching up: when to request the last batches again
+    instant progressed{0};          // when some of them have last arrived
+    std::uint64_t behind = 0;       // how many of them were missing at the last look
+    replica_id successor{};         // a peer that has offered a comparison in their place
+    instant began{0};               // the current pass
+    duration copy_time{0};          // from then until the last answer
   };
 
   void begin_all(const peer& with, bool lagging, instant now);
   bool is_deserted(instant now) const;
+  bool has_awaited_batches(std::span<const version_vector::entry> theirs) const;
   void begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects = {});
   void begin_merge(instant now);
   void enter(phase next);

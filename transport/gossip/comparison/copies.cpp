@@ -201,8 +201,10 @@ void copies::hand_over_half(const char* why, instant now) {
 void copies::drop(instant now) {
   // The count stays up until a comparison reaches its end. None does while the peer writes more during a
   // round trip than its log keeps, and the node should not fall further behind then.
+  if (drops_ == 0) first_drop_ = now;
   if (size_ != 0) drops_ = std::min(drops_ + 1, most_drops);
-  if (size_ != 0 && drops_ == most_drops) hand_over_half("several comparisons in a row were cut off", now);
+  if (size_ != 0 && drops_ == most_drops && now - first_drop_ >= drop_time)
+    hand_over_half("several comparisons in a row were cut off", now);
   clear();
 }
 

@@ -45,6 +45,9 @@ class copies {
 
   /// After this many comparisons in a row whose parts were dropped, the objects take the parts as they are.
   static constexpr unsigned most_drops = 3;
+  /// The drops also have to go on for this time. Nodes that copy from each other cause several within a
+  /// moment.
+  static constexpr duration drop_time = std::chrono::seconds(20);
 
   /// Creates an object without parts.
   explicit copies(const needs& with) : with_(with) {}
@@ -127,6 +130,7 @@ class copies {
   bool has_last_batches_ = false;
   instant next_ = instant::max();
   unsigned drops_ = 0;
+  instant first_drop_{0};
 };
 
 }  // namespace hearsay::gossip

@@ -69,6 +69,7 @@ void origins::look_ahead(std::span<const version_vector::entry> vector) {
 
 std::map<replica_id, std::uint64_t> origins::end_look_ahead() {
   end_promises();
+  merged_ahead_.clear();
   return std::exchange(ahead_, {});
 }
 

@@ -96,7 +96,9 @@ class origins {
   /// vector does not show that, because peers would take it for a claim.
   void look_ahead(std::span<const version_vector::entry> vector);
   /// Notes that such batches were merged, up to this one.
-  void merged_ahead(dot last) { ahead_.at(last.by) = last.counter; }
+  void merged_ahead(dot last) { merged_ahead_[last.by] = ahead_.at(last.by) = last.counter; }
+  /// The last of these batches for each origin.
+  const std::map<replica_id, std::uint64_t>& merged_ahead() const { return merged_ahead_; }
   /// `merged` for the origins of which this node looks ahead.
   const std::map<replica_id, std::uint64_t>& ahead() const { return ahead_; }
   /// Returns the same, and from now on accepts only batches that follow on the version vector.
@@ -140,7 +142,7 @@ class origins {
   std::function<void(const version_vector::entry&, instant)> unfolded_;
   version_vector versions_;
   recent_changes recent_;
-  std::map<replica_id, std::uint64_t> ahead_;  // see `look_ahead`
+  std::map<replica_id, std::uint64_t> ahead_, merged_ahead_;  // see `look_ahead`
   std::set<replica_id> promised_;
   version_vector replaced_;  // by these folds
   std::map<replica_id, folded> folded_;
