@@ -12,6 +12,7 @@ namespace {
 
 constexpr duration refusal_pause = std::chrono::minutes(1);  // between two reports of the same problem
 constexpr std::size_t most_client_presences = 32;
+constexpr std::size_t most_early_exchanges = 8;
 
 // A reader can ask for data, and publish its presence. Each other kind of frame can change this node.
 constexpr bool only_reads(kind frame) {
@@ -86,6 +87,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     with_.contacts.found({}, silent->endpoint);
   peer* from = with_.peers.on_frame(frame.sender, now);
   if (!from && with_.group) from = with_.group->restore_peer(frame.sender, now);
+  std::erase_if(early_, [now](const auto& each) { return each.second.until < now; });
   const auto kind = static_cast<gossip::kind>(frame.kind);
   if (with_.options.role && (!from || (from->reads_only() && !only_reads(kind)))) {
     ++with_.stats.unknown_sender;
@@ -102,8 +104,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   if (with_.group) with_.group->heard(frame.sender, now);
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
   if (kind == kind::inquiry) return with_.inquiries.on_inquiry(frame.sender, body(inquiry()), now);
-  if (kind == kind::confirmation)
-    return with_.delivery.on_confirmation(frame.sender, body(confirmation()), now);
+  if (kind == kind::confirmation) return on_confirmation(frame.sender, body(confirmation()), now);
   if (kind == kind::grant) return with_.tickets.on_grant(frame.sender, body(grant()), now);
   const bool about_members = kind >= kind::ping && kind <= kind::nack;
   if (about_members && with_.group) return with_.group->receive(frame, now);
@@ -111,7 +112,12 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     ++with_.stats.unknown_sender;  // the sender will say hello
     return;
   }
-  if ((kind == kind::exchange || kind == kind::fragment) && with_.delivery.awaits_eras(*from, now)) return;
+  if ((kind == kind::exchange || kind == kind::fragment) && with_.delivery.awaits_eras(*from, now)) {
+    // The peer would send these batches again only after the time that they take on a slow link.
+    if (kind == kind::exchange && early_.size() < most_early_exchanges)
+      early_.try_emplace(from->id, early_exchange{body(exchange()), now + 2 * with_.options.max_wait});
+    return;
+  }
   switch (kind) {
     case kind::digest:
       return on_digest(*from, body(digest()), now);
@@ -251,6 +257,13 @@ void dispatcher::on_offer(peer& from, const offer& body, instant now) {
   with_.rounds.answered_by(from);
   with_.comparison.on_offer(from, body, now);
   with_.folds.on_vector(from, body.vector, now);
+}
+
+void dispatcher::on_confirmation(replica_id sender, const confirmation& body, instant now) {
+  with_.delivery.on_confirmation(sender, body, now);
+  peer* const from = early_.contains(sender) ? with_.peers.find(sender) : nullptr;
+  if (from != nullptr && !with_.delivery.awaits_eras(*from, now))
+    on_exchange(*from, std::move(early_.extract(sender).mapped().body), now);
 }
 
 void dispatcher::on_exchange(peer& from, exchange body, instant now) {

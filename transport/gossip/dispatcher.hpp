@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -81,6 +82,11 @@ class dispatcher {
   }
 
  private:
+  struct early_exchange {  // waits for the confirmation of its sender; see `delivery::awaits_eras`
+    exchange body;
+    instant until;
+  };
+
   void dispatch(const wire::frame& frame, instant now);
   void note_arrival(replica_id sender, arrival how, instant now);
   void come_back(instant now);
@@ -89,14 +95,16 @@ class dispatcher {
   void on_presence(peer& from, presence body, instant now);
   void on_digest(peer& from, const digest& body, instant now);
   void on_offer(peer& from, const offer& body, instant now);
+  void on_confirmation(replica_id sender, const confirmation& body, instant now);
   void on_exchange(peer& from, exchange body, instant now);
   void on_fragment(peer& from, fragment body, instant now);
   void on_next(peer& from, next_fragment body, instant now);
 
   const needs with_;
   std::function<void(replica_id, engine::file_message)> take_file_;
-  instant next_other_cluster_{0};  // earliest next report of another cluster
-  instant next_other_version_{0};  // earliest next report of another wire version
+  std::map<replica_id, early_exchange> early_;  // by their senders
+  instant next_other_cluster_{0};               // earliest next report of another cluster
+  instant next_other_version_{0};               // earliest next report of another wire version
 };
 
 }  // namespace hearsay::gossip
