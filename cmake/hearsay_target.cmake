@@ -27,6 +27,12 @@ function(hearsay_library component)
     add_library(${target} ${ARGN})
     target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
     hearsay_warnings(${target})
+    if(NOT WIN32) # lets a linker with --gc-sections drop what a program does not use
+      target_compile_options(${target} PRIVATE -ffunction-sections -fdata-sections)
+    endif()
+    if(NOT PROJECT_IS_TOP_LEVEL AND NOT HEARSAY_INSTALL) # an enclosing project builds only the libraries that it links
+      set_target_properties(${target} PROPERTIES EXCLUDE_FROM_ALL ON)
+    endif()
     if(BUILD_SHARED_LIBS) # exports all symbols, even within a project that hides its own
       set_target_properties(${target} PROPERTIES CXX_VISIBILITY_PRESET default INSTALL_RPATH ${own_folder}
                             VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})
