@@ -39,9 +39,6 @@ if(PROJECT_IS_TOP_LEVEL)
       set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
     endif()
   endif()
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    add_compile_options(--param=ggc-min-heapsize=1000000) # kB before it collects garbage: saves an eighth of the time
-  endif()
 endif()
 
 if(CMAKE_SIZEOF_VOID_P EQUAL 4)
@@ -74,7 +71,7 @@ if(HEARSAY_WITH_NODE)
   endif()
 endif()
 
-# Each library and each program is compiled as one source, which takes a third of the time; with
+# The sources of a library or a program are compiled together, which takes a third of the time; with
 # -DCMAKE_UNITY_BUILD=OFF, file by file.
 if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
@@ -82,6 +79,7 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
 endif()
 
 include(cmake/hearsay_target.cmake)
+include(cmake/units.cmake)
 include(cmake/moved_headers.cmake)
 add_subdirectory(crdt)
 add_subdirectory(transport)

@@ -3,6 +3,7 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_library(hearsay_settings STATIC EXCLUDE_FROM_ALL ${sources})
 hearsay_warnings(hearsay_settings)
+hearsay_unit(hearsay_settings settings COLD *.cpp)
 set_target_properties(hearsay_settings PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_compile_options(hearsay_settings PRIVATE $<$<CONFIG:Debug>:-O0>) # it takes longer to compile than to run
 target_include_directories(hearsay_settings PUBLIC ${PROJECT_SOURCE_DIR})
