@@ -21,6 +21,11 @@ option(HEARSAY_INSTALL "Make install rules" ${PROJECT_IS_TOP_LEVEL})
 option(HEARSAY_WERROR "Compile hearsay's own code with strict warnings, as errors" ${PROJECT_IS_TOP_LEVEL})
 set(HEARSAY_SANITIZE "" CACHE STRING "What to build with -fsanitize=, for example address,undefined")
 
+set(with_longest OFF) # the checks that only scripts/test --all has time for
+if(HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
+  set(with_longest ON)
+endif()
+
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are none, and Clang would need a further program
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_CXX_EXTENSIONS OFF)

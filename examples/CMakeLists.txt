@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 
-# Without precompiled headers, an example fails to compile if it lacks an include. Only the full tests check that.
-set(CMAKE_DISABLE_PRECOMPILE_HEADERS ${HEARSAY_TEST_ALL})
+# Without precompiled headers, an example fails to compile if it lacks an include. Only scripts/test --all checks that.
+set(CMAKE_DISABLE_PRECOMPILE_HEADERS ${with_longest})
 
 # hearsay_example(<folder> <library>): builds all sources of a folder into an executable of the same name.
 function(hearsay_example folder library)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 
-# Without precompiled headers, a program fails to compile if it lacks an include. Only the full tests check that.
-set(CMAKE_DISABLE_PRECOMPILE_HEADERS ${HEARSAY_TEST_ALL})
+# Without precompiled headers, a program fails to compile if it lacks an include. Only scripts/test --all checks that.
+set(CMAKE_DISABLE_PRECOMPILE_HEADERS ${with_longest})
 
 # Scripts of users find the programs under examples/ in the build folder, so they are built there.
 set(built ${PROJECT_BINARY_DIR}/examples)

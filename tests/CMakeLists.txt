@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: BSL-1.0
 find_package(Catch2 REQUIRED)
-if(TARGET hearsay_web)
-  find_package(nlohmann_json REQUIRED)
-endif()
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 18) # the sources of a batch share their instances of templates
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 22) # the sources of a batch share their instances of templates
 
 include(harness/add_test.cmake)
 
@@ -52,17 +49,13 @@ endfunction()
 set(need_node unit/node process)
 set(long project/must_not_compile)
 set(longest broken project/headers)
-set(with_longest OFF)
-if(HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
-  set(with_longest ON)
-endif()
 
 # Each label is a stage of scripts/test.
-hearsay_add_tests(quick types golden unit/crdt unit/document unit/wire unit/gossip unit/membership unit/node unit/dynamic programs/agent
-                  project/layers project/readme)
-hearsay_add_tests(library laws broken traces sim confirmations churn spaces unit/server saving fuzz process netns bindings/c)
-hearsay_add_tests(programs examples examples/board programs/redis programs/simulate programs/pages programs/web programs/kinds
-                  programs/server bindings/python bindings/js)
+hearsay_add_tests(quick types golden unit/crdt unit/wire unit/gossip unit/node project/layers project/readme)
+hearsay_add_tests(library unit/document unit/membership unit/dynamic unit/server laws broken traces sim confirmations churn spaces saving
+                  fuzz process netns bindings/c)
+hearsay_add_tests(programs examples examples/board programs/agent programs/redis programs/simulate programs/pages programs/web
+                  programs/kinds programs/server bindings/python bindings/js)
 hearsay_add_tests(project harness released platforms project/consumer project/manual project/headers project/must_not_compile)
 
 set(HEARSAY_UNOPTIMIZED "" CACHE STRING "Targets to compile with -O0, because their tests end sooner than the optimizer would")

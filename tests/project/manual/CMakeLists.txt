@@ -20,6 +20,8 @@ if(HEARSAY_WITH_NODE)
   set(settings "set(HEARSAY_WERROR ON CACHE BOOL \"\")\nset(CMAKE_CXX_COMPILER_LAUNCHER \"${CMAKE_CXX_COMPILER_LAUNCHER}\")\n")
   if(HEARSAY_TEST_CI)
     string(APPEND settings "set(CMAKE_CXX_COMPILER ${CMAKE_CXX_COMPILER})\nset(CMAKE_CXX_FLAGS_RELEASE -DNDEBUG CACHE STRING \"\")\n")
+  else()
+    string(APPEND settings "set(HEARSAY_INSTALL ON CACHE BOOL \"\")\n") # builds the libraries that the tutorial does not link, too
   endif()
   file(CONFIGURE OUTPUT settings.cmake CONTENT "${settings}")
   hearsay_test(getting_started BUILDS_LIBRARY COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/getting_started ${PROJECT_SOURCE_DIR})
