@@ -78,6 +78,16 @@ TEST_CASE("a node whose copies the log overtakes begins again at once, and shows
   CHECK_FALSE(has_event(net[1], gossip::event_kind::partial_copy));
 }
 
+TEST_CASE("a node backs off if the log overtakes all its copies") {
+  network net(2, {.latency_min = 10ms, .latency_max = 10ms});
+  net.add({.log_bytes = 1500});
+  overwrite(net, 0, 10, 'a');
+  join(net, 0);
+  for (; net.now() < 10s; net.run_for(10ms)) overwrite(net, 0, 2, 'b');
+  REQUIRE(letters(net, 1).empty());
+  CHECK(received(net[1], gossip::kind::chunk) < 50);
+}
+
 TEST_CASE("a node does not wait for the data that its peer is still copying") {
   network net(3);
   net.add(gossip::options());

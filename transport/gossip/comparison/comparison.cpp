@@ -13,6 +13,7 @@ namespace {
 constexpr unsigned most_tries = 3;             // of a question
 constexpr unsigned most_tries_with_parts = 6;  // which would be lost
 constexpr unsigned most_passes = 5;            // while the peer itself copies objects
+constexpr unsigned quick_restarts = 2;         // see `patience`
 constexpr duration retry_min = std::chrono::milliseconds(250);
 constexpr duration pull_pause = std::chrono::milliseconds(100);  // between requests for the last batches
 constexpr duration last_wait = std::chrono::seconds(10);         // for these
@@ -209,13 +210,7 @@ void comparison::catch_up(instant now) {
   const bool settled = my.last->strays == my.first->strays;
   if (all_here) with_.copies.on_last_batches();
   const duration waited = now - my.progressed;
-  if (!all_here && waited >= last_wait) return cut_off(now);
-  // The log of a third node may still bring the batches. But once the wait has cost as much time as the copy,
-  // a new copy is the better bet.
-  if (const peer* const next = with_.peers.find(my.successor); next && !all_here && waited >= my.copy_time) {
-    cut_off(now);
-    return begin_all(*next, true, now);
-  }
+  if (!all_here && waited >= patience()) return start_over(now);
   if (waited >= last_wait)
     std::ranges::for_each(with_.copies.waiting(),
                           [this](const object_key& key) { with_.questions.skip(key); });
@@ -229,6 +224,24 @@ void comparison::catch_up(instant now) {
   }
   if (all_here) my.pull = instant::max();
   my.retry = now + object::step_pause;
+}
+
+// How long this node waits without progress for the last batches.
+duration comparison::patience() const {
+  if (run_->successor == replica_id{}) return last_wait;
+  // The log of a third node may still bring them. But once the wait has cost as much time as the copy, a new
+  // copy is the better bet. The node backs off if writers keep overtaking the log, or it would fill the link.
+  duration wait = std::max(run_->copy_time, object::step_pause);
+  for (unsigned count = quick_restarts; count < run_->restarts && wait < last_wait; ++count) wait *= 2;
+  return std::min(wait, last_wait);
+}
+
+void comparison::start_over(instant now) {
+  const peer* const next = with_.peers.find(run_->successor);
+  const unsigned restarts = run_->restarts + 1;
+  cut_off(now);
+  if (next != nullptr) begin_all(*next, true, now);
+  if (run_) run_->restarts = restarts;
 }
 
 void comparison::ask(instant now) {

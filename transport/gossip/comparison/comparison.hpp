@@ -151,6 +151,7 @@ class comparison {
     fetch asked{};                           // while awaiting
     unsigned tries = 0;
     unsigned passes = 0;
+    unsigned restarts = 0;          // comparisons before this one that have ended in `start_over`
     instant retry{0};               // when to go on in the current phase
     instant pull = instant::max();  // while catching up: when to request the last batches again
     instant progressed{0};          // when some of them have last arrived
@@ -176,6 +177,8 @@ class comparison {
   void advance(const question& asked, const piece* found);
   void on_claims(claims told, std::uint64_t calm, instant now);
   void catch_up(instant now);
+  duration patience() const;
+  void start_over(instant now);
   void finish(instant now);
   bool is_snapshot(const object_key& key) const;
   bool is_open(const object_key& key) const;
