@@ -40,7 +40,8 @@ class burst {
     INFO(description());
     for (std::size_t i = 0; i < size_; ++i) start(i);
     all_.run_for(one_of({0ms, 5ms, 100ms}));
-    for (std::size_t i = 0; i < size_; ++i) take_turn(i);
+    for (std::size_t i = 0; i < size_; ++i)
+      all_.at(all_.now() + up_to(late_ ? 40ms : 0ms), [this, i] { take_turn(i); });
     REQUIRE(all_.run_until(1h, [&] { return writers_ == 0; }));
 
     const sim::instant written = all_.now();
@@ -75,29 +76,35 @@ class burst {
   }
 
   // The time that all batches need on one link, and that of the round trips which even one byte needs: to
-  // meet, to compare, and to pass it on.
+  // meet, to compare, and to hear from each node.
   sim::duration needed() const {
     const sim::duration trip = 2 * latency_ + pause_ + disk_ + gossip::options().round_min;
-    return milliseconds(all_.totals().flushed_bytes * 1000 / rate_) + 10 * trip;
+    return milliseconds(all_.totals().flushed_bytes * 1000 / rate_) + static_cast<int>(10 + size_) * trip;
   }
 
   void start(std::size_t i) {
     gossip::options options = members_ ? gossip::options::lan() : gossip::options();
     options.log_bytes = log_bytes_;
-    for (std::size_t seed = 0; seed < i; ++seed) options.seeds.push_back(sim::cluster::name(seed));
+    for (std::size_t seed = 0; seed < (star_ ? 1 : i); ++seed)
+      options.seeds.push_back(sim::cluster::name(seed));
     if (disk_ != 0ms) all_.use_disks(disk_);
-    gossip::engine& engine = all_.add(options);
+    all_.add(options);
     node& my = nodes_.emplace_back();
-    my.map = engine.open<entries, sim::mutex>("map", all_.now());
-    my.count = engine.open<g_counter, sim::mutex>("count", all_.now());
+    if (!late_) open(i);
     my.steps_left = 1 + below(30);
     my.slow = pause_ != 0ms && below(2) == 0;
+  }
+
+  void open(std::size_t i) {
+    nodes_[i].map = all_[i].open<entries, sim::mutex>("map", all_.now());
+    nodes_[i].count = all_[i].open<g_counter, sim::mutex>("count", all_.now());
   }
 
   // The program writes until its burst is over. Again and again, a slow node gets no processor, or its
   // program keeps the map locked.
   void take_turn(std::size_t i) {
     node& my = nodes_[i];
+    if (!my.map) open(i);
     if (my.steps_left != 0) write(i);
     if (settled_ || (!my.slow && my.steps_left == 0)) return;
     sim::instant end = all_.now();
@@ -151,6 +158,8 @@ class burst {
   std::mt19937_64 random_;
   const std::size_t size_ = one_of({2u, 3u, 5u, 8u});
   const bool members_ = below(2) == 0;
+  const bool star_ = below(3) == 0;  // the first node is the only seed
+  const bool late_ = below(3) == 0;  // each program opens the objects at a time of its own
   const milliseconds latency_ = one_of({1ms, 1ms, 20ms});
   const std::uint64_t rate_ = one_of({128u << 10, 1u << 20, 32u << 20, 32u << 20});
   const milliseconds disk_ = one_of({0ms, 0ms, 5ms});

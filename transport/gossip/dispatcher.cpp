@@ -113,9 +113,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     return;
   }
   if ((kind == kind::exchange || kind == kind::fragment) && with_.delivery.awaits_eras(*from, now)) {
-    // The peer would send these batches again only after the time that they take on a slow link.
-    if (kind == kind::exchange && early_.size() < most_early_exchanges)
-      early_.try_emplace(from->id, early_exchange{body(exchange()), now + 2 * with_.options.max_wait});
+    if (kind == kind::exchange) keep_early(from->id, body(exchange()), now);
     return;
   }
   switch (kind) {
@@ -257,6 +255,14 @@ void dispatcher::on_offer(peer& from, const offer& body, instant now) {
   with_.rounds.answered_by(from);
   with_.comparison.on_offer(from, body, now);
   with_.folds.on_vector(from, body.vector, now);
+}
+
+// The peer would send the batches again only after the time that they take on a slow link. Later batches
+// are of no use without the first ones.
+void dispatcher::keep_early(replica_id sender, exchange body, instant now) {
+  const auto kept = early_.find(sender);
+  if (kept == early_.end() ? early_.size() < most_early_exchanges : kept->second.body.runs.empty())
+    early_[sender] = {std::move(body), now + 2 * with_.options.max_wait};
 }
 
 void dispatcher::on_confirmation(replica_id sender, const confirmation& body, instant now) {

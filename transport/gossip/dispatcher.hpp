@@ -95,6 +95,7 @@ class dispatcher {
   void on_presence(peer& from, presence body, instant now);
   void on_digest(peer& from, const digest& body, instant now);
   void on_offer(peer& from, const offer& body, instant now);
+  void keep_early(replica_id sender, exchange body, instant now);
   void on_confirmation(replica_id sender, const confirmation& body, instant now);
   void on_exchange(peer& from, exchange body, instant now);
   void on_fragment(peer& from, fragment body, instant now);
