@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: BSL-1.0
-find_package(benchmark REQUIRED)
+find_package(benchmark QUIET)
+if(NOT benchmark_FOUND)
+  message(STATUS "hearsay: the benchmarks are left out, since Google Benchmark is missing (Debian: libbenchmark-dev)")
+  return()
+endif()
 
 add_executable(bench_crdt crdt.cpp sizes.cpp table.cpp)
 hearsay_program(bench_crdt)

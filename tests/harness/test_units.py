@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-"""What a project with the README's FetchContent would compile, and at which level. The tests only configure it."""
+"""What a project with the README's FetchContent would compile, and which libraries may be missing. The tests only configure."""
 import re
 import unittest
 
@@ -34,6 +34,14 @@ class Units(Case):
         for build_type, options, levels in (("Release", "", {"-O3", "-O1"}), ("Debug", "", {"-O0"}), ("MinSizeRel", "", {"-Os"}),
                                             ("Release", "-Og", {"-Og"})):
             self.assertEqual({level for _, level in self.units(f"-DCMAKE_BUILD_TYPE={build_type}", f"-DOPTIONS={options}")}, levels)
+
+    def test_the_packages_of_the_demo_and_of_the_everyday_tests_are_enough(self):
+        self.need("ninja")
+        missing = ["OpenSSL", "CLI11", "benchmark"]
+        for more, target in (([], "quick_tests"), (["nlohmann_json"], "word_count"), (["nlohmann_json", "Catch2"], "word_count")):
+            hidden = (f"-DCMAKE_DISABLE_FIND_PACKAGE_{each}=ON" for each in missing + more)
+            self.succeed("cmake", "-S", ROOT, "--preset", "release", "-B", self.folder, *hidden)
+            self.succeed("ninja", "-C", self.folder, "-t", "commands", target)
 
 
 unittest.main()
