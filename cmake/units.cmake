@@ -14,19 +14,24 @@ if(optimization_levels MATCHES "-O[23]$" AND NOT inherited_options MATCHES "-O" 
   set(fully_optimized ON)
 endif()
 
-# hearsay_unit(<target> <name> [COLD] [PART_OF <name>] <pattern>...): compiles these sources of the target as one. A later call can take some
+# hearsay_unit(<target> <name> [HOT | COLD] [PART_OF <name>] <pattern>...): compiles these sources of the target as one. A later call can take some
 # of them into another unit.
+#   HOT       GCC may inline more in a fully optimized build. Its budget is a share of the unit, so a small unit would get slower code.
 #   COLD      No update passes through this code, so a fully optimized build compiles it with -O1.
 #   PART_OF   Other builds are fast enough to compile the sources with that unit.
 function(hearsay_unit target name)
-  cmake_parse_arguments(PARSE_ARGV 2 arg "COLD" "PART_OF" "")
+  cmake_parse_arguments(PARSE_ARGV 2 arg "HOT;COLD" "PART_OF" "")
   if(arg_PART_OF AND NOT fully_optimized)
     set(name ${arg_PART_OF})
   endif()
   file(GLOB sources ${arg_UNPARSED_ARGUMENTS})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${name})
-  if(arg_COLD AND fully_optimized) # CMake combines no sources that have options, so the option goes to the file that includes them
-    set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/Unity/unity_${name}_cxx.cxx PROPERTIES COMPILE_FLAGS -O1)
+  # CMake combines no sources that have options, so these go to the file that includes them.
+  set(unit ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/Unity/unity_${name}_cxx.cxx)
+  if(fully_optimized AND arg_COLD)
+    set_source_files_properties(${unit} PROPERTIES COMPILE_FLAGS -O1)
+  elseif(fully_optimized AND arg_HOT AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set_source_files_properties(${unit} PROPERTIES COMPILE_FLAGS "--param=inline-unit-growth=100 -fno-semantic-interposition")
   endif()
 endfunction()

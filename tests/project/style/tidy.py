@@ -42,7 +42,7 @@ class Unit:
 def flags_of(command: str) -> list[str]:
     """The options of a compile command, without its compiler, its files and its precompiled header."""
     command = re.sub(r" -Xclang -include(-pch)? -Xclang \S+| -o \S+| -c \S+", "", command)
-    return shlex.split(command)[1:]
+    return [word for word in shlex.split(command)[1:] if not word.startswith("--param=")]
 
 
 def sources_of(file: pathlib.Path) -> list[pathlib.Path]:
