@@ -8,6 +8,9 @@ endif()
 
 find_path(HEARSAY_XXHASH_INCLUDE_DIR xxhash.h REQUIRED DOC "Where xxhash.h is; compiled in, never linked")
 target_include_directories(hearsay_crdt SYSTEM PRIVATE ${HEARSAY_XXHASH_INCLUDE_DIR})
+if("${optimization_levels};${inherited_options}" MATCHES "-Og") # GCC then fails to inline what xxHash 0.8.1 demands
+  target_compile_definitions(hearsay_crdt PRIVATE XXH_NO_INLINE_HINTS=1)
+endif()
 
 if(nlohmann_json_FOUND)
   file(GLOB sources CONFIGURE_DEPENDS document/*.cpp)
