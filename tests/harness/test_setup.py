@@ -5,8 +5,8 @@ import unittest
 
 from support import ROOT, Case, run, write
 
-NODE = ("cmake ninja-build g++ pkg-config libzmq3-dev cppzmq-dev libsodium-dev libsqlite3-dev libcereal-dev libfmt-dev libboost1.81-dev "
-        "libxxhash-dev").split()
+NODE = ("cmake make ninja-build g++ pkg-config libzmq3-dev cppzmq-dev libsodium-dev libsqlite3-dev libcereal-dev libfmt-dev "
+        "libboost1.81-dev libxxhash-dev").split()
 
 
 class Setup(Case):
