@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <boost/version.hpp>
+#if BOOST_VERSION < 108100
+#error "hearsay needs Boost 1.81 or later. If your project looks for Boost, write find_package(Boost 1.81)."
+#endif
 #include <boost/pfr/core.hpp>
 #include <cereal/cereal.hpp>
 #include <cereal/types/array.hpp>
