@@ -341,6 +341,8 @@ answers::~answers() = default;
 
 void answers::on_fetch(peer& from, fetch body, instant now) {
   check(body);
+  // The peer's digests do not show its copy yet. It would take an offer that comes too late for an audit.
+  from.next_offer = now + with_.peers.wait_for(from);
   const auto begun = std::ranges::find(drafts_, from.id, &draft::asker);
   if (begun != drafts_.end()) {
     if (begun->made.number == body.number) return;

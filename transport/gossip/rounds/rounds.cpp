@@ -297,6 +297,10 @@ void rounds::on_vector(peer& from, full_vector body, instant now) {
         std::ranges::lower_bound(theirs.begin(), end, origin, {}, &version_vector::entry::origin);
     if (found == end || found->origin != origin) theirs.push_back({origin, 0});
   }
+  // A mere request counts what the peer is copying; see `send_vector`. So an offer for the rest is due at
+  // once.
+  const auto lacks = [this](const auto& each) { return each.sequence < with_.versions.at(each.origin); };
+  if (!has(body.wishes, wish::request) && std::ranges::any_of(theirs, lacks)) from.next_offer = now;
   if (respond(from, theirs, body.wishes, body.demand, false, now) && !same) with_.audit.compare(from, now);
 }
 
