@@ -46,7 +46,7 @@ class burst {
 
     const sim::instant written = all_.now();
     REQUIRE(all_.run_until(written + 1h, [&] { return all_.quiet(); }));
-    const double took = (all_.now() - written) / 1.0s;
+    const auto took = (all_.now() - written) / 1.0s;
     // A burst that overflows the logs arrives as copies of the map, from one peer after the other.
     const int multiple = log_bytes_ < gossip::options().log_bytes ? 8 : 4;
     CHECK(took <= multiple * needed() / 1.0s);
