@@ -14,10 +14,10 @@ if(optimization_levels MATCHES "-O[23]$" AND NOT inherited_options MATCHES "-O" 
   set(fully_optimized ON)
 endif()
 
-# hearsay_unit(<target> <name> [HOT | COLD] [PART_OF <name>] <pattern>...): compiles these sources of the target as one. A later call can take some
-# of them into another unit.
+# hearsay_unit(<target> <name> [HOT | COLD] [PART_OF <name>] <pattern>...): compiles these sources of the target as one. A later call
+# can take some of them into another unit.
 #   HOT       GCC may inline more in a fully optimized build. Its budget is a share of the unit, so a small unit would get slower code.
-#   COLD      No update passes through this code, so a fully optimized build compiles it with -O1.
+#   COLD      This code does little or nothing for an update, so a fully optimized build compiles it with -O1.
 #   PART_OF   Other builds are fast enough to compile the sources with that unit.
 function(hearsay_unit target name)
   cmake_parse_arguments(PARSE_ARGV 2 arg "HOT;COLD" "PART_OF" "")
