@@ -48,7 +48,7 @@ class burst {
     REQUIRE(all_.run_until(written + 1h, [&] { return all_.quiet(); }));
     const auto took = (all_.now() - written) / 1.0s;
     // A burst that overflows the logs arrives as copies of the map, from one peer after the other.
-    const int multiple = log_bytes_ < gossip::options().log_bytes ? 8 : 4;
+    const int multiple = has_small_logs() ? 8 : 4;
     CHECK(took <= multiple * needed() / 1.0s);
     check_contents();
   }
@@ -68,6 +68,8 @@ class burst {
     return all.begin()[below(all.size())];
   }
   sim::duration up_to(sim::duration most) { return most * static_cast<int>(1 + below(100)) / 100; }
+
+  bool has_small_logs() const { return log_bytes_ < gossip::options().log_bytes; }
 
   std::string description() const {
     return fmt::format(
@@ -136,7 +138,8 @@ class burst {
     if (--my.steps_left == 0) --writers_;
   }
 
-  // Deltas may still wait for the lock of the map, but for nothing else.
+  // Lets each program release its map, so that its node can merge the last deltas. Then compares every
+  // replica with what the programs have written.
   void check_contents() {
     settled_ = true;
     all_.run_for(2 * pause_ + 20ms);
@@ -148,8 +151,9 @@ class burst {
       CHECK((found == expected_));
       CHECK(each.count->read([](const g_counter& count) { return count.value(); }) == writes_);
     }
-    // No node has saved time by showing half an update. That is a last resort, after 20 s of failed copies.
-    for (std::size_t i = 0; i < size_ && all_.now() < 20s; ++i) {
+    // A node may show half an update only if the logs overflow, and its copies have failed for 20 s.
+    if (has_small_logs() && all_.now() >= 20s) return;
+    for (std::size_t i = 0; i < size_; ++i) {
       CHECK(std::ranges::count(all_[i].take_events(), gossip::event_kind::partial_copy,
                                &gossip::event::kind) == 0);
     }
