@@ -8,7 +8,7 @@ set(run ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR} --test-reporter=sp
 foreach(part IN ITEMS objects inner_texts mishaps situations tabs editors manual tasks)
   hearsay_test(js.${part} HOST_NETWORK COMMAND ${run} ${part}.mjs)
 endforeach()
-if(HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
+if(with_longest)
   hearsay_test(js.bundlers HOST_NETWORK COMMAND ${run} bundlers.mjs)
   hearsay_test(js.firefox HOST_NETWORK COMMAND env FIREFOX=/usr/bin/firefox-esr ${run} tabs.mjs)
 endif()
