@@ -59,34 +59,34 @@ std::size_t dot_index::heap() const noexcept {
   std::size_t sum = 0;
   for (const auto& [start, chunks] : blocks_) {
     sum += sizeof start + sizeof chunks + 4 * sizeof(void*) + chunks.capacity() * sizeof(chunk);
-    for (const chunk& each : chunks) sum += each.slots.capacity() * sizeof(slot_number);
+    for (const chunk& each : chunks) sum += each.targets.capacity() * sizeof(slot_number);
   }
   return sum;
 }
 
 void dot_index::chunk::insert(int i, slot_number slot) {
-  if (slots.size() == 64) {
-    slots[static_cast<std::size_t>(i)] = slot;
+  if (targets.size() == 64) {
+    targets[static_cast<std::size_t>(i)] = slot;
   } else {
     // A writer fills a chunk in ascending order. Growing in steps would take seven allocations.
-    if (i == 8 && live == 0xff) slots.reserve(64);
-    slots.insert(slots.begin() + place(i), slot);
+    if (i == 8 && live == 0xff) targets.reserve(64);
+    targets.insert(targets.begin() + place(i), slot);
   }
   live |= std::uint64_t{1} << i;
 }
 
 void dot_index::chunk::erase(std::uint64_t gone) noexcept {
-  for (; gone != 0 && slots.size() != 64; gone &= gone - 1) {
-    slots.erase(slots.begin() + place(std::countr_zero(gone)));
+  for (; gone != 0 && targets.size() != 64; gone &= gone - 1) {
+    targets.erase(targets.begin() + place(std::countr_zero(gone)));
     live &= ~(gone & -gone);
   }
   live &= ~gone;
-  if (slots.size() == 64 && std::popcount(live) <= 8) {
-    auto end = slots.begin();
-    for (auto bits = live; bits != 0; bits &= bits - 1) *end++ = slots.begin()[std::countr_zero(bits)];
-    slots.erase(end, slots.end());
+  if (targets.size() == 64 && std::popcount(live) <= 8) {
+    auto end = targets.begin();
+    for (auto bits = live; bits != 0; bits &= bits - 1) *end++ = targets.begin()[std::countr_zero(bits)];
+    targets.erase(end, targets.end());
   }
-  if (slots.size() * 4 < slots.capacity()) slots.shrink_to_fit();
+  if (targets.size() * 4 < targets.capacity()) targets.shrink_to_fit();
 }
 
 }  // namespace hearsay::detail

@@ -32,9 +32,9 @@ void key_index<Hashed>::reserve(std::size_t count) {
 }
 
 template <bool Hashed>
-std::size_t key_index<Hashed>::heap(slot_number slots) noexcept {
-  if (slots <= few_slots) return 0;
-  const auto groups = std::bit_ceil(slots / 13 + std::size_t{1});  // of 15 places, at most 7/8 full
+std::size_t key_index<Hashed>::heap(slot_number slot_count) noexcept {
+  if (slot_count <= few_slots) return 0;
+  const auto groups = std::bit_ceil(slot_count / 13 + std::size_t{1});  // of 15 places, at most 7/8 full
   return sizeof(key_index) + groups * (15 * sizeof(ref) + 16);
 }
 

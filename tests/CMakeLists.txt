@@ -56,7 +56,7 @@ hearsay_add_tests(library unit/document unit/membership unit/dynamic unit/server
                   fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/agent programs/redis programs/simulate programs/pages programs/web
                   programs/kinds programs/server bindings/python bindings/js)
-hearsay_add_tests(project harness released platforms project/consumer project/manual project/headers project/must_not_compile)
+hearsay_add_tests(project harness released platforms project/consumer project/manual project/headers project/macros project/must_not_compile)
 
 set(HEARSAY_UNOPTIMIZED "" CACHE STRING "Targets to compile with -O0, because their tests end sooner than the optimizer would")
 mark_as_advanced(HEARSAY_UNOPTIMIZED)

@@ -215,7 +215,7 @@ class causal : public detail::assignable<Self>, public Contents {
     for (std::size_t leaves = leaves_at_once; at.first < to.size(); ++at.first, at.second = 0) {
       const auto piece = static_cast<std::size_t>(at.first);
       auto [by, within] = all.piece(piece);
-      within.lo = std::max(within.lo, at.second);
+      within.lo = (std::max)(within.lo, at.second);
       const std::uint64_t last = end_of_step(by, within, leaves);
       to[piece].add(live_sum(by, {within.lo, last}, all.endings_from, key));
       at.second = last + 1;
@@ -234,10 +234,10 @@ class causal : public detail::assignable<Self>, public Contents {
       const auto piece = static_cast<std::size_t>(at.first);
       if (unequal[piece].sum == 0) continue;
       const auto [by, within] = all.piece(piece);
-      if (context_.max(by) == 0) continue;
+      if ((context_.max)(by) == 0) continue;
       const std::uint64_t size = within.hi - within.lo;
       if (looked != 0 && looked + size >= step) return out;
-      looked += detail::weakening<store> ? std::min(size, always) * always + 1 : std::min(size, step) + 1;
+      looked += detail::weakening<store> ? (std::min)(size, always) * always + 1 : (std::min)(size, step) + 1;
       if (detail::weakening<store> && size < always) {  // what is alive can differ, too
         detail::for_each_interval(context_, {{0, by.value, within.lo}, {0, by.value, within.hi + 1}},
                                   [&](replica_id writer, interval seen) {
@@ -279,7 +279,7 @@ class causal : public detail::assignable<Self>, public Contents {
   }
   /// The same in steps. The cursor holds the replica id and the counter of the next dot.
   hearsay::summary summary(cursor& at, range within, const summary_key& key) const {
-    within.from = std::max(within.from, place{0, at.first, at.second});
+    within.from = (std::max)(within.from, place{0, at.first, at.second});
     std::size_t leaves = leaves_at_once;
     at.end = detail::for_each_interval(context_, within, [&](replica_id by, const interval& seen) {
       const std::uint64_t last = end_of_step(by, seen, leaves);
@@ -309,7 +309,7 @@ class causal : public detail::assignable<Self>, public Contents {
   /// See hearsay::written_by.
   Self written_by(replica_id writer) const {
     causal_context own;
-    own.insert(writer, {1, std::numeric_limits<std::uint64_t>::max()});
+    own.insert(writer, {1, (std::numeric_limits<std::uint64_t>::max)()});
     return restrict(own);
   }
 
@@ -594,7 +594,7 @@ class causal : public detail::assignable<Self>, public Contents {
     state.for_each_leaf([&](replica_id, interval run, const auto& leaf) {
       detail::wire_size size;
       store::save_leaf(size, saved, run, leaf);
-      size.bytes -= std::min(size.bytes, stamp_bytes);
+      size.bytes -= (std::min)(size.bytes, stamp_bytes);
       most.check_size(2, size);
       return true;
     });
@@ -631,7 +631,7 @@ class causal : public detail::assignable<Self>, public Contents {
   }
 
   bool any_alive(replica_id by) const {
-    return !store_.for_each(by, {1, std::numeric_limits<std::uint64_t>::max()},
+    return !store_.for_each(by, {1, (std::numeric_limits<std::uint64_t>::max)()},
                             [](interval, const auto&) { return false; });
   }
 

@@ -23,6 +23,9 @@
 #include <hearsay/crdt/dot.hpp>
 #include <hearsay/crdt/errors.hpp>
 
+#pragma push_macro("max")  // of windows.h
+#undef max
+
 namespace hearsay {
 
 namespace detail {
@@ -174,7 +177,7 @@ class causal_context {
       const auto found = next_interval({by, lo});
       const bool ahead = found && found->by == by && found->counters.lo <= counters.hi;
       const bool inside = ahead && found->counters.lo <= lo;
-      const auto hi = inside  ? std::min(found->counters.hi, counters.hi)
+      const auto hi = inside  ? (std::min)(found->counters.hi, counters.hi)
                       : ahead ? found->counters.lo - 1
                               : counters.hi;
       f(interval{lo, hi}, inside);
@@ -257,7 +260,7 @@ class causal_context {
     return {{load_alone(from.by.value)}, load_alone(from.counters.lo), std::exchange(from.counters.hi, 0)};
   }
 
-  static constexpr auto counter_max = std::numeric_limits<std::uint64_t>::max();
+  static constexpr auto counter_max = (std::numeric_limits<std::uint64_t>::max)();
 
   std::span<const run> first() const noexcept {
     if (body_) return {body_->first.data(), body_->first.size()};
@@ -357,3 +360,5 @@ class causal_context {
 };
 
 }  // namespace hearsay
+
+#pragma pop_macro("max")

@@ -86,7 +86,7 @@ class counter_map_contents : public sorted_keys<counter_map_contents<K>, K> {
 
  private:
   friend sorted_keys<counter_map_contents, K>;
-  const auto& slots() const noexcept { return store_.slots(); }
+  const auto& entry_table() const noexcept { return store_.entry_table(); }
 
   static std::optional<std::int64_t> value_of(const detail::dot_sums* found) {
     return found == nullptr ? std::nullopt : std::optional(found->value());

@@ -24,10 +24,10 @@ class deadline {
   /// This time. The largest time point means never. A time before 1970 has passed.
   template <class Duration>
   constexpr deadline(std::chrono::time_point<std::chrono::system_clock, Duration> at) noexcept
-      : deadline(at == at.max() ? deadline() : after(0, at.time_since_epoch())) {}
+      : deadline(at == (at.max)() ? deadline() : after(0, at.time_since_epoch())) {}
   /// The same for the system clock's own time points, and types that convert to them.
   constexpr deadline(std::chrono::system_clock::time_point at) noexcept
-      : deadline(at == at.max() ? deadline() : after(0, at.time_since_epoch())) {}
+      : deadline(at == (at.max)() ? deadline() : after(0, at.time_since_epoch())) {}
   /// Milliseconds since the Unix epoch.
   static constexpr deadline from_milliseconds(std::uint64_t ms) noexcept {
     deadline made;
@@ -67,7 +67,7 @@ class deadline {
     return ms < 0x1p48L ? from_milliseconds(static_cast<std::uint64_t>(ms)) : deadline();
   }
 
-  std::uint64_t milliseconds_ = std::numeric_limits<std::uint64_t>::max();
+  std::uint64_t milliseconds_ = (std::numeric_limits<std::uint64_t>::max)();
 };
 
 template <>

@@ -139,11 +139,11 @@ class lexicographic : public detail::assignable<lexicographic<A, B>> {
 
   /// The largest timestamp in either component.
   timestamp newest() const requires(detail::stamped<A> || detail::stamped<B>) {
-    return std::max(hearsay::newest(first_), hearsay::newest(second_));
+    return (std::max)(hearsay::newest(first_), hearsay::newest(second_));
   }
   /// See hearsay::newest_deciding.
   timestamp newest_deciding() const {
-    return std::max(hearsay::newest(first_), hearsay::newest_deciding(second_));
+    return (std::max)(hearsay::newest(first_), hearsay::newest_deciding(second_));
   }
 
   /// The sum of both components' metrics.

@@ -66,7 +66,7 @@ struct dot_writes : dot_values<Write> {
   }
   timestamp newest() const noexcept {
     timestamp latest;
-    this->for_each([&](dot, const Write& each) { latest = std::max(latest, each.written); });
+    this->for_each([&](dot, const Write& each) { latest = (std::max)(latest, each.written); });
     return latest;
   }
 };

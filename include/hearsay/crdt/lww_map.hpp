@@ -240,7 +240,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
       if (!entries_[slot].live() && entries_[slot].written.time < before) {
         entries_.erase(slot);
       } else {
-        newest_ = std::max(newest_, entries_[slot].written.time);
+        newest_ = (std::max)(newest_, entries_[slot].written.time);
       }
     }
     ++writes_;
@@ -283,12 +283,12 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
     some_entries(at, [&](const entry& e) {
       const std::uint64_t event = e.event().counter;
       interval& all = found.try_emplace(e.written.by, interval{event, event}).first->second;
-      all = {std::min(all.lo, event), std::max(all.hi, event)};
+      all = {(std::min)(all.lo, event), (std::max)(all.hi, event)};
       return true;
     });
     for (auto [by, all] : found) {
       if (const auto first = to.next_interval({by, 0}); first && first->by == by)
-        all = {std::min(all.lo, first->counters.lo), std::max(all.hi, to.max(by))};
+        all = {(std::min)(all.lo, first->counters.lo), (std::max)(all.hi, (to.max)(by))};
       to.insert(by, all);
     }
   }
@@ -459,7 +459,7 @@ class lww_map : public detail::assignable<lww_map<K, V>>, public sorted_keys<lww
 
  private:
   friend sorted_keys<lww_map, K>;
-  const table& slots() const noexcept { return entries_; }
+  const table& entry_table() const noexcept { return entries_; }
 
   const V* value_of(slot_number slot) const noexcept {
     return slot != detail::no_slot && entries_[slot].value ? &*entries_[slot].value : nullptr;

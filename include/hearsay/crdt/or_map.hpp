@@ -93,7 +93,7 @@ class or_map_contents : public sorted_keys<or_map_contents<K, V>, K> {
 
  private:
   friend sorted_keys<or_map_contents, K>;
-  const auto& slots() const noexcept { return store_.slots(); }
+  const auto& entry_table() const noexcept { return store_.entry_table(); }
 };
 
 /// A map whose values are causal types: or_set, rw_set, mv_register, ew_flag, dw_flag, lww_field, or_counter,

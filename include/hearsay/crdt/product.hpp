@@ -183,7 +183,8 @@ class product : public detail::assignable<product<Fields>> {
   /// The largest timestamp in any field.
   timestamp newest() const requires(fields::stamps != 0) {
     timestamp latest;
-    fields::for_each([&]<std::size_t I>(index<I>) { latest = std::max(latest, hearsay::newest(get<I>())); });
+    fields::for_each(
+        [&]<std::size_t I>(index<I>) { latest = (std::max)(latest, hearsay::newest(get<I>())); });
     return latest;
   }
 
@@ -191,7 +192,7 @@ class product : public detail::assignable<product<Fields>> {
   timestamp newest_deciding() const {
     timestamp latest;
     fields::for_each(
-        [&]<std::size_t I>(index<I>) { latest = std::max(latest, hearsay::newest_deciding(get<I>())); });
+        [&]<std::size_t I>(index<I>) { latest = (std::max)(latest, hearsay::newest_deciding(get<I>())); });
     return latest;
   }
 
@@ -244,7 +245,7 @@ class product : public detail::assignable<product<Fields>> {
     while (room && !end) {
       fields::at(next, [&]<std::size_t I>(index<I>) {
         auto& taken = detail::field<I>(out.fields_);
-        taken = component<I>().part(inner, max_bytes - std::min(max_bytes, used.bytes()), seen);
+        taken = component<I>().part(inner, max_bytes - (std::min)(max_bytes, used.bytes()), seen);
         room = inner.end;
         if (!inner.end) return;
         used(taken);
@@ -407,7 +408,7 @@ class product : public detail::assignable<product<Fields>> {
   deadline next_deadline() const {
     deadline first;
     fields::for_each(
-        [&]<std::size_t I>(index<I>) { first = std::min(first, hearsay::next_deadline(get<I>())); });
+        [&]<std::size_t I>(index<I>) { first = (std::min)(first, hearsay::next_deadline(get<I>())); });
     return first;
   }
   /// See hearsay::expire.

@@ -33,8 +33,8 @@ struct place {
 /// The content of a state from one place up to another one, which is not included. By default, this is all
 /// content.
 struct range {
-  place from{};                                               ///< the first place
-  place to{std::numeric_limits<std::uint64_t>::max(), 0, 0};  ///< the place after the last one
+  place from{};                                                 ///< the first place
+  place to{(std::numeric_limits<std::uint64_t>::max)(), 0, 0};  ///< the place after the last one
   /// Tombstones that were written earlier are left out. Nodes remove them at different times.
   timestamp tombstones_from{};
   /// So are entries whose deadline is earlier.

@@ -114,7 +114,7 @@ class sorted_keys {
 
  private:
   friend detail::key_sorter;
-  const auto& sorted_slots() const noexcept { return static_cast<const Map&>(*this).slots(); }
+  const auto& sorted_slots() const noexcept { return static_cast<const Map&>(*this).entry_table(); }
 
   static auto below(const K& bound) {
     return [&bound](const K& key) { return detail::ascending()(key, bound); };

@@ -88,7 +88,7 @@ class strips {
       const bool ascends =
           all_.empty() || dot{all_.back().by, all_.back().events.hi} < dot{each.by, each.events.lo};
       if (!ascends || each.events.lo == 0 ||
-          size > std::numeric_limits<std::uint64_t>::max() - each.events.lo || each.width == 0 ||
+          size > (std::numeric_limits<std::uint64_t>::max)() - each.events.lo || each.width == 0 ||
           size / each.width >= most_pieces - pieces_)
         throw decode_error("strips are not in order, or have too many pieces");
       each.events.hi = each.events.lo + size;

@@ -56,7 +56,7 @@ struct tree_cell : dot_pair<dot_values<tree_edge>, T> {
   timestamp newest() const noexcept {
     timestamp latest;
     if constexpr (stamped<store_of<T>>) latest = causal_access::store(this->second).newest();
-    this->first.for_each([&](dot, const tree_edge& each) { latest = std::max(latest, each.written); });
+    this->first.for_each([&](dot, const tree_edge& each) { latest = (std::max)(latest, each.written); });
     return latest;
   }
 };
@@ -297,11 +297,12 @@ class tree : public causal<tree<T>, tree_contents<T>> {
       const dot above = this->parent(item);
       if (above.counter == 0 || this->context_.contains(above)) add(item, 0), this->walk(item, add);
     }
-    this->store_.slots().for_each([&](const auto& each) {  // what others have written to destroyed items
-      if ((each.cell.first.empty() || detail::only_shifts(each.cell.first)) &&
-          this->context_.contains(each.key))
-        add(each.key, 0);
-    });
+    this->store_.entry_table().for_each(
+        [&](const auto& each) {  // what others have written to destroyed items
+          if ((each.cell.first.empty() || detail::only_shifts(each.cell.first)) &&
+              this->context_.contains(each.key))
+            add(each.key, 0);
+        });
     if (gone.empty()) return {};
     tree delta = pin(by);
     detail::causal_access::join(delta, destroy(gone));

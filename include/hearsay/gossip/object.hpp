@@ -332,7 +332,7 @@ class replicated final : public object {
   // should not, because later ones replace them.
   [[gnu::cold, gnu::noinline]] bool fills_batch() {
     constexpr std::size_t few_entries = 100;
-    const std::size_t step = std::min(part_bytes_ / 8 * 7, update_bytes_ / 16);
+    const std::size_t step = (std::min)(part_bytes_ / 8 * 7, update_bytes_ / 16);
     if (pending_.written >= update_bytes_ / 16) return true;
     pending_.next_look = pending_.written + step;
     if (pending_.written < step && pending_.updates < 1000) return false;

@@ -55,8 +55,8 @@ struct alphabet<T> {
       return c.flip();
     } else {
       using limits = std::numeric_limits<T>;
-      constexpr std::array<T, 4> first{T{0}, T{1}, limits::max(),
-                                       limits::min() == 0 ? T{limits::max() / 2 + 1} : limits::min()};
+      constexpr std::array<T, 4> first{T{0}, T{1}, (limits::max)(),
+                                       (limits::min)() == 0 ? T{(limits::max)() / 2 + 1} : (limits::min)()};
       const auto index = c.below(c.elements());
       return index < first.size() ? first[static_cast<std::size_t>(index)] : static_cast<T>(index - 2);
     }

@@ -72,8 +72,8 @@ class checker {
     const auto happened = attempt([&] { past_.run(settings, c, wide_ids_); });
     if (past_.redundant()) return;
     ++report_.cases;
-    report_.widest = std::max(report_.widest, past_.replicas());
-    report_.longest = std::max(report_.longest, past_.steps());
+    report_.widest = (std::max)(report_.widest, past_.replicas());
+    report_.longest = (std::max)(report_.longest, past_.steps());
     report_.mutations += past_.operations().size();
     for (const auto& each : past_.operations()) report_.changes += each.before == each.after ? 0 : 1;
     if (happened) {
@@ -108,7 +108,7 @@ class checker {
     add_run_law();
     wide_ids_ = false;
     auto c = source::random(settings.seed);
-    for (auto left = std::min(settings.cases, settings.budget); left > 0 && open(run_law_); --left) {
+    for (auto left = (std::min)(settings.cases, settings.budget); left > 0 && open(run_law_); --left) {
       ++report_.runs;
       c.rewind(0);
       if (judge(run_law_, past_, c))

@@ -67,7 +67,7 @@ class history {
     for (std::size_t i = 0; i < replicas; ++i) {
       nodes_.push_back({replica(writer(i), clock([this, i] { return tick(i); }))});
     }
-    const auto most = std::min(settings.steps, most_operations);
+    const auto most = (std::min)(settings.steps, most_operations);
     while (step(c, steps_ < most)) {
     }
     source_ = nullptr;
@@ -113,7 +113,7 @@ class history {
   /// A description of each step and the state it led to. Empty unless the source was verbose.
   std::vector<std::string> descriptions() const {
     std::size_t width = 0;
-    for (const auto& step : descriptions_) width = std::max(width, step.first.size());
+    for (const auto& step : descriptions_) width = (std::max)(width, step.first.size());
     std::vector<std::string> lines;
     for (const auto& [what, state] : descriptions_)
       lines.push_back(fmt::format("{:<{}}  {}", what, width, state));

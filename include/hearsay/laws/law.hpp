@@ -69,11 +69,11 @@ class trial {
     return left == right || fail(equation, [&] { return show(left, right); });
   }
 
-  /// Checks that `small ⊑ large`: merging `small` into `large` changes nothing.
-  bool below_or_equal(std::string_view equation, const T& small, const T& large) {
-    T joined = large;
-    joined.merge(small);
-    return joined == large || fail(equation, [&] { return show(small, large); });
+  /// Checks that `small ⊑ large`: merging `lower` into `upper` changes nothing.
+  bool below_or_equal(std::string_view equation, const T& lower, const T& upper) {
+    T joined = upper;
+    joined.merge(lower);
+    return joined == upper || fail(equation, [&] { return show(lower, upper); });
   }
 
   /// Records a failure, unless there is one already. Returns false.

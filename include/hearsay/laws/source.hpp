@@ -96,7 +96,7 @@ class source {
   std::uint64_t below(std::uint64_t bound) {
     if (bound == 0)
       throw std::invalid_argument("hearsay::laws::source::below: the bound is 0; it must be at least 1");
-    return record(scripted() ? std::min(script_[made_.size()], bound - 1) : draw(bound), bound);
+    return record(scripted() ? (std::min)(script_[made_.size()], bound - 1) : draw(bound), bound);
   }
   /// The same for a size, on machines where that is another type.
   template <std::same_as<std::size_t> Size>
@@ -171,7 +171,7 @@ class source {
   /// Drops all but the first `size` choices. `rewind(0)` starts a new run. The run repeats the script, but
   /// random numbers and fuzzer bytes go on from where they were.
   void rewind(std::size_t size) {
-    made_.resize(std::min(made_.size(), size));
+    made_.resize((std::min)(made_.size(), size));
     bounds_.resize(made_.size());
     while (!marks_.empty() && marks_.back() > size) marks_.pop_back();
     if (size == 0) marks_.clear();
@@ -191,7 +191,7 @@ class source {
   }
 
   /// Drops the rest of the script that the run has not reached.
-  void cut() { script_.resize(std::min(script_.size(), made_.size())); }
+  void cut() { script_.resize((std::min)(script_.size(), made_.size())); }
 
   /// Selects what follows the end of the script: random numbers or zeros.
   void random_tail(bool on) { tail_ = on ? tail::random : tail::zeros; }

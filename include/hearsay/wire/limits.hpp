@@ -20,7 +20,7 @@ struct limits {
 
   /// Returns limits that nothing exceeds. Use them for writing, never for bytes from elsewhere.
   static constexpr limits none() {
-    constexpr std::size_t max = std::numeric_limits<std::size_t>::max();
+    constexpr std::size_t max = (std::numeric_limits<std::size_t>::max)();
     return {.frame_bytes = max, .string_bytes = max, .elements = max, .depth = max};
   }
 

@@ -167,7 +167,7 @@ class reader : public cereal::InputArchive<reader> {
       }
     } else {
       // The budget covers the whole input, so nested vectors that all claim a false size share it.
-      const std::size_t ahead = std::min(size, reservable_ / sizeof(T));
+      const std::size_t ahead = (std::min)(size, reservable_ / sizeof(T));
       reservable_ -= ahead * sizeof(T);
       out.reserve(ahead);
       for (std::size_t i = 0; i < size; ++i) get(out.emplace_back());
@@ -236,7 +236,7 @@ class reader : public cereal::InputArchive<reader> {
     if (next == nullptr) fail("a varint that is cut off, too long, or not the shortest");
     if constexpr (std::is_signed_v<T>) {
       const std::int64_t number = unzigzag(value);
-      if (number < std::numeric_limits<T>::min() || number > std::numeric_limits<T>::max()) {
+      if (number < (std::numeric_limits<T>::min)() || number > (std::numeric_limits<T>::max)()) {
         fail("a number too large for its type");
       }
       at_ = next;
@@ -250,7 +250,7 @@ class reader : public cereal::InputArchive<reader> {
 
   template <class T>
   T narrow(std::uint64_t value) const {
-    if (value > std::numeric_limits<T>::max()) fail("a number too large for its type");
+    if (value > (std::numeric_limits<T>::max)()) fail("a number too large for its type");
     return static_cast<T>(value);
   }
 

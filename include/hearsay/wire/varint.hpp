@@ -35,7 +35,7 @@ inline constexpr std::uint64_t high_bits = 0x8080'8080'8080'8080;
 inline std::byte* put_varint(std::byte* at, std::uint64_t value) noexcept {
   if constexpr (std::endian::native == std::endian::little) {
     if (value >= 0x80) {
-      const auto length = std::min((static_cast<unsigned>(std::bit_width(value)) + 6) / 7, 9u);
+      const auto length = (std::min)((static_cast<unsigned>(std::bit_width(value)) + 6) / 7, 9u);
       const std::uint64_t groups = detail::spread(value) | detail::high_bits >> (72 - 8 * length);
       std::memcpy(at, &groups, 8);
       at[8] = static_cast<std::byte>(value >> 56);

@@ -74,7 +74,7 @@ class writer : public cereal::OutputArchive<writer> {
   }
   void grow(std::size_t count) {
     const std::size_t done = written();
-    out_.resize(std::max({done + count, 2 * done, std::size_t{64}}));
+    out_.resize((std::max)({done + count, 2 * done, std::size_t{64}}));
     at_ = out_.data() + done;
     end_ = out_.data() + out_.size();
   }
@@ -144,7 +144,7 @@ class writer : public cereal::OutputArchive<writer> {
       // Checking the room once for many elements makes long vectors of numbers fast.
       constexpr std::size_t block = 64;
       for (std::size_t left = container.size(); left > 0;) {
-        const std::size_t count = std::min(left, block);
+        const std::size_t count = (std::min)(left, block);
         ensure(count * max_varint_bytes);
         for (std::size_t i = 0; i < count; ++i) put_unchecked(static_cast<Element>(walk.next()));
         left -= count;

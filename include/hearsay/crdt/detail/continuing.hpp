@@ -36,8 +36,8 @@ std::optional<std::uint64_t> last_dots(const T& x, replica_id writer) {
     return 0;
   } else if constexpr (requires { x.last_dots(writer); }) {
     return x.last_dots(writer);
-  } else if constexpr (requires { x.context().max(writer); }) {
-    return x.context().max(writer);
+  } else if constexpr (requires { (x.context().max)(writer); }) {
+    return (x.context().max)(writer);
   } else {
     return std::nullopt;
   }

@@ -100,7 +100,7 @@ constexpr auto& listed_field(T& all, stored<Members...>) noexcept {
   if constexpr (I < sizeof...(Members)) {
     return all.*std::get<I>(std::tuple(Members...));
   } else {
-    return boost::pfr::get<std::min(more, count - 1)>(all);
+    return boost::pfr::get<(std::min)(more, count - 1)>(all);
   }
 }
 

@@ -133,7 +133,7 @@ class growing_set : public assignable<Self> {
   Self part(cursor& at, std::size_t max_bytes, const causal_context& seen = {}) const {
     Self out;
     size_counter size;
-    if (seen.max(anybody) != 0) at.first = no_slot;
+    if ((seen.max)(anybody) != 0) at.first = no_slot;
     entries_.walk(at, [&](const entry& next) {
       if (size.bytes() >= std::max<std::size_t>(1, max_bytes)) return false;
       out.put(next.key, next.removed);

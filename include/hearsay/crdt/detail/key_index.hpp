@@ -48,7 +48,7 @@ class key_index {
   /// The approximate heap memory in bytes. The real number depends on the hashes, which differ from process
   /// to process, but the metrics of a state must not. So this is the memory for as many keys as there ever
   /// were slots.
-  static std::size_t heap(slot_number slots) noexcept;
+  static std::size_t heap(slot_number slot_count) noexcept;
 
  private:
   static std::uint64_t hash_of(std::uint64_t code) { return Hashed ? code : keyed_hash(code); }

@@ -42,15 +42,15 @@ class key_order {
 
   /// The order. O(n log n) for the first call, and O(1) afterwards.
   template <class Entry>
-  const tree& of(const slot_table<Entry>& slots) const {
+  const tree& of(const slot_table<Entry>& entries) const {
     state* before = known_.load(std::memory_order_acquire);
     if (before != nullptr && !before->noted) return before->sorted;
     std::vector<std::pair<const decltype(Entry::key)*, std::size_t>> all;
-    all.reserve(slots.size());
-    for (auto slot = slots.next_alive(0); slot != no_slot; slot = slots.next_alive(slot + 1))
-      all.emplace_back(&slots[slot].key, slot);
+    all.reserve(entries.size());
+    for (auto slot = entries.next_alive(0); slot != no_slot; slot = entries.next_alive(slot + 1))
+      all.emplace_back(&entries[slot].key, slot);
     auto made = std::make_unique<state>();
-    made->sorted = sort(all, slots.end());
+    made->sorted = sort(all, entries.end());
     if (!known_.compare_exchange_strong(before, made.get())) return before->sorted;
     made->replaced.reset(before);
     return made.release()->sorted;
@@ -79,14 +79,14 @@ class key_order {
   bool notes(const changes& in) const { return known_ != nullptr && known_.load()->noted == in; }
   /// Takes over an order that is right except for the noted slots.
   template <class Entry>
-  void adopt(const slot_table<Entry>& slots, tree sorted) const {
+  void adopt(const slot_table<Entry>& entries, tree sorted) const {
     state& mine = *known_;
-    sorted.reserve(slots.end());
+    sorted.reserve(entries.end());
     for (const slot_number slot : *mine.noted) {
       if (sorted.contains(slot)) sorted.cut(slot, slot);
     }
     for (const slot_number slot : *mine.noted) {
-      if (slots.alive(slot) && !sorted.contains(slot)) insert(sorted, slots, slot);
+      if (entries.alive(slot) && !sorted.contains(slot)) insert(sorted, entries, slot);
     }
     mine.sorted = std::move(sorted);
     mine.noted.reset();
@@ -95,8 +95,8 @@ class key_order {
 
   /// Call this after a slot was filled. O(log n) if the order is known.
   template <class Entry>
-  void added(const slot_table<Entry>& slots, slot_number fresh) noexcept {
-    if (tree* const sorted = on_change(fresh)) insert(*sorted, slots, fresh);
+  void added(const slot_table<Entry>& entries, slot_number fresh) noexcept {
+    if (tree* const sorted = on_change(fresh)) insert(*sorted, entries, fresh);
   }
   /// Call this when a slot is emptied.
   void erased(slot_number slot) noexcept {
@@ -112,9 +112,9 @@ class key_order {
   static constexpr std::size_t most_noted = 1 << 20;  // inserting more takes longer than sorting
 
   template <class Entry>
-  static void insert(tree& sorted, const slot_table<Entry>& slots, slot_number fresh) noexcept {
+  static void insert(tree& sorted, const slot_table<Entry>& entries, slot_number fresh) noexcept {
     const auto less = [&](slot_number other, weightless) {
-      return ascending()(slots[other].key, slots[fresh].key);
+      return ascending()(entries[other].key, entries[fresh].key);
     };
     sorted.paste(sorted.last(less).first, sorted.part(fresh, {}));
   }

@@ -25,7 +25,7 @@ struct key_sorter {
     slot_number end = 0;
     locked([&] {
       const auto& body = map.sorted_slots().many_;
-      if (body && body->slots.size() > step) noted = body->order.note_changes(), end = body->slots.end();
+      if (body && body->entries.size() > step) noted = body->order.note_changes(), end = body->entries.end();
     });
     if (!noted) return;
     bool valid = true;
@@ -42,14 +42,14 @@ struct key_sorter {
     for (std::size_t first = 0; valid && first < end; first += step) {
       with_table([&](const auto& table) {
         for (auto next = static_cast<slot_number>(first); next < end && next < first + step; ++next) {
-          if (table.slots.alive(next))
-            all.emplace_back(&std::get<0>(copies.emplace_back(table.slots[next].key)), next);
+          if (table.entries.alive(next))
+            all.emplace_back(&std::get<0>(copies.emplace_back(table.entries[next].key)), next);
         }
       });
     }
     if (!valid) return;
     key_order::tree sorted = key_order::sort(all, end);
-    with_table([&](const auto& table) { table.order.adopt(table.slots, std::move(sorted)); });
+    with_table([&](const auto& table) { table.order.adopt(table.entries, std::move(sorted)); });
   }
 };
 

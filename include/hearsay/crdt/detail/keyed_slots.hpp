@@ -85,12 +85,12 @@ class keyed_slots {
     return *this;
   }
 
-  std::size_t size() const noexcept { return many_ ? many_->slots.size() : one_ ? 1 : 0; }
+  std::size_t size() const noexcept { return many_ ? many_->entries.size() : one_ ? 1 : 0; }
   bool empty() const noexcept { return !one_ && !many_; }
   /// Heap memory in bytes, without what the entries own.
   std::size_t heap() const noexcept {
     if (!many_) return 0;
-    return sizeof *many_ + many_->slots.heap() + index::heap(many_->slots.end());
+    return sizeof *many_ + many_->entries.heap() + index::heap(many_->entries.end());
   }
 
   const_iterator begin() const { return {this, next_live(0)}; }
@@ -102,23 +102,23 @@ class keyed_slots {
     return {this, slot != no_slot && (*this)[slot].live() ? slot : no_slot};
   }
 
-  Entry& operator[](slot_number slot) noexcept { return many_ ? many_->slots[slot] : *one_; }
-  const Entry& operator[](slot_number slot) const noexcept { return many_ ? many_->slots[slot] : *one_; }
+  Entry& operator[](slot_number slot) noexcept { return many_ ? many_->entries[slot] : *one_; }
+  const Entry& operator[](slot_number slot) const noexcept { return many_ ? many_->entries[slot] : *one_; }
 
   /// The first slot from `from` on that has an entry, or no_slot.
   slot_number next(slot_number from) const noexcept {
-    if (many_) return many_->slots.next_alive(from);
+    if (many_) return many_->entries.next_alive(from);
     return one_ && from == 0 ? 0 : no_slot;
   }
   /// @name The slots by ascending key. `no_slot` is before the first one and after the last one.
   /// @{
   slot_number after(slot_number slot) const {
-    if (many_) return many_->order.of(many_->slots).next(slot);
+    if (many_) return many_->order.of(many_->entries).next(slot);
     return slot == no_slot ? next(0) : no_slot;
   }
   slot_number before(slot_number slot) const {
     if (!many_) return after(slot);
-    const auto& order = many_->order.of(many_->slots);
+    const auto& order = many_->order.of(many_->entries);
     return slot == no_slot ? order.back() : order.previous(slot);
   }
   /// The first live slot for whose key `is_before` is false. It must be true for no later key. O(log n).
@@ -126,8 +126,8 @@ class keyed_slots {
   slot_number first_live(const Before& is_before) const {
     slot_number slot = one_ && is_before(one_->key) ? 0 : no_slot;
     if (many_) {
-      const auto holds = [&](slot_number each, weightless) { return is_before(many_->slots[each].key); };
-      slot = many_->order.of(many_->slots).last(holds).first;
+      const auto holds = [&](slot_number each, weightless) { return is_before(many_->entries[each].key); };
+      slot = many_->order.of(many_->entries).last(holds).first;
     }
     do {
       slot = after(slot);
@@ -181,19 +181,19 @@ class keyed_slots {
       return 0;
     }
     if (!many_) grow();
-    auto& [slots, keys, order] = *many_;
-    if (!keys && slots.size() == few_slots) {
+    auto& [entries, keys, order] = *many_;
+    if (!keys && entries.size() == few_slots) {
       many_->make_index();
       missing.code = fingerprint(key);
     }
-    const slot_number slot = slots.emplace(std::move(key), std::forward<Content>(content)...);
+    const slot_number slot = entries.emplace(std::move(key), std::forward<Content>(content)...);
     try {
       if (keys) keys->insert(missing.code, slot);
     } catch (...) {
-      slots.erase(slot);
+      entries.erase(slot);
       throw;
     }
-    order.added(slots, slot);
+    order.added(entries, slot);
     return slot;
   }
   /// Adds an entry, unless its key has one. Returns the slot of the key, and whether it was added. Strong
@@ -219,10 +219,10 @@ class keyed_slots {
 
   void erase(slot_number slot) noexcept {
     if (many_) {
-      if (many_->keys) many_->keys->erase(fingerprint(many_->slots[slot].key), slot);
+      if (many_->keys) many_->keys->erase(fingerprint(many_->entries[slot].key), slot);
       many_->order.erased(slot);
-      many_->slots.erase(slot);
-      if (many_->slots.size() == 0) many_.reset();
+      many_->entries.erase(slot);
+      if (many_->entries.size() == 0) many_.reset();
     } else {
       one_.reset();
     }
@@ -244,23 +244,24 @@ class keyed_slots {
   struct body {
     template <class Key>
     slot_number find(const Key& key, std::uint64_t code) const {
-      return keys->find(code, [&](slot_number slot) { return exact || detail::same(slots[slot].key, key); });
+      return keys->find(code,
+                        [&](slot_number slot) { return exact || detail::same(entries[slot].key, key); });
     }
     template <class Key>
     slot_number search(const Key& key) const {
-      auto slot = slots.next_alive(0);
-      while (slot != no_slot && !detail::same(slots[slot].key, key)) slot = slots.next_alive(slot + 1);
+      auto slot = entries.next_alive(0);
+      while (slot != no_slot && !detail::same(entries[slot].key, key)) slot = entries.next_alive(slot + 1);
       return slot;
     }
     [[gnu::cold, gnu::noinline]] void make_index() {
       boxed<index> made;
       made.make();
-      for (auto slot = slots.next_alive(0); slot != no_slot; slot = slots.next_alive(slot + 1))
-        made->insert(fingerprint(slots[slot].key), slot);
+      for (auto slot = entries.next_alive(0); slot != no_slot; slot = entries.next_alive(slot + 1))
+        made->insert(fingerprint(entries[slot].key), slot);
       keys = std::move(made);
     }
 
-    slot_table<Entry> slots;
+    slot_table<Entry> entries;
     boxed<index> keys;
     key_order order;
   };
@@ -278,7 +279,7 @@ class keyed_slots {
   void grow() {
     boxed<body> grown;
     grown.make();
-    if (one_) grown->slots.emplace(std::move(*one_));
+    if (one_) grown->entries.emplace(std::move(*one_));
     many_ = std::move(grown);
     one_.reset();
   }

@@ -25,7 +25,8 @@ namespace hearsay::detail {
 
 /// The sum of any number of 64-bit numbers that fit into memory.
 using wide_sum = uint128;
-inline constexpr wide_sum max_sum = std::numeric_limits<std::uint64_t>::max();  ///< that a counter can return
+inline constexpr wide_sum max_sum =
+    (std::numeric_limits<std::uint64_t>::max)();  ///< that a counter can return
 
 /// The place of a replica's number in a counter.
 inline place place_of(replica_id by) { return {0, by.value, 0}; }
@@ -203,7 +204,7 @@ class maxima {
       return std::ranges::lower_bound(entries_, border, {}, [](const entry& e) { return place_of(e.key); });
     };
     const auto first = at(part.from);
-    return {first, std::max(first, at(part.to))};
+    return {first, (std::max)(first, at(part.to))};
   }
 
   entry_list entries_;

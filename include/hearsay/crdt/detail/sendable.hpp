@@ -47,7 +47,7 @@ class wire_size : public byte_archive<wire_size> {
     }
   }
   void take_size(std::size_t elements) noexcept {
-    most_elements = std::max(most_elements, elements);
+    most_elements = (std::max)(most_elements, elements);
     take_varint(elements);
   }
   void take(const void*, std::size_t size) noexcept { bytes += size; }
@@ -65,7 +65,7 @@ class wire_size : public byte_archive<wire_size> {
       }
       take_number(number);
     } else if constexpr (one_of<T, std::basic_string>) {
-      longest_string = std::max(longest_string, value.size());
+      longest_string = (std::max)(longest_string, value.size());
       take_varint(value.size());
       bytes += value.size();
     } else if constexpr (one_of<T, cereal::NameValuePair>) {
@@ -77,7 +77,7 @@ class wire_size : public byte_archive<wire_size> {
     } else if constexpr (one_of<T, cereal::SizeTag, cereal::BinaryData, cereal::MapItem>) {
       byte_archive::operator()(value);  // these are no levels of their own
     } else {
-      depth = std::max(depth, ++level_);
+      depth = (std::max)(depth, ++level_);
       put_nested(value);
       --level_;
     }
@@ -96,7 +96,7 @@ class wire_size : public byte_archive<wire_size> {
       ++bytes;  // the value of a register that is never sent need not be serializable
     }
     if constexpr (one_of<T, appended_fields>) {  // they are sent as one vector of bytes
-      most_elements = std::max(most_elements, bytes - before);
+      most_elements = (std::max)(most_elements, bytes - before);
     } else if constexpr (one_of<T, std::vector, std::set, std::map>) {
       if (bytes - before < varint_bytes(value.size()) + value.size()) refuse_empty_elements();
     }
@@ -115,10 +115,10 @@ class wire_size : public byte_archive<wire_size> {
 
 /// How large the values may be that an update writes. By default, there are no limits.
 struct size_limits {
-  std::size_t string_bytes = std::numeric_limits<std::size_t>::max();
-  std::size_t value_bytes = std::numeric_limits<std::size_t>::max();
-  std::size_t elements = std::numeric_limits<std::size_t>::max();
-  std::size_t depth = std::numeric_limits<std::size_t>::max();
+  std::size_t string_bytes = (std::numeric_limits<std::size_t>::max)();
+  std::size_t value_bytes = (std::numeric_limits<std::size_t>::max)();
+  std::size_t elements = (std::numeric_limits<std::size_t>::max)();
+  std::size_t depth = (std::numeric_limits<std::size_t>::max)();
   /// If not null, each successful check adds the bytes that it has measured, and 16 more.
   std::size_t* written = nullptr;
 
@@ -128,8 +128,8 @@ struct size_limits {
   static constexpr size_limits of(const WireLimits& most) noexcept {
     const std::size_t part = most.frame_bytes / 2;
     return {most.string_bytes,
-            std::min(part - std::min<std::size_t>(part, 128),
-                     most.elements - std::min<std::size_t>(most.elements / 2, 1024)),
+            (std::min)(part - std::min<std::size_t>(part, 128),
+                       most.elements - std::min<std::size_t>(most.elements / 2, 1024)),
             most.elements, most.depth};
   }
 };

@@ -16,16 +16,14 @@ namespace hearsay::detail {
 
 /// Numbers a slot; `no_slot` is none.
 using slot_number = std::uint32_t;
-inline constexpr slot_number no_slot = std::numeric_limits<slot_number>::max();
+inline constexpr slot_number no_slot = (std::numeric_limits<slot_number>::max)();
 
 /// This many entries are searched one by one. A small set in a map would spend more memory on indexes than on
 /// its elements.
 inline constexpr slot_number few_slots = 4;
 
 /// Whether so many slots are free that it pays to rebuild a store. That costs O(1) for each removal.
-constexpr bool is_sparse(std::size_t used, std::size_t slots) noexcept {
-  return slots > 1024 && used < slots / 2;
-}
+constexpr bool is_sparse(std::size_t used, std::size_t all) noexcept { return all > 1024 && used < all / 2; }
 
 /// What a slot_table keeps on the heap. It does not name the type of the values, so all tables share its
 /// code.

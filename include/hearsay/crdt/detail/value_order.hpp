@@ -73,7 +73,7 @@ std::weak_ordering compare(const T& a, const T& b) {
     return order;
   } else if constexpr (standard_container<T>) {
     signed_walk first(a), second(b);
-    for (auto left = std::min(a.size(), b.size()); left != 0; --left) {
+    for (auto left = (std::min)(a.size(), b.size()); left != 0; --left) {
       if (const auto order = detail::compare(first.next(), second.next()); std::is_neq(order)) return order;
     }
     return a.size() <=> b.size();

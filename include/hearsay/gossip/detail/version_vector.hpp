@@ -103,7 +103,7 @@ class recent_changes {
 
  private:
   std::map<replica_id, past> hot_;
-  instant oldest_ = instant::max();  // no change is older
+  instant oldest_ = (instant::max)();  // no change is older
 };
 
 /// A selection of entries of a version vector, mostly in one or two bytes each. An origin is encoded as the

@@ -127,7 +127,7 @@ struct plain<T> {
     const std::size_t what = detail::pick<9, 4, 3, 1>(c);
     if (what == 3) return detail::note_call(c, "clear"), all.clear(), x.clear(me);
     const std::size_t position = c.below(all.size() + 1);
-    const std::size_t count = what == 0 ? 0 : std::min(c.below(std::size_t{4}), all.size() - position);
+    const std::size_t count = what == 0 ? 0 : (std::min)(c.below(std::size_t{4}), all.size() - position);
     const std::string typed = what == 1 ? "" : c.item<std::string>().substr(0, 3);
     detail::note_call(c, "replace", position, count, typed);
     all.replace(position, count, typed);

@@ -55,7 +55,7 @@ requires(hearsay::detail::causal_type<T> ? has_plain<T> : detail::plain_item<T>)
         what == push_back ? all.size() : c.below(all.size() + (what == insert ? 1 : 0));
     const auto at = [&](std::size_t i) { return all.begin() + static_cast<std::ptrdiff_t>(i); };
     if (what == erase) {
-      const std::size_t count = std::min(c.below(std::size_t{3}), all.size() - position);
+      const std::size_t count = (std::min)(c.below(std::size_t{3}), all.size() - position);
       all.erase(at(position), at(position + count));
       return detail::note_call(c, "erase", position, count), x.erase(me, position, count);
     }

@@ -44,7 +44,7 @@ struct model<lww_field<T>> {
       const auto there = left(i, all[i].saw);
       for (std::size_t j = 0; j < i; ++j) {
         const bool known = there.test(j) || all[j].replica == all[i].replica;
-        if (all[j].what.value && known) time = std::max(time, times[j] + 1);
+        if (all[j].what.value && known) time = (std::max)(time, times[j] + 1);
       }
       times.push_back(time);
     }

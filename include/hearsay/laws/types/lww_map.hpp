@@ -50,9 +50,9 @@ struct model<lww_map<K, V>> {
     for (std::size_t i = 0; i < all.size(); ++i) {
       const auto overwritten = latest(all[i].saw, all[i].what.key);
       auto time = all[i].wall << 16;
-      if (overwritten != all.size()) time = std::max(time, times[overwritten] + 1);
+      if (overwritten != all.size()) time = (std::max)(time, times[overwritten] + 1);
       for (std::size_t j = 0; j < i; ++j) {
-        if (all[j].replica == all[i].replica) time = std::max(time, times[j] + 1);
+        if (all[j].replica == all[i].replica) time = (std::max)(time, times[j] + 1);
       }
       times[i] = time;
     }

@@ -33,7 +33,7 @@ struct model<lww_register<T>> {
     for (std::size_t i = 0; i < all.size(); ++i) {
       auto time = all[i].wall << 16;
       for (std::size_t j = 0; j < i; ++j) {
-        if (all[i].saw.test(j) || all[j].replica == all[i].replica) time = std::max(time, times[j] + 1);
+        if (all[i].saw.test(j) || all[j].replica == all[i].replica) time = (std::max)(time, times[j] + 1);
       }
       times.push_back(time);
     }

@@ -44,7 +44,7 @@ std::map<K, std::int64_t> counted(std::span<const issued<counting<K>>> all, cons
       if (!some.test(i)) continue;
       for (const auto& [where, each] : told[i]) {
         reach& mine = sum[where];
-        mine = {std::max(mine.counted, each.counted), std::max(mine.erased, each.erased)};
+        mine = {(std::max)(mine.counted, each.counted), (std::max)(mine.erased, each.erased)};
       }
     }
     return sum;

@@ -31,7 +31,7 @@ struct model<text> {
     std::uint64_t place, amount;
     std::size_t position(std::size_t size) const { return static_cast<std::size_t>(place % (size + 1)); }
     std::size_t count(std::size_t size) const {
-      return std::min(static_cast<std::size_t>(amount + 1), size - position(size));
+      return (std::min)(static_cast<std::size_t>(amount + 1), size - position(size));
     }
     const std::vector<std::string>& characters() const {
       static const std::array<std::vector<std::string>, 4> strings{

@@ -57,15 +57,15 @@ struct known_batches {
 
 /// An action that the detector requests from its caller.
 struct intent {
-  membership::action action;      ///< the kind of the action
-  replica_id who{};               ///< the member concerned
-  std::string text{};             ///< an endpoint; in a report, the name of the member or a message
-  membership::kind kind{};        ///< the kind of the frame
-  bytes body{};                   ///< the body of the frame
-  membership::change change{};    ///< the change to report
-  known_batches batches{};        ///< from an ack
-  std::string endpoint{};         ///< in a report, that of the member
-  bool replaced = false;          ///< in a report of a death: a live member has the same name or endpoint
+  membership::action action;    ///< the kind of the action
+  replica_id who{};             ///< the member concerned
+  std::string text{};           ///< an endpoint; in a report, the name of the member or a message
+  membership::kind kind{};      ///< the kind of the frame
+  bytes body{};                 ///< the body of the frame
+  membership::change change{};  ///< the change to report
+  known_batches batches{};      ///< from an ack
+  std::string endpoint{};       ///< in a report, that of the member
+  bool replaced = false;        ///< in a report of a death: a live member has the same name or endpoint
 };
 
 /// The failure detector: decides which members are alive. It implements SWIM with Lifeguard (Dadgar, Phillips
@@ -254,7 +254,7 @@ class detector {
     intents_.push_back({.action = action::report, .who = who, .text = std::move(text), .change = what});
   }
   timestamp doubted_incarnation(const members& all, replica_id who) const;
-  void worsen_health() { health_ = options_.lifeguard ? std::min(health_ + 1, options_.max_health) : 0; }
+  void worsen_health() { health_ = options_.lifeguard ? (std::min)(health_ + 1, options_.max_health) : 0; }
   duration random_up_to(duration span) {
     return duration(static_cast<std::int64_t>(random_() % static_cast<std::uint64_t>(span.count() + 1)));
   }
@@ -284,11 +284,11 @@ class detector {
 
   std::vector<replica_id> hubs_;  // of this node, gone ones included; empty unless it is a leaf
   std::string via_;               // the hubs as announced
-  instant name_hubs_at_ = instant::max();
+  instant name_hubs_at_ = (instant::max)();
   bool accepted_ = false;                 // a peer has connected to the present endpoint
   std::optional<instant> dialled_since_;  // all frames since then have come over this node's connections
   instant next_hub_{0};                   // when to try another member as a hub
-  instant next_leaf_ = instant::max();    // when to probe the leaves after `last_leaf_`
+  instant next_leaf_ = (instant::max)();  // when to probe the leaves after `last_leaf_`
   replica_id last_leaf_{};
   bool any_leaves_ = false;  // some member is a leaf, or was one
 

@@ -34,7 +34,7 @@ descriptor close_on_exec(int number);
 /// A time as the milliseconds that `poll` and ZeroMQ take. Rounds up, so that no wait ends early. The result
 /// is never negative, which would mean no limit.
 constexpr int timeout_ms(std::chrono::nanoseconds time) {
-  constexpr std::chrono::milliseconds longest(std::numeric_limits<int>::max());
+  constexpr std::chrono::milliseconds longest((std::numeric_limits<int>::max)());
   return static_cast<int>(
       std::clamp(std::chrono::ceil<std::chrono::milliseconds>(time), {}, longest).count());
 }

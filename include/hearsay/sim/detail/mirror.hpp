@@ -38,7 +38,7 @@ class mirror {
     for (const auto& each : told.entries) {
       each.value ? void(entries_.insert_or_assign(each.key, *each.value)) : void(entries_.erase(each.key));
       if (ordered && each.value) {
-        const auto position = static_cast<std::ptrdiff_t>(std::min(each.position, order_.size()));
+        const auto position = static_cast<std::ptrdiff_t>((std::min)(each.position, order_.size()));
         order_.insert(order_.begin() + position, each.key);
       }
     }

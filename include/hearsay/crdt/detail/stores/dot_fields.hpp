@@ -224,7 +224,7 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   deadline next_deadline() const noexcept requires((ending<inner<I>> || ...)) {
     deadline first;
     for_each_store([&]<class Store>(auto, const Store& store) {
-      if constexpr (ending<Store>) first = std::min(first, store.next_deadline());
+      if constexpr (ending<Store>) first = (std::min)(first, store.next_deadline());
     });
     return first;
   }
@@ -245,7 +245,7 @@ class dot_fields<Fields, std::index_sequence<I...>> {
   timestamp newest() const noexcept requires((stamped<inner<I>> || ...)) {
     timestamp latest;
     for_each_store([&]<class Store>(auto, const Store& store) {
-      if constexpr (stamped<Store>) latest = std::max(latest, store.newest());
+      if constexpr (stamped<Store>) latest = (std::max)(latest, store.newest());
     });
     return latest;
   }

@@ -37,7 +37,7 @@ class dot_index {
       for (; bits != 0; bits &= bits - 1) {
         const int i = std::countr_zero(bits);
         const auto counter = each.number * 64 + static_cast<unsigned>(i);
-        if (!f(interval{counter, counter}, each.slots.begin()[each.place(i)])) return false;
+        if (!f(interval{counter, counter}, each.targets.begin()[each.place(i)])) return false;
       }
       return true;
     });
@@ -60,9 +60,9 @@ class dot_index {
   static constexpr std::uint64_t block_size = 64 * 256;  // counters
 
   struct chunk {
-    std::uint64_t number;              // of the counters 64 * number to 64 * number + 63
-    std::uint64_t live = 0;            // bit i: counter 64 * number + i is in the index
-    std::vector<slot_number> slots{};  // of these, in ascending order; or a place for each of the 64
+    std::uint64_t number;                // of the counters 64 * number to 64 * number + 63
+    std::uint64_t live = 0;              // bit i: counter 64 * number + i is in the index
+    std::vector<slot_number> targets{};  // of these, in ascending order; or a place for each of the 64
 
     // The bits of those that are in an interval, which has one of these 64 counters.
     std::uint64_t bits(interval within) const noexcept {
@@ -73,8 +73,8 @@ class dot_index {
     }
     // Where the slot of counter number i is, or belongs.
     std::ptrdiff_t place(int i) const noexcept {
-      if (slots.size() == 64) return i;
-      if (live >> i == 0) return static_cast<std::ptrdiff_t>(slots.size());
+      if (targets.size() == 64) return i;
+      if (live >> i == 0) return static_cast<std::ptrdiff_t>(targets.size());
       return std::popcount(live & ((std::uint64_t{1} << i) - 1));
     }
     void insert(int i, slot_number slot);

@@ -123,7 +123,7 @@ class dot_map {
     if (slot == no_slot || (hides && !entries_[slot].live())) return nullptr;
     return &entries_[slot].cell;
   }
-  const keyed_slots<entry>& slots() const noexcept { return entries_; }
+  const keyed_slots<entry>& entry_table() const noexcept { return entries_; }
   const Order& order() const noexcept { return order_; }
   const entry& operator[](slot_number slot) const noexcept { return entries_[slot]; }
   const_iterator begin() const { return entries_.begin(); }
@@ -322,12 +322,12 @@ class dot_map {
   }
   timestamp newest() const noexcept requires stamped<store> {
     timestamp latest;
-    entries_.for_each([&](const entry& each) { latest = std::max(latest, store_of(each.cell).newest()); });
+    entries_.for_each([&](const entry& each) { latest = (std::max)(latest, store_of(each.cell).newest()); });
     return latest;
   }
 
-  bool sparse() const noexcept requires requires(const Order& order) { order.slots(); }
-  { return is_sparse(size(), order_.slots()); }
+  bool sparse() const noexcept requires requires(const Order& order) { order.slot_count(); }
+  { return is_sparse(size(), order_.slot_count()); }
   void reserve(std::size_t more) { entries_.reserve(more); }
   leaf insert(replica_id by, interval run, const leaf& from) {
     typename store::leaf inner;

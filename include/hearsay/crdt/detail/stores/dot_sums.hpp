@@ -92,14 +92,14 @@ class dot_sums : public dot_values<tally, boxed<tally_index>> {
   /// The common case of `count`: the replica continues a sum, and all numbers are far from their limits.
   /// Otherwise returns false and does nothing. `seen` and `delta` must be empty.
   bool count_on(replica& by, std::uint64_t amount, bool down, causal_context& seen, dot_sums& delta) {
-    constexpr std::int64_t far = std::int64_t{1} << 61;
+    constexpr std::int64_t bound = std::int64_t{1} << 61;
     dot at;
     for_each(by.author(), {1, UINT64_MAX}, [&](interval run, leaf) {
       return at = {by.author(), run.lo}, true;
     });
     if (at.counter == 0) return false;
     tally& mine = *find(at);
-    if (((mine.up | mine.down | amount) >> 61) != 0 || (size() > 1 && (sum() < -far || far < sum())))
+    if (((mine.up | mine.down | amount) >> 61) != 0 || (size() > 1 && (sum() < -bound || bound < sum())))
       return false;
     if (mine.erased() || (mine.until != deadline() && mine.until.passed(by.time().wall()))) return false;
     tally next = mine;

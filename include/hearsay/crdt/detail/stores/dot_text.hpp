@@ -151,7 +151,7 @@ class dot_text {
   bool for_each_piece(replica_id by, interval within, F&& f) const {
     const auto call = [&](const text_piece& piece) {
       if (piece.size == 0 || piece.first.by != by) return true;
-      const interval part{std::max(piece.first.counter, within.lo), std::min(piece.last(), within.hi)};
+      const interval part{(std::max)(piece.first.counter, within.lo), (std::min)(piece.last(), within.hi)};
       return part.hi < part.lo || f(piece, part);
     };
     if (!many_) return call(one_);
@@ -347,8 +347,8 @@ class dot_text {
                         const text_link& place) {
     const auto& [by, counter] = place.parent;
     const std::uint64_t right = place.right ? 1 : 0, distance = at.counter - counter;
-    const bool near = by == at.by && distance < longest_distance;
-    std::uint64_t link = counter == 0 ? 0 : near ? 2 * distance + 1 + right : 1 + right;
+    const bool nearby = by == at.by && distance < longest_distance;
+    std::uint64_t link = counter == 0 ? 0 : nearby ? 2 * distance + 1 + right : 1 + right;
     out(CEREAL_NVP(link));
     if (link == 0 || link > 2) return;
     auto& replica = numbers[by];

@@ -215,7 +215,7 @@ class dot_values {
 
  private:
   leaf note_end(const Payload& added) noexcept {
-    if constexpr (ends) many_->first_end = std::min(many_->first_end, added.until);
+    if constexpr (ends) many_->first_end = (std::min)(many_->first_end, added.until);
     return &added;
   }
   void forget_end([[maybe_unused]] const Payload& gone) noexcept {

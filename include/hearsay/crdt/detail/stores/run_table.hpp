@@ -38,11 +38,11 @@ class run_table {
     if (at != runs_.end() && at->first < dot{by, dots.lo}) {
       auto& run = (at++)->second;
       if (run.hi > dots.hi) runs_.emplace_hint(at, dot{by, dots.hi + 1}, run);
-      dots_ -= std::min(run.hi, dots.hi) - dots.lo + 1;
+      dots_ -= (std::min)(run.hi, dots.hi) - dots.lo + 1;
       run.hi = dots.lo - 1;
     }
     while (at != runs_.end() && at->first <= dot{by, dots.hi}) {
-      dots_ -= std::min(at->second.hi, dots.hi) - at->first.counter + 1;
+      dots_ -= (std::min)(at->second.hi, dots.hi) - at->first.counter + 1;
       auto gone = runs_.extract(at++);
       if (gone.mapped().hi <= dots.hi) continue;
       gone.key().counter = dots.hi + 1;
@@ -56,11 +56,11 @@ class run_table {
   template <class F>
   bool for_each(replica_id by, interval within, F&& f) const {
     for (auto at = first_within(by, within.lo); at != runs_.end() && at->first <= dot{by, within.hi};) {
-      interval run{std::max(at->first.counter, within.lo), at->second.hi};
+      interval run{(std::max)(at->first.counter, within.lo), at->second.hi};
       const auto value = at->second.value;
       while (++at != runs_.end() && at->first == dot{by, run.hi + 1} && at->second.value == value)
         run.hi = at->second.hi;
-      run.hi = std::min(run.hi, within.hi);
+      run.hi = (std::min)(run.hi, within.hi);
       if (!f(run, value)) return false;
     }
     return true;

@@ -74,7 +74,7 @@ class tree_order {
     update(slot, entries[slot].cell.edge().first, entries);
   }
   void gone(slot_number slot, const auto& entries) noexcept { update(slot, {}, entries); }
-  std::size_t slots() const noexcept { return body_ ? body_->views.size() : 0; }
+  std::size_t slot_count() const noexcept { return body_ ? body_->views.size() : 0; }
   std::size_t heap() const noexcept;
 
   /// The number of items that have an edge.

@@ -33,7 +33,7 @@ std::string_view to_string(obstacle) noexcept;
 struct refusal {
   obstacle reason;                           ///< the obstacle
   std::string text{};                        ///< for the event
-  instant retry = instant::max();            ///< when to try again
+  instant retry = (instant::max)();          ///< when to try again
   std::optional<std::vector<bytes>> rest{};  ///< what has to wait, if something was merged
 };
 
@@ -44,7 +44,7 @@ struct set_aside_delta {
   /// object that a peer has sent.
   dot batch;
   obstacle reason = obstacle::unopened;  ///< why it is set aside
-  instant retry = instant::max();        ///< when to try again; `max()`: when the object is opened
+  instant retry = (instant::max)();      ///< when to try again; `max()`: when the object is opened
   instant since{0};                      ///< when it was set aside
   /// True for a part of a state from this node's storage. An earlier process has merged it, so its stamps are
   /// accepted, and it counts against no limit.

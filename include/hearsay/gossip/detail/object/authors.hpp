@@ -58,8 +58,8 @@ class authors {
 
   /// Leaves out the generations below this one.
   void skip_to(std::uint64_t generation) {
-    generation_ = std::max(generation_, generation);
-    unused_ = std::max(unused(), generation_);
+    generation_ = (std::max)(generation_, generation);
+    unused_ = (std::max)(unused(), generation_);
   }
 
   /// Chooses a generation that no other process uses. It is far above those of the `objects` that this one
@@ -79,7 +79,7 @@ class authors {
     b.skip_to(a.generation_);
     a.takes_tickets_ = b.takes_tickets_ = a.takes_tickets_ && b.takes_tickets_;
     // An earlier holder of the ticket may have used the other object's era in an earlier era of this one.
-    if (a.era_ != b.era_) a.era_ = b.era_ = std::max({a.era_, b.era_, a.private_, b.private_});
+    if (a.era_ != b.era_) a.era_ = b.era_ = (std::max)({a.era_, b.era_, a.private_, b.private_});
   }
 
  private:

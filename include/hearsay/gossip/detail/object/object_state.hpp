@@ -53,7 +53,7 @@ class object_state {
   /// Tombstones that take less memory are no problem to report.
   static constexpr std::size_t much_waste = std::size_t{16} << 20;
   /// A budget for `merge` that leaves nothing.
-  static constexpr std::size_t all_at_once = std::numeric_limits<std::size_t>::max();
+  static constexpr std::size_t all_at_once = (std::numeric_limits<std::size_t>::max)();
 
   /// Takes over the parts of a delta, and merges about `budget` bytes of all parts that are left. Neither
   /// the program nor a listener sees the state before all are merged: a thread of the program that locks

@@ -27,7 +27,7 @@ class sweeper {
   bool sweep(any_value& state, const std::function<bool(replica_id)>& is_final, const cutoffs& expired,
              instant now, any_value& removed);
   /// Makes a sweep due.
-  void hurry() { next_sweep_ = instant::min(); }
+  void hurry() { next_sweep_ = (instant::min)(); }
 
   /// About how much memory the tombstones took after the last sweep.
   std::size_t kept_bytes() const { return kept_bytes_; }
@@ -40,7 +40,7 @@ class sweeper {
  private:
   bool ages_due(const cutoffs& expired) const;
 
-  instant next_sweep_ = instant::min();
+  instant next_sweep_ = (instant::min)();
   std::uint64_t aged_at_ = 0;  // when the tombstones last grew older, in ms since 1970
   bytes saved_;
   bool restored_ = true;  // false until the tombstones have the ages in `saved_`

@@ -60,7 +60,7 @@ class watch_inbox final : public inbox_of<T> {
     for (const auto& each : keys.all) touched_.emplace(each.first);
     if constexpr (!hearsay::detail::reports_keys<T>)
       keyed::for_each_changed(changes, [&](key each) { touched_.emplace(each); });
-    again_ = keys.incomplete || touched_.size() > std::max(most_keys, keyed::size(state));
+    again_ = keys.incomplete || touched_.size() > (std::max)(most_keys, keyed::size(state));
     if (again_) touched_ = {};
   }
   void restart(const T&, const T&) override { clear(); }

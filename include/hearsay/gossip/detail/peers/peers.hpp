@@ -37,11 +37,11 @@ struct peer {
   unsigned unanswered = 0;   ///< hellos since its last frame; rounds prefer peers with 0
   instant demoted_until{0};  ///< rounds leave the peer out until then
   duration rtt{0};           ///< the average time of an answer, 0 until measured
-  duration shortest_trip = duration::max();  ///< the shortest time of an answer
-  std::uint8_t room = 14;                    ///< how much data to ask it for at once; see `demand::room`
-  std::uint64_t agreed = 0;                  ///< the hash of the last version vector that both nodes had
-  instant next_offer{0};                     ///< when it may be told again to compare its objects
-  instant next_warning{0};                   ///< when it may be warned again that its clock is ahead
+  duration shortest_trip = (duration::max)();  ///< the shortest time of an answer
+  std::uint8_t room = 14;                      ///< how much data to ask it for at once; see `demand::room`
+  std::uint64_t agreed = 0;                    ///< the hash of the last version vector that both nodes had
+  instant next_offer{0};                       ///< when it may be told again to compare its objects
+  instant next_warning{0};                     ///< when it may be warned again that its clock is ahead
   instant busy_until{0};        ///< when the data sent to it so far is used up at `options::answer_rate`
   shipment sent{};              ///< the last one
   dot own_sent{};               ///< the last batch of this node that it was sent
@@ -196,8 +196,8 @@ class peer_table {
   std::vector<replica_id> deck_;
   std::vector<replica_id> neighbours_;
   std::size_t members_ = 0;
-  instant hello_at_ = instant::max();  // no hello is due before
-  duration usual_trip_{0};             // average round-trip time of all peers, 0 until measured
+  instant hello_at_ = (instant::max)();  // no hello is due before
+  duration usual_trip_{0};               // average round-trip time of all peers, 0 until measured
 };
 
 }  // namespace hearsay::gossip

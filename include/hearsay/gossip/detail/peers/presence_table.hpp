@@ -77,18 +77,18 @@ class presence_table {
   /// Does all work that is due.
   void tick(instant now);
   /// When `tick` must be called next.
-  instant next() const { return std::min({send_at_, repeat_at_, expire_at_}); }
+  instant next() const { return (std::min)({send_at_, repeat_at_, expire_at_}); }
 
  private:
   struct value {
     std::uint64_t version = 0;
-    std::optional<bytes> content{};      // nothing if it was withdrawn
-    instant until{0};                    // when it ends; if it was withdrawn, when its version is forgotten
-    instant remind_at = instant::max();  // when to wake the client whose value it is
+    std::optional<bytes> content{};        // nothing if it was withdrawn
+    instant until{0};                      // when it ends; if it was withdrawn, when its version is forgotten
+    instant remind_at = (instant::max)();  // when to wake the client whose value it is
   };
   using key = std::pair<topic, replica_id>;
 
-  void schedule(instant now) { send_at_ = std::min(send_at_, std::max(now, earliest_)); }
+  void schedule(instant now) { send_at_ = (std::min)(send_at_, (std::max)(now, earliest_)); }
   void send(instant now);
   void remind(replica_id who);
   void expire(instant now);
@@ -100,10 +100,10 @@ class presence_table {
   std::map<key, replica_id> unsent_;  // new values, and the peer that has sent them
   key last_sent_{};
   std::map<topic, std::list<listener>> listeners_;
-  instant send_at_ = instant::max();    // when to send `unsent_`
-  instant earliest_{0};                 // nothing is sent before that
-  instant repeat_at_ = instant::max();  // when to publish this node's values again
-  instant expire_at_ = instant::max();  // when the next value of another node ends
+  instant send_at_ = (instant::max)();    // when to send `unsent_`
+  instant earliest_{0};                   // nothing is sent before that
+  instant repeat_at_ = (instant::max)();  // when to publish this node's values again
+  instant expire_at_ = (instant::max)();  // when the next value of another node ends
 };
 
 }  // namespace hearsay::gossip
