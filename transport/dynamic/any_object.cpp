@@ -98,7 +98,7 @@ subscription shared<tree<document>>::watch(dynamic::value_listener listen, watch
 namespace dynamic {
 namespace {
 
-subscription watch_as_json(shared<document>& object, news_listener listen) {
+subscription watch_as_json(const shared<document>& object, news_listener listen) {
   return object.on_patch([listen = std::move(listen)](const json& patch) {
     json made{{"all", patch.front().at("path").get_ref<const std::string&>().empty()}};
     made["patch"] = patch;
@@ -107,7 +107,7 @@ subscription watch_as_json(shared<document>& object, news_listener listen) {
 }
 
 template <class T>
-subscription watch_as_json(shared<T>& object, news_listener listen) {
+subscription watch_as_json(const shared<T>& object, news_listener listen) {
   if constexpr (single_value<T>) {
     return object.watch(value_listener{std::move(listen)});
   } else {
@@ -184,7 +184,7 @@ bool any_object::is_bottom() const {
   return std::visit([&](const auto& object) { return object.read(look); }, handle_);
 }
 
-any_object::outcome any_object::apply(const json& operation) {
+any_object::outcome any_object::apply(const json& operation) const {
   outcome result;
   const auto change = [&](auto& state, replica& me) {
     result = dynamic::apply_to(state, me, type(), operation);
@@ -198,20 +198,20 @@ any_object::json any_object::query(const json& question) const {
   return type() == kind::tree ? as<tree<document>>().read(look) : as<document>().read(look);
 }
 
-subscription any_object::watch(std::function<void(const json& news)> listen) {
+subscription any_object::watch(std::function<void(const json& news)> listen) const {
   return std::visit([&](auto& object) { return dynamic::watch_as_json(object, std::move(listen)); }, handle_);
 }
 
-subscription any_object::watch_items(std::function<void(const json& news)> listen) {
+subscription any_object::watch_items(std::function<void(const json& news)> listen) const {
   const auto tell = [copy = std::make_shared<tree<document>>(), listen = std::move(listen)](auto& news) {
     listen(dynamic::news_json(news.again, dynamic::values_in(news, *copy)));
   };
   return as<tree<document>>().watch(dynamic::copy_listener<tree<document>>{tell});
 }
 
-subscription any_object::on_change(std::function<void()> listen) {
+subscription any_object::on_change(std::function<void()> listen) const {
   return std::visit(
-      [&]<class T>(shared<T>& object) {
+      [&]<class T>(const shared<T>& object) {
         return object.on_change([listen = std::move(listen)](const T&) { listen(); }, {.local = true});
       },
       handle_);

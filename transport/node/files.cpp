@@ -89,7 +89,7 @@ std::string file_info::hash_text() const { return transport::hexadecimal(hash); 
 
 std::string files::type() { return type_name<transport::file_names>(); }
 
-file_info files::put(const std::string& name, std::istream& from) {
+file_info files::put(const std::string& name, std::istream& from) const {
   if (from.fail())
     throw std::invalid_argument(fmt::format(
         "hearsay: the file '{}' was not put, because its stream has failed. Check that it is open", name));
@@ -156,7 +156,7 @@ bool files::get_local(const std::string& name, std::ostream& to) const {
   });
 }
 
-bool files::erase(const std::string& name) {
+bool files::erase(const std::string& name) const {
   return state_->names.update([&](transport::file_names& all, replica& me) {
     const bool known = all.contains(name);
     all.erase(me, name);
@@ -178,7 +178,7 @@ std::uint64_t files::received(const std::string& name) const {
 
 std::vector<std::string> files::names(std::string_view prefix) const { return state_->names.keys(prefix); }
 
-subscription files::watch(listener listen) {
+subscription files::watch(listener listen) const {
   const auto each_entry = [listen = std::move(listen)](const news<transport::file_names>& told) {
     for (const auto& each : told.entries) {
       if (each.value != each.old) listen(each.key, each.value);

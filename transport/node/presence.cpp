@@ -14,7 +14,7 @@ namespace hearsay::detail {
 presence_topic::presence_topic(core_ptr core, const std::string& name)
     : core_(std::move(core)), topic_(wire::hash(name)) {}
 
-void presence_topic::publish(std::optional<bytes> value) {
+void presence_topic::publish(std::optional<bytes> value) const {
   core_->run([&](gossip::engine& engine) {
     engine.presences().publish(topic_, std::move(value), transport::steady_now());
   });
@@ -26,7 +26,7 @@ std::map<replica_id, bytes> presence_topic::others() const {
   return all;
 }
 
-subscription presence_topic::on_change(std::function<void()> listen) {
+subscription presence_topic::on_change(std::function<void()> listen) const {
   const auto due = std::make_shared<std::atomic<bool>>(false);
   const auto callback = core_.add_listener("presence", [due, listen = std::move(listen)] {
     due->store(false);

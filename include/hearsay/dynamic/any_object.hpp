@@ -75,6 +75,11 @@ class any_object {
   decltype(auto) visit(Use&& use) {
     return std::visit(std::forward<Use>(use), handle_);
   }
+  /// The same with a `const` handle.
+  template <class Use>
+  decltype(auto) visit(Use&& use) const {
+    return std::visit(std::forward<Use>(use), handle_);
+  }
 
   /// A copy of the content: a number for a counter, a string for a text, an ascending array for a set, and
   /// an object for the other kinds with keys. A tree is an array of `{"id", "parent", "value"}`, with each
@@ -108,7 +113,7 @@ class any_object {
   ///
   /// docs/guide/kinds.md lists the operations of a document and of a tree. They throw `std::out_of_range` for
   /// a path, an item or a position that is not there.
-  outcome apply(const json& operation);
+  outcome apply(const json& operation) const;
   /// Reads a part of a document or a tree: `plan.query({{"ask", "keys"}, {"path", "/shop"}})`. The same page
   /// lists the questions. Throws like `apply`.
   json query(const json& question) const;
@@ -121,13 +126,13 @@ class any_object {
   /// string such as "over 9223372036854775807"; such a key of counters is left out. For a document, `patch`
   /// has a JSON Patch in the place of `values`; see `shared::on_patch`. The listener runs like one of
   /// `shared::watch`.
-  [[nodiscard]] subscription watch(std::function<void(const json& news)> listen);
+  [[nodiscard]] subscription watch(std::function<void(const json& news)> listen) const;
   /// The same for a tree, with only the items that have changed. Their ids are the keys, and each value is
   /// `{"parent", "order", "value"}`. Siblings ascend by the string "order". This includes the items in the
   /// trash. The subscription keeps a copy of the tree. Throws `std::invalid_argument` for another kind.
-  [[nodiscard]] subscription watch_items(std::function<void(const json& news)> listen);
+  [[nodiscard]] subscription watch_items(std::function<void(const json& news)> listen) const;
   /// Calls `listen()` after changes, those on this node included, and makes no JSON for that.
-  [[nodiscard]] subscription on_change(std::function<void()> listen);
+  [[nodiscard]] subscription on_change(std::function<void()> listen) const;
 
  private:
   template <class Handle, std::size_t I = 0>

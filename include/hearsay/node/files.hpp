@@ -60,7 +60,7 @@ class files {
   /// Throws `std::invalid_argument` if the stream has failed already, as one does whose file does not exist.
   /// Throws `gossip::storage_error` if the bytes cannot be saved or the node has stopped, and passes on what
   /// the stream's buffer throws. Nothing has changed then.
-  file_info put(const std::string& name, std::istream& from);
+  file_info put(const std::string& name, std::istream& from) const;
 
   /// Writes a file to a stream. Waits until the name and all bytes have arrived, which then come before those
   /// of other files. Returns false, and writes nothing, if that takes longer than `timeout` or the node
@@ -72,7 +72,7 @@ class files {
   bool get_local(const std::string& name, std::ostream& to) const;
 
   /// Erases a file on all nodes, which then delete its bytes. Returns whether this node has known the name.
-  bool erase(const std::string& name);
+  bool erase(const std::string& name) const;
 
   /// The file with a name, or nothing.
   std::optional<file_info> find(const std::string& name) const;
@@ -86,7 +86,7 @@ class files {
   using listener = std::function<void(const std::string& name, const std::optional<file_info>& file)>;
   /// Calls a listener for each file, and then for each change on any node. The bytes may not be here yet, so
   /// the listener can call `get`. It runs like one of `shared::watch`.
-  [[nodiscard]] subscription watch(listener listen);
+  [[nodiscard]] subscription watch(listener listen) const;
 
   /// The name of the type of such an object, as `node::objects` lists it.
   static std::string type();

@@ -26,9 +26,9 @@ class presence_topic {
  public:
   presence_topic(core_ptr core, const std::string& name);
 
-  void publish(std::optional<bytes> value);
+  void publish(std::optional<bytes> value) const;
   std::map<replica_id, bytes> others() const;
-  subscription on_change(std::function<void()> listen);
+  subscription on_change(std::function<void()> listen) const;
 
  private:
   core_ptr core_;
@@ -54,9 +54,9 @@ class presence {
  public:
   /// Publishes the value of this node. Throws `std::length_error` if it is encoded in more than
   /// `gossip::options::presence_bytes`.
-  void set(const T& value) { topic_.publish(wire::encode(value)); }
+  void set(const T& value) const { topic_.publish(wire::encode(value)); }
   /// Withdraws the value of this node.
-  void clear() { topic_.publish(std::nullopt); }
+  void clear() const { topic_.publish(std::nullopt); }
 
   /// The values of the other nodes.
   std::map<replica_id, T> others() const {
@@ -73,7 +73,7 @@ class presence {
 
   /// Calls `listen()` after values of other nodes have changed or disappeared. The rules for listeners are
   /// those of shared::on_change. Changes that come while it runs cause one more call.
-  [[nodiscard]] subscription on_change(std::function<void()> listen) {
+  [[nodiscard]] subscription on_change(std::function<void()> listen) const {
     return topic_.on_change(std::move(listen));
   }
 

@@ -50,7 +50,8 @@ struct handle_access {
 }  // namespace detail
 
 /// A handle to a replicated object of type `T`, as `node::open` returns it. Copies refer to the same object.
-/// A class can keep it as a member:
+/// As with a pointer, a `const` handle can change its object, so a lambda can capture one by value. A class
+/// can keep it as a member:
 ///
 ///     class shop {
 ///       hearsay::node node_;
@@ -97,7 +98,7 @@ class shared {
   /// again. Changes that it has made before stay. Within another update or a read, the outermost one is
   /// repeated instead.
   template <class Change>
-  void update(Change&& change) {
+  void update(Change&& change) const {
     core_.wait_to_update(*object_);
     const bool many =
         with_lock([&] { return object_->update(writer(), change, [this] { core_.touched(object_); }); });
@@ -110,7 +111,7 @@ class shared {
   ///       return counter.value();
   ///     });
   template <detail::has_result<T, replica> Change>
-  auto update(Change&& change) {
+  auto update(Change&& change) const {
     return detail::with_result<T, replica>(change, [this](auto plain) { this->update(plain); });
   }
 
@@ -223,7 +224,7 @@ class shared {
   /// next call has all entries. The first call may come before `watch` has returned. No call begins after
   /// `node::stop`, which also destroys the listener.
   template <class Listen>
-  [[nodiscard]] subscription watch(Listen listen, watch_options options = {}) {
+  [[nodiscard]] subscription watch(Listen listen, watch_options options = {}) const {
     static_assert(detail::has_keys<T>,
                   "hearsay: `watch` is for sets, maps, lists, records and products. Use `on_change` for a "
                   "counter, a register, a flag or a text");
@@ -244,7 +245,7 @@ class shared {
   /// After `node::erase`, it is the whole state. The listener runs like one of `watch`.
   ///
   /// A slow listener delays itself, and the listeners of `on_erase` for the same object.
-  [[nodiscard]] subscription on_change(listener listen, gossip::listen_options options = {}) {
+  [[nodiscard]] subscription on_change(listener listen, gossip::listen_options options = {}) const {
     return subscribe(std::make_shared<gossip::change_inbox<T>>(options), std::move(listen));
   }
 
@@ -252,8 +253,8 @@ class shared {
   /// object were erased, or their deadline has passed: calls `listen(keys)` with a std::vector. Keys that are
   /// back at the time of the call are left out. It never runs at the same time as a listener of `on_change`
   /// for the same object.
-  [[nodiscard]] subscription on_erase(erase_listener listen,
-                                      gossip::listen_options options = {}) requires detail::erases_keys<T> {
+  [[nodiscard]] subscription on_erase(
+      erase_listener listen, gossip::listen_options options = {}) const requires detail::erases_keys<T> {
     return subscribe(std::make_shared<gossip::erase_inbox<T>>(options), std::move(listen));
   }
 
@@ -267,7 +268,7 @@ class shared {
   /// merge while they wait. The subscription keeps a copy of the document. The listener runs like one of
   /// `watch`.
   template <class Listen>
-  [[nodiscard]] subscription on_patch(Listen listen) requires requires(const T& state) {
+  [[nodiscard]] subscription on_patch(Listen listen) const requires requires(const T& state) {
     listen(state.whole_patch());
   }
   {
@@ -282,7 +283,8 @@ class shared {
   /// The first form of `on_change`, which listens as long as the node runs: calls `listen(state, changes)`.
   template <class Listen>
   requires(std::invocable<Listen&, const T&, const T&> && !std::invocable<Listen&, const T&>)
-      [[deprecated("keep the subscription of a listener with one argument")]] void on_change(Listen listen) {
+      [[deprecated("keep the subscription of a listener with one argument")]] void on_change(
+          Listen listen) const {
     subscription kept = on_change(listener([object = object_, listen](const T& changes) {
       object->read([&](const T& state) { return listen(state, changes), 0; });
     }));
@@ -334,7 +336,7 @@ class shared {
   }
 
   template <class Inbox, class Listen>
-  subscription subscribe(std::shared_ptr<Inbox> box, Listen listen) {
+  subscription subscribe(std::shared_ptr<Inbox> box, Listen listen) const {
     const auto callback = core_.add_listener(name(), [object = object_, box, listen = std::move(listen)] {
       detail::rest_after(object->deliver(*box, listen));
     });
