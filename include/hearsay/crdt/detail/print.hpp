@@ -240,3 +240,35 @@ struct fmt::formatter<T> : fmt::formatter<std::string_view> {
     return context.out();
   }
 };
+
+// libc++ has std::format two versions before it has the macro. <chrono> has included most of it already.
+#if defined(__cpp_lib_format) || (defined(_LIBCPP_VERSION) && _LIBCPP_VERSION >= 170000)
+#include <format>
+
+namespace hearsay::detail {
+
+/// A range for which the standard library has a formatter of its own, as it does since C++23.
+template <class T>
+concept formatted_as_range =
+#ifdef __cpp_lib_format_ranges
+    std::ranges::input_range<T> && std::formattable < std::ranges::range_reference_t<T>,
+char > ;
+#else
+    false;
+#endif
+
+template <class T>
+concept needs_std_formatter = printable<T> && !formatted_as_range<T>;
+
+}  // namespace hearsay::detail
+
+/// std::format prints the same as fmt.
+template <hearsay::detail::needs_std_formatter T>
+struct std::formatter<T, char> : std::formatter<std::string_view> {
+  template <class Context>
+  typename Context::iterator format(const T& x, Context& context) const {
+    return std::formatter<std::string_view>::format(hearsay::detail::any_printable(x).text(), context);
+  }
+  void set_debug_format() = delete;  // otherwise a range would print each of its counters in quotes
+};
+#endif
