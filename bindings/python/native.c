@@ -172,7 +172,7 @@ FUNCTION(die_of_sigterm) {
 FUNCTION(stop_before_sigterm) {
   hearsay_node* node;
   ARGUMENTS("n", &node);
-  return stop_at_sigterm(node) ? Py_NewRef(Py_None) : PyErr_NoMemory();
+  return stop_at_sigterm(node) ? Py_NewRef(Py_None) : PyErr_SetFromErrno(PyExc_OSError);
 }
 
 FUNCTION(stop_after_interpreter) {

@@ -89,7 +89,7 @@ static int start_thread(void) {
   pthread_sigmask(SIG_BLOCK, &all, &before);
   const int failed = pthread_create(&thread, NULL, stop_nodes, NULL);
   pthread_sigmask(SIG_SETMASK, &before, NULL);
-  if (failed != 0) return close(ends[0]), close(ends[1]), 0;
+  if (failed != 0) return close(ends[0]), close(ends[1]), errno = failed, 0;
   pthread_detach(thread);
   nodes.process = getpid();
   if (told_process != getpid()) divert_sigterm_to(ends[1]);

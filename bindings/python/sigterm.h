@@ -12,7 +12,7 @@ void divert_sigterm_to(int descriptor);
 /* Ends the process as SIGTERM does by default. */
 void end_by_sigterm(void);
 /* SIGTERM stops the node, which saves or hands over its updates, and then ends the process. That needs no
- * GIL. Returns 0 if the system refuses. */
+ * GIL. Returns 0 and sets errno if the system refuses. */
 int stop_at_sigterm(hearsay_node* node);
 /* Stops all these nodes for the end of the process. The functions below never return
  * afterwards, and neither does `stop_at_sigterm`. */

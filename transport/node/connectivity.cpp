@@ -7,6 +7,18 @@
 #include "transport/system/system.hpp"
 
 namespace hearsay::transport {
+namespace {
+
+// A signal makes most calls of libzmq fail, even with SA_RESTART. Only here does a thread of the program make
+// such calls. The node's own thread blocks signals for good.
+std::optional<network> open_network(const node_options& options, const security* keys,
+                                    transport_counters& counters, reporter& log) {
+  if (options.server) return std::nullopt;
+  const blocked_signals meanwhile;
+  return std::optional<network>(std::in_place, options, keys, counters, log);
+}
+
+}  // namespace
 
 connectivity::connectivity(node_options& options, const security* keys, transport_counters& counters,
                            publisher& out, const std::function<void()>& wake)
@@ -14,8 +26,7 @@ connectivity::connectivity(node_options& options, const security* keys, transpor
       keys_(keys),
       counters_(counters),
       out_(out),
-      network_(options.server ? std::optional<network>()
-                              : std::optional<network>(std::in_place, options, keys, counters, out.log())),
+      network_(open_network(options, keys, counters, out.log())),
       seeds_(with_port(options), keys, wake),
       address_(options, seeds_, out.log(), wake) {}
 

@@ -2,6 +2,7 @@
 #include "transport/system/system.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -14,7 +15,9 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <system_error>
 #include <utility>
+#include <vector>
 
 namespace hearsay::transport {
 namespace {
@@ -89,15 +92,31 @@ std::size_t open_file_limit() {
   return static_cast<std::size_t>(limit.rlim_cur);
 }
 
-std::thread start_quiet_thread(std::function<void()> body) {
+void require_free_files(std::size_t count) {
+  std::vector<detail::descriptor> taken;
+  while (taken.size() < count) {
+    const auto [from, to] = open_pipe();
+    if (const int cause = errno; from < 0)
+      throw std::system_error(
+          cause, std::generic_category(),
+          fmt::format("a node needs {} free file descriptors for its network, and this process is near its "
+                      "limit of {}. Close some files, or raise ulimit -n",
+                      count, open_file_limit()));
+    taken.emplace_back(from);
+    taken.emplace_back(to);
+  }
+}
+
+blocked_signals::blocked_signals() {
   sigset_t all;
-  sigset_t before;
   sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);  // the new thread inherits the mask
-  const struct restore {
-    const sigset_t& mask;
-    ~restore() { pthread_sigmask(SIG_SETMASK, &mask, nullptr); }
-  } restored{before};
+  pthread_sigmask(SIG_SETMASK, &all, &before_);
+}
+
+blocked_signals::~blocked_signals() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
+
+std::thread start_quiet_thread(std::function<void()> body) {
+  const blocked_signals inherited;
   return std::thread(std::move(body));
 }
 

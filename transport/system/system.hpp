@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <csignal>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -64,6 +65,8 @@ inline std::chrono::nanoseconds steady_now() { return std::chrono::steady_clock:
 
 /// The maximum number of open files of this process.
 std::size_t open_file_limit();
+/// Throws `std::system_error` unless this process can open so many more files at the moment.
+void require_free_files(std::size_t count);
 
 /// Owns an object that a child process never destroys. A child has no threads that could be stopped, and must
 /// not touch the parent's sockets and files.
@@ -73,6 +76,18 @@ std::shared_ptr<T> of_this_process(T* made) {
             if (!here.inherited()) delete ended;
           }};
 }
+
+/// Blocks all signals for the calling thread while it exists. They are delivered afterwards.
+class blocked_signals {
+ public:
+  blocked_signals();
+  blocked_signals(const blocked_signals&) = delete;
+  blocked_signals& operator=(const blocked_signals&) = delete;
+  ~blocked_signals();
+
+ private:
+  sigset_t before_{};
+};
 
 /// Starts a thread that blocks all signals, so that the program's own threads receive them.
 std::thread start_quiet_thread(std::function<void()> body);

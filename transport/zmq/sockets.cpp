@@ -15,6 +15,7 @@
 #include <hearsay/node/detail/object_mutex.hpp>
 #include <hearsay/node/detail/system_calls.hpp>
 
+#include "transport/system/system.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
@@ -56,6 +57,9 @@ void check_library() {
 }
 
 std::shared_ptr<zmq::context_t> make_context(const node_options& options, bool shared) {
+  // libzmq aborts the process if it gets no descriptor while it starts its threads or binds a socket. That
+  // takes 11 of them on Linux, and 17 where each socket has a pair.
+  require_free_files(20);
   // One I/O thread handles gigabits per second; the node's thread is the bottleneck. Each link has three
   // sockets: the DEALER and both ends of its monitor. The inbox has three, too. libzmq frees a closed socket
   // later on another thread, and much later on a busy machine. So the limit leaves room for links that are
