@@ -27,6 +27,10 @@ function(hearsay_library component)
     add_library(${target} ${ARGN})
     target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
     hearsay_warnings(${target})
+    # A program may use its node until the process ends, so no static variable may be destroyed. A simulation is over by then.
+    if(HEARSAY_WERROR AND CMAKE_CXX_COMPILER_ID MATCHES Clang AND NOT component STREQUAL sim)
+      target_compile_options(${target} PRIVATE -Wexit-time-destructors)
+    endif()
     if(NOT WIN32) # lets a linker with --gc-sections drop what a program does not use
       target_compile_options(${target} PRIVATE -ffunction-sections -fdata-sections)
     endif()

@@ -4,6 +4,15 @@
 #include <hearsay/wire/writer.hpp>
 
 namespace hearsay::wire {
+namespace {
+
+// cereal looks up class versions in a static table, also for a write from the destructor of a global object.
+// This function runs before the constructors of such objects, so the table outlives them.
+[[gnu::constructor(101)]] void create_version_table() {
+  cereal::detail::StaticObject<cereal::detail::Versions>::getInstance();
+}
+
+}  // namespace
 
 writer::writer(bytes& out, const limits& most)
     : base(this), out_(out), limits_(most), at_(out.data() + out.size()), end_(at_) {}

@@ -26,7 +26,7 @@ using kinds = path_store::kinds;
 
 // What the program has read of a key or an element that it did not know.
 const json& unseen() {
-  static const json none(json::value_t::discarded);
+  static const auto& none = *new json(json::value_t::discarded);
   return none;
 }
 

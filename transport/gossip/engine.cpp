@@ -260,7 +260,7 @@ std::uint64_t engine::touches() const { return parts_->ledger.flushes.touches();
 bool engine::has_flushed(std::uint64_t touches) const { return parts_->ledger.flushes.has_flushed(touches); }
 
 const membership::members& engine::known_members() const {
-  static const membership::members none;
+  static const auto& none = *new membership::members();
   return parts_->group ? parts_->group->known() : none;
 }
 
@@ -357,7 +357,8 @@ bool engine::is_confirmed() const { return !pending() && parts_->delivery.is_con
 
 bool engine::is_written() const {
   const auto& records = parts_->ledger.recorder;
-  return !pending() && !transferring() && (!records || (!records->running() && records->has_written(records->copies())));
+  return !pending() && !transferring() &&
+         (!records || (!records->running() && records->has_written(records->copies())));
 }
 
 void engine::on_files(std::function<void(replica_id from, file_message)> take) {

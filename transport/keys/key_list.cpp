@@ -108,7 +108,7 @@ class verified_statements {
 };
 
 void verify(const key_statement& statement) {
-  static verified_statements known;
+  static auto& known = *new verified_statements;
   if (statement.name.size() > longest_name) throw decode_error("a name in the list of keys is too long");
   transport::init_sodium();
   const auto hash = verified_statements::hash_of(statement);

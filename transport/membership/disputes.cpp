@@ -18,7 +18,7 @@ bool older(const members& all, replica_id a, replica_id b) {
 }  // namespace
 
 const std::set<replica_id>& disputes::users_of(const users& all, const std::string& key) {
-  static const std::set<replica_id> nobody;
+  static const auto& nobody = *new std::set<replica_id>();
   const auto found = all.find(key);
   return found == all.end() ? nobody : found->second;
 }

@@ -18,6 +18,19 @@ namespace hearsay::websocket {
 
 namespace ssl = asio::ssl;
 
+namespace {
+
+// OpenSSL and Asio clean up at the end of the process, but a global object may still use its node after that.
+// This function runs before the constructors of such objects, so what it creates outlives them.
+[[gnu::constructor(101)]] void keep_tls_until_the_end() {
+#ifdef OPENSSL_INIT_NO_ATEXIT
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
+#endif
+  const ssl::detail::openssl_init<> creates_the_state_of_asio;
+}
+
+}  // namespace
+
 struct dialler::state {
   /// A lookup that hangs keeps its thread, so further ones fail at once.
   static constexpr std::size_t most_lookups = 8;

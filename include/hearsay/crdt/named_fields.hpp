@@ -37,7 +37,7 @@ class named_fields_contents {
   /// What can be read of a field; see `field`.
   template <class T>
   decltype(auto) get(const field<T>& which) const& {
-    static const typename field<T>::stored_type none;
+    static const auto& none = *new typename field<T>::stored_type{};
     const auto* const all = store_.get<field<T>::kind>();
     const auto* const found = all != nullptr ? all->get(which.key()) : nullptr;
     return field<T>::read(found != nullptr ? *found : none);

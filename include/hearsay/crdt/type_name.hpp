@@ -107,7 +107,8 @@ template <class T>
     }
   };
   if (detail::listing_scope::any()) return whole();  // can differ inside a recursive type
-  static const std::string name = detail::shorten_name(whole());
+  // It is never destroyed, since the destructor of a global object may still open an object.
+  static const auto& name = *new std::string(detail::shorten_name(whole()));
   return name;
 }
 

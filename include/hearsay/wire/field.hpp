@@ -142,7 +142,7 @@ class field : detail::field_form<T> {
   friend class named_fields_contents;
 
   std::string key() const {
-    static const std::string type = ':' + detail::shorten_name(form::value_name());
+    static const auto& type = *new std::string(':' + detail::shorten_name(form::value_name()));
     return std::string(name_) + type;
   }
   static void change(typename form::stored_type& stored, auto& change) {

@@ -16,7 +16,7 @@ constexpr std::size_t item_bytes =
 }  // namespace
 
 const holders::holder& holders::of(replica_id who) const {
-  static const holder unknown;
+  static const auto& unknown = *new holder();
   const auto found = records_.find(who);
   return found == records_.end() ? unknown : found->second;
 }

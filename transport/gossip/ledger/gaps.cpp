@@ -38,7 +38,7 @@ std::string_view to_string(gap_cause cause) noexcept {
 }
 
 const gap& gaps::of(const object_key& key) const {
-  static const gap none;
+  static const auto& none = *new gap();
   const auto found = gaps_.find(key);
   return found == gaps_.end() ? none : found->second;
 }

@@ -39,7 +39,7 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
                                : to->second.merging ? std::min(delta.size_bytes(), merge_budget())
                                                     : merge_budget();
     locked->allow_repairs(how.repairs && !with_.identity.reads_only());
-    static const causal_context none;  // the receipt waits with the rest
+    static const auto& none = *new causal_context();  // the receipt waits with the rest
     object_state::merged result = locked->merge(std::exchange(delta.decoded, {}), with_.identity.wall(),
                                                 budget, waits ? none : delta.receipt);
     if (how.unbatched && result.changed) with_.unbatched.add(state->key());

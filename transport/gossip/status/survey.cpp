@@ -20,7 +20,7 @@ duration limited_offset(std::uint64_t ms) {
 }  // namespace
 
 const survey::record& survey::of(replica_id who) const {
-  static const record unknown;
+  static const auto& unknown = *new record();
   const auto found = records_.find(who);
   return found == records_.end() ? unknown : found->second;
 }

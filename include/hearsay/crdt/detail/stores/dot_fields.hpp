@@ -85,7 +85,7 @@ class dot_fields<Fields, std::index_sequence<I...>> {
 
   /// The fields of a record without content.
   static const Fields& bottom() {
-    static const Fields all{};
+    static const auto& all = *new Fields{};
     return all;
   }
   /// Calls `f(index)` with the place of a member.
