@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <chrono>
 #include <stdexcept>
 #include <utility>
@@ -9,6 +8,7 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/node/file_waits.hpp"
+#include "transport/node/folder_conditions.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/node/shared_folder.hpp"
 #include "transport/system/phrases.hpp"
@@ -26,17 +26,35 @@ void set_earlier_names(std::vector<std::pair<replica_id, membership::member>>& m
   for (auto& [who, each] : members) each.about = each.profile, each.told = each.profile_time;
 }
 
-// The folder counts as one member, and its processes do not count.
-saved_copies sync_shared(transport::runner& here, transport::shared_folder& folder, std::size_t copies,
-                         gossip::instant end) {
-  saved_copies found = folder.sync(end);
-  const auto wait_for = [&](std::size_t wanted) {
-    if (found.enough) found = here.syncs().wait(wanted, end).value_or(saved_copies{found.members, false});
-  };
-  // A keeper that knows no member yet must not pass for the whole cluster.
-  if (copies == node::majority && folder.has_seeds()) wait_for(2);
-  if (copies != 1) wait_for(copies);
-  return found;
+void check_sync(const transport::runner& here, const transport::shared_folder* folder) {
+  if (here.disk() == nullptr && folder == nullptr)
+    throw detail::worded<std::logic_error>(transport::phrase::about_call("sync") +
+                                           "this node has no disk; set " +
+                                           transport::phrase::option("data_dir"));
+  require_no_lock();
+}
+
+std::unique_ptr<transport::condition> copies_condition(transport::runner& here,
+                                                       transport::shared_folder* folder, std::size_t copies,
+                                                       sync_scope scope) {
+  require_no_lock();
+  if (!here.options().members && !here.options().is_client())
+    throw detail::worded<std::logic_error>(
+        transport::phrase::about_call("sync") +
+        "this node has no list of members, so it cannot count copies; set " +
+        transport::phrase::option("name"));
+  if (copies > 2 && here.options().is_client())
+    throw std::invalid_argument(fmt::format(
+        "the client of a space counts only itself and its server, so it never has {} copies: wait for 2",
+        copies));
+  if (folder != nullptr) return std::make_unique<transport::folder_copies>(*folder, copies);
+  return std::make_unique<transport::enough_copies>(here, copies, scope);
+}
+
+void start_wait(const detail::core_ptr& core, std::unique_ptr<transport::condition> what, time_limit timeout,
+                transport::completions::callback done) {
+  const detail::core_ptr kept = core;  // the callback may destroy the node before this returns
+  kept->waiting().start(std::move(what), steady_now() + timeout.value(), std::move(done));
 }
 
 }  // namespace
@@ -130,12 +148,22 @@ void node::set_tags(const membership::tag_map& tags) {
 }
 
 void node::sync() const {
-  if (core_->disk() == nullptr && !folder_)
-    throw detail::worded<std::logic_error>(transport::phrase::about_call("sync") +
-                                           "this node has no disk; set " +
-                                           transport::phrase::option("data_dir"));
-  require_no_lock();
-  folder_ ? folder_->sync() : core_->saving().save();
+  check_sync(*core_, folder_.get());
+  if (!folder_) return core_->saving().save();
+  core_->waiting().wait(std::make_unique<transport::folder_synced>(*folder_),
+                        steady_now() + gossip::for_ever);
+}
+
+void node::sync(completion<std::exception_ptr> done) const {
+  check_sync(*core_, folder_.get());
+  std::unique_ptr<transport::condition> saved;
+  if (folder_) {
+    saved = std::make_unique<transport::folder_synced>(*folder_);
+  } else {
+    saved = std::make_unique<transport::on_disk>(core_->disk(), core_->mail());
+  }
+  start_wait(core_, std::move(saved), gossip::for_ever,
+             [call = std::move(done.call_)](const auto& result) { call(result.error); });
 }
 
 saved_copies node::sync(std::size_t copies, time_limit timeout) const {
@@ -143,37 +171,19 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
 }
 
 saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope) const {
-  require_no_lock();
-  if (copies > 2 && core_->options().is_client())
-    throw std::invalid_argument(fmt::format(
-        "the client of a space counts only itself and its server, so it never has {} copies: wait for 2",
-        copies));
-  if (copies != 1 && core_->space_is_deleted()) throw gossip::access_error(gossip::write_ban::deleted);
-  const gossip::instant end = steady_now() + timeout.value();
-  transport::file_census files;
-  if (core_->files() != nullptr && scope == sync_scope::everything) files.left = core_->files()->own();
-  if (folder_) return sync_shared(*core_, *folder_, copies, end);
-  if (const auto usual = files.left.empty() ? core_->syncs().wait(copies, end) : std::nullopt) return *usual;
-  if (!core_->saving().save(end)) return {};
-  std::shared_ptr<const gossip::copy_count> count;
-  saved_copies found;
-  const auto look = [&](gossip::engine& engine) {
-    if (!count) count = engine.sync(copies, steady_now());
-    const std::size_t holders =
-        files.left.empty() ? 0 : transport::sync_files(*core_->files(), files, engine, copies, *count);
-    const std::size_t others = count->others.size();
-    found = {count->own + (files.left.empty() ? others : std::min(others, holders)),
-             count->enough && files.left.empty()};
-  };
-  const auto over = [&] {
-    core_->run(look);
-    return found.enough;
-  };
-  while (!files.left.empty() && steady_now() < end && !core_->mail().closed()) {
-    if (wait_for(std::min(end - steady_now(), transport::file_question_pause), over)) return found;
-  }
-  wait_for(end - steady_now(), over);
-  return found;
+  return core_->waiting().wait(copies_condition(*core_, folder_.get(), copies, scope),
+                               steady_now() + timeout.value());
+}
+
+void node::sync(std::size_t copies, time_limit timeout,
+                completion<std::exception_ptr, saved_copies> done) const {
+  sync(copies, timeout, sync_scope::everything, std::move(done));
+}
+
+void node::sync(std::size_t copies, time_limit timeout, sync_scope scope,
+                completion<std::exception_ptr, saved_copies> done) const {
+  start_wait(core_, copies_condition(*core_, folder_.get(), copies, scope), timeout,
+             [call = std::move(done.call_)](const auto& result) { call(result.error, result.found); });
 }
 
 bool node::leave() {
@@ -212,6 +222,15 @@ void node::forget(const std::string& name) {
 
 bool node::catch_up(time_limit quiet, time_limit most) const {
   return core_->catch_up(quiet.value(), most.value());
+}
+
+void node::catch_up(time_limit quiet, time_limit most, completion<bool> done) const {
+  start_wait(core_, std::make_unique<transport::caught_up>(quiet.value()), most,
+             [call = std::move(done.call_)](const auto& result) { call(result.found.enough); });
+}
+
+void node::catch_up(time_limit quiet, completion<bool> done) const {
+  catch_up(quiet, std::chrono::minutes(1), std::move(done));
 }
 
 void node::add_peer(const std::string& endpoint) { core_->add_peer(endpoint); }

@@ -71,9 +71,13 @@ void publisher::publish(const gossip::event& event, instant now) {
 
 std::shared_ptr<detail::callback> publisher::add_listener(std::string object, std::function<void()> listen) {
   return threads_->add([self = shared_from_this(), object = std::move(object), listen = std::move(listen)] {
-    self->call(listen, [&](std::string why) {
-      self->publish({gossip::event_kind::listener_failed, {}, object, std::move(why)}, steady_now());
-    });
+    self->call_listener(object, listen);
+  });
+}
+
+void publisher::call_listener(const std::string& object, const std::function<void()>& listen) {
+  call(listen, [&](std::string why) {
+    publish({gossip::event_kind::listener_failed, {}, object, std::move(why)}, steady_now());
   });
 }
 

@@ -51,6 +51,8 @@ class publisher : public std::enable_shared_from_this<publisher> {
   void publish(const gossip::event& event, instant now);
   /// See `detail::core_ptr::add_listener`.
   std::shared_ptr<detail::callback> add_listener(std::string object, std::function<void()> listen);
+  /// Makes one call of such a listener, on this thread.
+  void call_listener(const std::string& object, const std::function<void()>& listen);
 
   std::uint64_t dropped_events() const { return dropped_events_; }
   std::uint64_t dropped_lines() const { return dropped_lines_; }

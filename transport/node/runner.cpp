@@ -13,19 +13,12 @@
 #include "transport/gossip/delivery/delivery.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/checked_options.hpp"
+#include "transport/node/conditions.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
-namespace {
-
-std::uint64_t received_by(const gossip::engine& engine) {
-  return engine.stats().payload_in +
-         engine.stats().bytes_in[static_cast<std::size_t>(gossip::kind::fragment)];
-}
-
-}  // namespace
 
 std::shared_ptr<runner> runner::start(node_options options, bool for_folder) {
   const auto started = of_this_process(new runner(checked_options(std::move(options)), for_folder));
@@ -79,6 +72,7 @@ void runner::start_threads() {
   try {
     out_->start(options_.callback_queue, std::exchange(options_.log, nullptr),
                 std::exchange(options_.log_info, nullptr), std::exchange(options_.on_event, nullptr));
+    completions_->start();
     if (disk_) {
       disk_->notify([mail = mail_] { mail->wake(); });
       saver_.start();
@@ -105,19 +99,10 @@ void runner::end_thread(bool for_good) noexcept {
 }
 
 // A listener often holds a handle of its node, so neither would be freed if the listener stayed.
-void runner::close_callbacks() noexcept { out_->close(options_.stop_timeout); }
+void runner::close_callbacks() noexcept { completions_->close(options_.stop_timeout); }
 
 bool runner::catch_up(gossip::duration quiet, gossip::duration most) {
-  const instant end = steady_now() + most;
-  bool done = false;
-  std::uint64_t before = 0, now = 0;
-  const auto changed = [&] {
-    run([&](const gossip::engine& engine) { done = engine.caught_up(), now = received_by(engine); });
-    return done || now != before;
-  };
-  while (!done && steady_now() < end && mail_->wait_for(std::min(quiet, end - steady_now()), changed))
-    before = now;
-  return done;
+  return waits_.wait(std::make_unique<caught_up>(quiet), steady_now() + most).enough;
 }
 
 std::uint64_t runner::received() {
@@ -217,11 +202,11 @@ void runner::main() {
   const auto alone = guarded_.lock();
   if (files_) files_->stop();
   mail_->close(engine_, failure);
-  syncs_.close();
   mail_->take_updates(engine_);
   const writer_ticket ticket{self().id(), keys_ ? keys_->salt() : 0};
   if (disk_) disk_->close(options_.keep_writer && !failure ? std::optional(ticket) : std::nullopt);
   if (const std::string lost = engine_.close(steady_now()); !lost.empty()) out_->log().write(lost);
+  waits_.close(engine_, steady_now());
   net_.go_offline(linger);
   if (server_) server_->close();
 }
@@ -268,7 +253,7 @@ gossip::duration runner::loop() {
       const bool limited = options_.stop_timeout != node_options::while_progressing || !is_online();
       engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now, leaves_);
     }
-    syncs_.begin(engine_, now);
+    waits_.begin(engine_, now);
     busy |= server_ ? server_->receive(now) : pump_.receive();
     if (options().storage) engine_.stored(now);
     net_.report_connections(engine_, now);
@@ -276,9 +261,9 @@ gossip::duration runner::loop() {
       const std::uint64_t changes = engine_.stats().changes;
       busy |= engine_.pending();  // updates may be waiting for this flush
       busy |= engine_.waiting();
-      const bool caught_up = engine_.caught_up();
+      const bool was_caught_up = engine_.caught_up();
       engine_.tick(now);
-      busy |= engine_.caught_up() != caught_up;
+      busy |= engine_.caught_up() != was_caught_up;
       busy |= engine_.stats().changes != changes;
     }
     saver_.tick();
@@ -288,7 +273,7 @@ gossip::duration runner::loop() {
     if (net_.online()) net_.sockets().tick(now);
     busy |= server_ ? server_->send(now) : pump_.send(now);
     busy |= publish_events(now);
-    syncs_.report(engine_);
+    const instant next_look = waits_.proceed(engine_, now);
     if (busy) mail_->notify();
     if (engine_.stopped() || (end && !is_online() && !engine_.pending())) {
       engine_.flush(now);  // the disk still gets what came after the call of `stop`
@@ -299,7 +284,7 @@ gossip::duration runner::loop() {
     const instant saved_soon = polls ? now + options_.gossip.flush_delay : instant::max();
     const instant due =
         std::min({engine_.next_tick(), server_ ? server_->next() : net_.next(), invitations_end, saved_soon,
-                  engine_.count_entries(now), files_ ? files_->next() : instant::max()});
+                  next_look, engine_.count_entries(now), files_ ? files_->next() : instant::max()});
     busy = net_.sleep(*mail_, due, engine_.collects_until(), engine);
   }
 }

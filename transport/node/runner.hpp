@@ -17,7 +17,6 @@
 
 #include "transport/node/admission.hpp"
 #include "transport/node/connectivity.hpp"
-#include "transport/node/copy_waits.hpp"
 #include "transport/node/file_service.hpp"
 #include "transport/node/first_writer.hpp"
 #include "transport/node/frame_pump.hpp"
@@ -28,6 +27,7 @@
 #include "transport/node/publisher.hpp"
 #include "transport/node/saver.hpp"
 #include "transport/node/uplink.hpp"
+#include "transport/node/waits.hpp"
 #include "transport/sqlite/database.hpp"
 
 namespace hearsay::transport {
@@ -59,7 +59,7 @@ class runner {
   publisher& out() const noexcept { return *out_; }
   saver& saving() noexcept { return saver_; }
   open_objects& objects() noexcept { return objects_; }
-  copy_waits& syncs() noexcept { return syncs_; }
+  waits& waiting() noexcept { return waits_; }
   /// Null without `node_options::data_dir`.
   database* disk() const noexcept { return disk_.get(); }
   /// Null without `node_options::data_dir`.
@@ -134,7 +134,8 @@ class runner {
   guarded_engine guarded_{engine_, *mail_};
   saver saver_{guarded_, engine_.options(), disk_.get(), *mail_, *out_};
   open_objects objects_{guarded_, engine_.options().wire};
-  copy_waits syncs_{*mail_};
+  const std::shared_ptr<completions> completions_ = std::make_shared<completions>(out_);
+  waits waits_{guarded_, *mail_, *completions_};
   std::shared_ptr<file_service> files_;
   const std::unique_ptr<admission> admission_;  // null without `node_options::cluster_key`
   std::unique_ptr<uplink> server_;              // null without `node_options::server`

@@ -10,6 +10,7 @@
 
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/node/conditions.hpp"
 #include "transport/sqlite/exports.hpp"
 #include "transport/system/system.hpp"
 
@@ -37,30 +38,17 @@ void saver::save() {
   engine_.get(engine_.lock()).require_sent();
 }
 
-bool saver::save(instant end) {
-  if (mail_.closed()) return true;
-  const auto last = flush(end);
-  if (!last || (disk_ && !disk_->sync_until(*last, database::time_point(end)))) return false;
-  engine_.get(engine_.lock()).require_sent();
-  return true;
-}
-
-// Puts the updates of all threads into batches. Returns the number of the write that has the last of them, or
-// nothing if an update runs until `end`. The thread that waits does the work itself, which saves two changes
-// of threads.
-std::optional<std::uint64_t> saver::flush(instant end) {
-  auto lock = engine_.lock();
-  gossip::engine& engine = engine_.get(lock);
-  mail_.take_updates(engine);
-  const std::uint64_t earlier = engine.touches();
-  while (!engine.flush(steady_now()) && !engine.has_flushed(earlier)) {  // an update is running
-    lock.unlock();
-    if (steady_now() >= end) return std::nullopt;
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    lock.lock();
-  }
-  mail_.notify();  // updates may be waiting for this flush
-  return disk_ ? disk_->written() : 0;
+// A thread that blocks anyway takes the steps of `on_disk` itself, which saves four changes of threads.
+void saver::flush_and_write() {
+  on_disk steps(disk_, mail_);
+  const auto flush = [&] {
+    const auto lock = engine_.lock();
+    mail_.take_updates(engine_.get(lock));
+    return steps.flush(engine_.get(lock), steady_now());
+  };
+  auto last = flush();
+  for (; !last; last = flush()) std::this_thread::sleep_for(on_disk::update_pause);
+  disk_->sync(*last);
 }
 
 void saver::take_found() {

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 
 #include "transport/node/guarded_engine.hpp"
@@ -40,21 +39,18 @@ class saver {
 
   /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
   void save();
-  /// The same, until `end` at the latest. Returns whether it has succeeded. Without a disk, the updates are
-  /// in batches then. Does nothing once the node has stopped.
-  bool save(instant end);
   /// Waits until the disk has all that the objects show. Returns `gossip::export_wait::flaw`.
   std::string prepare_export();
 
  private:
-  std::optional<std::uint64_t> flush(instant end);
+  void flush_and_write();
 
   guarded_engine& engine_;
   const gossip::options& options_;
   database* const disk_;
   mailbox& mail_;
   publisher& out_;
-  shared_runs save_{[this] { disk_->sync(*flush(instant::max())); }};
+  shared_runs save_{[this] { flush_and_write(); }};
   std::mutex taking_;
   std::shared_ptr<detail::callback> taker_;  // calls `take_found`
   std::uint64_t losses_ = 0;                 // of the disk, when it was called last

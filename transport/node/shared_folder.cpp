@@ -12,6 +12,7 @@
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
 #include "transport/keys/secret.hpp"
+#include "transport/node/folder_conditions.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -19,7 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr gossip::duration watch_pause = 100ms;  // between two looks at the folder
-constexpr gossip::duration wait_pause = 10ms;    // the same while a thread waits
+constexpr gossip::duration join_pause = 5ms;     // the same during the start
 constexpr gossip::duration failure_pause = 1s;   // after a keeper could not start
 
 }  // namespace
@@ -77,7 +78,7 @@ bool shared_folder::join() {
     }
     if (const std::uint64_t now = mirror_->received(); std::exchange(received, now) != now)
       end = steady_now() + patience;
-    std::this_thread::sleep_for(wait_pause / 2);
+    std::this_thread::sleep_for(join_pause);
   }
   throw std::runtime_error(about_keeper());
 }
@@ -145,60 +146,6 @@ void shared_folder::watch() {
   }
 }
 
-// Returns false after a short time, so that the caller can look at the folder again.
-bool shared_folder::call_roll(const std::shared_ptr<gossip::roll_call>& call, std::set<std::string> names,
-                              instant end) {
-  guarded_engine& guarded = mirror_->engine();
-  mailbox& mail = mirror_->mail();
-  {
-    const auto lock = guarded.lock();
-    mail.take_updates(guarded.get(lock));
-    call->names = std::move(names);
-    guarded.get(lock).call_roll(call, steady_now());
-  }
-  mail.wake();
-  return mail.wait_for(std::clamp<gossip::duration>(end - steady_now(), {}, wait_pause), [&] {
-    const auto lock = guarded.lock();
-    return call->complete;
-  });
-}
-
-// Waits until the keeper has the updates on the disk.
-bool shared_folder::save(const std::shared_ptr<gossip::roll_call>& call, instant end) {
-  for (;; changed_.notify_one()) {
-    const auto note = keeper_note::read(options_.path());
-    if (call_roll(call, {note ? note->name : std::string()}, end)) return true;
-    mirror_->run([](const gossip::engine& engine) { engine.require_sent(); });
-    if (const std::string why = failure(); !why.empty()) throw gossip::storage_error(why);
-    if (steady_now() >= end || mirror_->mail().closed()) return false;
-  }
-}
-
-saved_copies shared_folder::sync(instant end) {
-  if (mirror_->mail().closed()) {
-    mirror_->run([](const gossip::engine& engine) { engine.require_sent(); });
-    return {saved_ ? 1U : 0U, saved_};
-  }
-  const auto call = std::make_shared<gossip::roll_call>();
-  if (!save(call, end)) return {};
-  for (;;) {
-    std::set<std::string> others = roster_.others();
-    if (others.empty() || call_roll(call, std::move(others), end)) return {1, true};
-    if (steady_now() >= end || mirror_->mail().closed()) return {1, false};
-  }
-}
-
-void shared_folder::sync() {
-  const saved_copies found = sync(steady_now() + patience);
-  if (found.enough) return;
-  if (mirror_->mail().closed()) throw gossip::storage_error("updates are not saved: the node has stopped");
-  throw gossip::storage_error(found.members == 0
-                                  ? "updates are not saved yet: " + about_keeper()
-                                  : fmt::format("the updates are saved, but another process of the folder {} "
-                                                "does not show them. It may keep an object locked",
-                                                options_.path()));
-}
-
 void shared_folder::prepare(const gossip::object& opened, open_objects::maker* make) {
   keeper_.learn(opened.key().type, make);
   if (detail::lock_count::held != 0 || mirror_->mail().closed()) return;
@@ -260,9 +207,10 @@ bool shared_folder::stop() noexcept {
   mirror_->drain();
   if (const std::lock_guard alone(stopping_); !ends_) {
     try {
+      const instant end = steady_now() + options_.stop_timeout().value_or(patience);
       saved_ =
-          detail::lock_count::held == 0 && save(std::make_shared<gossip::roll_call>(),
-                                                steady_now() + options_.stop_timeout().value_or(patience));
+          detail::lock_count::held == 0 &&
+          mirror_->waiting().wait(std::make_unique<in_folder>(*this, in_folder::reach::keeper), end).enough;
       if (!saved_) mirror_->out().log().write("the last updates are not saved: " + about_keeper());
     } catch (const std::exception& error) {
       mirror_->out().log().write(fmt::format("the last updates may not be saved: {}", error.what()));

@@ -11,7 +11,6 @@
 #include <thread>
 
 #include <hearsay/node/options.hpp>
-#include <hearsay/node/stats.hpp>
 
 #include "transport/node/folder_keeper.hpp"
 #include "transport/node/folder_options.hpp"
@@ -41,10 +40,6 @@ class shared_folder {
   shared_folder& operator=(const shared_folder&) = delete;
 
   const std::shared_ptr<runner>& mirror() const { return mirror_; }
-  /// See `node::sync`.
-  void sync();
-  /// The same until `end`. The one copy is that in the folder.
-  saved_copies sync(instant end);
   /// True if the keeper looks for nodes on other machines.
   bool has_seeds() const { return options_.has_seeds(); }
   /// Waits until an object that the program opens is complete.
@@ -55,6 +50,19 @@ class shared_folder {
   node_options options_for_copy() const;
   /// Saves the last updates, and stops the program's node and the keeper. Returns whether they are saved.
   bool stop() noexcept;
+
+  /// @name For `in_folder`
+  /// @{
+  const std::string& path() const { return options_.path(); }
+  const folder_roster& roster() const { return roster_; }
+  /// Has the folder's thread check at once whether the keeper has ended.
+  void look_for_keeper() { changed_.notify_one(); }
+  /// Why the keeper cannot save, or empty.
+  std::string failure() const;
+  /// What to check if the keeper does not answer.
+  std::string about_keeper() const;
+  bool was_saved_by_stop() const { return saved_; }
+  /// @}
 
  private:
   struct contact {  // with one keeper
@@ -69,10 +77,6 @@ class shared_folder {
   bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
   bool has_heard_since(instant time) const;
   void watch();
-  bool save(const std::shared_ptr<gossip::roll_call>& call, instant end);
-  bool call_roll(const std::shared_ptr<gossip::roll_call>& call, std::set<std::string> names, instant end);
-  std::string failure() const;
-  std::string about_keeper() const;
 
   const folder_options options_;
   folder_keeper keeper_;

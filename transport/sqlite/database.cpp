@@ -142,12 +142,12 @@ void database::sync(std::uint64_t last) {
   if (!saved(last)) refuse();
 }
 
-bool database::sync_until(std::uint64_t last, time_point end) {
-  std::unique_lock lock(mutex_);
+bool database::try_sync(std::uint64_t last) {
+  const std::lock_guard lock(mutex_);
+  if (saved(last)) return true;
+  if (failing_ || stopping_) refuse();
   write_by(steady::now());
-  const bool over = written_out_.wait_until(lock, end, [&] { return saved(last) || failing_ || stopping_; });
-  if (over && !saved(last)) refuse();
-  return over;
+  return false;
 }
 
 void database::refuse() const {

@@ -63,8 +63,8 @@ class database final : public gossip::storage {
   /// The calling thread writes itself, unless another one does so at the moment. Throws
   /// `gossip::storage_error` while writes fail, and after `close`.
   void sync(std::uint64_t last);
-  /// The same, until `end` at the latest. Returns whether it has succeeded.
-  bool sync_until(std::uint64_t last, time_point end);
+  /// The same without waiting. Returns false, and hurries the writes, if `sync` would have to wait.
+  bool try_sync(std::uint64_t last);
   /// Waits until the storage is not `full`. Throws `gossip::storage_error` if writes fail.
   void wait_for_room();
   /// Returns all records as they are stored at one moment. Other writes wait meanwhile. Throws

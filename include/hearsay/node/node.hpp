@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <hearsay/node/backup.hpp>
+#include <hearsay/node/completion.hpp>
 #include <hearsay/node/detail/new_object.hpp>
 #include <hearsay/node/files.hpp>
 #include <hearsay/node/options.hpp>
@@ -243,6 +244,30 @@ class node {
   /// Returns false if nothing has arrived for the time `quiet`, for example because no peer answers, or after
   /// the time `most`.
   bool catch_up(time_limit quiet, time_limit most = std::chrono::minutes(1)) const;
+
+  /// @name Waiting without a thread; see docs/guide/event-loops.md
+  /// These forms return at once, and pass to `done` what the blocking forms throw or return:
+  ///
+  ///     node.sync(2, 5s, [](std::exception_ptr error, hearsay::saved_copies saved) { ... });
+  ///
+  /// `done` is called exactly once, and runs like a listener. If the node stops first, `stop` or the
+  /// destructor may make the call. If it has stopped already, these functions do. They throw, and never call
+  /// `done`, only for a mistake of the program: a `std::logic_error` of the blocking form, or a
+  /// `std::length_error` if 100,000 callbacks are waiting.
+  /// @{
+
+  /// Like `sync()`. The argument of `done` is null if the updates are saved.
+  void sync(completion<std::exception_ptr> done) const;
+  /// Like `sync(copies, timeout)`. After an error, the copies are not `enough`.
+  void sync(std::size_t copies, time_limit timeout, completion<std::exception_ptr, saved_copies> done) const;
+  /// Like `sync(copies, timeout, scope)`.
+  void sync(std::size_t copies, time_limit timeout, sync_scope scope,
+            completion<std::exception_ptr, saved_copies> done) const;
+  /// Like `catch_up(quiet)`.
+  void catch_up(time_limit quiet, completion<bool> done) const;
+  /// Like `catch_up(quiet, most)`.
+  void catch_up(time_limit quiet, time_limit most, completion<bool> done) const;
+  /// @}
 
   /// Contacts another node as if it were a seed. Throws `std::invalid_argument` for an endpoint that the
   /// constructor would refuse.

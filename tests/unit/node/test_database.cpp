@@ -41,7 +41,7 @@ TEST_CASE_METHOD(temporary_folder, "anybody who waits, and a large amount, ends 
     storage.write_later(record(0, how == 3 ? database::most_collected : 1'000));
     if (how == 0) storage.hurry();
     if (how == 1) storage.write(record(1));
-    if (how == 2) storage.sync_until(storage.written(), begin + deadline);
+    if (how == 2) storage.try_sync(storage.written());
     eventually([&] { return storage.confirmed() == storage.written(); });
     return steady::now() - begin < database::collect_time / 2;
   }));

@@ -72,6 +72,22 @@ std::string refusal_of(const hearsay::node_options& options) {
 
 }  // namespace
 
+TEST_CASE("while the disk hangs, sync with a callback returns, and confirms nothing", "[data_dir][linux]") {
+  home here;
+  auto options = here.options();
+  options.name = "a";
+  std::atomic<bool> saved = false, timed_out = false;
+  hearsay::node node(options);
+  hanging_disk::hang(true);
+  add(node, "fig");
+  node.sync([&](const auto& error) { saved = !error; });
+  node.sync(1, 50ms, [&](const auto& error, auto found) { timed_out = !error && !found.enough; });
+  CHECK(node.wait_for(deadline, [&] { return timed_out.load(); }));
+  CHECK_FALSE(saved);
+  hanging_disk::hang(false);
+  CHECK(node.wait_for(deadline, [&] { return saved.load(); }));
+}
+
 TEST_CASE("a data folder that is removed is reported, and filled again when it is back", "[data_dir]") {
   home here;
   std::optional<hearsay::node> node(std::in_place, here.options());

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/node/waits.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+
+namespace hearsay::transport {
+
+saved_copies waits::wait(std::unique_ptr<condition> what, instant end) {
+  const auto mine = std::make_shared<waiter>();
+  wait_result result;
+  if (const auto joined = add(what, end, mine)) {
+    std::unique_lock lock(mutex_);
+    const auto is_over = [&] { return mine->result.has_value(); };
+    // The timeout also holds while the node's thread is busy with something long.
+    if (!mine->ended.wait_until(lock, std::chrono::steady_clock::time_point(end), is_over) && joined->so_far)
+      return *joined->so_far;
+    mine->ended.wait(lock, is_over);
+    result = *std::exchange(mine->result, std::nullopt);
+  } else {
+    result = look_after_stop(*what);
+  }
+  if (result.error) std::rethrow_exception(result.error);
+  return result.found;
+}
+
+void waits::start(std::unique_ptr<condition> what, instant end, completions::callback done) {
+  const auto mine = std::make_shared<waiter>();
+  mine->done = std::make_unique<completions::callback>(std::move(done));
+  if (!add(what, end, mine)) callbacks_.call_at_once(*mine->done, look_after_stop(*what));
+}
+
+// Returns null, and leaves the condition to the caller, if the node has stopped.
+std::shared_ptr<waits::group> waits::add(std::unique_ptr<condition>& what, instant end,
+                                         std::shared_ptr<waiter> who) {
+  const condition& asked = *what;
+  std::unique_lock lock(mutex_);
+  if (closed_) return nullptr;
+  if (who->done) callbacks_.reserve();
+  const auto [place, is_first] =
+      new_.try_emplace({typeid(asked), asked.arguments}, std::make_shared<group>());
+  std::shared_ptr<group> joined = place->second;
+  if (is_first) joined->what = std::move(what);
+  joined->by_end.emplace(end, std::move(who));
+  lock.unlock();
+  if (is_first) mail_.wake();
+  return joined;
+}
+
+wait_result waits::look_after_stop(condition& what) try {
+  wait_result result;
+  engine_.run([&](gossip::engine& engine) { result.found = what.look(engine, steady_now(), true).found; });
+  return result;
+} catch (...) {
+  return {std::current_exception()};
+}
+
+waits::group_list waits::take_new(gossip::engine& engine) {
+  group_list taken;
+  {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [key, each] : new_) taken.push_back(each);
+    new_.clear();
+  }
+  if (!taken.empty()) mail_.take_updates(engine);  // those that came before these waits
+  return taken;
+}
+
+void waits::begin(gossip::engine& engine, instant now) {
+  constexpr std::int64_t few = 256;
+  constexpr auto pause_for_each = std::chrono::microseconds(100);
+  if (now < next_begin_) return;
+  group_list fresh = take_new(engine);
+  if (fresh.empty()) return;
+  look_at(fresh, engine, now, false);
+  begun_.splice(begun_.end(), fresh);
+  // Each group costs time in each turn. So while they pile up, as behind a dead peer, new waits are collected
+  // for a moment, and form fewer groups.
+  next_begin_ = now + (std::ssize(begun_) - few) * pause_for_each;
+}
+
+gossip::instant waits::proceed(gossip::engine& engine, instant now) {
+  return std::min(look_at(begun_, engine, now, false), now < next_begin_ ? next_begin_ : instant::max());
+}
+
+void waits::close(gossip::engine& engine, instant now) {
+  {
+    const std::lock_guard lock(mutex_);
+    closed_ = true;
+  }
+  begun_.splice(begun_.end(), take_new(engine));
+  look_at(begun_, engine, now, true);
+  assert(begun_.empty() && "no wait outlives the node's thread");
+}
+
+// Removes the waits that have ended, and returns when one of the others needs the next look. Each wait that
+// ends gets a look of its own, so that no two threads share an exception.
+gossip::instant waits::look_at(group_list& groups, gossip::engine& engine, instant now, bool stopped) {
+  instant next = instant::max();
+  for (const auto& each : groups) {
+    for (auto& left = each->by_end; !left.empty(); left.erase(left.begin())) {
+      const auto& [end, who] = *left.begin();
+      condition::progress seen;
+      std::exception_ptr error;
+      try {
+        seen = each->what->look(engine, now, stopped);
+      } catch (...) {
+        error = std::current_exception();
+      }
+      if (!error && !seen.found.enough && !seen.gives_up && !stopped && now < end) {
+        next = std::min({next, seen.next, end});
+        const std::lock_guard lock(mutex_);
+        each->so_far = seen.found;
+        break;
+      }
+      finish(*who, {std::exchange(error, nullptr), seen.found});
+    }
+    if (each->by_end.empty()) each->what.reset();  // the engine stops asking its peers then
+  }
+  groups.remove_if([](const auto& each) { return !each->what; });
+  return next;
+}
+
+void waits::finish(waiter& who, wait_result result) {
+  if (who.done) return callbacks_.push(std::move(who.done), std::move(result));
+  {
+    const std::lock_guard lock(mutex_);
+    who.result = std::move(result);
+  }
+  who.ended.notify_one();
+}
+
+}  // namespace hearsay::transport
