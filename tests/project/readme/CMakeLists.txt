@@ -5,12 +5,14 @@ function(hearsay_test_page name)
   set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON) # without them, it shows if a page lacks an include
   set(page ${PROJECT_SOURCE_DIR}/${name}.md)
   set(extract ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/program)
-  string(REPLACE / _ target program_in_${name})
-  add_custom_command(OUTPUT ${target}.cpp DEPENDS ${extract} ${page} VERBATIM COMMAND ${extract} ${page} > ${target}.cpp)
+  string(JOIN : part ${page} ${ARGN}) # a further argument is the heading of a section that is a program by itself
+  string(JOIN _ target program_in ${name} ${ARGN})
+  string(MAKE_C_IDENTIFIER ${target} target)
+  add_custom_command(OUTPUT ${target}.cpp DEPENDS ${extract} ${page} VERBATIM COMMAND ${extract} ${part} > ${target}.cpp)
   add_executable(${target} ${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp)
   hearsay_program(${target})
   target_link_libraries(${target} PRIVATE hearsay::node)
-  hearsay_test(${target} COMMAND ${extract} ${page} $<TARGET_FILE:${target}>)
+  hearsay_test(${target} COMMAND ${extract} ${part} $<TARGET_FILE:${target}>)
 endfunction()
 
 if(HEARSAY_WITH_NODE)
