@@ -129,10 +129,10 @@ bounded_counter bounded_counter::part(const range& within, const summary_key&) c
   return out;
 }
 
-fmt::appender bounded_counter::print(fmt::appender out) const {
+std::string bounded_counter::printed() const {
   const bool fits = total() <= detail::max_sum;
-  return fmt::format_to(out, "{}{}", fits ? "" : "over ",
-                        static_cast<std::uint64_t>(std::min(total(), detail::max_sum)));
+  return fmt::format("{}{}", fits ? "" : "over ",
+                     static_cast<std::uint64_t>(std::min(total(), detail::max_sum)));
 }
 
 bounded_counter::balance bounded_counter::balance_of(replica_id of) const noexcept {

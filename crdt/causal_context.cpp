@@ -144,16 +144,15 @@ std::uint64_t causal_context::coalesce(replica_id by, std::uint64_t hi, later_in
   return hi;
 }
 
-fmt::appender causal_context::print(fmt::appender out) const {
-  *out++ = '{';
+std::string causal_context::printed() const {
+  std::string all = "{";
   const char* space = "";
   for_each_list([&](replica_id by, auto&& each) {
-    out = fmt::format_to(out, "{}{}:", std::exchange(space, " "), by);
+    all += fmt::format("{}{}:", std::exchange(space, " "), by);
     const char* comma = "";
-    each([&](interval counters) { out = fmt::format_to(out, "{}{}", std::exchange(comma, ","), counters); });
+    each([&](interval counters) { all += fmt::format("{}{}", std::exchange(comma, ","), counters); });
   });
-  *out++ = '}';
-  return out;
+  return all + '}';
 }
 
 }  // namespace hearsay

@@ -50,13 +50,11 @@ replica_id replica_id::random() {
   return {draw(entropy)};
 }
 
-fmt::appender replica_id::print(fmt::appender out) const { return fmt::format_to(out, "{:016x}", value); }
+std::string replica_id::printed() const { return fmt::format("{:016x}", value); }
 
-fmt::appender timestamp::print(fmt::appender out) const {
-  return fmt::format_to(out, "{}.{}", milliseconds(), logical());
-}
+std::string timestamp::printed() const { return fmt::format("{}.{}", milliseconds(), logical()); }
 
-fmt::appender stamp::print(fmt::appender out) const { return fmt::format_to(out, "{}@{}", time, by); }
+std::string stamp::printed() const { return fmt::format("{}@{}", time, by); }
 
 std::uint64_t system_milliseconds() {
 #ifdef HEARSAY_WALL_CLOCK

@@ -6,7 +6,7 @@
 
 namespace hearsay {
 
-fmt::appender dot::print(fmt::appender out) const { return fmt::format_to(out, "{}:{}", by, counter); }
+std::string dot::printed() const { return fmt::format("{}:{}", by, counter); }
 
 std::optional<dot> parse_dot(std::string_view text) noexcept {
   constexpr std::size_t digits = 16;
@@ -21,8 +21,8 @@ std::optional<dot> parse_dot(std::string_view text) noexcept {
   return right && made.counter != 0 ? std::optional(made) : std::nullopt;
 }
 
-fmt::appender interval::print(fmt::appender out) const {
-  return lo == hi ? fmt::format_to(out, "{}", lo) : fmt::format_to(out, "{}-{}", lo, hi);
+std::string interval::printed() const {
+  return lo == hi ? fmt::format("{}", lo) : fmt::format("{}-{}", lo, hi);
 }
 
 void detail::throw_collision(dot which) {

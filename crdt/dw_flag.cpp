@@ -19,8 +19,6 @@ dw_flag dw_flag::disable(replica& by) {
 
 bool dw_flag_contents::enabled() const noexcept { return store_.size() == 0; }
 
-fmt::appender dw_flag_contents::print(fmt::appender out) const {
-  return fmt::format_to(out, "{}", enabled());
-}
+std::string dw_flag_contents::printed() const { return fmt::format("{}", enabled()); }
 
 }  // namespace hearsay

@@ -19,8 +19,6 @@ ew_flag ew_flag::disable(replica&) {
 
 bool ew_flag_contents::enabled() const noexcept { return store_.size() != 0; }
 
-fmt::appender ew_flag_contents::print(fmt::appender out) const {
-  return fmt::format_to(out, "{}", enabled());
-}
+std::string ew_flag_contents::printed() const { return fmt::format("{}", enabled()); }
 
 }  // namespace hearsay

@@ -55,10 +55,10 @@ g_counter g_counter::part(const range& within, const summary_key&) const {
   return out;
 }
 
-fmt::appender g_counter::print(fmt::appender out) const {
+std::string g_counter::printed() const {
   const bool fits = sums_.total() <= detail::max_sum;
-  return fmt::format_to(out, "{}{}", fits ? "" : "over ",
-                        static_cast<std::uint64_t>(std::min(sums_.total(), detail::max_sum)));
+  return fmt::format("{}{}", fits ? "" : "over ",
+                     static_cast<std::uint64_t>(std::min(sums_.total(), detail::max_sum)));
 }
 
 }  // namespace hearsay

@@ -64,12 +64,12 @@ std::vector<marked_span> marks_contents::spans(const text_contents& in) const {
   return all;
 }
 
-fmt::appender marks_contents::print(fmt::appender out) const {
+std::string marks_contents::printed() const {
   std::string all;
   store_.for_each([&](dot, const mark_write& each) {
     all += (all.empty() ? "" : ", ") + (each.value ? each.name + "=" + *each.value : "-" + each.name);
   });
-  return fmt::format_to(out, "{{{}}}", all);
+  return fmt::format("{{{}}}", all);
 }
 
 marks marks::write(replica& by, const text_contents& in, const marked_span& span, bool adds) {

@@ -3,14 +3,14 @@
 
 namespace hearsay {
 
-fmt::appender metrics::print(fmt::appender out) const {
-  return fmt::format_to(out, "items {}, dots {}, replicas {}, intervals {}, bytes {}", items, dots, replicas,
-                        intervals, bytes);
+std::string metrics::printed() const {
+  return fmt::format("items {}, dots {}, replicas {}, intervals {}, bytes {}", items, dots, replicas,
+                     intervals, bytes);
 }
 
-fmt::appender cursor::print(fmt::appender out) const {
-  if (field != 0) out = fmt::format_to(out, "{}:", field);
-  return fmt::format_to(out, "{}.{}{}", first, second, end ? " end" : "");
+std::string cursor::printed() const {
+  const std::string prefix = field != 0 ? fmt::format("{}:", field) : "";
+  return fmt::format("{}{}.{}{}", prefix, first, second, end ? " end" : "");
 }
 
 }  // namespace hearsay

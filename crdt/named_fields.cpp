@@ -30,7 +30,7 @@ std::string field_text(const or_set_contents<bytes>& field) {
 
 bool named_fields_contents::empty() const noexcept { return !store_.live(); }
 
-fmt::appender named_fields_contents::print(fmt::appender out) const {
+std::string named_fields_contents::printed() const {
   std::multimap<std::string_view, std::string> all;
   detail::fields<detail::named_maps>::for_each([&](auto kind) {
     if (const auto* const fields = store_.get<kind>()) {
@@ -42,7 +42,7 @@ fmt::appender named_fields_contents::print(fmt::appender out) const {
     const std::string_view shown = key.ends_with(':') ? key.substr(0, key.size() - 1) : key;
     joined += fmt::format("{}{}: {}", joined.empty() ? "" : ", ", shown, value);
   }
-  return detail::format_to(out, "{{{}}}", joined);
+  return fmt::format("{{{}}}", joined);
 }
 
 }  // namespace hearsay

@@ -5,9 +5,7 @@
 
 namespace hearsay {
 
-fmt::appender or_counter_contents::print(fmt::appender out) const {
-  return fmt::format_to(out, "{}", store_.value());
-}
+std::string or_counter_contents::printed() const { return fmt::format("{}", store_.value()); }
 
 or_counter or_counter::reset(replica&) {
   or_counter delta;

@@ -59,12 +59,11 @@ pn_counter pn_counter::part(const range& within, const summary_key&) const {
   return out;
 }
 
-fmt::appender pn_counter::print(fmt::appender out) const {
+std::string pn_counter::printed() const {
   using limits = std::numeric_limits<std::int64_t>;
-  if (const auto result = difference(sums_.up.total(), sums_.down.total()))
-    return fmt::format_to(out, "{}", *result);
-  return sums_.up.total() > sums_.down.total() ? fmt::format_to(out, "over {}", limits::max())
-                                               : fmt::format_to(out, "under {}", limits::min());
+  if (const auto result = difference(sums_.up.total(), sums_.down.total())) return fmt::format("{}", *result);
+  return sums_.up.total() > sums_.down.total() ? fmt::format("over {}", limits::max())
+                                               : fmt::format("under {}", limits::min());
 }
 
 pn_counter pn_counter::add(replica& by, bool down, std::uint64_t amount) {

@@ -27,9 +27,7 @@ resettable_counter resettable_counter::reset(replica&) {
 
 std::int64_t resettable_counter_contents::value() const { return checked(store_.value()); }
 
-fmt::appender resettable_counter_contents::print(fmt::appender out) const {
-  return fmt::format_to(out, "{}", detail::decimal(store_.value()));
-}
+std::string resettable_counter_contents::printed() const { return detail::decimal(store_.value()); }
 
 resettable_counter resettable_counter::count(replica& by, std::uint64_t amount, bool down) {
   resettable_counter delta;

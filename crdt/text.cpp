@@ -51,7 +51,7 @@ std::optional<std::size_t> text_contents::position(const text_anchor& anchor) co
   return found->first + (found->second && anchor.after ? 1 : 0);
 }
 
-fmt::appender text_contents::print(fmt::appender out) const { return fmt::format_to(out, "{}", str()); }
+std::string text_contents::printed() const { return str(); }
 
 text text::replace(replica& by, std::size_t position, std::size_t count, std::string_view string) {
   require_position(position, size());

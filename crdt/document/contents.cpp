@@ -144,8 +144,6 @@ json_path document_contents::stable(const json_path& path) const {
   return wanted.path();
 }
 
-fmt::appender document_contents::print(fmt::appender out) const {
-  return fmt::format_to(out, "{}", get().dump());
-}
+std::string document_contents::printed() const { return get().dump(); }
 
 }  // namespace hearsay

@@ -106,10 +106,11 @@ void member::check() const {
   if (const std::string what = profile.fault(); !what.empty()) throw decode_error(what);
 }
 
-fmt::appender member::print(fmt::appender out) const {
-  if (profile_time.value != 0) out = fmt::format_to(out, "{} at {} ", profile.name, profile.endpoint);
-  if (incarnation.value != 0) out = fmt::format_to(out, "{} in {}", to_string(status), incarnation);
-  if (status == status::suspect) out = fmt::format_to(out, " by {}", accusers.size());
+std::string member::printed() const {
+  std::string out;
+  if (profile_time.value != 0) out += fmt::format("{} at {} ", profile.name, profile.endpoint);
+  if (incarnation.value != 0) out += fmt::format("{} in {}", to_string(status), incarnation);
+  if (status == status::suspect) out += fmt::format(" by {}", accusers.size());
   return out;
 }
 
@@ -335,13 +336,13 @@ members members::part(cursor& at, std::size_t max_bytes) const {
   return out;
 }
 
-fmt::appender members::print(fmt::appender out) const {
-  out = fmt::format_to(out, "{{");
+std::string members::printed() const {
+  std::string out = "{";
   const char* comma = "";
   for (const auto& [id, entry] : members_)
-    out = fmt::format_to(out, "{}{}: {}", std::exchange(comma, ", "), id, entry);
-  if (horizon_.value != 0) out = fmt::format_to(out, "{}above {}", comma, horizon_);
-  return fmt::format_to(out, "}}");
+    out += fmt::format("{}{}: {}", std::exchange(comma, ", "), id, entry);
+  if (horizon_.value != 0) out += fmt::format("{}above {}", comma, horizon_);
+  return out + '}';
 }
 
 void members::append(replica_id id, member entry) {

@@ -119,7 +119,7 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   bounded_counter part(const range& within, const summary_key&) const;
 
   /// Prints the value.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes the state with cereal.
   template <class Archive>
@@ -138,6 +138,8 @@ class bounded_counter : public detail::assignable<bounded_counter> {
   }
 
  private:
+  std::string printed() const;
+
   struct route {
     replica_id from, to;
 

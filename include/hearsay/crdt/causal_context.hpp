@@ -193,7 +193,7 @@ class causal_context {
   std::size_t heap() const noexcept;
 
   /// Prints the intervals of each replica.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes each replica's id and its run lengths: alternately the numbers of missing and of present
   /// counters.
@@ -233,6 +233,8 @@ class causal_context {
   }
 
  private:
+  std::string printed() const;
+
   friend detail::nested_change;
 
   static constexpr std::size_t in_place = 2;

@@ -39,7 +39,7 @@ struct timestamp {
   friend auto operator<=>(const timestamp&, const timestamp&) = default;
 
   /// Prints the milliseconds and the logical counter, with a dot between them.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes the number with cereal.
   template <class Archive>
@@ -51,6 +51,9 @@ struct timestamp {
   void load_minimal(const Archive&, const std::uint64_t& read) {
     value = read;
   }
+
+ private:
+  std::string printed() const;
 };
 
 /// The stamp of a write: its time and its writer. Every write has its own stamp, because a replica never
@@ -63,13 +66,16 @@ struct stamp {
   friend auto operator<=>(const stamp&, const stamp&) = default;
 
   /// Prints the time and the replica id, with an `@` between them.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes or decodes the stamp with cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(CEREAL_NVP(time), CEREAL_NVP(by));
   }
+
+ private:
+  std::string printed() const;
 };
 
 /// A function that returns milliseconds. Several threads may call it at the same time.

@@ -25,13 +25,16 @@ struct dot {
   friend auto operator<=>(const dot&, const dot&) = default;
 
   /// Prints the replica id and the counter, with a colon between them.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes or decodes the dot with cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(CEREAL_NVP(by), CEREAL_NVP(counter));
   }
+
+ private:
+  std::string printed() const;
 };
 
 /// The dot that prints as this text, or nothing if there is none.
@@ -49,7 +52,10 @@ struct interval {
   friend auto operator<=>(const interval&, const interval&) = default;
 
   /// Prints the counter, or the first and the last with a hyphen between them.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
+
+ private:
+  std::string printed() const;
 };
 
 namespace detail {

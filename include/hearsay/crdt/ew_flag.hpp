@@ -21,10 +21,13 @@ class ew_flag_contents {
   bool enabled() const noexcept;
 
   /// Prints `true` or `false`.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
  protected:
   detail::dot_values<> store_;
+
+ private:
+  std::string printed() const;
 };
 
 /// A flag that is initially disabled. If an enable and a disable are concurrent, the enable wins.

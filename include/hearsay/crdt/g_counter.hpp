@@ -79,7 +79,7 @@ class g_counter : public detail::assignable<g_counter> {
   void for_each_total(replica_id writer, detail::total_visitor visit) { sums_.show(writer, 0, visit); }
 
   /// Prints the value.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes or decodes the state with cereal.
   template <class Archive>
@@ -88,6 +88,8 @@ class g_counter : public detail::assignable<g_counter> {
   }
 
  private:
+  std::string printed() const;
+
   detail::maxima<replica_id> sums_;
 };
 

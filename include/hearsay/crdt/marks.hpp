@@ -112,13 +112,16 @@ class marks_contents {
   bool empty() const noexcept { return store_.empty(); }
 
   /// Prints each write as `name=value`, or as `-name` if it removes the mark.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
  protected:
   friend detail::marked_edit;
 
   /// The writes that are left.
   detail::dot_marks store_;
+
+ private:
+  std::string printed() const;
 };
 
 /// Marks on a text: bold, links, comments. They stay with their characters while people edit.

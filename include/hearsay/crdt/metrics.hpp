@@ -33,7 +33,10 @@ struct metrics {
   }
 
   /// Prints each number after its name.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
+
+ private:
+  std::string printed() const;
 };
 
 /// The position of a walk over the parts of a state; see hearsay::part. A default-constructed cursor is at
@@ -49,13 +52,16 @@ struct cursor {
   friend auto operator<=>(const cursor&, const cursor&) = default;
 
   /// Prints `field:first.second end`. A `field` of 0 is left out, and so is `end` while something is left.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes or decodes the cursor with cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(CEREAL_NVP(first), CEREAL_NVP(second), CEREAL_NVP(end), CEREAL_NVP(field));
   }
+
+ private:
+  std::string printed() const;
 };
 
 }  // namespace hearsay

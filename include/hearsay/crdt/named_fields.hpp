@@ -51,11 +51,14 @@ class named_fields_contents {
 
   /// Prints the fields as `{name: value}`. The values of registers and sets are hexadecimal bytes, because
   /// their types may be unknown to this program.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
  protected:
   /// The maps that are not empty.
   detail::dot_fields<detail::named_maps> store_;
+
+ private:
+  std::string printed() const;
 };
 
 /// Any number of fields that have names instead of places. As the last member of the struct of a `record` or

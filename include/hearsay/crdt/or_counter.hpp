@@ -25,10 +25,13 @@ class or_counter_contents {
   std::int64_t value() const { return store_.value(); }
 
   /// Prints the value.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
  protected:
   detail::dot_sums store_;
+
+ private:
+  std::string printed() const;
 };
 
 /// A counter as a field of a `record` or a value of an or_map. It can be incremented, decremented, and reset

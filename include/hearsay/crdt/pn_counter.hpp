@@ -83,7 +83,7 @@ class pn_counter : public detail::assignable<pn_counter> {
   }
 
   /// Prints the value.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes the state with cereal.
   template <class Archive>
@@ -99,6 +99,8 @@ class pn_counter : public detail::assignable<pn_counter> {
   }
 
  private:
+  std::string printed() const;
+
   pn_counter add(replica& by, bool down, std::uint64_t amount);
 
   detail::two_way_sums sums_;

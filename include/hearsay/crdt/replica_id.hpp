@@ -32,7 +32,7 @@ struct replica_id {
   friend std::size_t hash_value(replica_id id) noexcept { return static_cast<std::size_t>(id.value); }
 
   /// Prints 16 hexadecimal digits.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
   /// Encodes the id for a text archive.
   template <class Archive>
@@ -67,6 +67,9 @@ struct replica_id {
     value = 0;
     for (const auto byte : raw) value = value << 8 | byte;
   }
+
+ private:
+  std::string printed() const;
 };
 
 template <>

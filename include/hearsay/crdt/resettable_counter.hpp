@@ -24,10 +24,13 @@ class resettable_counter_contents {
   std::int64_t value() const;
 
   /// Prints the value.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
  protected:
   detail::dot_counts store_;
+
+ private:
+  std::string printed() const;
 };
 
 /// A counter that can be incremented, decremented and reset to zero. A reset cancels exactly the changes that

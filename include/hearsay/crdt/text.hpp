@@ -75,10 +75,13 @@ class text_contents {
   friend bool operator==(const text_contents& text, std::string_view string) { return text.str() == string; }
 
   /// Prints the text.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
  protected:
   detail::dot_text store_;
+
+ private:
+  std::string printed() const;
 };
 
 /// A text that many people write at once. All changes survive. Texts that are inserted concurrently at one

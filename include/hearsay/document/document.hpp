@@ -65,12 +65,15 @@ class document_contents {
   json_path stable(const json_path& path) const;
 
   /// Prints the value as JSON.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return detail::print_text(out, printed()); }
 
  protected:
   friend detail::causal_access;
 
   detail::path_store store_;
+
+ private:
+  std::string printed() const;
 };
 
 /// Any JSON value, whose maps, lists, texts and counters merge at every depth. A local change does to the

@@ -94,7 +94,7 @@ struct member {
   bool is_leaf() const { return profile.tags.contains(hubs_tag); }
 
   /// Appends a description to `out`.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return hearsay::detail::print_text(out, printed()); }
 
   /// For cereal.
   template <class Archive>
@@ -121,6 +121,8 @@ struct member {
   }
 
  private:
+  std::string printed() const;
+
   void check() const;  // throws decode_error
 };
 

@@ -117,7 +117,7 @@ class members {
   members part(cursor& at, std::size_t max_bytes) const;
 
   /// Appends a description to `out`.
-  fmt::appender print(fmt::appender out) const;
+  fmt::appender print(fmt::appender out) const { return hearsay::detail::print_text(out, printed()); }
 
   /// For cereal. Writes the horizon, and then the members in ascending order of ids.
   template <class Archive>
@@ -145,6 +145,8 @@ class members {
   }
 
  private:
+  std::string printed() const;
+
   using row = std::pair<replica_id, member>;
 
   void append(replica_id id, member entry);  // throws decode_error

@@ -34,42 +34,35 @@ concept unprintable = requires {
   requires !T::prints;
 };
 
-/// A value of any printable type.
-class any_printable {
- public:
-  template <printable T>
-  explicit any_printable(const T& x)
-      : value_(&x), print_([](const void* value, fmt::appender out) {
-          return static_cast<const T*>(value)->print(out);
-        }) {}
+// A program may have another version of fmt than the compiled library. So they exchange only strings: no
+// compiled function and no data member may have a type of fmt.
 
-  fmt::appender format(const fmt::formatter<std::string_view>& as, fmt::format_context& context) const;
-  std::string text() const;
+/// Prints `text` as it is.
+inline fmt::appender print_text(fmt::appender out, std::string_view text) {
+  for (const char each : text) *out++ = each;
+  return out;
+}
 
- private:
-  const void* value_;
-  fmt::appender (*print_)(const void*, fmt::appender);
-};
-
-/// fmt::vformat_to, compiled once.
-fmt::appender vformat_to(fmt::appender out, fmt::string_view text, fmt::format_args values);
+/// What `x` prints.
+template <printable T>
+std::string to_text(const T& x) {
+  fmt::memory_buffer text;
+  x.print(fmt::appender(text));
+  return {text.data(), text.size()};
+}
 
 /// The same as fmt::format_to, which takes long to compile.
 template <class... T>
 fmt::appender format_to(fmt::appender out, fmt::format_string<T...> text, T&&... values) {
-#if FMT_VERSION >= 100000
-  return detail::vformat_to(out, text.get(), fmt::make_format_args(values...));
-#else
-  return detail::vformat_to(out, text, fmt::make_format_args(values...));
-#endif
+  return detail::print_text(out, fmt::format(text, std::forward<T>(values)...));
 }
 
-/// Prints the unit of a duration, such as "ms".
-fmt::appender print_unit(fmt::appender out, std::intmax_t numerator, std::intmax_t denominator);
-/// Prints a date in the form of ISO 8601, also if it does not exist.
-fmt::appender print_date(fmt::appender out, std::chrono::year_month_day date);
-/// Prints a date and a time of day in the form of ISO 8601. `day` counts from 1970.
-fmt::appender print_time(fmt::appender out, std::int64_t day, std::optional<std::chrono::nanoseconds> of_day);
+/// The unit of a duration, such as "ms".
+std::string unit_text(std::intmax_t numerator, std::intmax_t denominator);
+/// A date in the form of ISO 8601, also if it does not exist.
+std::string date_text(std::chrono::year_month_day date);
+/// A date and a time of day in the form of ISO 8601. `day` counts from 1970.
+std::string time_text(std::int64_t day, std::optional<std::chrono::nanoseconds> of_day);
 
 template <class T>
 concept streamable = requires(std::ostream& out, const T& x) {
@@ -103,7 +96,7 @@ fmt::appender print_value(fmt::appender out, const T& x);
 template <class T>
 fmt::appender print_standard(fmt::appender out, const T& x) {
   if constexpr (is_a<T, std::chrono::duration>) {
-    return print_unit(print_value(out, x.count()), T::period::num, T::period::den);
+    return detail::print_text(print_value(out, x.count()), unit_text(T::period::num, T::period::den));
   } else if constexpr (is_a<T, std::chrono::time_point>) {
     const auto since = x.time_since_epoch();
     const double days = std::chrono::duration<double, std::chrono::days::period>(since).count();
@@ -111,10 +104,11 @@ fmt::appender print_standard(fmt::appender out, const T& x) {
       return print_standard(out, since);  // the arithmetic would overflow
     const auto day = std::chrono::floor<std::chrono::days>(since);
     if (std::ratio_greater_equal_v<typename T::period, std::chrono::days::period>)
-      return print_time(out, day.count(), std::nullopt);
-    return print_time(out, day.count(), std::chrono::duration_cast<std::chrono::nanoseconds>(since - day));
+      return detail::print_text(out, time_text(day.count(), std::nullopt));
+    return detail::print_text(
+        out, time_text(day.count(), std::chrono::duration_cast<std::chrono::nanoseconds>(since - day)));
   } else if constexpr (std::same_as<T, std::chrono::year_month_day>) {
-    return print_date(out, x);
+    return detail::print_text(out, date_text(x));
   } else {
     return print_value(out, standard_form<T>::stored(x));
   }
@@ -191,7 +185,7 @@ fmt::appender print_map(fmt::appender out, const Map& map) {
 /// Writes `x` to a stream, as fmt does.
 template <detail::printable T>
 std::ostream& operator<<(std::ostream& out, const T& x) {
-  return out << detail::any_printable(x).text();
+  return out << detail::to_text(x);
 }
 
 // The compiler quotes the next line. A static_assert would stop test libraries that only ask for this
@@ -217,12 +211,7 @@ template <hearsay::detail::printable T>
 struct fmt::formatter<T> : fmt::formatter<std::string_view> {
   template <class Context>
   auto format(const T& x, Context& context) const -> decltype(context.out()) {
-    const hearsay::detail::any_printable any(x);
-    if constexpr (std::same_as<Context, fmt::format_context>) {
-      return any.format(*this, context);
-    } else {  // fmt::to_string, whose header has the code for this
-      return fmt::formatter<std::string_view>::format(any.text(), context);
-    }
+    return fmt::formatter<std::string_view>::format(hearsay::detail::to_text(x), context);
   }
 };
 
@@ -267,7 +256,7 @@ template <hearsay::detail::needs_std_formatter T>
 struct std::formatter<T, char> : std::formatter<std::string_view> {
   template <class Context>
   typename Context::iterator format(const T& x, Context& context) const {
-    return std::formatter<std::string_view>::format(hearsay::detail::any_printable(x).text(), context);
+    return std::formatter<std::string_view>::format(hearsay::detail::to_text(x), context);
   }
   void set_debug_format() = delete;  // otherwise a range would print each of its counters in quotes
 };

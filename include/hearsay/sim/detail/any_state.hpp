@@ -74,7 +74,7 @@ class state_of final : public any_state {
   hearsay::metrics size() const override { return hearsay::metrics_of(value); }
   std::string print() const override {
     if constexpr (hearsay::detail::printable<T>) {
-      return hearsay::detail::any_printable(value).text();
+      return hearsay::detail::to_text(value);
     } else {
       return {};
     }
