@@ -25,7 +25,8 @@ install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # Programs for an earlier release work unchanged (tests/released), also before version 1.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/hearsay-config-version.cmake COMPATIBILITY SameMajorVersion)
-install(FILES cmake/hearsay-config.cmake ${PROJECT_BINARY_DIR}/hearsay-config-version.cmake DESTINATION ${config_dir})
+install(FILES cmake/hearsay-config.cmake cmake/hearsay-dependencies.cmake ${PROJECT_BINARY_DIR}/hearsay-config-version.cmake
+        DESTINATION ${config_dir})
 
 # pkg-config, for all components together.
 file(RELATIVE_PATH prefix_from_pc /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
@@ -38,9 +39,9 @@ if(HEARSAY_WITH_NODE)
   list(PREPEND pc_libraries -lhearsay_node -pthread)
 endif()
 # Boost has no file for pkg-config, and scripts/setup may have put it outside the compiler's search path.
-get_target_property(boost_headers Boost::headers INTERFACE_INCLUDE_DIRECTORIES)
-if(IS_DIRECTORY "${boost_headers}" AND NOT boost_headers IN_LIST CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES)
-  string(APPEND pc_flags " -I\"${boost_headers}\"")
+hearsay_headers_of(Boost)
+if(IS_DIRECTORY "${Boost_headers}" AND NOT Boost_headers IN_LIST CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES)
+  string(APPEND pc_flags " -I\"${Boost_headers}\"")
 endif()
 if(TARGET hearsay_document)
   string(APPEND pc_requires " nlohmann_json")
@@ -150,7 +151,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libhearsay-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libcereal-dev, libfmt-dev, libboost1.81-dev | libboost-dev (>= 1.81)")
 if(HEARSAY_WITH_NODE)
-  string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", cppzmq-dev, libzmq3-dev, libsodium-dev, libsqlite3-dev, pkg-config")
+  string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", libzmq3-dev, libsodium-dev, libsqlite3-dev, pkg-config")
 endif()
 if(TARGET hearsay_document)
   string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", nlohmann-json3-dev")

@@ -2,7 +2,6 @@
 #
 # The libraries that only programs and examples need.
 find_package(CLI11 QUIET)
-find_package(nlohmann_json 3.11 QUIET)
 find_package(PkgConfig QUIET)
 if(PKG_CONFIG_FOUND)
   pkg_check_modules(httplib QUIET IMPORTED_TARGET GLOBAL cpp-httplib)
@@ -20,7 +19,7 @@ if(HEARSAY_CPP_JWT AND TARGET OpenSSL::Crypto)
 endif()
 set(jwt hearsay_jwt libcpp-jwt-dev)
 set(cli11 CLI11::CLI11 libcli11-dev)
-set(json nlohmann_json::nlohmann_json nlohmann-json3-dev)
+set(json hearsay_uses::nlohmann_json nlohmann-json3-dev)
 set(httplib PkgConfig::httplib libcpp-httplib-dev)
 
 # hearsay_add_folder(<folder> [BUILD_IN <folder>] [NEEDS <library>...]): adds a folder, unless one of the libraries above is missing.

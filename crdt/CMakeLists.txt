@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 hearsay_library(crdt ${sources})
-target_link_libraries(hearsay_crdt PUBLIC cereal::cereal fmt::fmt Boost::headers PRIVATE ${CMAKE_DL_LIBS})
+target_link_libraries(hearsay_crdt PUBLIC hearsay_uses::cereal hearsay_uses::fmt hearsay_uses::Boost PRIVATE ${CMAKE_DL_LIBS})
 if(MINGW) # a source with a few data types has more sections than a plain object file of Windows can hold
   target_compile_options(hearsay_crdt PUBLIC -Wa,-mbig-obj)
 endif()
@@ -12,10 +12,10 @@ if("${optimization_levels};${inherited_options}" MATCHES "-Og") # GCC then fails
   target_compile_definitions(hearsay_crdt PRIVATE XXH_NO_INLINE_HINTS=1)
 endif()
 
-if(nlohmann_json_FOUND)
+if(TARGET hearsay_uses::nlohmann_json)
   file(GLOB sources CONFIGURE_DEPENDS document/*.cpp)
   hearsay_library(document ${sources})
-  target_link_libraries(hearsay_document PUBLIC hearsay_crdt nlohmann_json::nlohmann_json)
+  target_link_libraries(hearsay_document PUBLIC hearsay_crdt hearsay_uses::nlohmann_json)
 else()
   message(STATUS "hearsay: hearsay::document and hearsay::dynamic are left out, since nlohmann json 3.11 is missing "
                  "(Debian: nlohmann-json3-dev)")

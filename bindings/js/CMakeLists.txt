@@ -29,12 +29,11 @@ endif()
 
 # The folders of these headers also have those of the system, so links lead to them.
 file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/headers)
-foreach(each IN ITEMS Boost::headers=boost cereal::cereal=cereal fmt::fmt=fmt nlohmann_json::nlohmann_json=nlohmann)
+foreach(each IN ITEMS Boost=boost cereal=cereal fmt=fmt nlohmann_json=nlohmann)
   string(REPLACE "=" ";" each ${each})
-  list(POP_FRONT each target folder)
-  get_target_property(places ${target} INTERFACE_INCLUDE_DIRECTORIES)
-  find_path(HEARSAY_${folder}_HEADERS ${folder} HINTS ${places} REQUIRED)
-  file(CREATE_LINK ${HEARSAY_${folder}_HEADERS}/${folder} ${CMAKE_CURRENT_BINARY_DIR}/headers/${folder} SYMBOLIC)
+  list(POP_FRONT each library folder)
+  hearsay_headers_of(${library})
+  file(CREATE_LINK ${${library}_headers}/${folder} ${CMAKE_CURRENT_BINARY_DIR}/headers/${folder} SYMBOLIC)
 endforeach()
 file(CREATE_LINK ${HEARSAY_XXHASH_INCLUDE_DIR}/xxhash.h ${CMAKE_CURRENT_BINARY_DIR}/headers/xxhash.h SYMBOLIC)
 

@@ -4,7 +4,7 @@
 add_library(board_model STATIC action.cpp parse.cpp place.cpp show.cpp)
 hearsay_program(board_model)
 target_include_directories(board_model PUBLIC ${PROJECT_SOURCE_DIR}/examples ${PROJECT_SOURCE_DIR}/programs)
-target_link_libraries(board_model PUBLIC hearsay::crdt nlohmann_json::nlohmann_json)
+target_link_libraries(board_model PUBLIC hearsay::crdt hearsay_uses::nlohmann_json)
 
 add_executable(board main.cpp backend.cpp)
 hearsay_program(board)

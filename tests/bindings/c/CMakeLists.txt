@@ -3,5 +3,5 @@ if(NOT TARGET chat)
   return()
 endif()
 
-hearsay_add_test(bindings_c SOURCES test_c.cpp LIBS hearsay::c hearsay::node nlohmann_json::nlohmann_json)
+hearsay_add_test(bindings_c SOURCES test_c.cpp LIBS hearsay::c hearsay::node hearsay_uses::nlohmann_json)
 add_dependencies(bindings_c chat)

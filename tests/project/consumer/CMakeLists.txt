@@ -14,7 +14,7 @@ function(consumer name)
 endfunction()
 
 # ZeroMQ hidden: whoever wants counters only must not need it.
-set(no_zeromq -DCMAKE_DISABLE_FIND_PACKAGE_cppzmq=ON)
+set(no_zeromq -DCMAKE_DISABLE_FIND_PACKAGE_ZeroMQ=ON)
 
 consumer(subdirectory COMPONENT crdt OPTIONS ${no_zeromq} -DHEARSAY_WITH_NODE=OFF -DHEARSAY_SOURCE_DIR=${PROJECT_SOURCE_DIR})
 
@@ -50,7 +50,7 @@ hearsay_test(consumer.versions COMMAND ${CMAKE_COMMAND} -S ${CMAKE_CURRENT_SOURC
   -DMAJOR=${PROJECT_VERSION_MAJOR} -DMINOR=${PROJECT_VERSION_MINOR} -DPATCH=${PROJECT_VERSION_PATCH})
 set(tests consumer.installed_crdt consumer.pkg_config consumer.versions)
 if(HEARSAY_WITH_NODE)
-  consumer(installed_node COMPONENT node OPTIONS -DCMAKE_PREFIX_PATH=${root}/usr)
+  consumer(installed_node COMPONENT node OPTIONS -DCMAKE_DISABLE_FIND_PACKAGE_cppzmq=ON -DCMAKE_PREFIX_PATH=${root}/usr)
   list(APPEND tests consumer.installed_node)
   if(with_longest)
     foreach(level IN ITEMS O0 Og O1 Os O2 O3)

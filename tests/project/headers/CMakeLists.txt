@@ -23,7 +23,7 @@ add_library(hearsay_headers OBJECT ${sources})
 set_target_properties(hearsay_headers PROPERTIES UNITY_BUILD OFF)
 hearsay_warnings(hearsay_headers)
 target_compile_options(hearsay_headers PRIVATE -O0 -g0)
-target_link_libraries(hearsay_headers PRIVATE hearsay_laws hearsay_sim Catch2::Catch2 $<TARGET_NAME_IF_EXISTS:nlohmann_json::nlohmann_json>)
+target_link_libraries(hearsay_headers PRIVATE hearsay_laws hearsay_sim Catch2::Catch2 $<TARGET_NAME_IF_EXISTS:hearsay_uses::nlohmann_json>)
 
 # If another compiler is used and Clang is installed, Clang also checks the whole library, and the laws of every type.
 # They form one source, for speed.
