@@ -81,6 +81,8 @@ endif()
 
 include(cmake/hearsay_target.cmake)
 include(cmake/units.cmake)
+set(generated_headers ${PROJECT_BINARY_DIR}/include)
+include(cmake/built_with.cmake)
 include(cmake/moved_headers.cmake)
 add_subdirectory(crdt)
 add_subdirectory(transport)

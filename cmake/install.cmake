@@ -20,13 +20,14 @@ foreach(component IN ITEMS document node dynamic server)
     list(APPEND left_out REGEX "/hearsay/${component}(\\.hpp)?$" EXCLUDE)
   endif()
 endforeach()
-install(DIRECTORY include/ ${forwarding_headers}/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${left_out} PATTERN hearsay.h EXCLUDE)
+install(DIRECTORY include/ ${generated_headers}/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${left_out} PATTERN hearsay.h EXCLUDE)
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # Programs for an earlier release work unchanged (tests/released), also before version 1.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/hearsay-config-version.cmake COMPATIBILITY SameMajorVersion)
-install(FILES cmake/hearsay-config.cmake cmake/hearsay-dependencies.cmake ${PROJECT_BINARY_DIR}/hearsay-config-version.cmake
-        DESTINATION ${config_dir})
+configure_file(cmake/hearsay-config.cmake.in CMakeFiles/hearsay-config.cmake @ONLY)
+install(FILES ${PROJECT_BINARY_DIR}/CMakeFiles/hearsay-config.cmake cmake/hearsay-dependencies.cmake
+        ${PROJECT_BINARY_DIR}/hearsay-config-version.cmake DESTINATION ${config_dir})
 
 # pkg-config, for all components together.
 file(RELATIVE_PATH prefix_from_pc /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
@@ -39,7 +40,6 @@ if(HEARSAY_WITH_NODE)
   list(PREPEND pc_libraries -lhearsay_node -pthread)
 endif()
 # Boost has no file for pkg-config, and scripts/setup may have put it outside the compiler's search path.
-hearsay_headers_of(Boost)
 if(IS_DIRECTORY "${Boost_headers}" AND NOT Boost_headers IN_LIST CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES)
   string(APPEND pc_flags " -I\"${Boost_headers}\"")
 endif()
@@ -149,7 +149,7 @@ set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libhearsay-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libcereal-dev, libfmt-dev, libboost1.81-dev | libboost-dev (>= 1.81)")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libcereal-dev, libfmt-dev, libboost${Boost_version}-dev")
 if(HEARSAY_WITH_NODE)
   string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", libzmq3-dev, libsodium-dev, libsqlite3-dev, pkg-config")
 endif()

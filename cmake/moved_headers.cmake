@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: BSL-1.0
 #
 # Earlier versions had these internal headers outside detail/. Their old include paths keep working: CMake writes a forwarding
-# header for each into the folder `forwarding_headers`, and installs it.
-set(forwarding_headers ${PROJECT_BINARY_DIR}/include)
+# header for each into the folder `generated_headers`, and installs it.
 
 # hearsay_forward(<module> <name>...): hearsay/<module>/<name>.hpp includes all that is public in the module.
 function(hearsay_forward module)
   foreach(name IN LISTS ARGN)
-    file(CONFIGURE OUTPUT ${forwarding_headers}/hearsay/${module}/${name}.hpp @ONLY CONTENT
+    file(CONFIGURE OUTPUT ${generated_headers}/hearsay/${module}/${name}.hpp @ONLY CONTENT
          "// SPDX-License-Identifier: BSL-1.0\n#pragma once\n\n#include <hearsay/@module@.hpp>\n")
   endforeach()
 endfunction()

@@ -2,6 +2,7 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 hearsay_library(crdt ${sources})
 target_link_libraries(hearsay_crdt PUBLIC hearsay_uses::cereal hearsay_uses::fmt hearsay_uses::Boost PRIVATE ${CMAKE_DL_LIBS})
+target_include_directories(hearsay_crdt PUBLIC $<BUILD_INTERFACE:${generated_headers}>)
 if(MINGW) # a source with a few data types has more sections than a plain object file of Windows can hold
   target_compile_options(hearsay_crdt PUBLIC -Wa,-mbig-obj)
 endif()

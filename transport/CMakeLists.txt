@@ -2,7 +2,6 @@
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS gossip/*.cpp membership/*.cpp)
 hearsay_library(gossip ${sources})
 target_link_libraries(hearsay_gossip PUBLIC hearsay_crdt)
-target_include_directories(hearsay_gossip INTERFACE $<BUILD_INTERFACE:${forwarding_headers}>)
 hearsay_unit(hearsay_gossip engine HOT gossip/*.cpp gossip/peers/*.cpp gossip/rounds/*.cpp)
 hearsay_unit(hearsay_gossip ledger HOT gossip/ledger/*.cpp gossip/object/*.cpp)
 hearsay_unit(hearsay_gossip delivery HOT PART_OF engine gossip/comparison/*.cpp gossip/delivery/*.cpp)

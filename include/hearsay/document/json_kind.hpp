@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include <hearsay/document/detail/json_version.hpp>
+
 namespace hearsay {
 
 /// What a value of a document is, and so how it merges. If replicas write different kinds to one path at the

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <hearsay/crdt/dot.hpp>
+#include <hearsay/document/detail/json_version.hpp>
 
 namespace hearsay {
 

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include <hearsay/document/detail/json_version.hpp>
 #include <hearsay/node/status.hpp>
 
 namespace hearsay {

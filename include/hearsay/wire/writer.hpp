@@ -234,6 +234,10 @@ class writer : public cereal::OutputArchive<writer> {
   std::size_t depth_ = 0;
 };
 
+// The archives of an older cereal are smaller, since they keep no shared pointers.
+static_assert(!std::is_invocable_v<decltype(&writer::registerSharedPointer), writer&, const void*>,
+              "hearsay needs cereal 1.3.1 or later, and this file includes an older one. Update your cereal");
+
 /// cereal calls these for the values that it writes itself: class versions, `save_minimal`, name-value pairs.
 template <detail::minimal T>
 void save(writer& to, const T& value) {

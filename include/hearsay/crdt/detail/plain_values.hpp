@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <boost/version.hpp>
-#if BOOST_VERSION < 108100
-#error "hearsay needs Boost 1.81 or later. If your project looks for Boost, write find_package(Boost 1.81)."
-#endif
+#include <hearsay/crdt/detail/library_versions.hpp>
+// That comes first, since an old Boost lacks the next header.
 #include <boost/pfr/core.hpp>
 #include <cereal/cereal.hpp>
 #include <cereal/types/array.hpp>
