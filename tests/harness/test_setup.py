@@ -10,7 +10,7 @@ NODE = ("cmake make ninja-build g++ pkg-config libzmq3-dev cppzmq-dev libsodium-
 
 
 class Setup(Case):
-    def setup(self, *arguments, installed=(), sudo=True):
+    def setup(self, *arguments, installed=(), sudo=True, **variables):
         """The result of the script, and its commands as root."""
         script = (ROOT / "scripts/setup").read_text().replace("/etc/", f"{self.folder}/").replace("/opt/", f"{self.folder}/")
         programs = {
@@ -24,7 +24,7 @@ class Setup(Case):
         for name, text in programs.items():
             write(self.folder, {name: f"#!/bin/sh\n{text}\n"})
             (self.folder / name).chmod(0o755)
-        done = run("bash", self.folder / "setup", *arguments, env={"PATH": f"{self.folder}:{os.environ['PATH']}"})
+        done = run("bash", self.folder / "setup", *arguments, env={"PATH": f"{self.folder}:{os.environ['PATH']}", **variables})
         return done, (self.folder / "commands").read_text()
 
     def test_a_node_needs_no_optional_package(self):
@@ -41,6 +41,13 @@ class Setup(Case):
             done, _ = self.setup(*arguments, installed=installed, sudo=False)
             self.assertEqual(done.returncode, status, done.stdout)
             self.assertIn(named, done.stdout.splitlines()[-1])
+
+    def test_conda_serves_where_apt_cannot(self):
+        self.assertIn("packaging/conda/environment.yml", self.setup(sudo=False)[0].stdout)
+        self.assertIn("cmake", self.setup(CONDA_PREFIX=self.folder)[1])  # an environment for something else
+        write(self.folder, {"bin/c++": "", "include/zmq.hpp": ""})
+        done, commands = self.setup("clang", CONDA_PREFIX=self.folder)
+        self.assertEqual((done.returncode, done.stdout, commands), (0, "", ""))
 
     def test_an_older_boost_stays(self):
         installed = [each.replace("1.81", "1.74") for each in NODE]
