@@ -48,7 +48,7 @@ endfunction()
 
 set(need_node unit/node process)
 set(long project/must_not_compile)
-set(longest broken project/headers)
+set(longest broken project/conda project/headers)
 
 # Each label is a stage of scripts/test.
 hearsay_add_tests(quick types golden unit/crdt unit/wire unit/gossip unit/node project/layers project/readme)
@@ -56,7 +56,8 @@ hearsay_add_tests(library unit/document unit/membership unit/dynamic unit/server
                   fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/agent programs/redis programs/simulate programs/pages programs/web
                   programs/kinds programs/server bindings/python bindings/js)
-hearsay_add_tests(project harness released platforms project/consumer project/manual project/headers project/macros project/must_not_compile)
+hearsay_add_tests(project harness released platforms project/conda project/consumer project/manual project/headers
+                  project/macros project/must_not_compile)
 
 set(HEARSAY_UNOPTIMIZED "" CACHE STRING "Targets to compile with -O0, because their tests end sooner than the optimizer would")
 mark_as_advanced(HEARSAY_UNOPTIMIZED)
