@@ -44,11 +44,14 @@ set_tests_properties(consumer.install PROPERTIES FIXTURES_SETUP installed)
 
 set(compiler ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} ${sanitizer_flags})
 consumer(installed_crdt COMPONENT crdt OPTIONS ${no_zeromq} -DCMAKE_PREFIX_PATH=${root}/usr)
+hearsay_headers_of(fmt)
+consumer(own_fmt COMPONENT crdt OPTIONS -DOWN_FMT=${fmt_headers} -DCMAKE_PREFIX_PATH=${root}/usr)
+hearsay_test(consumer.signatures COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/signatures ${root}/usr)
 hearsay_test(consumer.pkg_config COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/pkg_config ${root}/usr crdt ${compiler})
 hearsay_test(consumer.versions COMMAND ${CMAKE_COMMAND} -S ${CMAKE_CURRENT_SOURCE_DIR}/versions -B ${CMAKE_CURRENT_BINARY_DIR}/versions
   -G ${CMAKE_GENERATOR} -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} -DINSTALLED=${root}/usr
   -DMAJOR=${PROJECT_VERSION_MAJOR} -DMINOR=${PROJECT_VERSION_MINOR} -DPATCH=${PROJECT_VERSION_PATCH})
-set(tests consumer.installed_crdt consumer.pkg_config consumer.versions)
+set(tests consumer.installed_crdt consumer.own_fmt consumer.signatures consumer.pkg_config consumer.versions)
 if(HEARSAY_WITH_NODE)
   consumer(installed_node COMPONENT node OPTIONS -DCMAKE_DISABLE_FIND_PACKAGE_cppzmq=ON -DCMAKE_PREFIX_PATH=${root}/usr)
   list(APPEND tests consumer.installed_node)

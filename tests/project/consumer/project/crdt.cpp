@@ -5,5 +5,5 @@ int main() {
   hearsay::replica alice;
   hearsay::g_counter here, there;
   there.merge(here.increment(alice, 5));
-  return here == there && there.value() == 5 ? 0 : 1;
+  return here == there && fmt::format("{:>2}", there) == " 5" ? 0 : 1;
 }
