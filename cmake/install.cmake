@@ -47,7 +47,13 @@ install(FILES ${PROJECT_BINARY_DIR}/CMakeFiles/hearsay-config.cmake cmake/hearsa
         ${PROJECT_BINARY_DIR}/hearsay-config-version.cmake DESTINATION ${config_dir})
 
 # pkg-config, for all components together.
-file(RELATIVE_PATH prefix_from_pc /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
+set(pc_prefix ${CMAKE_INSTALL_PREFIX})
+if(NOT IS_ABSOLUTE ${CMAKE_INSTALL_LIBDIR}) # the installation can move
+  file(RELATIVE_PATH pc_prefix /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
+  string(PREPEND pc_prefix "\${pcfiledir}/")
+endif()
+cmake_path(APPEND pc_libdir "\${prefix}" ${CMAKE_INSTALL_LIBDIR}) # an absolute path replaces the prefix
+cmake_path(APPEND pc_includedir "\${prefix}" ${CMAKE_INSTALL_INCLUDEDIR})
 set(pc_requires fmt)
 set(pc_flags "")
 set(pc_libraries -lhearsay_spaces -lhearsay_sim -lhearsay_gossip -lhearsay_crdt)
@@ -81,7 +87,8 @@ endif()
 # find_libraries_from(<target> <folder>): a target that is installed in this folder finds the shared libraries of hearsay.
 function(find_libraries_from target folder)
   if(BUILD_SHARED_LIBS)
-    file(RELATIVE_PATH libraries /${folder} /${CMAKE_INSTALL_LIBDIR})
+    cmake_path(ABSOLUTE_PATH folder BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}/")
+    file(RELATIVE_PATH libraries ${folder} ${CMAKE_INSTALL_FULL_LIBDIR})
     set_property(TARGET ${target} APPEND PROPERTY INSTALL_RPATH ${own_folder}/${libraries})
   endif()
 endfunction()

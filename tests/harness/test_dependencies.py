@@ -25,8 +25,9 @@ PROJECT = """
     add_executable(mine main.cpp)
     target_link_libraries(mine PRIVATE hearsay::server)"""
 PACKAGES = "fmt cereal Boost nlohmann_json ZeroMQ cppzmq libsodium SQLite3 OpenSSL".split()
-TARGETS = ("fmt::fmt cereal::cereal Boost::headers Boost::pfr nlohmann_json::nlohmann_json libzmq sodium SQLite3::SQLite3 OpenSSL::SSL".split(),
-           "fmt::fmt-header-only cereal Boost::boost nlohmann_json::nlohmann_json libzmq-static sodium SQLite::SQLite3 OpenSSL::SSL".split())
+COMMON = "nlohmann_json::nlohmann_json sodium OpenSSL::SSL"
+TARGETS = (f"fmt::fmt cereal::cereal Boost::headers Boost::pfr libzmq SQLite3::SQLite3 {COMMON}".split(),
+           f"fmt::fmt-header-only cereal Boost::boost libzmq-static SQLite::SQLite3 {COMMON}".split())
 
 
 def disabled(*packages):
@@ -56,7 +57,8 @@ class Dependencies(Case):
         """Installs hearsay with empty files in place of its libraries. Returns the commands of its build."""
         commands = self.commands(f"-DSOURCES={ROOT}", "-DHEARSAY_INSTALL=ON", f"-DCMAKE_INSTALL_PREFIX={self.prefix}", *settings)
         build = self.folder / "build"
-        write(build, dict.fromkeys(re.findall(r"^build (hearsay/\S+\.a):", (build / "build.ninja").read_text(), re.MULTILINE), "!<arch>\n"))
+        libraries = re.findall(r"^build (hearsay/\S+\.a):", (build / "build.ninja").read_text(), re.MULTILINE)
+        write(build, dict.fromkeys(libraries, "!<arch>\n"))
         self.succeed("cmake", "--install", build)
         return commands
 
@@ -87,13 +89,20 @@ class Dependencies(Case):
         json = "".join(f"#define NLOHMANN_JSON_VERSION_{part} 9\n" for part in ("MAJOR", "MINOR", "PATCH"))
         write(self.folder, {**boost("own_Boost_headers", 998), "own_nlohmann_json_nlohmann_json/nlohmann/json.hpp": json})
         self.install("-DOWN=Boost::headers;nlohmann_json::nlohmann_json")
-        write(self.folder, {"main.cpp": "#include <hearsay/document/json_path.hpp>\n"})
         self.commands("-DOWN=")
         shutil.rmtree(self.folder / "own_Boost_headers")  # the compiler now takes those of the system
         shutil.rmtree(self.folder / "own_nlohmann_json_nlohmann_json")
-        errors = run("ninja", "-C", self.folder / "build").stdout
-        self.assertRegex(errors, r"built with Boost 1_998, but this file includes Boost 1_\d+")
-        self.assertRegex(errors, r"built with nlohmann json 9.9.9, but this file includes nlohmann json 3\.\d+")
+        for header, library, version in (("crdt/dot", "Boost", "1_998"), ("document/json_kind", "nlohmann json", "9.9.9")):
+            write(self.folder, {"main.cpp": f"#include <hearsay/{header}.hpp>\n"})
+            errors = run("ninja", "-C", self.folder / "build").stdout
+            self.assertRegex(errors, rf"built with {library} {version}, but this file includes {library} \d")
+
+    def test_pkg_config_with_an_absolute_folder(self):
+        self.need("pkg-config")
+        libraries = self.folder / "libraries"
+        self.install(f"-DCMAKE_INSTALL_LIBDIR={libraries}")
+        flags = self.succeed("pkg-config", "--cflags", "--libs", libraries / "pkgconfig/hearsay.pc").split()
+        self.assertLessEqual({f"-I{self.prefix}/include", f"-L{libraries}"}, set(flags))
 
 
 unittest.main()
