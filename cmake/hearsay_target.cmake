@@ -6,6 +6,25 @@ if(APPLE)
   set(own_folder @loader_path)
 endif()
 
+# hearsay_glob(<result> [RECURSE] [RELATIVE <folder>] <pattern>...): the files that match. The build notices new ones. Only * is special,
+# so the path of the sources may have brackets.
+function(hearsay_glob result)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "RECURSE" "RELATIVE" "")
+  set(mode GLOB)
+  if(arg_RECURSE)
+    set(mode GLOB_RECURSE)
+  endif()
+  list(TRANSFORM arg_RELATIVE PREPEND "RELATIVE;")
+  set(patterns "")
+  foreach(pattern IN LISTS arg_UNPARSED_ARGUMENTS)
+    cmake_path(ABSOLUTE_PATH pattern)
+    string(REGEX REPLACE "[][?]" "[\\0]" pattern "${pattern}")
+    list(APPEND patterns "${pattern}")
+  endforeach()
+  file(${mode} files ${arg_RELATIVE} CONFIGURE_DEPENDS ${patterns})
+  set(${result} "${files}" PARENT_SCOPE)
+endfunction()
+
 # hearsay_warnings(<target>): the warnings that hearsay's own code is free of; never passed on to those who link it.
 function(hearsay_warnings target)
   if(HEARSAY_WERROR)

@@ -24,7 +24,7 @@ function(hearsay_unit target name)
   if(arg_PART_OF AND NOT fully_optimized)
     set(name ${arg_PART_OF})
   endif()
-  file(GLOB sources ${arg_UNPARSED_ARGUMENTS})
+  hearsay_glob(sources ${arg_UNPARSED_ARGUMENTS})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${name})
   # CMake combines no sources that have options, so these go to the file that includes them.

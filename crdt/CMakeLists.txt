@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+hearsay_glob(sources *.cpp)
 hearsay_library(crdt ${sources})
 target_link_libraries(hearsay_crdt PUBLIC hearsay_uses::cereal hearsay_uses::fmt hearsay_uses::Boost PRIVATE ${CMAKE_DL_LIBS})
 target_include_directories(hearsay_crdt PUBLIC $<BUILD_INTERFACE:${generated_headers}>)
@@ -14,7 +14,7 @@ if("${optimization_levels};${inherited_options}" MATCHES "-Og") # GCC then fails
 endif()
 
 if(TARGET hearsay_uses::nlohmann_json)
-  file(GLOB sources CONFIGURE_DEPENDS document/*.cpp)
+  hearsay_glob(sources document/*.cpp)
   hearsay_library(document ${sources})
   target_link_libraries(hearsay_document PUBLIC hearsay_crdt hearsay_uses::nlohmann_json)
 else()

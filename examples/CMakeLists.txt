@@ -5,7 +5,7 @@ set(CMAKE_DISABLE_PRECOMPILE_HEADERS ${with_longest})
 
 # hearsay_example(<folder> <library>): builds all sources of a folder into an executable of the same name.
 function(hearsay_example folder library)
-  file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cpp)
+  hearsay_glob(sources ${folder}/*.cpp)
   add_executable(${folder} ${sources})
   hearsay_program(${folder})
   target_link_libraries(${folder} PRIVATE ${library})

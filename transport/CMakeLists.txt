@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS gossip/*.cpp membership/*.cpp)
+hearsay_glob(sources RECURSE gossip/*.cpp membership/*.cpp)
 hearsay_library(gossip ${sources})
 target_link_libraries(hearsay_gossip PUBLIC hearsay_crdt)
 hearsay_unit(hearsay_gossip engine HOT gossip/*.cpp gossip/peers/*.cpp gossip/rounds/*.cpp)
@@ -7,11 +7,11 @@ hearsay_unit(hearsay_gossip ledger HOT gossip/ledger/*.cpp gossip/object/*.cpp)
 hearsay_unit(hearsay_gossip delivery HOT PART_OF engine gossip/comparison/*.cpp gossip/delivery/*.cpp)
 hearsay_unit(hearsay_gossip members COLD PART_OF ledger membership/*.cpp gossip/status/*.cpp gossip/options.cpp gossip/engine_parts.cpp)
 
-file(GLOB sources CONFIGURE_DEPENDS spaces/*.cpp)
+hearsay_glob(sources spaces/*.cpp)
 hearsay_library(spaces ${sources})
 target_link_libraries(hearsay_spaces PUBLIC hearsay_gossip)
 
-file(GLOB sources CONFIGURE_DEPENDS sim/*.cpp)
+hearsay_glob(sources sim/*.cpp)
 hearsay_library(sim ${sources})
 target_link_libraries(hearsay_sim PUBLIC hearsay_gossip)
 
@@ -21,7 +21,7 @@ foreach(target hearsay_gossip hearsay_sim)
 endforeach()
 
 if(HEARSAY_WITH_NODE)
-  file(GLOB sources CONFIGURE_DEPENDS discovery/*.cpp files/*.cpp keys/*.cpp node/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
+  hearsay_glob(sources discovery/*.cpp files/*.cpp keys/*.cpp node/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
   hearsay_library(node ${sources})
   target_compile_definitions(hearsay_node PUBLIC HEARSAY_COMPILED_BY_${CMAKE_CXX_COMPILER_ID})
   target_link_libraries(hearsay_node PUBLIC hearsay_gossip PRIVATE $<BUILD_INTERFACE:hearsay_uses::cppzmq>
@@ -32,13 +32,13 @@ if(HEARSAY_WITH_NODE)
                node/file*.cpp node/folder_options.cpp node/invitation.cpp node/status.cpp sqlite/exports.cpp sqlite/find_records.cpp)
 
   if(TARGET hearsay_uses::nlohmann_json)
-    file(GLOB sources CONFIGURE_DEPENDS dynamic/*.cpp)
+    hearsay_glob(sources dynamic/*.cpp)
     hearsay_library(dynamic ${sources})
     target_link_libraries(hearsay_dynamic PUBLIC hearsay_node hearsay_document)
   endif()
 
   if(TARGET hearsay_uses::OpenSSL)
-    file(GLOB sources CONFIGURE_DEPENDS websocket/*.cpp client/*.cpp)
+    hearsay_glob(sources websocket/*.cpp client/*.cpp)
     hearsay_library(client ${sources})
     target_link_libraries(hearsay_client PUBLIC hearsay_node PRIVATE hearsay_spaces hearsay_uses::OpenSSL)
     # Beast takes long to compile, and rarely has to be compiled again.
@@ -46,7 +46,7 @@ if(HEARSAY_WITH_NODE)
     hearsay_unit(hearsay_client sockets websocket/*.cpp)
     hearsay_unit(hearsay_client link client/*.cpp)
     if(TARGET hearsay_dynamic)
-      file(GLOB sources CONFIGURE_DEPENDS server/*.cpp)
+      hearsay_glob(sources server/*.cpp)
       hearsay_library(server ${sources})
       target_link_libraries(hearsay_server PUBLIC hearsay_client hearsay_dynamic hearsay_spaces
                             PRIVATE hearsay_uses::libsodium hearsay_uses::SQLite3)

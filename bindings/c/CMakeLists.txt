@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 
 # The shared library and the module for Python both contain this code.
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+hearsay_glob(sources *.cpp)
 add_library(hearsay_c_code OBJECT ${sources})
 hearsay_warnings(hearsay_c_code)
 set_target_properties(hearsay_c_code PROPERTIES POSITION_INDEPENDENT_CODE ON)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 #
 # replica.wasm, the module of hearsay/replica. Emscripten compiles it from the headers that the native build has found.
-file(GLOB core CONFIGURE_DEPENDS core/*.cpp)
+hearsay_glob(core core/*.cpp)
 add_library(hearsay_js_core OBJECT EXCLUDE_FROM_ALL ${core}) # only for the linters
 hearsay_warnings(hearsay_js_core)
 target_include_directories(hearsay_js_core PUBLIC ${PROJECT_SOURCE_DIR})
@@ -38,11 +38,11 @@ endforeach()
 file(CREATE_LINK ${HEARSAY_XXHASH_INCLUDE_DIR}/xxhash.h ${CMAKE_CURRENT_BINARY_DIR}/headers/xxhash.h SYMBOLIC)
 
 set(root ${PROJECT_SOURCE_DIR})
-file(GLOB types CONFIGURE_DEPENDS ${root}/crdt/*.cpp)
-file(GLOB documents CONFIGURE_DEPENDS ${root}/crdt/document/*.cpp ${root}/transport/dynamic/*.cpp)
+hearsay_glob(types ${root}/crdt/*.cpp)
+hearsay_glob(documents ${root}/crdt/document/*.cpp ${root}/transport/dynamic/*.cpp)
 list(FILTER documents EXCLUDE REGEX "/dynamic/(any_object|status).cpp$") # these need a node
-file(GLOB_RECURSE engine CONFIGURE_DEPENDS ${root}/transport/gossip/*.cpp ${root}/transport/membership/*.cpp)
-file(GLOB client CONFIGURE_DEPENDS ${root}/transport/spaces/access.cpp ${root}/transport/spaces/client*.cpp ${root}/transport/spaces/message.cpp)
+hearsay_glob(engine RECURSE ${root}/transport/gossip/*.cpp ${root}/transport/membership/*.cpp)
+hearsay_glob(client ${root}/transport/spaces/access.cpp ${root}/transport/spaces/client*.cpp ${root}/transport/spaces/message.cpp)
 # Each write passes through `core` and `hot`. Of the copies of an inline function, the linker keeps the first one.
 string(JOIN | hot_names archives causal_context dot_index dot_text journal key_index slot_table text_tree assignment change document draft
   first_content path_encoding path_store route transaction values

@@ -8,6 +8,6 @@ target_link_libraries(board_model PUBLIC hearsay::crdt hearsay_uses::nlohmann_js
 
 add_executable(board main.cpp backend.cpp)
 hearsay_program(board)
-file(GLOB page RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS page/*)
+hearsay_glob(page RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} page/*)
 hearsay_page(board page_files.hpp ${page})
 target_link_libraries(board PRIVATE board_model hearsay_common hearsay_web CLI11::CLI11)

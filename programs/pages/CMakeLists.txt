@@ -4,10 +4,10 @@ hearsay_program(hearsay-pages)
 target_link_libraries(hearsay-pages PRIVATE hearsay_common hearsay_web CLI11::CLI11)
 
 # The modules for pages, as `npm pack` would pack them.
-file(GLOB files CONFIGURE_DEPENDS ../web/*.js ../web/*.d.ts ../web/package.json ../web/README.md ${PROJECT_SOURCE_DIR}/LICENSE)
+hearsay_glob(files ../web/*.js ../web/*.d.ts ../web/package.json ../web/README.md ${PROJECT_SOURCE_DIR}/LICENSE)
 set(bundle "")
 if(TARGET hearsay_wasm)
-  file(GLOB replica CONFIGURE_DEPENDS ../../bindings/js/*.js ../../bindings/js/*.d.ts)
+  hearsay_glob(replica ../../bindings/js/*.js ../../bindings/js/*.d.ts)
   list(APPEND files ${replica} ${PROJECT_BINARY_DIR}/bindings/js/replica.wasm)
   # Node.js loads one file faster than a dozen. Applications for browsers have a bundler of their own.
   find_program(HEARSAY_ESBUILD esbuild DOC "Bundles hearsay/replica for Node.js")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+hearsay_glob(sources *.cpp)
 add_library(hearsay_redis MODULE ${sources})
 hearsay_program(hearsay_redis)
 target_link_libraries(hearsay_redis PRIVATE hearsay_common)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+hearsay_glob(sources *.cpp)
 add_executable(hearsay-server ${sources})
 hearsay_program(hearsay-server)
 target_compile_definitions(hearsay-server PRIVATE VERSION="${PROJECT_VERSION}")

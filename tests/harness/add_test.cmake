@@ -94,6 +94,6 @@ endfunction()
 
 # hearsay_add_unit_test(<name> <target>): every test_*.cpp of this folder, in one executable.
 function(hearsay_add_unit_test name target)
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/test_*.cpp)
+  hearsay_glob(sources ${CMAKE_CURRENT_SOURCE_DIR}/test_*.cpp)
   hearsay_add_test(${name} ${ARGN} SOURCES ${sources} LIBS ${target})
 endfunction()

@@ -30,6 +30,11 @@ class Units(Case):
         self.assertEqual(set(dict(self.units())), {"crdt", "gossip", "node"})
         self.assertIn("sim", dict(self.units("-DHEARSAY_INSTALL=ON")))
 
+    def test_the_path_may_have_brackets(self):
+        link = self.folder / "hearsay[1]"
+        link.symlink_to(ROOT)
+        self.assertEqual(set(dict(self.units(f"-DFETCHCONTENT_SOURCE_DIR_HEARSAY={link}"))), {"crdt", "gossip", "node"})
+
     def test_the_level_of_the_project_is_never_raised(self):
         for build_type, options, levels in (("Release", "", {"-O3", "-O1"}), ("Debug", "", {"-O0"}), ("MinSizeRel", "", {"-Os"}),
                                             ("Release", "-Og", {"-Og"})):

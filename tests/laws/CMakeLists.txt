@@ -8,6 +8,6 @@ hearsay_add_unit_test(laws hearsay::laws BY_SOURCE)
 target_link_libraries(laws PRIVATE hearsay::document)
 
 if(with_longest)
-  file(GLOB compositions CONFIGURE_DEPENDS compositions/*.cpp)
+  hearsay_glob(compositions compositions/*.cpp)
   hearsay_add_test(laws_of_compositions OPTIMIZED BY_SOURCE LIBS hearsay::laws hearsay::document SOURCES ${compositions})
 endif()

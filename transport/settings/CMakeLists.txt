@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSL-1.0
 # The programs and the C library contain this code. It is not installed.
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+hearsay_glob(sources *.cpp)
 add_library(hearsay_settings STATIC EXCLUDE_FROM_ALL ${sources})
 hearsay_warnings(hearsay_settings)
 hearsay_unit(hearsay_settings settings COLD *.cpp)

@@ -4,7 +4,7 @@ if(NOT TARGET hearsay_python OR NOT TARGET write_flags OR NOT TARGET hearsay OR 
 endif()
 
 add_dependencies(programs_tests hearsay_python write_flags hearsay hearsay_c)
-file(GLOB parts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} test_*.py)
+hearsay_glob(parts RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} test_*.py)
 list(TRANSFORM parts REPLACE "^test_(.*)[.]py$" "\\1")
 if(NOT with_longest)
   list(REMOVE_ITEM parts from_sources versions) # compiles the library; needs two more Pythons

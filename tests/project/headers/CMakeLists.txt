@@ -2,7 +2,7 @@
 
 # Every public header compiles alone, and twice in one source. Building is the test. Headers in detail/ are tested
 # through those that include them.
-file(GLOB_RECURSE headers CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/include ${PROJECT_SOURCE_DIR}/include/*.hpp)
+hearsay_glob(headers RECURSE RELATIVE ${PROJECT_SOURCE_DIR}/include ${PROJECT_SOURCE_DIR}/include/*.hpp)
 list(FILTER headers EXCLUDE REGEX "/detail/|/laws/types/")  # the latter are parts of hearsay/laws.hpp
 if(NOT HEARSAY_WITH_NODE)
   list(FILTER headers EXCLUDE REGEX "^hearsay/node")
@@ -29,7 +29,7 @@ target_link_libraries(hearsay_headers PRIVATE hearsay_laws hearsay_sim Catch2::C
 # They form one source, for speed.
 find_program(HEARSAY_CLANG clang++ DOC "Checks the library if another compiler builds it")
 if(HEARSAY_CLANG AND HEARSAY_WITH_NODE AND NOT CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  file(GLOB_RECURSE all CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/crdt/*.cpp ${PROJECT_SOURCE_DIR}/transport/*.cpp)
+  hearsay_glob(all RECURSE ${PROJECT_SOURCE_DIR}/crdt/*.cpp ${PROJECT_SOURCE_DIR}/transport/*.cpp)
   list(FILTER all EXCLUDE REGEX "/transport/(dynamic|settings)/") # they are optional, and the preset clang compiles them
   list(APPEND all ${PROJECT_SOURCE_DIR}/tests/fuzz/fuzz_laws.cpp)
   list(TRANSFORM all REPLACE "(.+)" "#include \"\\1\"")

@@ -14,7 +14,7 @@ hearsay_test(must_not_compile.headers COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -
          ${instantiate} COMMAND_EXPAND_LISTS)
 set_tests_properties(must_not_compile.headers PROPERTIES FIXTURES_SETUP common_headers)
 
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+hearsay_glob(sources *.cpp)
 foreach(source IN LISTS sources)
   get_filename_component(name ${source} NAME_WE)
   file(STRINGS ${source} expected REGEX "^// expect: ")
