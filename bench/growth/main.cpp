@@ -4,6 +4,7 @@
 // and 1,000 writers. It marks the operations that grow much faster than their header states. Caches alone can
 // cost a factor of three.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cmath>
 #include <cstdio>

@@ -2,6 +2,7 @@
 #include "transport/gossip/delivery/delivery.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <iterator>
 #include <set>
