@@ -228,7 +228,7 @@ TEST_CASE_METHOD(one_server, "the writes of one user never arrive with the token
   shared.token.user = "bob";
   shared.start();
   CHECK(has_problem(shared, "belong to the user \"ann\""));
-  CHECK_THROWS_WITH(shared.add("from bob"), Catch::Matchers::Contains("another user"));
+  CHECK_THROWS_WITH(shared.add("from bob"), Catch::Contains("another user"));
   all.run(1min);
   CHECK(server.stored_items("list").empty());
 }

@@ -15,7 +15,7 @@
 namespace backups_test {
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 using hearsay::node;
 using testing::deadline;
 using words = hearsay::or_set<std::string>;

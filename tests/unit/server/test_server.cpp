@@ -23,7 +23,7 @@ namespace server_test {
 using namespace testing;
 namespace fs = std::filesystem;
 namespace spaces = hearsay::spaces;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 using hearsay::transport::space_file;
 
 // The token is the name of the user.
