@@ -23,6 +23,7 @@ provide(SQLite3 SQLite::SQLite3 sqlite3)
 provide(libsodium PkgConfig::libsodium sodium)
 provide(httplib PkgConfig::httplib)
 set(CMAKE_DISABLE_FIND_PACKAGE_PkgConfig ON)
+set(CMAKE_DISABLE_FIND_PACKAGE_OpenSSL ON) # the target has none, and the search fails without PkgConfig
 set(HEARSAY_XXHASH_INCLUDE_DIR ${HEARSAY_HEADERS} CACHE PATH "")
 
 provide(fmt fmt::fmt)
