@@ -69,29 +69,30 @@ struct copy_listener {
 
 template <>
 template <>
-subscription shared<document>::watch(dynamic::copy_listener<document> listen, watch_options) {
+subscription shared<document>::watch(dynamic::copy_listener<document> listen, watch_options) const {
   return subscribe(std::make_shared<gossip::copy_inbox<document>>(), std::move(listen.listen));
 }
 template <>
 template <>
-subscription shared<tree<document>>::watch(dynamic::copy_listener<tree<document>> listen, watch_options) {
+subscription shared<tree<document>>::watch(dynamic::copy_listener<tree<document>> listen,
+                                           watch_options) const {
   return subscribe(std::make_shared<gossip::copy_inbox<tree<document>>>(), std::move(listen.listen));
 }
 
 // `on_change` has no first call, and the general `watch` refuses a counter and copies the state of a text.
 template <>
 template <>
-subscription shared<common::counter>::watch(dynamic::value_listener listen, watch_options) {
+subscription shared<common::counter>::watch(dynamic::value_listener listen, watch_options) const {
   return subscribe(std::make_shared<dynamic::value_inbox<common::counter>>(), std::move(listen.listen));
 }
 template <>
 template <>
-subscription shared<common::text>::watch(dynamic::value_listener listen, watch_options) {
+subscription shared<common::text>::watch(dynamic::value_listener listen, watch_options) const {
   return subscribe(std::make_shared<dynamic::value_inbox<common::text>>(), std::move(listen.listen));
 }
 template <>
 template <>
-subscription shared<tree<document>>::watch(dynamic::value_listener listen, watch_options) {
+subscription shared<tree<document>>::watch(dynamic::value_listener listen, watch_options) const {
   return subscribe(std::make_shared<dynamic::value_inbox<tree<document>>>(), std::move(listen.listen));
 }
 
