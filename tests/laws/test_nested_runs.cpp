@@ -35,6 +35,7 @@ TEMPLATE_TEST_CASE("nested types equal plain containers", "[laws]", (or_map<int,
   for (std::uint64_t seed = world.seed; seed < world.seed + testing::scaled(4U) * world.cases; ++seed) {
     auto choices = laws::source::random(seed);
     choices.verbose(true);
+    if (seed % 2 == 0) choices.time().span = laws::time_span<TestType>;
     laws::trial<TestType> run(none, choices);
     laws::checks::long_run(run);
     const laws::failure failed = run.result().value_or(laws::failure());

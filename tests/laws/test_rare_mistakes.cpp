@@ -95,6 +95,7 @@ TEST_CASE("a search with a thousand choices in each step ends at its budget, and
   const auto found = laws::check<level<1000, UINT64_MAX>>();
   CHECK(found.holds());
   CHECK_FALSE(found.exhausted);
+  CHECK(found.timed_cases + found.timed_runs == 0);  // it never reads the clock
   CHECK_THAT(found.text(), Catch::Contains("cut at its budget") && !Catch::Contains("warning"));
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <exception>
@@ -45,22 +46,15 @@ class checker {
   /// std::invalid_argument if `settings.replay` is not a valid replay line.
   void search(const options& settings) {
     if (!settings.replay.empty()) return replay(settings.replay);
-    if (settings.runs) return make_runs(settings);
-    auto c = settings.exhaustive ? source::replay({}) : source::random(settings.seed);
-    const auto before = report_.cases, spent = checks_;
-    options within = settings;
-    while (report_.cases - before < settings.cases && any_open()) {
-      if (checks_ - spent >= settings.budget) {
-        report_.cut = true;
-        return;
-      }
-      // More histories find more than all operands of the first ones.
-      if (checks_ - spent > settings.budget / 2) within.operands = 1;
-      one_history(within, c);
-      if (!settings.exhaustive || c.next()) continue;
-      report_.exhausted = true;
-      return;
-    }
+    auto c = settings.exhaustive && !settings.runs ? source::replay({}) : source::random(settings.seed);
+    const auto spent = checks_;
+    const auto try_cases = [&] {
+      settings.runs ? make_runs(settings, c, spent) : make_histories(settings, c, spent);
+    };
+    try_cases();
+    // Cases with pauses replace none of the others, which find the mistakes that need equal timestamps.
+    c.time().span = time_span<T>;
+    if (c.time().passes() && c.time().was_read && !settings.exhaustive && report_.holds()) try_cases();
   }
 
   /// Builds one history from the choices of `c`, and checks on it each law that has no counterexample yet. An
@@ -68,10 +62,11 @@ class checker {
   void one_history(const options& settings, source& c) {
     c.rewind(0);
     ++checks_;
-    wide_ids_ = settings.wide_ids && !settings.exhaustive && report_.cases % 2 == 0;
+    time_span_ = c.time().span;
+    wide_ids_ = settings.wide_ids && !settings.exhaustive && histories() % 2 == 0;
     const auto happened = attempt([&] { past_.run(settings, c, wide_ids_); });
     if (past_.redundant()) return;
-    ++report_.cases;
+    ++histories();
     report_.widest = (std::max)(report_.widest, past_.replicas());
     report_.longest = (std::max)(report_.longest, past_.steps());
     report_.mutations += past_.operations().size();
@@ -93,7 +88,8 @@ class checker {
  private:
   static constexpr std::size_t total = 0;  // index of the law `total`, which fails if a step throws
 
-  static constexpr std::string_view wide_suffix = "/wide";  // of the law in a replay line
+  // These follow the law in a replay line, and say how to read its numbers.
+  static constexpr std::string_view wide_suffix = "/wide", timed_suffix = "/timed";
 
   // This law needs no history, and is in the report only after a search for it.
   void add_run_law() {
@@ -104,17 +100,41 @@ class checker {
     report_.laws.push_back({.law = std::string(added.name), .statement = std::string(added.statement)});
   }
 
-  void make_runs(const options& settings) {
+  // The counts to which the current case belongs.
+  std::uint64_t& histories() { return time_span_.count() > 0 ? report_.timed_cases : report_.cases; }
+  std::uint64_t& runs() { return time_span_.count() > 0 ? report_.timed_runs : report_.runs; }
+
+  /// `spent` is the number of checks before this search.
+  void make_histories(const options& settings, source& c, std::uint64_t spent) {
+    time_span_ = c.time().span;
+    const auto before = histories();
+    options within = settings;
+    while (histories() - before < settings.cases && any_open()) {
+      if (checks_ - spent >= settings.budget) {
+        report_.cut = true;
+        return;
+      }
+      // More histories find more than all operands of the first ones.
+      if (checks_ - spent > settings.budget / 2) within.operands = 1;
+      one_history(within, c);
+      if (!settings.exhaustive || c.next()) continue;
+      report_.exhausted = true;
+      return;
+    }
+  }
+
+  void make_runs(const options& settings, source& c, std::uint64_t spent) {
     add_run_law();
     wide_ids_ = false;
-    auto c = source::random(settings.seed);
-    for (auto left = (std::min)(settings.cases, settings.budget); left > 0 && open(run_law_); --left) {
-      ++report_.runs;
+    time_span_ = c.time().span;
+    const auto budget = settings.budget - (checks_ - spent);
+    for (auto left = (std::min)(settings.cases, budget); left > 0 && open(run_law_); --left) {
+      ++runs();
       c.rewind(0);
       if (judge(run_law_, past_, c))
         report_.laws[run_law_].broken = explain(settings, run_law_, {c.made(), c.marks()});
     }
-    report_.cut |= settings.budget < settings.cases;
+    report_.cut |= budget < settings.cases;
   }
 
   bool open(std::size_t i) const { return report_.laws[i].not_checked.empty() && !report_.laws[i].broken; }
@@ -167,6 +187,7 @@ class checker {
 
   /// Replays a recorded history, with limits wide enough for every recorded choice.
   std::optional<failure> rerun(std::size_t i, source& c) {
+    c.time().span = time_span_;
     if (i == run_law_) return judge(i, again_, c);
     static const options wide{.replicas = 64, .steps = most_operations, .elements = 1'000'000};
     auto thrown = attempt([&] { again_.run(wide, c, wide_ids_); });
@@ -175,7 +196,7 @@ class checker {
   }
 
   counterexample explain(const options& settings, std::size_t i, record found) {
-    const auto cases = i == run_law_ ? report_.runs : report_.cases;
+    const auto cases = i == run_law_ ? runs() : histories();
     const auto steps = std::max<std::size_t>(found.marks.size(), 1) - 1;
     source c;
     shrinker smaller(std::move(found), settings.shrink_tries,
@@ -198,12 +219,13 @@ class checker {
     const auto failed = rerun(i, c);
     while (!numbers.empty() && numbers.back() == 0) numbers.pop_back();
     if (numbers.empty()) numbers.push_back(0);
-    counterexample result{
-        .law = std::string(laws_[i].name),
-        .equation = std::string(laws_[i].statement),
-        .history = i == run_law_ ? std::vector<std::string>() : again_.descriptions(),
-        .replay = fmt::format("{}{}:{}", laws_[i].name, wide_ids_ ? wide_suffix : "", to_string(numbers)),
-        .repeatable = failed.has_value()};
+    counterexample result{.law = std::string(laws_[i].name),
+                          .equation = std::string(laws_[i].statement),
+                          .history = i == run_law_ ? std::vector<std::string>() : again_.descriptions(),
+                          .replay = fmt::format("{}{}{}:{}", laws_[i].name, wide_ids_ ? wide_suffix : "",
+                                                c.time().passes() ? timed_suffix : "", to_string(numbers)),
+                          .repeatable = failed.has_value(),
+                          .elapsed = c.time().elapsed};
     if (failed) {
       result.equation = failed->equation;
       result.where = failed->where;
@@ -218,8 +240,13 @@ class checker {
     std::erase_if(line, [](unsigned char c) { return std::isspace(c) != 0; });
     const auto colon = line.find(':');
     auto name = line.substr(0, colon);
-    wide_ids_ = name.ends_with(wide_suffix);
-    if (wide_ids_) name.resize(name.size() - wide_suffix.size());
+    const auto take = [&](std::string_view suffix) {
+      const bool found = name.ends_with(suffix);
+      if (found) name.resize(name.size() - suffix.size());
+      return found;
+    };
+    time_span_ = take(timed_suffix) ? (std::chrono::milliseconds::max)() : std::chrono::milliseconds::zero();
+    wide_ids_ = take(wide_suffix);
     if (name == "long_run") add_run_law();
     const auto numbers = parse_choices(colon == line.npos ? "" : line.substr(colon + 1));
     const auto picked = std::ranges::find(laws_, name, &law<T>::name);
@@ -241,8 +268,9 @@ class checker {
   std::vector<law<T>> laws_;
   std::size_t run_law_ = laws_.size();
   report report_;
-  std::uint64_t checks_ = 0;  // see `options::budget`
-  bool wide_ids_ = false;     // in the current history
+  std::uint64_t checks_ = 0;               // see `options::budget`
+  bool wide_ids_ = false;                  // in the current history
+  std::chrono::milliseconds time_span_{};  // of the current history or run
   history<T> past_, again_;
 };
 

@@ -11,13 +11,17 @@
 
 namespace hearsay::laws {
 
-/// Checks every law on the history that the bytes determine. Returns 0 if all hold. Otherwise prints a shrunk
-/// counterexample and aborts. Not thread-safe.
+/// Checks every law on the history that the bytes determine. If the type reads the clock, they also determine
+/// a second history, with pauses. Returns 0 if all laws hold. Otherwise prints a shrunk counterexample and
+/// aborts. Not thread-safe.
 template <mutable_type T>
 int fuzz(const std::uint8_t* data, std::size_t size) {
   static checker<T> laws;
-  auto c = source::bytes(std::as_bytes(std::span(data, size)));
-  laws.one_history({.steps = most_operations}, c);
+  const options settings{.steps = most_operations};
+  auto c = source::bytes(std::as_bytes(std::span(data, size))), timed = c;
+  timed.time().span = time_span<T>;
+  laws.one_history(settings, c);
+  if (c.time().was_read) laws.one_history(settings, timed);
   if (laws.result().holds()) return 0;
   std::fputs(laws.result().text().c_str(), stderr);
   std::abort();

@@ -43,8 +43,8 @@ struct operation {
 };
 
 /// A simulated execution of a few replicas. They write, and exchange deltas and states that arrive late,
-/// twice, out of order, or never. A `source` makes all decisions. Laws are checked on the states of such
-/// histories, because most other states cannot occur.
+/// twice, out of order, or never. A `source` makes all decisions, and says whether there are pauses. Laws are
+/// checked on the states of such histories, because most other states cannot occur.
 ///
 /// Each call of `run` builds a new history and reuses the memory of the last one.
 template <class T>
@@ -61,11 +61,13 @@ class history {
     wide_ids_ = wide_ids;
     full_length_ = settings.full_length;
     c.elements(settings.elements);
+    c.time().elapsed = {};
     source_ = &c;
     exhaustive_ = settings.exhaustive;
     const auto replicas = 2 + c.below(std::max<std::size_t>(settings.replicas, 2) - 1 + (wide_ids ? 3 : 0));
     for (std::size_t i = 0; i < replicas; ++i) {
       nodes_.push_back({replica(writer(i), clock([this, i] { return tick(i); }))});
+      nodes_.back().wall = c.time().now();
     }
     const auto most = (std::min)(settings.steps, most_operations);
     while (step(c, steps_ < most)) {
@@ -116,7 +118,7 @@ class history {
     for (const auto& step : descriptions_) width = (std::max)(width, step.first.size());
     std::vector<std::string> lines;
     for (const auto& [what, state] : descriptions_)
-      lines.push_back(fmt::format("{:<{}}  {}", what, width, state));
+      lines.push_back(state.empty() ? what : fmt::format("{:<{}}  {}", what, width, state));
     return lines;
   }
 
@@ -125,7 +127,7 @@ class history {
     class replica self;
     T state{};
     operation_set seen{};
-    std::uint64_t wall = 1'700'000'000'000;
+    std::uint64_t wall = 0;
   };
 
   /// The data that decides whether two neighbouring steps can be swapped.
@@ -136,7 +138,7 @@ class history {
     std::size_t follows = 0;   // the step whose delta is sent
   };
 
-  enum kind : std::size_t { stop, write, send_delta, send_state, send_old_state };
+  enum kind : std::size_t { stop, write, send_delta, send_state, send_old_state, pause };
 
   void clear() {
     nodes_.clear();
@@ -149,13 +151,28 @@ class history {
     redundant_ = false;
   }
 
+  std::size_t draw_kind(source& c, bool room) const {
+    const std::size_t last = !room               ? stop
+                             : sendable_.empty() ? write
+                             : exhaustive_       ? send_state
+                                                 : send_old_state;
+    const std::array<std::uint64_t, 5> weights{full_length_ ? 0U : 1U, 7, 4, 3, 1};
+    const auto what = c.weighted(std::span(weights).first(last + 1));
+    // A choice of its own, so that the others mean the same with and without pauses.
+    if (what != stop && c.time().passes() && c.weighted(std::array<std::uint64_t, 2>{3, 1}) != 0)
+      return pause;
+    return what;
+  }
+
   bool step(source& c, bool room) {
     c.mark();
-    const std::size_t last = sendable_.empty() ? write : exhaustive_ ? send_state : send_old_state;
-    const std::array<std::uint64_t, 5> weights{full_length_ ? 0U : 1U, 7, 4, 3, 1};
-    const auto what = c.weighted(std::span(weights).first(room ? last + 1 : 1));
+    const auto what = draw_kind(c, room);
     if (what == stop) return false;
     ++steps_;
+    if (what == pause) {
+      do_pause(c);
+      return true;
+    }
     try {
       const footprint now = what == write        ? do_write(c)
                             : what == send_delta ? do_send_delta(c)
@@ -183,6 +200,13 @@ class history {
     auto step = c.take_notes();
     if (step.ends_with(' ')) step += "writes";
     descriptions_.emplace_back(step + std::exchange(clock_notes_, {}), std::move(outcome));
+  }
+
+  void do_pause(source& c) {
+    const auto length = c.time().draw_pause(c);
+    c.time().elapsed += length;
+    for (auto& each : nodes_) each.wall += static_cast<std::uint64_t>(length.count());
+    if (c.verbose()) descriptions_.emplace_back("pause of " + detail::print_duration(length), "");
   }
 
   footprint do_write(source& c) {
@@ -247,6 +271,7 @@ class history {
   std::uint64_t tick(std::size_t at) {
     auto& wall = nodes_[at].wall;
     if (source_ == nullptr) return wall;
+    source_->time().was_read = true;
     ticks_.push_back(source_->made().size());
     switch (source_->below(exhaustive_ ? 2 : 3)) {
       case 0:

@@ -4,6 +4,7 @@
 #include <cereal/cereal.hpp>
 
 #include <bitset>
+#include <chrono>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -37,6 +38,14 @@ template <class T>
 concept mutable_type = crdt<T> && requires(T& x, replica& me, source& c) {
   { mutate<T>::apply(x, me, c) } -> std::same_as<T>;
 };
+
+/// The most time that passes in a history or a run of a type that reads the clock: ten years. Specialize it
+/// if the type or its model is meant to be right only for a shorter time. With zero, there are no pauses.
+///
+///     template <>
+///     inline constexpr std::chrono::milliseconds hearsay::laws::time_span<my::bans> = std::chrono::days(6);
+template <class T>
+inline constexpr std::chrono::milliseconds time_span = std::chrono::days(3650);
 
 /// The largest number of mutations in a history.
 inline constexpr std::size_t most_operations = 64;

@@ -14,7 +14,8 @@
 
 namespace hearsay::laws {
 
-/// The kind and the limits of a search.
+/// The kind and the limits of a search. If the type reads the clock and no law is broken, a random search
+/// goes on with as many cases again in which time passes; see `time_span`.
 struct options {
   std::uint64_t cases = 2000;  ///< number of random histories, or the most that an exhaustive search tries
   std::uint64_t seed = 1;      ///< seed of the random histories

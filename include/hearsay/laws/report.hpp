@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -13,6 +14,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include <hearsay/laws/detail/timeline.hpp>
 
 namespace hearsay::laws {
 
@@ -30,6 +33,7 @@ struct counterexample {
   std::size_t tries = 0;        ///< number of runs while shrinking
   /// False if the same choices did not fail again. The type then depends on something outside the history.
   bool repeatable = true;
+  std::chrono::milliseconds elapsed{};  ///< the sum of the pauses in the history or the run
 
   /// Number of steps after shrinking.
   std::size_t steps() const { return history.size(); }
@@ -42,6 +46,7 @@ struct counterexample {
                      history[i]);
     }
     if (history.empty()) out += law == "long_run" ? "  (a run)\n" : "  (no steps)\n";
+    if (elapsed.count() != 0) out += "elapsed  " + detail::print_duration(elapsed) + "\n";
     for (const auto& line : where) fmt::format_to(std::back_inserter(out), "where    {}\n", line);
     fmt::format_to(std::back_inserter(out), "left     {}\nright    {}\n", left, right);
     if (repeatable && law == "long_run") {
@@ -70,23 +75,28 @@ struct verdict {
 
 /// The result of `check`.
 struct report {
-  std::string type;           ///< name of the type
-  std::uint64_t cases = 0;    ///< number of histories tried
-  bool exhausted = false;     ///< true if an exhaustive search has tried all histories
-  std::vector<verdict> laws;  ///< one verdict for each law
-  bool cut = false;           ///< true if a search has used up its `options::budget`
-  std::size_t widest = 0;     ///< most replicas in a history
-  std::size_t longest = 0;    ///< most steps in a history
-  std::uint64_t mutations = 0;  ///< in all histories
-  std::uint64_t changes = 0;    ///< those of them that have changed the state
-  std::uint64_t runs = 0;       ///< for the law `long_run`
+  std::string type;               ///< name of the type
+  std::uint64_t cases = 0;        ///< number of histories tried
+  bool exhausted = false;         ///< true if an exhaustive search has tried all histories
+  std::vector<verdict> laws;      ///< one verdict for each law
+  bool cut = false;               ///< true if a search has used up its `options::budget`
+  std::size_t widest = 0;         ///< most replicas in a history
+  std::size_t longest = 0;        ///< most steps in a history
+  std::uint64_t mutations = 0;    ///< in all histories
+  std::uint64_t changes = 0;      ///< those of them that have changed the state
+  std::uint64_t runs = 0;         ///< for the law `long_run`
+  std::uint64_t timed_cases = 0;  ///< further histories, in which time passes
+  std::uint64_t timed_runs = 0;   ///< further runs, in which time passes
 
   /// What the searches have covered, in one line.
   std::string coverage() const {
+    const auto timed = timed_cases + timed_runs;
     return fmt::format(
-        "{} histories{}, with up to {} replicas and {} steps; {} of {} mutations changed the state{}{}",
+        "{} histories{}, with up to {} replicas and {} steps; {} of {} mutations changed the state{}{}{}",
         cases, exhausted ? ", including all of a small world" : "", widest, longest, changes, mutations,
-        runs != 0 ? fmt::format("; {} runs", runs) : "", cut ? "; a search was cut at its budget" : "");
+        runs != 0 ? fmt::format("; {} runs", runs) : "",
+        timed != 0 ? fmt::format("; {} more cases in which time passes", timed) : "",
+        cut ? "; a search was cut at its budget" : "");
   }
   /// Why the result says little. Usually empty.
   std::string warning() const {

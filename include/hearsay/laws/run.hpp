@@ -3,7 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <exception>
@@ -34,11 +36,18 @@ struct run_plan {
     const auto one_in = [&](std::uint64_t n) {
       return c.weighted(std::array<std::uint64_t, 2>{n - 1, 1}) != 0;
     };
+    c.time().elapsed = {};
     repeats = c.below(3001);
     random_steps = c.below(64);
     seed = c.below(1 << 16);
     elements = c.one_of(std::array<std::uint64_t, 3>{3, 30, 1000});
     reported = c.flip();
+    if (c.time().passes()) {
+      pause = c.time().draw_pause(c);
+      const auto fitting = pause.count() == 0 ? 0 : c.time().span / pause;
+      most_pauses = c.below(std::min<std::uint64_t>(static_cast<std::uint64_t>(fitting), 3000) + 1);
+      steps_per_pause = c.one_of(std::array<std::uint64_t, 4>{1, 2, 5, 20});
+    }
     for (c.mark(); habits.size() < 4 && one_in(3); c.mark()) {
       habits.push_back(
           {{.seed = c.below(1 << 16),
@@ -51,7 +60,9 @@ struct run_plan {
   }
 
   std::uint64_t repeats = 0, random_steps = 0, seed = 0, elements = 0;
-  bool reported = false;  // the other replica gets what the mutators report, as in a node
+  bool reported = false;              // the other replica gets what the mutators report, as in a node
+  std::chrono::milliseconds pause{};  // the length of each
+  std::uint64_t most_pauses = 0, steps_per_pause = 1;
   std::vector<habit> habits;
 };
 
@@ -64,6 +75,9 @@ class run {
     choices_.elements(plan_.elements);
     choices_.verbose(t.choose.verbose());
   }
+
+  run(const run&) = delete;  // the replicas' clocks point to this object
+  run& operator=(const run&) = delete;
 
   void check() {
     const std::uint64_t all = plan_.random_steps + plan_.repeats;
@@ -97,8 +111,11 @@ class run {
       return nullptr;
     }
   }
-  static replica writer(std::size_t i) {
-    return replica(wide_id(i), clock([] { return std::uint64_t{1'700'000'000'000}; }));
+  replica writer(std::size_t i) {
+    return replica(wide_id(i), clock([this] {
+                     time_.was_read = true;
+                     return time_.now();
+                   }));
   }
 
   void step() {
@@ -108,10 +125,20 @@ class run {
     const std::size_t i = habit != nullptr ? habit->replica : choices_.below(std::size_t{2});
     if (habit != nullptr) choices_.skewed(habit->choices);
     choices_.rewind(0);
-    choices_.note("step {}: r{} ", ++steps_, i);
+    choices_.note("step {}", steps_ + 1);
+    pause_if_due();
+    ++steps_;
+    choices_.note(": r{} ", i);
     late_[1 - i].push_back(mutation(i));
     note();
     if (has_plain<T>) deliver();
+  }
+  void pause_if_due() {
+    if (steps_ == 0 || steps_ % plan_.steps_per_pause != 0 ||
+        steps_ / plan_.steps_per_pause > plan_.most_pauses)
+      return;
+    time_.elapsed += plan_.pause;
+    if (choices_.verbose()) choices_.note(", {} later", print_duration(plan_.pause));
   }
   T mutation(std::size_t i) {
     const auto apply = [&](T& x) {
@@ -157,6 +184,7 @@ class run {
   }
 
   trial<T>& trial_;
+  timeline& time_ = trial_.choose.time();
   run_plan plan_;
   source choices_;
   std::array<replica, 2> writers_{writer(0), writer(1)};

@@ -18,6 +18,8 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/laws/detail/timeline.hpp>
+
 namespace hearsay::laws {
 
 /// The decisions that determine one history, in the order in which they were drawn. The same numbers
@@ -202,6 +204,9 @@ class source {
   /// Skews the random choices from now on.
   void skewed(const skew& by) { skew_ = by; }
 
+  /// The time of the histories and runs that this source decides. None passes unless it gets a span.
+  detail::timeline& time() { return time_; }
+
   /// Starts a run with another script. Reuses the memory of the source.
   void restart(std::span<const std::uint64_t> script) {
     script_.assign(script.begin(), script.end());
@@ -254,6 +259,7 @@ class source {
   std::uint64_t seed_ = 0, elements_ = 3, afforded_ = 0;
   tail tail_ = tail::zeros;
   std::optional<skew> skew_;
+  detail::timeline time_;
   bool verbose_ = false, in_item_ = false;
   std::string notes_;
 };
