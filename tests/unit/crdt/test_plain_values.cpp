@@ -86,6 +86,22 @@ TEST_CASE("floating-point numbers are kept and ordered by their bits") {
   CHECK_THROWS_AS(decode<double>(encode(1.0F)), hearsay::decode_error);
 }
 
+struct with_arrays {
+  signed char name[4];
+  int grid[2][2];
+  auto operator<=>(const with_arrays&) const = default;
+  void serialize(auto& archive) { archive(name, grid); }
+};
+
+TEST_CASE("a struct with its own functions can have C arrays") {
+  const with_arrays value{"abc", {{1, -300}, {70'000, 4}}};
+  auto me = crdt_test::replica_with_id(1);
+  hearsay::g_set<with_arrays> set;
+  set.add(me, value);
+  CHECK(decode<decltype(set)>(encode(set)).contains(value));
+  CHECK(hearsay::detail::wire_size()(value).bytes == encode(value).size());
+}
+
 TEST_CASE("a value with NaN that arrives twice is no collision") {
   auto me = crdt_test::replica_with_id(1);
   const auto twice = [](auto state) {

@@ -120,7 +120,8 @@ class byte_archive : cereal::access {
 
 template <class Self, class T>
 void CEREAL_SAVE_FUNCTION_NAME(byte_archive<Self>& to, const cereal::BinaryData<T>& data) {
-  using number = std::remove_cv_t<std::remove_pointer_t<std::remove_reference_t<T>>>;
+  using number =
+      std::remove_cv_t<std::remove_all_extents_t<std::remove_pointer_t<std::remove_reference_t<T>>>>;
   auto& self = static_cast<Self&>(to);
   if constexpr (requires(number any) { self.take_number(any); }) {
     const auto* const all = static_cast<const number*>(data.data);
