@@ -109,8 +109,9 @@ constexpr bool require_value() {
       qualifies || !merges,
       "hearsay: this type holds plain values, which it replaces as a whole, and cannot merge a CRDT "
       "within it. To merge values by key, use an or_map, such as or_map<K, or_set<T>>");
+  if constexpr (std::is_array_v<T>) refuse_c_array<T>();
   static_assert(
-      std::semiregular<T>,
+      std::semiregular<T> || std::is_array_v<T>,
       "hearsay: keys, elements and values need a default constructor, and have to be copyable. Define a "
       "struct with default member values outside the class that uses it");
   static_assert(qualifies || merges || !std::semiregular<T>,

@@ -23,7 +23,8 @@ namespace hearsay::detail {
 template <class Self, class T, class Better>
 class extreme_register : public assignable<Self> {
   static_assert(
-      std::is_nothrow_move_constructible_v<T> && std::is_nothrow_move_assignable_v<T>,
+      (std::is_nothrow_move_constructible_v<T> && std::is_nothrow_move_assignable_v<T>) ||
+          std::is_array_v<T>,  // see `require_value`
       "hearsay: the value of a register must move without throwing: make its move operations noexcept");
 
  public:

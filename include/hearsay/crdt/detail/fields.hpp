@@ -63,7 +63,11 @@ constexpr std::size_t field_count() {
     return std::tuple_size_v<T>;
   } else {
     static_assert(std::is_aggregate_v<T>, "neither a plain aggregate nor a std::tuple or std::pair");
-    return boost::pfr::tuple_size_v<T>;
+    constexpr bool array = has_c_array<T>();
+    static_assert(!array,
+                  "hearsay: a C array cannot be a field of a record or a product. Declare a member for each "
+                  "element, or use an or_map");
+    return array ? 0 : boost::pfr::tuple_size_v<T>;
   }
 }
 

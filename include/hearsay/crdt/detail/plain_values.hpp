@@ -19,6 +19,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <string>
 #include <tuple>
 #include <type_traits>
@@ -68,11 +69,60 @@ concept plain_struct = std::is_class_v<T> && std::is_aggregate_v<T> && !tuple_li
 }
 &&!requires { T{any_base_of<T>()}; };
 
+/// Initializes one member of a struct, or one element of a C array in it.
+struct any_member {
+  std::size_t place;
+  template <class T>
+  operator T&() const&& noexcept {
+    std::abort();  // never called, but a type without linkage needs a definition
+  }
+};
+
+/// Whether a C array begins behind the initializers `Before`. A pair of braces initializes the whole array,
+/// so some of the initializers `After` are then left over.
+template <class T, std::size_t... Before, std::size_t... After>
+constexpr bool c_array_between(std::index_sequence<Before...>, std::index_sequence<After...>) {
+  if constexpr (requires { T{any_member{Before}..., {}, any_member{After}...}; }) {
+    return false;
+  } else {
+    return requires {
+      T{any_member{Before}..., {}};
+      T{any_member{Before}..., any_member{0}, any_member{After}...};
+    };
+  }
+}
+
+/// Whether an aggregate has a C array of several elements. Boost.PFR counts each of them as a member, and
+/// then fails to take the struct apart.
+template <class T, std::size_t I = 0>
+constexpr bool has_c_array() {
+  constexpr std::size_t count = boost::pfr::tuple_size_v<T>;
+  if constexpr (I + 1 >= count) {
+    return false;
+  } else if constexpr (c_array_between<T>(std::make_index_sequence<I>(),
+                                          std::make_index_sequence<count - I - 1>())) {
+    return true;
+  } else {
+    return has_c_array<T, I + 1>();
+  }
+}
+
+/// Does not compile. `T` is a C array, or a struct with one.
+template <class T>
+constexpr void refuse_c_array() {
+  static_assert(sizeof(T) == 0,
+                "hearsay: a C array, such as `char name[16]`, cannot be a key, an element, a value or a "
+                "member of a plain struct. Use a std::string for text, and a std::array for other elements");
+}
+
 /// The members of a plain struct, as a std::tuple of references. A tuple is returned as it is.
 template <class T>
 constexpr decltype(auto) members_of(T& all) noexcept {
   if constexpr (tuple_like<std::remove_const_t<T>>) {
     return (all);
+  } else if constexpr (has_c_array<std::remove_const_t<T>>()) {
+    refuse_c_array<std::remove_const_t<T>>();
+    return std::tuple();  // so that no other error follows
   } else {
     return boost::pfr::structure_tie(all);
   }

@@ -49,7 +49,7 @@ struct unordered {
 /// lookups are then slower until the next change.
 template <class Key, class Cell, class Order = unordered>
 class dot_map {
-  static_assert(std::is_nothrow_move_constructible_v<Key>,
+  static_assert(std::is_nothrow_move_constructible_v<Key> || std::is_array_v<Key>,  // see `require_value`
                 "elements and keys must move without throwing: make their move constructor noexcept");
   static constexpr bool nested = causal_type<Cell> || is_a<Cell, without_context>;
   static constexpr bool bare = std::is_same_v<Cell, dot_values<>> && !std::is_empty_v<Key>;  // only keys

@@ -37,7 +37,9 @@ namespace detail {
 /// A derived class can keep an `Extra` for as long as there are several values.
 template <class Payload = nothing, class Extra = nothing>
 class dot_values {
-  static_assert(std::is_nothrow_move_constructible_v<Payload> && std::is_nothrow_move_assignable_v<Payload>,
+  static_assert((std::is_nothrow_move_constructible_v<Payload> &&
+                 std::is_nothrow_move_assignable_v<Payload>) ||
+                    std::is_array_v<Payload>,  // see `require_value`
                 "values must move without throwing: make their move operations noexcept");
   static constexpr bool ends = requires(const Payload& payload) { payload.until; };
 
