@@ -49,7 +49,7 @@ struct sync_server_options {
 
   /// Lets the server merge the objects of a type. It keeps those of unknown types as bytes, which take more
   /// room with each update.
-  template <crdt T>
+  template <detail::checked_crdt T>
   sync_server_options& serve() {
     make_object = [others = std::move(make_object)](const std::string& name, std::uint32_t type,
                                                     const wire::limits& most) {

@@ -60,6 +60,49 @@ T absorb(T& x, const T& delta) {
 }
 
 namespace detail {
+
+/// A type that is meant to be a CRDT.
+template <class T>
+concept has_merge = requires(T& x, const T& other) {
+  x.merge(other);
+};
+
+/// Does not compile unless `T` is a CRDT. The message names the first thing that it lacks.
+template <class T>
+constexpr void require_crdt() {
+  if constexpr (!requires { sizeof(T); }) {
+    static_assert(crdt<T>, "hearsay: include <hearsay/crdt.hpp>, or the header of this data type");
+  } else if constexpr (!has_merge<T>) {
+    static_assert(
+        crdt<T>,
+        "hearsay: nodes share data types that can be merged, not plain values. Use an "
+        "lww_register<T> for a value, a pn_counter for a number that is counted, or an or_set<T> or "
+        "lww_map<K, T> for several values. A CRDT of your own needs a public member "
+        "`void merge(const T& other)` (docs/reference/types.md)");
+  } else if constexpr (!std::equality_comparable<T>) {
+    static_assert(crdt<T>,
+                  "hearsay: a CRDT needs ==, which tells whether a merge has changed it. Add "
+                  "`bool operator==(const T&) const = default;` to the type, and to each struct within it");
+  } else if constexpr (!std::default_initializable<T>) {
+    static_assert(
+        crdt<T>,
+        "hearsay: a CRDT needs a default constructor, which makes its empty state. Add `T() = default;`");
+  } else {
+    static_assert(crdt<T>,
+                  "hearsay: a CRDT has to be copied and assigned. Remove members that prevent this, such as "
+                  "a mutex, a std::unique_ptr, a reference or a const member");
+  }
+}
+
+/// The same as `crdt`, but any other type is an error with a message. For templates without overloads.
+template <class T>
+concept checked_crdt = crdt<T> ||(require_crdt<T>(), false);
+
+/// The same, but only a type with `merge` is an error. For overloads, and for templates that have a message
+/// of their own for plain values.
+template <class T>
+concept checked_if_merging = crdt<T> ||(has_merge<T>&& checked_crdt<T>);
+
 /// A type with timestamps in it.
 template <class T>
 concept stamped = requires(const T& x) {

@@ -63,7 +63,8 @@ inline constexpr bool is_chain<lww_register<T>> = true;
 /// is sound, because second components that belong to different first components are never merged.
 template <class A, class B>
 class lexicographic : public detail::assignable<lexicographic<A, B>> {
-  static_assert(crdt<A> && crdt<B>, "lexicographic<A, B>: A and B have to be CRDTs (concepts.hpp)");
+  static_assert(detail::checked_if_merging<A> && detail::checked_if_merging<B>,
+                "lexicographic<A, B>: A and B have to be CRDTs (concepts.hpp)");
   static_assert(!detail::open_ended<A> && !detail::open_ended<B>,
                 "hearsay: a product with named_fields cannot be a part of another type. Use a record there");
   static_assert(hearsay::is_chain<A>,

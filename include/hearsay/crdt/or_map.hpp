@@ -27,11 +27,11 @@ namespace hearsay {
 template <class K, class V>
 class or_map_contents : public sorted_keys<or_map_contents<K, V>, K> {
   static_assert(
-      detail::causal_type<V> || !crdt<V>,
+      detail::causal_type<V> || !detail::has_merge<V>,
       "hearsay: the values of an or_map have to be causal types, which an erase can take apart. Use a "
       "counter_map or an or_counter instead of another counter, an lww_field instead of an lww_register, "
       "an or_set instead of a g_set, an or_map instead of an lww_map, and a record instead of a product");
-  static_assert(crdt<V>,
+  static_assert(detail::has_merge<V>,
                 "hearsay: the values of an or_map have to be causal types, not plain values or structs. Use "
                 "record<T> for a struct of causal types, and lww_field<T> or an lww_map for a plain value");
 

@@ -38,7 +38,7 @@ void report_in_place(const T& state, const T& delta) {
 ///
 /// A mutator that calls others of the same object reports what these have not reported. Outside of an update,
 /// this does nothing.
-template <crdt T>
+template <detail::checked_if_merging T>
 T report(const T& state, std::type_identity_t<T>&& delta) {
   static_assert(reports_changes<T>,
                 "hearsay: a type whose mutators call `report` declares `using reports_changes = T;`");
@@ -46,7 +46,7 @@ T report(const T& state, std::type_identity_t<T>&& delta) {
   return std::move(delta);
 }
 /// The same, and leaves the delta as it is.
-template <crdt T>
+template <detail::checked_if_merging T>
 T report(const T& state, const std::type_identity_t<T>& delta) {
   return report(state, T(delta));
 }
@@ -54,13 +54,13 @@ T report(const T& state, const std::type_identity_t<T>& delta) {
 /// The first line of a mutator that stores values in plain members. Within an update, throws
 /// `std::length_error` or `std::invalid_argument` if the values cannot be sent, as the mutators of hearsay
 /// do.
-template <crdt T, class... Values>
+template <detail::checked_if_merging T, class... Values>
 void require_sendable(const T& state, const Values&... values) {
   detail::journal::require_sendable<1>(&state, values...);
 }
 
 /// The last line of `merge`. See `report`.
-template <crdt T>
+template <detail::checked_if_merging T>
 void report_merge(const T& state, const T& other) {
   detail::journal::tell(state, other, true);
 }

@@ -95,7 +95,7 @@ class engine {
   /// yet. Then call `opening::work`, on any thread, and this function again.
   std::shared_ptr<object> open(opening& steps, instant now);
   /// Opens the object with this name and type. Creates it if there is none. Throws like the other `open`.
-  template <crdt T, class Mutex = no_mutex>
+  template <hearsay::detail::checked_crdt T, class Mutex = no_mutex>
   std::shared_ptr<replicated<T, Mutex>> open(const std::string& name, instant now = {}) {
     return std::static_pointer_cast<replicated<T, Mutex>>(
         open(std::make_shared<replicated<T, Mutex>>(name, options().wire), now));
@@ -305,7 +305,8 @@ class engine {
   replica_id copies_from() const;
   /// Lets a checkpoint replace the stored batches soon.
   void compact_storage();
-  /// Lets `sync` also wait for the updates that were made on the storage of another engine. This one must have them.
+  /// Lets `sync` also wait for the updates that were made on the storage of another engine. This one must
+  /// have them.
   void adopt_writes_of(const engine& other);
   /// True if a peer has confirmed all updates that this process has made.
   bool is_confirmed() const;

@@ -27,7 +27,7 @@
 namespace hearsay::laws {
 
 /// Checks the laws of one type and collects the results. The function `check` does this in one call.
-template <mutable_type T>
+template <detail::checked_type T>
 class checker {
  public:
   /// Prepares a report on all laws of the type.
@@ -276,7 +276,7 @@ class checker {
 
 /// Searches for histories on which a law of `T` fails. Throws std::invalid_argument if `settings.replay` is
 /// not a valid replay line.
-template <mutable_type T>
+template <detail::checked_type T>
 report check(const options& settings) {
   checker<T> c;
   c.search(settings);
@@ -285,7 +285,7 @@ report check(const options& settings) {
 
 /// Searches `small_world`, `random_world`, `large_world` and `skewed_world`. HEARSAY_CHECK_LAWS calls this
 /// function. A replay line in the environment replaces all searches.
-template <mutable_type T>
+template <detail::checked_type T>
 report check() {
   const auto random = random_world();
   if (!random.replay.empty()) return check<T>(random);

@@ -14,7 +14,7 @@ namespace hearsay::laws {
 /// Checks every law on the history that the bytes determine. If the type reads the clock, they also determine
 /// a second history, with pauses. Returns 0 if all laws hold. Otherwise prints a shrunk counterexample and
 /// aborts. Not thread-safe.
-template <mutable_type T>
+template <detail::checked_type T>
 int fuzz(const std::uint8_t* data, std::size_t size) {
   static checker<T> laws;
   const options settings{.steps = most_operations};

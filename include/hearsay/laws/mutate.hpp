@@ -39,6 +39,14 @@ concept mutable_type = crdt<T> && requires(T& x, replica& me, source& c) {
   { mutate<T>::apply(x, me, c) } -> std::same_as<T>;
 };
 
+namespace detail {
+
+/// The same, with a message for a type that is no CRDT.
+template <class T>
+concept checked_type = hearsay::detail::checked_crdt<T> && mutable_type<T>;
+
+}  // namespace detail
+
 /// The most time that passes in a history or a run of a type that reads the clock: ten years. Specialize it
 /// if the type or its model is meant to be right only for a shorter time. With zero, there are no pauses.
 ///

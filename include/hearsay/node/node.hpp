@@ -63,23 +63,10 @@ class node {
   /// event `type_conflict` reports them. Waits for the node's thread. Throws `std::invalid_argument` if the
   /// name is empty or longer than `gossip.max_name_bytes`, and `std::length_error` if `gossip.max_objects`
   /// objects are open already.
-  template <crdt T>
+  template <detail::checked_crdt T>
   shared<T> open(const std::string& name) {
     return shared<T>(core_,
                      std::static_pointer_cast<detail::node_object<T>>(open(name, detail::new_object<T>)));
-  }
-  /// Refuses a type that nodes cannot share, and names those that they can.
-  template <class T>
-  requires(!crdt<T>) void open(const std::string&) {
-    static_assert(
-        requires { sizeof(T); }, "hearsay: include <hearsay/crdt.hpp>, or the header of this data type");
-    if constexpr (requires { sizeof(T); }) {
-      static_assert(
-          crdt<T>,
-          "hearsay: nodes share data types that can be merged, not plain values. Open an "
-          "lww_register<T> for a value, a pn_counter for a number that is counted, or an or_set<T> or "
-          "lww_map<K, T> for several values (docs/reference/types.md)");
-    }
   }
 
   /// Returns the files with this name, and creates the object if there is none; see `files`. From now on,
@@ -186,7 +173,7 @@ class node {
   /// @}
 
   /// Whether this node knows an object with this name and type. The program may not have opened it.
-  template <crdt T>
+  template <detail::checked_crdt T>
   bool exists(const std::string& name) const {
     return exists(name, gossip::type_tag(type_name<T>()));
   }

@@ -97,7 +97,7 @@ class oracle {
   /// Adds an object that storms can use. `change(state, me, draw)` makes one random change, and returns its
   /// delta. An update calls it once or many times. All its randomness has to come from `draw`. Throws
   /// `std::invalid_argument` if the name is in use.
-  template <crdt T>
+  template <hearsay::detail::checked_crdt T>
   void add(const std::string& name, detail::change_of<T> change) {
     add(detail::subject_of<T>(name, std::move(change)));
   }

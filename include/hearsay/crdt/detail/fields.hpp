@@ -139,7 +139,7 @@ struct fields<T, std::index_sequence<I...>> {
   static constexpr std::size_t declared = count - (grows ? 1 : 0);
   static_assert((((I == declared) == std::same_as<field_type<I, T>, named_fields>)&&...),
                 "hearsay: a struct has at most one `named_fields`, which is its last member");
-  static constexpr bool crdts = (crdt<field_type<I, T>> && ...);
+  static constexpr bool crdts = (checked_if_merging<field_type<I, T>> && ...);
   static constexpr bool tombstones = (keeps_tombstones<field_type<I, T>> || ...);
   static constexpr bool restampable =
       tombstones && ((!keeps_tombstones<field_type<I, T>> || detail::restampable<field_type<I, T>>)&&...);

@@ -48,7 +48,7 @@ struct subject {
   std::function<std::unique_ptr<handle>(gossip::engine& node, gossip::instant now, bool listen)> open;
 };
 
-template <crdt T>
+template <class T>
 using change_of = std::function<T(T& state, replica& me, choice& draw)>;
 
 /// An open object of type `T`.

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: BSL-1.0
+// expect: a CRDT needs ==
+#include <hearsay/laws/check.hpp>
+
+struct best {
+  static constexpr std::string_view crdt_name = "best";
+  int points = 0;
+  void serialize(auto& archive) { archive(points); }
+  void merge(const best& other) { points = std::max(points, other.points); }
+#ifdef WITHOUT_MISTAKE
+  bool operator==(const best&) const = default;
+#endif
+};
+
+template <>
+struct hearsay::laws::mutate<best> {
+  static best apply(best& x, replica&, source&) { return {++x.points}; }
+};
+
+const auto found = hearsay::laws::check<best>();
