@@ -9,15 +9,13 @@
 namespace hearsay::transport {
 
 void completions::start() {
-  caller_ = out_->add_listener({}, [self = shared_from_this()] {
-    if (!self->closing_) self->call_next();
-  });
+  caller_ = out_->add_listener({}, [self = shared_from_this()] { self->call_due(); });
 }
 
 void completions::reserve() {
   if (reserved_ >= most)
     throw std::length_error(fmt::format(
-        "hearsay: {} callbacks of sync and catch_up are waiting already. Start the next wait when an earlier "
+        "{} callbacks of sync and catch_up are waiting already. Start the next wait when an earlier "
         "one has ended: it covers all updates before it",
         most));
   ++reserved_;
@@ -29,15 +27,23 @@ void completions::push(std::unique_ptr<callback> done, wait_result result) {
   caller_->post();
 }
 
-bool completions::call_next() {
+void completions::call_due() noexcept {
   std::unique_lock lock(mutex_);
-  if (due_.empty()) return false;
-  const due_call next = std::move(due_.front());
-  due_.pop_front();
-  lock.unlock();
-  --reserved_;
-  out_->call_listener({}, [&] { (*next.done)(next.result); });
-  return true;
+  if (calling_ != std::thread::id()) return;
+  calling_ = std::this_thread::get_id();
+  for (; !due_.empty(); lock.lock()) {
+    const due_call next = std::move(due_.front());  // is destroyed without the lock, too
+    due_.pop_front();
+    lock.unlock();
+    --reserved_;
+    out_->call_listener({}, [&] { (*next.done)(next.result); });
+  }
+  calling_ = {};
+}
+
+void completions::call_last() noexcept {
+  if (const std::lock_guard lock(mutex_); calling_ == std::this_thread::get_id()) calling_ = {};
+  call_due();
 }
 
 // A callback that tries again after each failure would otherwise overflow the stack once its node has
@@ -45,22 +51,12 @@ bool completions::call_next() {
 void completions::call_at_once(const callback& done, const wait_result& result) {
   thread_local std::size_t depth = 0;
   if (depth == deepest)
-    throw std::logic_error(
-        fmt::format("hearsay: the node has stopped, but {} callbacks in a row have called sync or catch_up "
-                    "again. Give up "
-                    "instead",
-                    deepest));
-  const auto out = out_;  // the callback may destroy the node
+    throw std::logic_error(fmt::format(
+        "the node has stopped, but {} callbacks in a row have called sync or catch_up again. Give up instead",
+        deepest));
   ++depth;
-  out->call_listener({}, [&] { done(result); });
+  out_->call_listener({}, [&] { done(result); });
   --depth;
-}
-
-void completions::close(gossip::duration grace) noexcept {
-  closing_ = true;
-  out_->close(grace);  // waits for the callback that runs
-  while (call_next()) {
-  }
 }
 
 }  // namespace hearsay::transport

@@ -7,6 +7,8 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <thread>
+#include <utility>
 
 #include "transport/node/condition.hpp"
 #include "transport/node/publisher.hpp"
@@ -14,7 +16,7 @@
 namespace hearsay::transport {
 
 /// Calls the callbacks of waits that have ended, one after the other. Unlike the calls of a listener, none of
-/// them may be dropped: when the publisher's threads end, the thread that stops the node makes the rest.
+/// them may be dropped, so they also run after the publisher has closed.
 class completions : public std::enable_shared_from_this<completions> {
  public:
   using callback = std::function<void(const wait_result&)>;
@@ -34,8 +36,11 @@ class completions : public std::enable_shared_from_this<completions> {
   void push(std::unique_ptr<callback> done, wait_result result);
   /// Calls it on this thread, for a node that has stopped. Throws `std::logic_error` beyond `deepest`.
   void call_at_once(const callback& done, const wait_result& result);
-  /// Closes the publisher, and makes the remaining calls. Requires that no `push` follows.
-  void close(gossip::duration grace) noexcept;
+  /// Makes the calls that are due. If a callback is running, its thread makes them after it instead.
+  void call_due() noexcept;
+  /// The same for the destructor of the node, after the publisher's other threads have ended. If a callback
+  /// destroys the node, the others run within it, since what they use may be gone when it returns.
+  void call_last() noexcept;
 
  private:
   struct due_call {
@@ -43,14 +48,12 @@ class completions : public std::enable_shared_from_this<completions> {
     wait_result result;
   };
 
-  bool call_next();
-
   const std::shared_ptr<publisher> out_;
   std::shared_ptr<detail::callback> caller_;
   std::atomic<std::size_t> reserved_ = 0;
-  std::atomic<bool> closing_ = false;
-  std::mutex mutex_;  // guards `due_`
+  std::mutex mutex_;  // guards everything below
   std::deque<due_call> due_;
+  std::thread::id calling_;  // the thread that is in `call_due`
 };
 
 }  // namespace hearsay::transport

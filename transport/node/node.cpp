@@ -67,7 +67,7 @@ node::node(node_options options)
 node::~node() {
   if (core_.inherited()) return;
   folder_ ? void(folder_->stop()) : core_->stop(true);
-  core_->out().join();
+  core_->join_callbacks();
 }
 
 std::shared_ptr<gossip::object> node::open(const std::string& name, new_object* make) const {

@@ -99,7 +99,15 @@ void runner::end_thread(bool for_good) noexcept {
 }
 
 // A listener often holds a handle of its node, so neither would be freed if the listener stayed.
-void runner::close_callbacks() noexcept { completions_->close(options_.stop_timeout); }
+void runner::close_callbacks() noexcept {
+  out_->close(options_.stop_timeout);
+  completions_->call_due();
+}
+
+void runner::join_callbacks() noexcept {
+  out_->join();
+  completions_->call_last();
+}
 
 bool runner::catch_up(gossip::duration quiet, gossip::duration most) {
   return waits_.wait(std::make_unique<caught_up>(quiet), steady_now() + most).enough;

@@ -103,6 +103,8 @@ class runner {
   void drain() noexcept;
   void end_thread(bool for_good) noexcept;
   void close_callbacks() noexcept;
+  /// After `stop`: waits until no function of the program runs or is due, except for one that calls this.
+  void join_callbacks() noexcept;
 
  private:
   using instant = gossip::instant;

@@ -288,7 +288,8 @@ class node {
   ///
   /// Then waits at most `stop_timeout` again for listeners and callbacks to process what is left for them,
   /// and destroys them. None of them is called after `stop`. A call that blocks may still be running; its
-  /// function is destroyed when it returns. `stop` may be called repeatedly and by several threads.
+  /// function is destroyed when it returns. Only callbacks of `sync` and `catch_up` still follow such a call.
+  /// `stop` may be called repeatedly and by several threads.
   void stop() noexcept;
   /// The exception that ended the node's thread before `stop`, or null. It was also logged. The node then
   /// behaves as after `stop`.

@@ -157,9 +157,40 @@ TEST_CASE("a callback that blocks or throws keeps no other one from being called
   alone.catch_up(0s, behind.callback());
   CHECK(alone.sync(1, deadline).enough);
   alone.stop();
-  CHECK(behind.is_there());
+  CHECK_FALSE(behind.is_there());
   released.set_value();
   CHECK(behind.get() == "no");
+}
+
+TEST_CASE("callbacks that stop their node still run one after the other") {
+  int running = 0, most_running = 0, calls = 0;
+  {
+    node alone(member("alone"));
+    const auto give_up = [&](bool) {
+      most_running = std::max(most_running, ++running);
+      alone.stop();
+      --running, ++calls;
+    };
+    for (int i = 0; i < 20; ++i) alone.catch_up(no_limit, give_up);
+    if (GENERATE(false, true)) {
+      alone.catch_up(0s, [&](bool) { give_up(false), --calls; });
+      alone.wait_for(deadline, [] { return false; });  // until it has stopped
+    }
+  }
+  CHECK(calls == 20);
+  CHECK(most_running == 1);
+}
+
+TEST_CASE("the destructor makes all remaining calls, also if a callback calls it") {
+  answer other, was_called;
+  auto owned = std::make_unique<node>(member("alone"));
+  const node& alone = *owned;
+  alone.catch_up(no_limit, other.callback());
+  alone.catch_up(0s, [&, last = std::move(owned), tell = was_called.callback()](bool) mutable {
+    last.reset();
+    tell(other.is_there());
+  });
+  CHECK(was_called.get() == "yes");
 }
 
 TEST_CASE("a callback can own its node, whose end calls the others") {
