@@ -42,9 +42,10 @@ std::shared_ptr<waits::group> waits::add(std::unique_ptr<condition>& what, insta
       new_.try_emplace({typeid(asked), asked.arguments}, std::make_shared<group>());
   std::shared_ptr<group> joined = place->second;
   if (is_first) joined->what = std::move(what);
+  const bool ends_first = is_first || end < joined->by_end.begin()->first;
   joined->by_end.emplace(end, std::move(who));
   lock.unlock();
-  if (is_first) mail_.wake();
+  if (ends_first) mail_.wake();
   return joined;
 }
 
@@ -56,32 +57,41 @@ wait_result waits::look_after_stop(condition& what) try {
   return {std::current_exception()};
 }
 
-waits::group_list waits::take_new(gossip::engine& engine) {
+// Each group costs time in each turn. So while equal ones pile up, as behind a dead peer, a new group
+// collects further waits for a small part of its timeout.
+gossip::instant waits::begin_of(const group_key& key, const group& fresh) const {
+  constexpr std::int64_t few = 64;
+  constexpr gossip::duration pause_for_each = std::chrono::microseconds(200);
+  const std::int64_t surplus = static_cast<std::int64_t>(begun_.count(key)) - few;
+  if (surplus <= 0) return instant::min();
+  return fresh.made + std::min(surplus * pause_for_each, (fresh.by_end.begin()->first - fresh.made) / 16);
+}
+
+waits::group_list waits::take_new(gossip::engine& engine, instant now) {
   group_list taken;
-  {
-    const std::lock_guard lock(mutex_);
-    for (const auto& [key, each] : new_) taken.push_back(each);
-    new_.clear();
+  next_begin_ = instant::max();
+  std::unique_lock lock(mutex_);
+  for (auto next = new_.begin(); next != new_.end();) {
+    const auto each = next++;
+    if (const instant due = begin_of(each->first, *each->second); due > now && !closed_) {
+      next_begin_ = std::min(next_begin_, due);
+    } else {
+      taken.insert(new_.extract(each));
+    }
   }
+  lock.unlock();
   if (!taken.empty()) mail_.take_updates(engine);  // those that came before these waits
   return taken;
 }
 
 void waits::begin(gossip::engine& engine, instant now) {
-  constexpr std::int64_t few = 256;
-  constexpr auto pause_for_each = std::chrono::microseconds(100);
-  if (now < next_begin_) return;
-  group_list fresh = take_new(engine);
-  if (fresh.empty()) return;
+  group_list fresh = take_new(engine, now);
   look_at(fresh, engine, now, false);
-  begun_.splice(begun_.end(), fresh);
-  // Each group costs time in each turn. So while they pile up, as behind a dead peer, new waits are collected
-  // for a moment, and form fewer groups.
-  next_begin_ = now + (std::ssize(begun_) - few) * pause_for_each;
+  begun_.merge(fresh);
 }
 
 gossip::instant waits::proceed(gossip::engine& engine, instant now) {
-  return std::min(look_at(begun_, engine, now, false), now < next_begin_ ? next_begin_ : instant::max());
+  return std::min(look_at(begun_, engine, now, false), next_begin_);
 }
 
 void waits::close(gossip::engine& engine, instant now) {
@@ -89,7 +99,7 @@ void waits::close(gossip::engine& engine, instant now) {
     const std::lock_guard lock(mutex_);
     closed_ = true;
   }
-  begun_.splice(begun_.end(), take_new(engine));
+  begun_.merge(take_new(engine, now));
   look_at(begun_, engine, now, true);
   assert(begun_.empty() && "no wait outlives the node's thread");
 }
@@ -98,7 +108,7 @@ void waits::close(gossip::engine& engine, instant now) {
 // ends gets a look of its own, so that no two threads share an exception.
 gossip::instant waits::look_at(group_list& groups, gossip::engine& engine, instant now, bool stopped) {
   instant next = instant::max();
-  for (const auto& each : groups) {
+  for (const auto& [key, each] : groups) {
     for (auto& left = each->by_end; !left.empty(); left.erase(left.begin())) {
       const auto& [end, who] = *left.begin();
       condition::progress seen;
@@ -118,7 +128,7 @@ gossip::instant waits::look_at(group_list& groups, gossip::engine& engine, insta
     }
     if (each->by_end.empty()) each->what.reset();  // the engine stops asking its peers then
   }
-  groups.remove_if([](const auto& each) { return !each->what; });
+  std::erase_if(groups, [](const auto& each) { return !each.second->what; });
   return next;
 }
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <condition_variable>
-#include <list>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -53,15 +52,18 @@ class waits {
   };
   // Equal waits that begin in the same turn share one condition.
   struct group {
+    const instant made = steady_now();
     std::unique_ptr<condition> what;
     std::multimap<instant, std::shared_ptr<waiter>> by_end;
     std::optional<saved_copies> so_far;  // guarded by `mutex_`
   };
-  using group_list = std::list<std::shared_ptr<group>>;
+  using group_key = std::pair<std::type_index, condition::argument_list>;
+  using group_list = std::multimap<group_key, std::shared_ptr<group>>;
 
   std::shared_ptr<group> add(std::unique_ptr<condition>& what, instant end, std::shared_ptr<waiter> who);
   wait_result look_after_stop(condition& what);
-  group_list take_new(gossip::engine& engine);
+  instant begin_of(const group_key& key, const group& fresh) const;
+  group_list take_new(gossip::engine& engine, instant now);
   instant look_at(group_list& groups, gossip::engine& engine, instant now, bool stopped);
   void finish(waiter& who, wait_result result);
 
@@ -71,10 +73,10 @@ class waits {
 
   // For the node's thread.
   group_list begun_;
-  instant next_begin_ = instant::min();
+  instant next_begin_ = instant::max();  // of a group that is still in `new_`
 
   std::mutex mutex_;  // guards everything below
-  std::map<std::pair<std::type_index, condition::argument_list>, std::shared_ptr<group>> new_;
+  std::map<group_key, std::shared_ptr<group>> new_;
   bool closed_ = false;
 };
 
