@@ -32,6 +32,8 @@ class condition {
   /// Requires the engine's lock. If the node has `stopped`, the wait ends with this result. What it throws
   /// goes to the program. A further look at the same time has the same result.
   virtual progress look(gossip::engine& engine, instant now, bool stopped) = 0;
+  /// Throws a failure for which not each look has time to search. A wait calls this at its timeout.
+  virtual void check_failure(const gossip::engine&) const {}
 
   /// Before their first look, conditions of one type with equal arguments can stand for each other.
   const argument_list arguments;

@@ -27,20 +27,26 @@ condition::progress in_folder::look(gossip::engine& engine, instant now, bool st
     const bool saved = folder_.was_saved_by_stop() && engine.is_confirmed();
     return {.found = {saved ? 1U : 0U, saved}};
   }
-  const bool due = !call_->complete && next_call_ <= now;
-  if (!saved_ && due) {
-    if (begun_) {
-      engine.require_sent();
-      if (const std::string why = folder_.failure(); !why.empty()) throw gossip::storage_error(why);
+  const auto is_due = [&] { return !call_->complete && next_call_ <= now; };
+  if (!saved_ && is_due()) {
+    if (begun_) {  // a failure in the keeper's note may be over, so the keeper gets one chance to answer
+      check_failure(engine);
       folder_.look_for_keeper();
     }
     const auto note = keeper_note::read(folder_.path());
     call_roll(engine, {note ? note->name : std::string()}, now);
-  } else if (saved_ ? due : call_->complete) {
-    if (wanted_ == reach::all_processes) call_roll(engine, folder_.roster().others(), now);
-    saved_ = true;
   }
-  return {.found = {saved_ ? 1U : 0U, saved_ && call_->complete}, .next = next_call_};
+  if (!saved_ && !call_->complete) return {.next = next_call_};
+  if (wanted_ == reach::all_processes && (!saved_ || is_due()))
+    call_roll(engine, folder_.roster().others(), now);
+  saved_ = true;
+  return {.found = {1, call_->complete}, .next = next_call_};
+}
+
+void in_folder::check_failure(const gossip::engine& engine) const {
+  if (saved_) return;
+  engine.require_sent();
+  if (const std::string why = folder_.failure(); !why.empty()) throw gossip::storage_error(why);
 }
 
 condition::progress folder_synced::look(gossip::engine& engine, instant now, bool stopped) {

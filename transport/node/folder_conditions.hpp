@@ -23,6 +23,7 @@ class in_folder final : public condition {
       : condition({static_cast<std::uint64_t>(wanted)}), folder_(folder), wanted_(wanted) {}
 
   progress look(gossip::engine& engine, instant now, bool stopped) override;
+  void check_failure(const gossip::engine& engine) const override;
 
  private:
   void call_roll(gossip::engine& engine, std::set<std::string> names, instant now);
@@ -54,6 +55,7 @@ class folder_copies final : public condition {
   folder_copies(shared_folder& folder, std::size_t copies);
 
   progress look(gossip::engine& engine, instant now, bool stopped) override;
+  void check_failure(const gossip::engine& engine) const override { shown_.check_failure(engine); }
 
  private:
   in_folder shown_;

@@ -13,9 +13,9 @@ saved_copies waits::wait(std::unique_ptr<condition> what, instant end) {
   if (const auto joined = add(what, end, mine)) {
     std::unique_lock lock(mutex_);
     const auto is_over = [&] { return mine->result.has_value(); };
-    // The timeout also holds while the node's thread is busy with something long.
-    if (!mine->ended.wait_until(lock, std::chrono::steady_clock::time_point(end), is_over) && joined->so_far)
-      return *joined->so_far;
+    // Once there is a count, this thread does not wait for a node that is busy with something long.
+    const std::chrono::steady_clock::time_point latest(end + std::chrono::milliseconds(50));
+    if (!mine->ended.wait_until(lock, latest, is_over) && joined->so_far) return *joined->so_far;
     mine->ended.wait(lock, is_over);
     result = *std::exchange(mine->result, std::nullopt);
   } else {
@@ -115,6 +115,7 @@ gossip::instant waits::look_at(group_list& groups, gossip::engine& engine, insta
       std::exception_ptr error;
       try {
         seen = each->what->look(engine, now, stopped);
+        if (!seen.found.enough && end <= now) each->what->check_failure(engine);
       } catch (...) {
         error = std::current_exception();
       }

@@ -146,6 +146,19 @@ TEST_CASE_METHOD(temporary_folder, "a callback of sync receives the failure of t
   CHECK(copies.get().starts_with("updates cannot be saved"));
 }
 
+TEST_CASE_METHOD(temporary_folder, "in a shared folder, a timeout of zero finds what is saved, or why not") {
+  const temporary_folder elsewhere;
+  node alone({.shared_dir = path});
+  visits(alone).update(plus(1));
+  alone.sync();
+  CHECK(alone.sync(1, 0s).enough);
+  std::filesystem::rename(path, elsewhere.path);
+  visits(alone).update(plus(1));
+  answer lost;
+  alone.sync(1, 0s, lost.callback());
+  CHECK(lost.get().starts_with("updates cannot be saved"));
+}
+
 TEST_CASE("a callback that blocks or throws keeps no other one from being called") {
   std::promise<void> entered, released;
   node alone(member("alone"));

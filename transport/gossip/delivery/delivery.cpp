@@ -137,8 +137,10 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
 void delivery::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
   call->complete = false;
   if (closed_) return;
-  if (std::ranges::none_of(rolls_, [&](const roll_wait& each) { return each.result.lock() == call; }))
-    rolls_.push_back({begin(now), call});
+  auto known = std::ranges::find(rolls_, call, [](const roll_wait& each) { return each.result.lock(); });
+  if (known == rolls_.end()) known = rolls_.insert(known, {begin(now), call});
+  proceed_roll(*known, *call, now);
+  wanted_.clear();  // `tick` asks, after the rounds have sent the batches
   next_ = now;
 }
 
