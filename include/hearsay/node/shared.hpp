@@ -66,7 +66,7 @@ struct handle_access {
 ///
 /// A handle keeps its object alive. After `node::stop` it still reads and updates the local copy, but sends
 /// nothing.
-template <detail::checked_crdt T>
+template <crdt T>
 class shared {
  public:
   /// A function that receives the changes of the object.

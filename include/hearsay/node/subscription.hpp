@@ -9,7 +9,7 @@
 
 namespace hearsay {
 
-template <detail::checked_crdt T>
+template <crdt T>
 class shared;
 namespace detail {
 class presence_topic;
@@ -41,7 +41,7 @@ class [[nodiscard]] subscription {
   explicit operator bool() const noexcept { return end_ != nullptr; }
 
  private:
-  template <detail::checked_crdt T>
+  template <crdt T>
   friend class shared;
   friend class detail::presence_topic;
   explicit subscription(std::function<void()> end)

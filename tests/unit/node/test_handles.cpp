@@ -4,6 +4,11 @@
 #include "node_test.hpp"
 #include "tests/catch.hpp"
 
+namespace hearsay {
+template <crdt T>
+class shared;  // as a header of a program may declare it
+}
+
 namespace handles_test {
 
 using namespace testing;
