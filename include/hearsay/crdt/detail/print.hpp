@@ -231,7 +231,8 @@ struct fmt::formatter<T> : fmt::formatter<std::string_view> {
 };
 
 // libc++ has std::format two versions before it has the macro. <chrono> has included most of it already.
-#if defined(__cpp_lib_format) || (defined(_LIBCPP_VERSION) && _LIBCPP_VERSION >= 170000)
+#if !defined(HEARSAY_NO_STD_FORMAT) && \
+    (defined(__cpp_lib_format) || (defined(_LIBCPP_VERSION) && _LIBCPP_VERSION >= 170000))
 #include <format>
 
 namespace hearsay::detail {
