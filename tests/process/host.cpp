@@ -81,6 +81,16 @@ void start_under_signals() {
   require(sigismember(&blocked, SIGALRM) == 0, "the program still gets its signals");
 }
 
+void crash_in_callback() {
+  std::signal(SIGSEGV, [](int) { std::_Exit(EXIT_SUCCESS); });
+  hearsay::node node;
+  node.catch_up({}, [](bool) {
+    std::raise(SIGSEGV);
+    require(false, "the program's crash handler runs");
+  });
+  require(node.wait_for(testing::deadline, [] { return false; }), "the callback is called");
+}
+
 void start_near_file_limit() {
   const rlimit few{100, 100};
   require(setrlimit(RLIMIT_NOFILE, &few) == 0, "the limit is set");
@@ -105,8 +115,10 @@ void start_near_file_limit() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::map<std::string, void (*)()> cases{
-      {"exit", write_at_exit}, {"signals", start_under_signals}, {"file_limit", start_near_file_limit}};
-  require(argc == 2 && cases.contains(argv[1]), "usage: process_host exit|signals|file_limit");
+  const std::map<std::string, void (*)()> cases{{"exit", write_at_exit},
+                                                {"signals", start_under_signals},
+                                                {"crash", crash_in_callback},
+                                                {"file_limit", start_near_file_limit}};
+  require(argc == 2 && cases.contains(argv[1]), "usage: process_host exit|signals|crash|file_limit");
   cases.at(argv[1])();
 }

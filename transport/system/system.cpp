@@ -110,6 +110,8 @@ void require_free_files(std::size_t count) {
 blocked_signals::blocked_signals() {
   sigset_t all;
   sigfillset(&all);
+  // A thread causes these itself. If they were blocked, the process would die without the program's handler.
+  for (const int fault : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGSYS}) sigdelset(&all, fault);
   pthread_sigmask(SIG_SETMASK, &all, &before_);
 }
 

@@ -77,7 +77,7 @@ std::shared_ptr<T> of_this_process(T* made) {
           }};
 }
 
-/// Blocks all signals for the calling thread while it exists. They are delivered afterwards.
+/// Blocks signals for the calling thread while it exists, except for faults such as SIGSEGV.
 class blocked_signals {
  public:
   blocked_signals();
@@ -89,7 +89,7 @@ class blocked_signals {
   sigset_t before_{};
 };
 
-/// Starts a thread that blocks all signals, so that the program's own threads receive them.
+/// Starts a thread with `blocked_signals`, so that the program's own threads receive them.
 std::thread start_quiet_thread(std::function<void()> body);
 
 }  // namespace hearsay::transport
