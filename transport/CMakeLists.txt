@@ -41,6 +41,9 @@ if(HEARSAY_WITH_NODE)
     hearsay_glob(sources websocket/*.cpp client/*.cpp)
     hearsay_library(client ${sources})
     target_link_libraries(hearsay_client PUBLIC hearsay_node PRIVATE hearsay_spaces hearsay_uses::OpenSSL)
+    # Asio and Beast get other namespaces, so the linker cannot mix them with a program's own, which may be configured differently.
+    # Without the last definition, Asio on ARM keeps the state of its threads in a static variable that ends before a global node does.
+    target_compile_definitions(hearsay_client PRIVATE asio=hearsay_asio beast=hearsay_beast BOOST_ASIO_HAS_THREAD_KEYWORD_EXTENSION=1)
     # Beast takes long to compile, and rarely has to be compiled again.
     target_compile_options(hearsay_client PRIVATE $<$<CONFIG:Debug>:-O0>)
     hearsay_unit(hearsay_client sockets websocket/*.cpp)

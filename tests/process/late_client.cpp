@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-// The client of a space can still use TLS in the destructor of a global object.
+// The client of a space can still use TLS in the destructor of a global object, in a program
+// whose own Asio has other layouts than the usual ones.
+#define BOOST_ASIO_DISABLE_THREADS
+#include <boost/asio/io_context.hpp>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -44,4 +47,7 @@ const struct last_to_end {
 
 }  // namespace
 
-int main() { return begins_handshake() ? EXIT_SUCCESS : EXIT_FAILURE; }
+int main() {
+  boost::asio::io_context().run();
+  return begins_handshake() ? EXIT_SUCCESS : EXIT_FAILURE;
+}
