@@ -63,11 +63,14 @@ class node {
   /// event `type_conflict` reports them. Waits for the node's thread. Throws `std::invalid_argument` if the
   /// name is empty or longer than `gossip.max_name_bytes`, and `std::length_error` if `gossip.max_objects`
   /// objects are open already.
-  template <detail::checked_crdt T>
+  template <crdt T>
   shared<T> open(const std::string& name) {
     return shared<T>(core_,
                      std::static_pointer_cast<detail::node_object<T>>(open(name, detail::new_object<T>)));
   }
+  /// Refuses a type that nodes cannot share, and says what it lacks.
+  template <class T>
+  requires(!crdt<T> && detail::checked_crdt<T>) void open(const std::string&) = delete;
 
   /// Returns the files with this name, and creates the object if there is none; see `files`. From now on,
   /// this node fetches the bytes of all of them. Throws `std::logic_error` without `node_options::data_dir`,
