@@ -53,7 +53,8 @@ std::unique_ptr<transport::condition> copies_condition(transport::runner& here,
 
 void start_wait(const detail::core_ptr& core, std::unique_ptr<transport::condition> what, time_limit timeout,
                 transport::completions::callback done) {
-  const detail::core_ptr kept = core;  // the callback may destroy the node before this returns
+  // The callback may destroy the node before this returns.
+  const detail::core_ptr kept = core;  // NOLINT(performance-unnecessary-copy-initialization)
   kept->waiting().start(std::move(what), steady_now() + timeout.value(), std::move(done));
 }
 
