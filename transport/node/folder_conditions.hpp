@@ -16,7 +16,7 @@ namespace hearsay::transport {
 /// The keeper has saved the updates, which makes one copy.
 class in_folder final : public condition {
  public:
-  /// Who has to have the updates.
+  /// Says whether only the keeper must confirm the updates, or every process of the folder.
   enum class reach { keeper, all_processes };
 
   in_folder(shared_folder& folder, reach wanted)
