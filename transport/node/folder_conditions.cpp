@@ -4,47 +4,32 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
-#include <utility>
+#include <string>
 
 namespace hearsay::transport {
 
-// Nothing wakes the node when the keeper changes or a process ends, so a wait reads the folder again and
-// again. It does so less often as it gets older, since many waits pile up behind a stopped process.
-void in_folder::call_roll(gossip::engine& engine, std::set<std::string> names, instant now) {
-  using namespace std::chrono_literals;
-  if (!begun_) begun_ = now;
-  next_call_ = now + std::clamp<gossip::duration>((now - *begun_) / 16, 10ms, 500ms);
-  call_->names = std::move(names);
-  call_->complete = call_->names.empty();
-  if (!call_->complete) engine.call_roll(call_, now);
-}
-
 condition::progress in_folder::look(gossip::engine& engine, instant now, bool stopped) {
-  if (stopped && !begun_) {
+  if (stopped && !call_.has_begun()) {
     engine.require_sent();
     // Another thread may have made an update after `stop` had asked the keeper.
     const bool saved = folder_.was_saved_by_stop() && engine.is_confirmed();
     return {.found = {saved ? 1U : 0U, saved}};
   }
-  const auto is_due = [&] { return !call_->complete && next_call_ <= now; };
-  if (!saved_ && is_due()) {
-    if (begun_) {  // a failure in the keeper's note may be over, so the keeper gets one chance to answer
+  const auto keeper = [&] {
+    // A failure in the keeper's note may be over, so the keeper gets one chance to answer.
+    if (call_.has_begun()) {
       check_failure(engine);
       folder_.look_for_keeper();
     }
     const auto note = keeper_note::read(folder_.path());
-    call_roll(engine, {note ? note->name : std::string()}, now);
-  }
-  if (!saved_ && !call_->complete) return {.next = next_call_};
-  if (wanted_ == reach::all_processes && (!saved_ || is_due()))
-    call_roll(engine, folder_.roster().others(), now);
-  saved_ = true;
-  return {.found = {1, call_->complete}, .next = next_call_};
+    return note ? note->name : std::string();
+  };
+  const bool complete = call_.look(engine, now, keeper, [&] { return folder_.roster().others(); });
+  return {.found = {call_.is_saved() ? 1U : 0U, complete}, .next = call_.next()};
 }
 
 void in_folder::check_failure(const gossip::engine& engine) const {
-  if (saved_) return;
+  if (call_.is_saved()) return;
   engine.require_sent();
   if (const std::string why = folder_.failure(); !why.empty()) throw gossip::storage_error(why);
 }

@@ -2,12 +2,10 @@
 #pragma once
 
 #include <cstddef>
-#include <memory>
 #include <optional>
-#include <set>
-#include <string>
 
 #include "transport/node/conditions.hpp"
+#include "transport/node/folder/folder_roll_call.hpp"
 #include "transport/node/shared_folder.hpp"
 
 /// The conditions that a process of a shared folder can wait for. `shared_folder` explains their order.
@@ -16,24 +14,17 @@ namespace hearsay::transport {
 /// The keeper has saved the updates, which makes one copy.
 class in_folder final : public condition {
  public:
-  /// Says whether only the keeper must confirm the updates, or every process of the folder.
-  enum class reach { keeper, all_processes };
+  using reach = folder_roll_call::reach;
 
   in_folder(shared_folder& folder, reach wanted)
-      : condition({static_cast<std::uint64_t>(wanted)}), folder_(folder), wanted_(wanted) {}
+      : condition({static_cast<std::uint64_t>(wanted)}), folder_(folder), call_(wanted) {}
 
   progress look(gossip::engine& engine, instant now, bool stopped) override;
   void check_failure(const gossip::engine& engine) const override;
 
  private:
-  void call_roll(gossip::engine& engine, std::set<std::string> names, instant now);
-
   shared_folder& folder_;
-  const reach wanted_;
-  const std::shared_ptr<gossip::roll_call> call_ = std::make_shared<gossip::roll_call>();
-  bool saved_ = false;  // by the keeper; the call is for the other processes then
-  std::optional<instant> begun_;
-  instant next_call_ = instant::min();
+  folder_roll_call call_;
 };
 
 /// `node::sync()`: all processes show the updates. It throws if that takes too long.

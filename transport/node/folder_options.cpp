@@ -14,6 +14,7 @@
 #include "transport/discovery/own_address.hpp"
 #include "transport/keys/secret.hpp"
 #include "transport/node/checked_options.hpp"
+#include "transport/node/folder/folder_roll_call.hpp"
 #include "transport/sqlite/data_folder.hpp"
 #include "transport/system/file.hpp"
 #include "transport/system/locked_file.hpp"
@@ -79,11 +80,11 @@ node_options folder_options::for_keeper() const {
 
 node_options folder_options::for_mirror(const std::string& name, node_options given) const {
   node_options made = common_;
-  made.name = made.gossip.members->name = name;
+  made.name = name;
   made.listen = node_options().listen;
   made.advertise = no_address;
   made.seeds.clear();
-  made.gossip.mirror = true;
+  made.gossip = as_mirror(common_.gossip, name);
   made.log = std::move(given.log);
   made.log_info = std::move(given.log_info);
   made.on_event = std::move(given.on_event);
