@@ -21,15 +21,15 @@ foreach(target hearsay_gossip hearsay_sim)
 endforeach()
 
 if(HEARSAY_WITH_NODE)
-  hearsay_glob(sources discovery/*.cpp files/*.cpp keys/*.cpp node/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
+  hearsay_glob(sources discovery/*.cpp files/*.cpp keys/*.cpp node/*.cpp node/*/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
   hearsay_library(node ${sources})
   target_compile_definitions(hearsay_node PUBLIC HEARSAY_COMPILED_BY_${CMAKE_CXX_COMPILER_ID})
   target_link_libraries(hearsay_node PUBLIC hearsay_gossip PRIVATE $<BUILD_INTERFACE:hearsay_uses::cppzmq>
                         hearsay_uses::libzmq hearsay_uses::libsodium hearsay_uses::SQLite3 hearsay_uses::Threads)
-  hearsay_unit(hearsay_node node node/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
+  hearsay_unit(hearsay_node node node/*.cpp node/*/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
   hearsay_unit(hearsay_node types HOT PART_OF node node/new_object.cpp)
   hearsay_unit(hearsay_node services COLD discovery/*.cpp files/*.cpp keys/*.cpp node/admission.cpp node/backups.cpp node/checked_options.cpp
-               node/file*.cpp node/folder_options.cpp node/invitation.cpp node/status.cpp sqlite/exports.cpp sqlite/find_records.cpp)
+               node/file*.cpp node/folder/folder_options.cpp node/invitation.cpp node/status.cpp sqlite/exports.cpp sqlite/find_records.cpp)
 
   if(TARGET hearsay_uses::nlohmann_json)
     hearsay_glob(sources dynamic/*.cpp)

@@ -14,8 +14,8 @@
 
 #include "transport/files/backup_reader.hpp"
 #include "transport/gossip/ledger/exports.hpp"
+#include "transport/node/folder/shared_folder.hpp"
 #include "transport/node/runner.hpp"
-#include "transport/node/shared_folder.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 

@@ -9,7 +9,7 @@
 #include "transport/node/condition.hpp"
 #include "transport/node/file_waits.hpp"
 
-/// The conditions that a node can wait for. folder_conditions.hpp has those for a shared folder.
+/// The conditions that a node can wait for. folder/ has those for a shared folder.
 namespace hearsay::transport {
 
 /// The updates are on the node's disk; see `node::sync()`. Without a disk, they are in batches.

@@ -8,9 +8,9 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/node/file_waits.hpp"
-#include "transport/node/folder_conditions.hpp"
+#include "transport/node/folder/folder_conditions.hpp"
+#include "transport/node/folder/shared_folder.hpp"
 #include "transport/node/runner.hpp"
-#include "transport/node/shared_folder.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 

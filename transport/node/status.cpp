@@ -14,8 +14,8 @@
 #include <hearsay/version.hpp>
 
 #include "transport/node/file_waits.hpp"
+#include "transport/node/folder/shared_folder.hpp"
 #include "transport/node/runner.hpp"
-#include "transport/node/shared_folder.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay {

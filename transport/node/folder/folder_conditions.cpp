@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/folder_conditions.hpp"
+#include "transport/node/folder/folder_conditions.hpp"
 
 #include <fmt/format.h>
 

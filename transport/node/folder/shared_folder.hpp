@@ -12,9 +12,9 @@
 
 #include <hearsay/node/options.hpp>
 
-#include "transport/node/folder_keeper.hpp"
-#include "transport/node/folder_options.hpp"
-#include "transport/node/folder_roster.hpp"
+#include "transport/node/folder/folder_keeper.hpp"
+#include "transport/node/folder/folder_options.hpp"
+#include "transport/node/folder/folder_roster.hpp"
 #include "transport/node/runner.hpp"
 
 namespace hearsay::transport {

@@ -6,7 +6,7 @@
 
 #include "transport/node/conditions.hpp"
 #include "transport/node/folder/folder_roll_call.hpp"
-#include "transport/node/shared_folder.hpp"
+#include "transport/node/folder/shared_folder.hpp"
 
 /// The conditions that a process of a shared folder can wait for. `shared_folder` explains their order.
 namespace hearsay::transport {

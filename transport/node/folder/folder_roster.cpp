@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/folder_roster.hpp"
+#include "transport/node/folder/folder_roster.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/folder_keeper.hpp"
+#include "transport/node/folder/folder_keeper.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

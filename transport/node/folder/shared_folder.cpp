@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/node/shared_folder.hpp"
+#include "transport/node/folder/shared_folder.hpp"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
 #include "transport/keys/secret.hpp"
-#include "transport/node/folder_conditions.hpp"
+#include "transport/node/folder/folder_conditions.hpp"
 
 namespace hearsay::transport {
 namespace {
