@@ -105,6 +105,12 @@ bool seed_sources::is_own(const parsed_endpoint& where) const {
                              : where.host == listen_.host;
 }
 
+bool seed_sources::has_other_than(const std::string& own) const {
+  return wants_lan_ || std::ranges::any_of(sources_, [&](const source& each) {
+           return each.where.text != own && (each.where.named || !is_own(each.where));
+         });
+}
+
 void seed_sources::tick(gossip::engine& engine, instant now) {
   for (auto each = sources_.begin(); names_ != 0 && each != sources_.end(); ++each) {
     if (each->name && each->name->update(now)) publish(engine, *each, now);

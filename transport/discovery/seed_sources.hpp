@@ -54,6 +54,9 @@ class seed_sources {
   int handle() const { return lan_ ? lan_->handle() : -1; }
   void receive(instant now);
 
+  bool has_lan() const { return wants_lan_; }
+  /// Whether a seed may be another node than this one, which announces the endpoint `own`.
+  bool has_other_than(const std::string& own) const;
   /// Whether a seed may be on another machine.
   bool remote() const { return remote_; }
   /// Some addresses of the seeds on other machines, as far as they are known.

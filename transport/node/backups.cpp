@@ -15,7 +15,7 @@
 #include "transport/files/backup_reader.hpp"
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/node/folder/shared_folder.hpp"
-#include "transport/node/runner.hpp"
+#include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
@@ -217,8 +217,7 @@ backup_report detail::backup_access::import_from(const node& to, const backup_so
     for (const auto& each : found.files)
       service->check(each.first.key);  // the names may have been here already
   }
-  if (here.disk() != nullptr && lock_count::held == 0) here.saving().save();
-  if (to.folder_ && lock_count::held == 0) to.sync();
+  if (to.role_->stores() && lock_count::held == 0) to.sync();
   if (here.mail().closed())
     throw gossip::storage_error("the objects of the backup are not sent: the node has stopped");
   return std::move(found.report);
@@ -231,7 +230,7 @@ backup_report detail::verify_backup(const backup_source& from) {
 backup_report verify_backup(const std::string& file) { return detail::verify_backup(source_of(file)); }
 
 void node::export_to(const std::string& file) const {
-  if (folder_) return sync(), export_copy(folder_->options_for_copy(), file);
+  if (const auto copy = role_->begin_export()) return export_copy(*copy, file);
   require_export(*core_);
   std::vector<std::string> flaws;
   detail::write_backup(

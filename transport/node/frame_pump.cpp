@@ -20,7 +20,7 @@ constexpr std::uint64_t much_payload = 4096;  // bytes in one turn, which show t
 
 }  // namespace
 
-bool frame_pump::receive() {
+bool frame_pump::receive(instant) {
   const instant start = steady_now();
   instant now = start;
   std::size_t received = 0;
@@ -63,6 +63,13 @@ void frame_pump::on_frame(const inbox::message& received, instant now) {
   const std::string_view why = to_string(fault);
   log_.write(fmt::format("refused {} {}", why, from),
              fmt::format("refused a frame of {} bytes from {}: {}", frame.size(), from, why), now);
+}
+
+void frame_pump::set_online(bool online, instant now) {
+  if (online == net_.online()) return;
+  if (!online) return net_.go_offline(gossip::duration::zero());
+  net_.go_online();
+  engine_.reconnect(now);
 }
 
 void frame_pump::apply_keys(instant now) {

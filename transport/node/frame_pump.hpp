@@ -7,6 +7,7 @@
 #include "transport/node/admission.hpp"
 #include "transport/node/connectivity.hpp"
 #include "transport/node/pacer.hpp"
+#include "transport/node/uplink.hpp"
 #include "transport/system/reporter.hpp"
 
 namespace hearsay::transport {
@@ -15,19 +16,20 @@ namespace hearsay::transport {
 ///
 /// No frame of an invited node reaches the engine. A frame that cannot be processed is counted and logged,
 /// and does not stop the node.
-class frame_pump {
+class frame_pump final : public uplink {
  public:
-  using instant = gossip::instant;
-
   /// Keeps references to all arguments. `keys` is null without `node_options::cluster_key`.
   frame_pump(gossip::engine& engine, connectivity& net, admission* keys, pacer& writers,
              transport_counters& counters, reporter& log)
       : engine_(engine), net_(net), admission_(keys), pacer_(writers), counters_(counters), log_(log) {}
 
   /// Processes and answers frames for a limited time. Returns whether there were any.
-  bool receive();
+  bool receive(instant) override;
   /// Sends the frames of the engine, or drops them while offline. Returns whether there were any.
-  bool send(instant now);
+  bool send(instant now) override;
+  instant next() const override { return net_.next(); }
+  bool online() const override { return net_.online(); }
+  void set_online(bool online, instant now) override;
   /// Applies changes of the shared list of keys to the connections.
   void apply_keys(instant now);
 

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <fmt/format.h>
-
 #include <chrono>
 #include <stdexcept>
 #include <utility>
 
 #include <hearsay/node/node.hpp>
 
-#include "transport/node/file_waits.hpp"
-#include "transport/node/folder/folder_conditions.hpp"
-#include "transport/node/folder/shared_folder.hpp"
-#include "transport/node/runner.hpp"
+#include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
@@ -26,29 +21,18 @@ void set_earlier_names(std::vector<std::pair<replica_id, membership::member>>& m
   for (auto& [who, each] : members) each.about = each.profile, each.told = each.profile_time;
 }
 
-void check_sync(const transport::runner& here, const transport::shared_folder* folder) {
-  if (here.disk() == nullptr && folder == nullptr)
+std::unique_ptr<transport::node_role> start_in_role(node_options options) {
+  if (!options.shared_dir.empty()) return transport::start_folder_process(options);
+  if (options.server) return transport::start_space_client(std::move(options));
+  return transport::start_cluster_member(std::move(options));
+}
+
+void check_sync(const transport::node_role& role) {
+  if (!role.stores())
     throw detail::worded<std::logic_error>(transport::phrase::about_call("sync") +
                                            "this node has no disk; set " +
                                            transport::phrase::option("data_dir"));
   require_no_lock();
-}
-
-std::unique_ptr<transport::condition> copies_condition(transport::runner& here,
-                                                       transport::shared_folder* folder, std::size_t copies,
-                                                       sync_scope scope) {
-  require_no_lock();
-  if (!here.options().members && !here.options().is_client())
-    throw detail::worded<std::logic_error>(
-        transport::phrase::about_call("sync") +
-        "this node has no list of members, so it cannot count copies; set " +
-        transport::phrase::option("name"));
-  if (copies > 2 && here.options().is_client())
-    throw std::invalid_argument(fmt::format(
-        "the client of a space counts only itself and its server, so it never has {} copies: wait for 2",
-        copies));
-  if (folder != nullptr) return std::make_unique<transport::folder_copies>(*folder, copies);
-  return std::make_unique<transport::enough_copies>(here, copies, scope);
 }
 
 void start_wait(const detail::core_ptr& core, std::unique_ptr<transport::condition> what, time_limit timeout,
@@ -61,20 +45,17 @@ void start_wait(const detail::core_ptr& core, std::unique_ptr<transport::conditi
 }  // namespace
 
 node::node(node_options options)
-    : folder_(options.shared_dir.empty() ? nullptr
-                                         : transport::of_this_process(new transport::shared_folder(options))),
-      core_(folder_ ? folder_->mirror() : transport::runner::start(std::move(options))) {}
+    : role_(transport::of_this_process(start_in_role(std::move(options)).release())), core_(role_->core) {}
 
 node::~node() {
   if (core_.inherited()) return;
-  folder_ ? void(folder_->stop()) : core_->stop(true);
+  role_->stop(true);
   core_->join_callbacks();
 }
 
 std::shared_ptr<gossip::object> node::open(const std::string& name, new_object* make) const {
-  return core_->objects().open(name, make, [&](const gossip::object& opened) {
-    if (folder_) folder_->prepare(opened, make);
-  });
+  return core_->objects().open(name, make,
+                               [&](const gossip::object& opened) { role_->prepare(opened, make); });
 }
 
 void node::require_own(const detail::core_ptr& of_handle, const std::string& name) const {
@@ -88,18 +69,15 @@ void node::erase(const std::string& name) {
   core_->run([&](gossip::engine& engine) { engine.erase(name, steady_now()); });
 }
 
+detail::role_traits detail::traits_of(const node& of) { return of.role_->traits(); }
 replica_id node::id() const { return core_->self().id(); }
 const std::string& node::endpoint() const { return core_->endpoint(); }
 node_stats node::stats() const { return core_->stats(); }
 
 std::vector<gossip::problem> node::health() const {
   std::vector<gossip::problem> all;
-  core_->run([&](gossip::engine& engine) {
-    all = engine.health(steady_now());
-    if (const auto found = core_->server_problem()) all.push_back(*found);
-  });
-  if (std::string why = folder_ ? folder_->problem() : ""; !why.empty())
-    all.push_back({gossip::problem::subject::storage, {}, std::move(why)});
+  core_->run([&](gossip::engine& engine) { all = engine.health(steady_now()); });
+  if (const auto found = role_->problem()) all.push_back(*found);
   return all;
 }
 
@@ -149,21 +127,13 @@ void node::set_tags(const membership::tag_map& tags) {
 }
 
 void node::sync() const {
-  check_sync(*core_, folder_.get());
-  if (!folder_) return core_->saving().save();
-  core_->waiting().wait(std::make_unique<transport::folder_synced>(*folder_),
-                        steady_now() + gossip::for_ever);
+  check_sync(*role_);
+  role_->save();
 }
 
 void node::sync(completion<std::exception_ptr> done) const {
-  check_sync(*core_, folder_.get());
-  std::unique_ptr<transport::condition> saved;
-  if (folder_) {
-    saved = std::make_unique<transport::folder_synced>(*folder_);
-  } else {
-    saved = std::make_unique<transport::on_disk>(core_->disk(), core_->mail());
-  }
-  start_wait(core_, std::move(saved), gossip::for_ever,
+  check_sync(*role_);
+  start_wait(core_, role_->saved(), gossip::for_ever,
              [call = std::move(done.call_)](const auto& result) { call(result.error); });
 }
 
@@ -172,8 +142,8 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
 }
 
 saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope) const {
-  return core_->waiting().wait(copies_condition(*core_, folder_.get(), copies, scope),
-                               steady_now() + timeout.value());
+  require_no_lock();
+  return core_->waiting().wait(role_->copied(copies, scope), steady_now() + timeout.value());
 }
 
 void node::sync(std::size_t copies, time_limit timeout,
@@ -183,38 +153,14 @@ void node::sync(std::size_t copies, time_limit timeout,
 
 void node::sync(std::size_t copies, time_limit timeout, sync_scope scope,
                 completion<std::exception_ptr, saved_copies> done) const {
-  start_wait(core_, copies_condition(*core_, folder_.get(), copies, scope), timeout,
+  require_no_lock();
+  start_wait(core_, role_->copied(copies, scope), timeout,
              [call = std::move(done.call_)](const auto& result) { call(result.error, result.found); });
 }
 
 bool node::leave() {
-  if (const auto folder = folder_; folder && !core_.inherited()) return folder->stop();
-  if (core_->options().is_client()) {
-    bool saved = false;  // a storage may have the writes of an earlier process
-    core_->run([&](gossip::engine& engine) { saved = !engine.options().storage && engine.is_confirmed(); });
-    saved = saved || core_->space_is_deleted() || sync(2, std::chrono::seconds(10)).enough;
-    stop();  // it goes on while a slow link makes progress
-    core_->run([&](gossip::engine& engine) { saved |= !engine.options().storage && engine.is_confirmed(); });
-    return saved;
-  }
-  const bool files_held = transport::hand_over_files(*core_);
-  std::chrono::nanoseconds most{};
-  core_->run([&](gossip::engine& engine) {
-    if (engine.options().members) core_->retire(steady_now());  // `leave` throws without members
-    engine.leave(steady_now());
-    most = engine.options().members->leave_limit;
-  });
-  bool done = false;
-  wait_for(most, [&] {
-    bool over = false;
-    core_->run([&](gossip::engine& engine) {
-      done = engine.handed_over();
-      over = engine.left(steady_now());
-    });
-    return over;
-  });
-  stop();
-  return done && files_held;
+  const auto kept = role_;  // as in `stop`
+  return kept->leave();
 }
 
 void node::forget(const std::string& name) {
@@ -234,16 +180,8 @@ void node::catch_up(time_limit quiet, completion<bool> done) const {
   catch_up(quiet, std::chrono::minutes(1), std::move(done));
 }
 
-void node::add_peer(const std::string& endpoint) { core_->add_peer(endpoint); }
-
-void node::set_online(bool online) {
-  if (folder_ && !online)
-    throw detail::worded<std::logic_error>(transport::phrase::about_call("set_online") + "a node with " +
-                                           transport::phrase::option("shared_dir") +
-                                           " needs its connection to the other processes");
-  core_->set_online(online);
-}
-
+void node::add_peer(const std::string& endpoint) { role_->add_peer(endpoint); }
+void node::set_online(bool online) { role_->set_online(online); }
 bool node::online() const { return core_->online(); }
 void node::set_trusted(std::set<public_key> keys) { core_->set_trusted(std::move(keys)); }
 shared<key_list> node::keys() const { return shared<key_list>(core_, core_->keys()); }
@@ -251,9 +189,8 @@ bool node::wait_for(time_limit timeout, const std::function<bool()>& holds) cons
   return core_->mail().wait_for(timeout, holds);
 }
 void node::stop() noexcept {
-  const detail::core_ptr kept = core_;  // destroying a function of the program may destroy this node
-  const auto folder = folder_;
-  if (!kept.inherited()) folder ? void(folder->stop()) : kept->stop();
+  const auto kept = role_;  // destroying a function of the program may destroy this node
+  if (!kept.inherited()) kept->stop(false);
 }
 std::exception_ptr node::error() const { return core_->mail().error(); }
 

@@ -38,7 +38,10 @@ runner::runner(node_options options, bool for_folder)
       admission_(options_.cluster_key ? std::make_unique<admission>(engine_, *keys_, options_, steady_now())
                                       : nullptr) {
   if (options_.keep_writer) engine_.keep_writer();
-  if (options_.server) server_ = options_.server.connect({options_, engine_, counters_, mail_, *out_});
+  if (options_.server) {
+    server_ = options_.server.connect({options_, engine_, counters_, mail_, *out_});
+    link_ = server_.get();
+  }
   if (disk_)
     files_ = std::make_shared<file_service>(guarded_, engine_.options().wire, saver_, *mail_, *out_,
                                             data_dir_, options_.keep_all_files);
@@ -149,9 +152,6 @@ node_stats runner::stats() {
 }
 
 void runner::add_peer(const std::string& endpoint) {
-  if (server_)
-    throw detail::worded<std::logic_error>(phrase::about_call("add_peer") + "a node with " +
-                                           phrase::option("server") + " has no other peers");
   run([&](gossip::engine& engine) {
     net_.seeds().add(endpoint);
     if (!mail_->closed()) net_.seeds().tick(engine, steady_now());
@@ -159,20 +159,16 @@ void runner::add_peer(const std::string& endpoint) {
 }
 
 void runner::set_online(bool online) {
-  run([&](gossip::engine& engine) {
-    if (server_ && !mail_->closed()) return server_->set_online(online, steady_now());
-    if (online == net_.online()) return;
-    if (!online) return net_.go_offline(gossip::duration::zero());
-    if (mail_->closed())
+  run([&](gossip::engine&) {
+    if (!mail_->closed()) return link_->set_online(online, steady_now());
+    if (online)
       throw detail::worded<std::logic_error>(phrase::about_call("set_online") + "the node has stopped");
-    net_.go_online();
-    engine.reconnect(steady_now());
   });
 }
 
 bool runner::online() {
   bool answer = false;
-  run([&](gossip::engine&) { answer = is_online(); });
+  run([&](gossip::engine&) { answer = link_->online(); });
   return answer;
 }
 
@@ -216,7 +212,7 @@ void runner::main() {
   if (const std::string lost = engine_.close(steady_now()); !lost.empty()) out_->log().write(lost);
   waits_.close(engine_, steady_now());
   net_.go_offline(linger);
-  if (server_) server_->close();
+  link_->close();
 }
 
 void runner::warn() {
@@ -258,11 +254,11 @@ gossip::duration runner::loop() {
     if (found.stop && !end) {
       end = now + options_.stop_timeout;
       retire(now);
-      const bool limited = options_.stop_timeout != node_options::while_progressing || !is_online();
+      const bool limited = options_.stop_timeout != node_options::while_progressing || !link_->online();
       engine_.stop(limited ? std::optional(options_.stop_timeout) : std::nullopt, now, leaves_);
     }
     waits_.begin(engine_, now);
-    busy |= server_ ? server_->receive(now) : pump_.receive();
+    busy |= link_->receive(now);
     if (options().storage) engine_.stored(now);
     net_.report_connections(engine_, now);
     if (engine_.next_tick() <= now) {
@@ -279,20 +275,19 @@ gossip::duration runner::loop() {
     pump_.apply_keys(now);
     if (files_) files_->tick(engine_, now);
     if (net_.online()) net_.sockets().tick(now);
-    busy |= server_ ? server_->send(now) : pump_.send(now);
+    busy |= link_->send(now);
     busy |= publish_events(now);
     const instant next_look = waits_.proceed(engine_, now);
     if (busy) mail_->notify();
-    if (engine_.stopped() || (end && !is_online() && !engine_.pending())) {
+    if (engine_.stopped() || (end && !link_->online() && !engine_.pending())) {
       engine_.flush(now);  // the disk still gets what came after the call of `stop`
       return std::clamp(*end - now, {}, gossip::delivery::stop_courtesy);
     }
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
     const bool polls = !disk_ && engine_.awaits_storage();  // a storage of the program wakes nobody
     const instant saved_soon = polls ? now + options_.gossip.flush_delay : instant::max();
-    const instant due =
-        std::min({engine_.next_tick(), server_ ? server_->next() : net_.next(), invitations_end, saved_soon,
-                  next_look, engine_.count_entries(now), files_ ? files_->next() : instant::max()});
+    const instant due = std::min({engine_.next_tick(), link_->next(), invitations_end, saved_soon, next_look,
+                                  engine_.count_entries(now), files_ ? files_->next() : instant::max()});
     busy = net_.sleep(*mail_, due, engine_.collects_until(), engine);
   }
 }

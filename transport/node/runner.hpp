@@ -78,20 +78,15 @@ class runner {
   void add_peer(const std::string& endpoint);
   void set_online(bool online);
   bool online();
-  /// The name of the space of a client, or null.
-  const std::string* space() const { return server_ ? &options_.server.space : nullptr; }
-  /// See `uplink::problem`. Needs the engine's lock.
-  std::optional<gossip::diagnosis> server_problem() const {
-    return server_ ? server_->problem() : std::nullopt;
-  }
+  /// These two need the engine's lock.
+  const uplink& link() const { return *link_; }
+  const seed_sources& seeds() { return net_.seeds(); }
   /// See `gossip::engine::require_writer`. The user may have got the right meanwhile, so a refusal renews the
   /// token.
   void require_writer() const {
-    if (server_ && engine_.ban() != gossip::write_ban::none) server_->renew_token();
+    if (engine_.ban() != gossip::write_ban::none) link_->renew_token();
     engine_.require_writer();
   }
-  /// True if no server will ever take an update of this client again.
-  bool space_is_deleted() const { return engine_.ban() == gossip::write_ban::deleted; }
   void set_trusted(std::set<public_key> keys);
   std::shared_ptr<admission::list_object> keys() const;
   /// Prepares the end of this process, unless the next one continues its id; see `engine::retire`. For the
@@ -116,7 +111,6 @@ class runner {
   void main();
   /// Runs until the node stops. Returns how long sent frames may still linger.
   gossip::duration loop();
-  bool is_online() const { return server_ ? server_->online() : net_.online(); }
   void warn();
   bool publish_events(instant now);
   void report_shared_key(replica_id member, instant now);
@@ -143,6 +137,7 @@ class runner {
   std::unique_ptr<uplink> server_;              // null without `node_options::server`
   pacer pacer_;
   frame_pump pump_{engine_, net_, admission_.get(), pacer_, counters_, out_->log()};
+  uplink* link_ = &pump_;  // or `server_`
 
   std::atomic<bool> leaves_ = false;
   std::mutex joining_;

@@ -14,8 +14,7 @@
 #include <hearsay/version.hpp>
 
 #include "transport/node/file_waits.hpp"
-#include "transport/node/folder/shared_folder.hpp"
-#include "transport/node/runner.hpp"
+#include "transport/node/roles/node_role.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay {
@@ -99,10 +98,9 @@ node_status node::status(time_limit patience) const {
   }
   here.run([&](gossip::engine& engine) {
     static_cast<gossip::engine_status&>(all) = engine.status(transport::steady_now());
-    if (here.space()) all.name = *here.space();
-    if (auto found = here.server_problem()) all.add(std::move(*found));
-    if (engine.options().members) all.name = engine.options().members->name;
   });
+  if (auto found = role_->problem()) all.add(std::move(*found));
+  all.name = role_->name();
   all.id = id();
   all.endpoint = endpoint();
   all.version = fmt::format("{}.{}.{}", HEARSAY_VERSION_MAJOR, HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH);
@@ -111,8 +109,6 @@ node_status node::status(time_limit patience) const {
     add_file_bytes(all, here.files()->sizes());
     add_storage_problems(all);
   }
-  if (std::string why = folder_ ? folder_->problem() : ""; !why.empty())
-    all.add({{gossip::problem::subject::storage, {}, std::move(why)}, gossip::problem_kind::cannot_save});
   if (const std::exception_ptr failure = error())
     all.add({{gossip::problem::subject::storage, {}, gossip::describe(failure)},
              gossip::problem_kind::node_failed});

@@ -22,8 +22,8 @@ struct uplink_needs {
   publisher& out;
 };
 
-/// The way of a node to the server of its space. `hearsay::client` has the only implementation. All functions
-/// need the engine's lock.
+/// The way of a node to its peers: a `frame_pump`, or the connection of `hearsay::client` to the server of a
+/// space. All functions need the engine's lock.
 class uplink {
  public:
   using instant = gossip::instant;
@@ -43,11 +43,11 @@ class uplink {
   virtual bool online() const = 0;
   virtual void set_online(bool online, instant now) = 0;
   /// See `spaces::client::renew_token`. Any thread may call it, without the lock.
-  virtual void renew_token() = 0;
+  virtual void renew_token() {}
   /// Ends the connection and its thread.
-  virtual void close() = 0;
+  virtual void close() {}
   /// See `spaces::client::problem`.
-  virtual std::optional<gossip::diagnosis> problem() const = 0;
+  virtual std::optional<gossip::diagnosis> problem() const { return std::nullopt; }
 };
 
 /// The file in the data folder of a client that says whose data it has.

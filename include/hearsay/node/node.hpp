@@ -15,6 +15,7 @@
 #include <hearsay/node/backup.hpp>
 #include <hearsay/node/completion.hpp>
 #include <hearsay/node/detail/new_object.hpp>
+#include <hearsay/node/detail/role_traits.hpp>
 #include <hearsay/node/files.hpp>
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/presence.hpp>
@@ -25,7 +26,7 @@
 
 namespace hearsay {
 namespace transport {
-class shared_folder;
+class node_role;
 }
 
 /// A node of a cluster. It holds replicated objects and gossips with the other nodes until all copies are
@@ -300,13 +301,14 @@ class node {
 
  private:
   friend struct detail::backup_access;
+  friend detail::role_traits detail::traits_of(const node& of);
 
   void require_own(const detail::core_ptr& of_handle, const std::string& name) const;
   bool exists(const std::string& name, std::uint32_t type) const;
   using new_object = std::shared_ptr<gossip::object>(const std::string& name, const wire::limits& most);
   std::shared_ptr<gossip::object> open(const std::string& name, new_object* make) const;
 
-  std::shared_ptr<transport::shared_folder> folder_;  // null without `node_options::shared_dir`
+  detail::process_ptr<transport::node_role> role_;
   detail::core_ptr core_;
 };
 

@@ -64,6 +64,17 @@ TEST_CASE("leave() hands over all updates, even right after many writes", "[memb
   CHECK(here.read([](const auto& words) { return words.size(); }) == many);
 }
 
+TEST_CASE("a member whose seed has no name leaves only if that seed takes its updates", "[members]") {
+  const bool seed_runs = GENERATE(true, false);
+  hearsay::node seed;
+  hearsay::node job(member("job", {seed.endpoint()}));
+  REQUIRE(job.catch_up(60s));
+  if (!seed_runs) seed.stop();
+  job.open<hearsay::g_counter>("visits").update([](auto& now, auto& me) { now.increment(me, 7); });
+  CHECK(job.leave() == seed_runs);
+  CHECK(seed.open<hearsay::g_counter>("visits").value() == (seed_runs ? 7 : 0));
+}
+
 std::size_t members_here(const hearsay::node& node) { return node.members().size(); }
 
 TEST_CASE("a node that was offline comes back with the same endpoint and the same state", "[members]") {

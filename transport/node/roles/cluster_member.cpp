@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <stdexcept>
+
+#include "transport/node/file_waits.hpp"
+#include "transport/node/roles/leave_facts.hpp"
+#include "transport/node/roles/node_role.hpp"
+#include "transport/system/phrases.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+// A node among equal peers. Without a list of members, it can neither count copies nor leave.
+class cluster_member final : public node_role {
+ public:
+  using node_role::node_role;
+
+  detail::role_traits traits() const override {
+    return {.copies_to_survive = stores() ? 1U : 2U,
+            .standalone = !stores() && core->stats().peers == 0,
+            .resumes = stores(),
+            .majority_is_stored = stores()};
+  }
+
+  std::unique_ptr<condition> copied(std::size_t copies, sync_scope scope) override {
+    if (!core->options().members)
+      throw detail::worded<std::logic_error>(
+          phrase::about_call("sync") + "this node has no list of members, so it cannot count copies; set " +
+          phrase::option("name"));
+    return std::make_unique<enough_copies>(*core, copies, scope);
+  }
+
+  bool leave() override {
+    member_leave facts{.files_held = hand_over_files(*core)};
+    core->run([&](gossip::engine& engine) {
+      if (engine.options().members) core->retire(steady_now());  // `leave` throws without members
+      engine.leave(steady_now());
+    });
+    core->mail().wait_for(core->options().members->leave_limit, [&] {
+      bool over = false;
+      core->run([&](const gossip::engine& engine) {
+        facts.handed_over = engine.handed_over();
+        over = engine.left(steady_now());
+      });
+      return over;
+    });
+    core->stop();  // this also delivers to peers that are no members
+    core->run([&](const gossip::engine& engine) {
+      const auto& list = engine.known_members();
+      const bool met_peer = engine.caught_up() || engine.peers().known() != 0;
+      facts.confirmed = engine.is_confirmed();
+      facts.knew_members = list.by_name().size() > 1 || list.horizon() != timestamp();
+      facts.expected_peer =
+          core->seeds().has_lan() || (met_peer && core->seeds().has_other_than(core->endpoint()));
+    });
+    return has_succeeded(facts);
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<node_role> start_cluster_member(node_options options) {
+  return std::make_unique<cluster_member>(runner::start(std::move(options)));
+}
+
+}  // namespace hearsay::transport

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <fmt/format.h>
+
+#include <chrono>
+#include <stdexcept>
+
+#include "transport/node/roles/leave_facts.hpp"
+#include "transport/node/roles/node_role.hpp"
+#include "transport/system/phrases.hpp"
+
+namespace hearsay::transport {
+namespace {
+
+// A node whose only peer is a sync server.
+class space_client final : public node_role {
+ public:
+  space_client(std::string space, node_options options)
+      : node_role(runner::start(std::move(options))), space_(std::move(space)) {}
+
+  detail::role_traits traits() const override {
+    return {.source = "server",
+            .copies_to_survive = stores() ? 1U : with_server,
+            // A child gets its data from the server. A fork does not wait for one that is out of reach.
+            .copies_for_child = core->stats().peers != 0 ? with_server : 0U,
+            .resumes = stores(),
+            // A client has no place among members to give up, and its folder keeps what the server lacks.
+            .needs_leave = !stores()};
+  }
+  std::string name() const override { return space_; }
+  std::optional<gossip::diagnosis> problem() const override {
+    std::optional<gossip::diagnosis> found;
+    core->run([&](const gossip::engine&) { found = core->link().problem(); });
+    return found;
+  }
+  void add_peer(const std::string&) override {
+    throw detail::worded<std::logic_error>(phrase::about_call("add_peer") + "a node with " +
+                                           phrase::option("server") + " has no other peers");
+  }
+
+  std::unique_ptr<condition> copied(std::size_t copies, sync_scope scope) override {
+    if (copies > with_server)
+      throw std::invalid_argument(fmt::format(
+          "the client of a space counts only itself and its server, so it never has {} copies: wait for 2",
+          copies));
+    return std::make_unique<enough_copies>(*core, copies, scope);
+  }
+
+  bool leave() override {
+    client_leave facts{.has_storage = core->options().storage != nullptr};
+    core->run([&](const gossip::engine& engine) {
+      facts.confirmed = engine.is_confirmed();
+      facts.space_deleted = engine.ban() == gossip::write_ban::deleted;
+    });
+    if (!has_succeeded(facts)) {
+      require_no_lock();
+      const gossip::instant end = steady_now() + std::chrono::seconds(10);
+      facts.synced = core->waiting().wait(copied(with_server, sync_scope::everything), end).enough;
+    }
+    core->stop();  // it goes on while a slow link makes progress
+    core->run([&](const gossip::engine& engine) { facts.confirmed |= engine.is_confirmed(); });
+    return has_succeeded(facts);
+  }
+
+ private:
+  static constexpr std::size_t with_server = 2;  // copies
+  const std::string space_;
+};
+
+}  // namespace
+
+std::unique_ptr<node_role> start_space_client(node_options options) {
+  std::string space = options.server.space;
+  return std::make_unique<space_client>(std::move(space), std::move(options));
+}
+
+}  // namespace hearsay::transport
