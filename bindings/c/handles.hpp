@@ -19,7 +19,6 @@
 struct hearsay_node {
   std::shared_ptr<hearsay::c::node_state> state = std::make_shared<hearsay::c::node_state>();
   std::vector<std::string> seeds;
-  bool is_client = false;                         ///< of a space
   hearsay::c::json worker;                        ///< the options for the node of a child process, or null
   std::shared_ptr<hearsay::c::token_box> tokens;  ///< null without the option "token"
   std::unique_ptr<hearsay::node> node;

@@ -87,6 +87,17 @@ json stats_json(const node& of) {
           {"bytes_received", now.transport.bytes_received}};
 }
 
+// For the Python package, which is built together with this library. No release promises it.
+json role_json(const node& of) {
+  const detail::role_traits role = detail::traits_of(of);
+  return {{"source", role.source},
+          {"copies_to_survive", role.copies_to_survive},
+          {"copies_for_child", role.copies_for_child},
+          {"standalone", role.standalone},
+          {"resumes", role.resumes},
+          {"interchangeable", role.interchangeable}};
+}
+
 json info_json(const hearsay_node& handle, std::string_view topic) {
   if (topic == "worker") return handle.worker;  // it never changes, so a child process can read it
   handle.state->require_own_process();
@@ -101,6 +112,7 @@ json info_json(const hearsay_node& handle, std::string_view topic) {
   if (topic == "health") return health_json(of);
   if (topic == "status") return status_json(of.status());
   if (topic == "stats") return stats_json(of);
+  if (topic == "_role") return role_json(of);
   throw std::invalid_argument(fmt::format(
       "there is no topic '{:.60}'; the topics are: self members objects health status stats worker", topic));
 }
@@ -130,7 +142,6 @@ hearsay_status hearsay_node_open(const char* options, hearsay_node** node) {
         if (!given.use_next_port()) throw;
       }
     }
-    made->is_client = static_cast<bool>(given.settings.node.server);
     made->seeds = given.settings.node.seeds;
     made->keys = given.settings.keep_keys(*made->node);
     made->worker = given.for_worker(made->node->endpoint());
@@ -143,9 +154,7 @@ hearsay_status hearsay_node_leave(hearsay_node* node) {
     hearsay::node& leaving = running(node);
     node->state->end_writes();
     const std::unique_ptr<hearsay_node, void (*)(hearsay_node*)> stops(node, hearsay_node_stop);
-    // A node that none of its seeds has answered takes itself for the last member, who needs no confirmation.
-    if (leaving.leave() && (node->seeds.empty() || leaving.known_members().size() > 1))
-      return hearsay_status{HEARSAY_OK};
+    if (leaving.leave()) return hearsay_status{HEARSAY_OK};
     return hearsay::c::failed(HEARSAY_TIMEOUT, "no other member has confirmed the last updates of this node");
   });
 }
@@ -215,8 +224,9 @@ hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t time
     std::string why =
         fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
                     copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies));
+    const bool names_server = hearsay::detail::traits_of(*node->node).source == "server";
     for (const auto& each : node->node->health()) {
-      const bool of_server = node->is_client && each.about == hearsay::gossip::problem::subject::peer;
+      const bool of_server = names_server && each.about == hearsay::gossip::problem::subject::peer;
       if (of_server || each.about == hearsay::gossip::problem::subject::storage) why += "; " + each.text;
     }
     hearsay::c::give_up(node, why);

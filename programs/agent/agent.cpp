@@ -80,9 +80,9 @@ class agent {
         stop_.notify();
         problems_.reset();
         require_no_failure();
-        // A client has no place among members to give up, and its folder keeps what the server lacks.
-        const hearsay::node_options& own = options_.settings.node;
-        return own.server && !own.data_dir.empty() && !ending_ ? (node_.stop(), true) : leave();
+        if (role_.needs_leave || ending_) return leave();
+        node_.stop();
+        return true;
       }
       if (found[2].revents != 0) accept();
     }
@@ -155,8 +155,8 @@ class agent {
       version = wanted.version_of_reply();
       if (wanted.command == operation::apply && !receive_json(client, wanted)) return false;
       if (node_.error() && wanted.command != operation::leave) std::rethrow_exception(node_.error());
-      const bool waits_for_server = wanted.wait == copies::majority && options_.settings.node.server;
-      if (wanted.wait != copies::none && !waits_for_server && options_.settings.node.data_dir.empty())
+      const bool reaches_disk = wanted.wait == copies::majority ? role_.majority_is_stored : role_.resumes;
+      if (wanted.wait != copies::none && !reaches_disk)
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");
       if (wanted.command == operation::send_export) return send_export(node_, client, answer);
       if (wanted.command == operation::take_import) return answer(take_import(node_, client, wanted));
@@ -434,6 +434,7 @@ class agent {
   data data_;  // before the node, whose events it takes
   shared_files files_;
   hearsay::node node_;
+  const hearsay::detail::role_traits role_ = hearsay::detail::traits_of(node_);
   std::mutex tagging_;
   std::map<std::string, std::string> tags_;
   std::mutex leaving_;

@@ -47,6 +47,12 @@ def test_two_hosts_see_each_others_counts():
     assert alpha.stop(signal.SIGINT) == -signal.SIGINT
 
 
+def test_leave_fails_if_the_seed_lan_has_found_nobody_for_the_updates():
+    alpha, _ = hosts()
+    program = BEGIN.replace("tcp://peers:7400", "lan") + "    print('left:', node.leave())"
+    assert "left: False" in run(alpha, program)
+
+
 def test_the_announced_endpoint_is_no_warning():
     alpha, _ = hosts()
     logs = "import logging, sys\nlogging.basicConfig(level=logging.INFO, stream=sys.stdout)\n"

@@ -225,7 +225,7 @@ class Node:
         `shared_dir`, they are in that folder, and all its processes show them.
         """
         if copies is None:
-            copies = 1 if self._link.running().stores else 2
+            copies = self._link.running().role["copies_to_survive"]
         if copies != "majority" and (not isinstance(copies, int) or copies < 1):
             raise ValueError(f"copies has to be a number from 1 on or 'majority', not {copies!r}")
         self._call(_native.node_sync, 0 if copies == "majority" else copies, timeout_ms(timeout))

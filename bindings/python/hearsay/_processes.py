@@ -96,7 +96,7 @@ class Link:
         call may stand for a crash.
         """
         if self._running is not None and not self.closed:
-            if self.is_child or self._running.shares:
+            if self.is_child or self._running.role["interchangeable"]:
                 self.close()
             else:
                 self._running.deliver()
@@ -106,7 +106,7 @@ class Link:
         with self.starting:
             self.closed = True
         running = self._running
-        done = running is None or running.close(not running.stores if leaving is None else leaving)
+        done = running is None or running.close(not running.role["resumes"] if leaving is None else leaving)
         if _open.pop(self.token, None) and not self.is_child:
             _settings().pop(self._setting, None)
             if self.token in _settings().get(self._place, ()):
@@ -130,10 +130,10 @@ class Link:
         try:
             self.worker = made.info("worker")
             seeds = self.options.get("server") or made.info("self")["seeds"]  # also those that the library has added
-            quiet_ms = self._quiet_ms if self._quiet_ms is not None else SEED_ANSWERS_MS if seeds and not made.stores else 0
+            quiet_ms = self._quiet_ms if self._quiet_ms is not None else SEED_ANSWERS_MS if seeds and not made.role["resumes"] else 0
             if quiet_ms and not interruptibly(lambda: _native.node_catch_up(made.handle, quiet_ms, -1)):
                 log.warning("no %s has answered within %g s, so this node begins without their data: %s",
-                            "server" if made.is_client else "seed", quiet_ms / 1000, seeds)
+                            made.role["source"], quiet_ms / 1000, seeds)
         except BaseException:
             start_thread(lambda: made.close(leaving=False))
             raise
@@ -146,7 +146,7 @@ class Link:
         if self.worker.get("token") == "watch" and self.fetch_token is None:
             raise ForkError("a child process needs the function for tokens, which cannot be pickled: define it at the top of a module")
         made = Running(self.worker, self.fetch_token)
-        if made.shares:
+        if made.role["interchangeable"]:
             return made
         try:
             # Without the parent's data, the child would read empty objects, and nobody would get its updates.
@@ -158,7 +158,7 @@ class Link:
                     return made
                 if not others:
                     break
-            if made.is_client:
+            if made.role["source"] == "server":
                 raise ForkError(f"a child process gets its data from the server, and none answers at {self.worker['server']}")
             raise ForkError(f"the node of the parent process does not answer at {self.worker['seeds'][0]}: keep it open until its "
                             "children have started, or create a Node in the child")
@@ -270,7 +270,7 @@ def _before_fork() -> None:
 
 def _in_parent() -> None:
     for each in list(_open.values()):
-        if _uwsgi.is_master() and "shared_dir" in each.options:  # the fork has stopped its node
+        if _uwsgi.is_master() and each.is_running and each.running().role["interchangeable"]:  # the fork has stopped its node
             each._enter_child()
 
 

@@ -36,15 +36,13 @@ class Running:
     def __init__(self, options: Options, fetch_token: TokenSource | None = None) -> None:
         text = json.dumps({**options, "log": "stderr" if _uwsgi.is_master() else "watch"})
         self.handle = handle = interruptibly(lambda: _native.node_open(text))
-        self.shares = "shared_dir" in options
-        self.is_client = "server" in options
-        self.stores = self.shares or "data_dir" in options
+        self.role: dict[str, Any] = self.info("_role")  # as it was at the start; role_traits.hpp describes it
         self._streams: weakref.WeakSet[Stream[Any]] = weakref.WeakSet()
         self._listeners: weakref.WeakSet[Listener] = weakref.WeakSet()  # each is alive as long as its thread
         self._changing = threading.RLock()  # a signal handler may close the node
         self._logger: Listener | None = None
         if _uwsgi.is_master():
-            _uwsgi.prepare_master(handle, self.shares)
+            _uwsgi.prepare_master(handle, self.role["interchangeable"])
         else:
             _native.stop_before_sigterm(handle)
             self._logger = Listener(self.stream(_native.watch_log(handle), lambda line: line), _log_line)
@@ -75,18 +73,16 @@ class Running:
     def flush(self) -> None:
         """Makes the last updates part of what a new peer asks for."""
         try:
-            if self.is_client:  # the child gets them from the server
-                _native.node_sync(self.handle, 2, DELIVERY_MS if self.info("stats")["peers"] else 0)
-            else:
-                _native.node_sync(self.handle, 1, DELIVERY_MS if self.shares else 0)  # the child gets them from the folder then
+            copies = self.info("_role")["copies_for_child"]
+            _native.node_sync(self.handle, max(copies, 1), DELIVERY_MS if copies else 0)
         except (OSError, ClosedError, RuntimeError):
             pass  # a slow or broken disk does not matter for that
 
     def deliver(self) -> None:
         """Waits briefly until the last updates would survive this process."""
         try:
-            if self.stores or self.is_client or self.info("stats")["peers"]:
-                _native.node_sync(self.handle, 1 if self.stores else 2, DELIVERY_MS)
+            if not self.info("_role")["standalone"]:
+                _native.node_sync(self.handle, self.role["copies_to_survive"], DELIVERY_MS)
         except ClosedError:
             pass
         except OSError as error:
@@ -110,7 +106,7 @@ class Running:
 
     def outlive_interpreter(self) -> bool:
         """Lets a node with a shared folder stop only when no thread can run Python any more. Returns False if it has to be closed now."""
-        if not self.shares or self._logger is None or not _native.stop_after_interpreter():
+        if not self.role["interchangeable"] or self._logger is None or not _native.stop_after_interpreter():
             return False
         self._end_listeners(threading.current_thread(), self._logger)
         self.deliver()

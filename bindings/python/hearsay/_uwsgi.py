@@ -23,8 +23,8 @@ def has_threads() -> bool:
     return bool(getattr(sys.modules.get("uwsgi"), "cores", 1) > 1)
 
 
-def prepare_master(node: _native.Node, shares: bool) -> None:
-    if shares:  # the workers need only the folder
+def prepare_master(node: _native.Node, interchangeable: bool) -> None:
+    if interchangeable:  # the workers need only the folder
         _native.stop_before_fork(node)
     else:
         log.warning("this node runs in the master of uWSGI, where a reload loses its connections and can abort the server: set shared_dir")

@@ -132,6 +132,13 @@ def test_a_node_says_so_if_no_seed_has_got_its_updates(caplog):
     assert hearsay.Node().leave()
 
 
+def test_the_only_member_leaves_although_it_is_its_own_seed(node, tmp_path):
+    node.close()
+    first = hearsay.Node(listen=node.endpoint, seeds=node.endpoint, data_dir=tmp_path)
+    first.counter("visits").add()
+    assert first.leave()
+
+
 def test_a_port_is_free_after_close(node):
     visits = node.counter("visits")
     node.close()
