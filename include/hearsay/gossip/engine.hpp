@@ -79,6 +79,70 @@ class engine {
   /// Sends and saves nothing more; see `stop`.
   ~engine();
 
+  /// @name What every transport calls; see docs/guide/transport.md
+  /// @{
+  /// Processes a frame from the network. Returns a fault if the frame was refused because of its envelope. A
+  /// body that cannot be read causes the event `refused`. If the transport knows who sent the frame, it
+  /// passes `from`, and the frame has to agree.
+  wire::fault receive(std::span<const std::byte> frame, instant now,
+                      const std::optional<verified_peer>& from = {}, arrival how = arrival::accepted);
+  /// Reports that `options::storage` has confirmed writes.
+  void stored(instant now);
+  /// Does all work that is due: flushes, rounds, hellos and retries.
+  void tick(instant now);
+  /// When `tick` must be called next.
+  instant next_tick() const;
+  /// Removes and returns the oldest frame that waits to be sent. Returns nothing if there is none.
+  std::optional<outgoing> poll();
+  /// Removes and returns the events since the last call. At most 1024 are kept.
+  std::vector<event> take_events();
+  /// @}
+
+  /// @name Seeds and connections
+  /// @{
+  /// Adds a seed.
+  void add_peer(const std::string& endpoint, instant now);
+  /// Adds a seed that stands for several endpoints, such as a host name, or replaces its endpoints. Of those
+  /// that have not answered, the engine tries 8 at a time. Each call replaces the ones that are silent.
+  void set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now);
+  /// Reports whether the transport is still looking for the first endpoints of a seed.
+  void resolving_seeds(bool resolving);
+  /// Reports that the node `who` has answered at the endpoint of a seed, but announces another endpoint.
+  void reached(const std::string& endpoint, replica_id who, instant now);
+  /// Reports why the transport cannot connect to an endpoint, or has no endpoints for a seed. The messages
+  /// about silent seeds and dead members end with this text.
+  void unreachable(const std::string& endpoint, const std::string& why);
+  /// Continues at another endpoint under the same id, and tells the peers. Throws `std::invalid_argument` if
+  /// the endpoint is empty or too long.
+  void set_endpoint(const std::string& endpoint, instant now);
+  /// Reports that the network is back. Contacts peers and some members that are believed to be dead, and
+  /// starts a round.
+  void reconnect(instant now);
+  /// Reports that the transport lost its connection to an endpoint. The peer there may still be alive.
+  void lost(const std::string& endpoint, instant now);
+  /// @}
+
+  /// @name The end of the process
+  /// @{
+  /// Prepares the end of this process. Transfers this node's rights in all open objects to the peer that has
+  /// answered last. Hands its writer id on to a peer, or else tells the peers that its sums are final, so
+  /// that they can remove the erased ones.
+  /// Keep the engine running until a peer or the storage has its batches. Later updates must use `writer()`,
+  /// which has a new id and no rights.
+  void retire(instant now);
+  /// Announces that this process will not `retire`, because the next one continues with `start::same_writer`.
+  /// It then writes under its own id. Call it before the first frame arrives.
+  void keep_writer();
+  /// Begins to deliver the last updates to a peer; see `node::stop`. Without a `timeout`, that goes on while
+  /// a peer makes progress. Keep the engine running until `stopped`. With `for_good`, a member announces that
+  /// it has left, once a peer has its updates.
+  void stop(std::optional<duration> timeout, instant now, bool for_good = false);
+  /// True if a peer has the last updates, or the engine has given up.
+  bool stopped() const;
+  /// Notes that nothing is saved or sent from now on. Returns a message if updates are lost that way.
+  std::string close(instant now);
+  /// @}
+
   /// The replica that writes for this node. After the event `id_in_use`, it is another one with a new
   /// id.
   replica& self() const { return identity_.self(); }
@@ -143,21 +207,6 @@ class engine {
   /// No flush is due before this time, so `touched` can wait until then. After it, a flush is due at once.
   instant collects_until() const;
 
-  /// Processes a frame from the network. Returns a fault if the frame was refused because of its envelope. A
-  /// body that cannot be read causes the event `refused`. If the transport knows who sent the frame, it
-  /// passes `from`, and the frame has to agree.
-  wire::fault receive(std::span<const std::byte> frame, instant now,
-                      const std::optional<verified_peer>& from = {}, arrival how = arrival::accepted);
-  /// Reports that `options::storage` has confirmed writes.
-  void stored(instant now);
-  /// Does all work that is due: flushes, rounds, hellos and retries.
-  void tick(instant now);
-  /// When `tick` must be called next.
-  instant next_tick() const;
-  /// Removes and returns the oldest frame that waits to be sent. Returns nothing if there is none.
-  std::optional<outgoing> poll();
-  /// Removes and returns the events since the last call. At most 1024 are kept.
-  std::vector<event> take_events();
   /// All current problems with objects, peers, members and the clock. Empty if there are none. O(objects,
   /// peers and members).
   std::vector<problem> health(instant now) const;
@@ -181,50 +230,12 @@ class engine {
   /// `exhausted_error`. `update` does it by itself.
   void renew_identity(instant now);
 
-  /// Prepares the end of this process. Transfers this node's rights in all open objects to the peer that has
-  /// answered last. Hands its writer id on to a peer, or else tells the peers that its sums are final, so
-  /// that they can remove the erased ones.
-  /// Keep the engine running until a peer or the storage has its batches. Later updates must use `writer()`,
-  /// which has a new id and no rights.
-  void retire(instant now);
-
-  /// Announces that this process will not `retire`, because the next one continues with `start::same_writer`.
-  /// It then writes under its own id. Call it before the first frame arrives.
-  void keep_writer();
-  /// Begins to deliver the last updates to a peer; see `node::stop`. Without a `timeout`, that goes on while
-  /// a peer makes progress. Keep the engine running until `stopped`. With `for_good`, a member announces that
-  /// it has left, once a peer has its updates.
-  void stop(std::optional<duration> timeout, instant now, bool for_good = false);
-  /// True if a peer has the last updates, or the engine has given up.
-  bool stopped() const;
-  /// Notes that nothing is saved or sent from now on. Returns a message if updates are lost that way.
-  std::string close(instant now);
   /// True while `sync`, `leave` or `stop` waits. Each `tick` can then end the wait.
   bool waiting() const;
   /// Begins to wait until a copy of `options::storage`, which must be set, is a complete export. Only for
   /// hearsay itself.
   export_wait prepare_export(instant now) const;
 
-  /// Adds a seed.
-  void add_peer(const std::string& endpoint, instant now);
-  /// Adds a seed that stands for several endpoints, such as a host name, or replaces its endpoints. Of those
-  /// that have not answered, the engine tries 8 at a time. Each call replaces the ones that are silent.
-  void set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now);
-  /// Reports whether the transport is still looking for the first endpoints of a seed.
-  void resolving_seeds(bool resolving);
-  /// Reports that the node `who` has answered at the endpoint of a seed, but announces another endpoint.
-  void reached(const std::string& endpoint, replica_id who, instant now);
-  /// Reports why the transport cannot connect to an endpoint, or has no endpoints for a seed. The messages
-  /// about silent seeds and dead members end with this text.
-  void unreachable(const std::string& endpoint, const std::string& why);
-  /// Continues at another endpoint under the same id, and tells the peers. Throws `std::invalid_argument` if
-  /// the endpoint is empty or too long.
-  void set_endpoint(const std::string& endpoint, instant now);
-  /// Reports that the network is back. Contacts peers and some members that are believed to be dead, and
-  /// starts a round.
-  void reconnect(instant now);
-  /// Reports that the transport lost its connection to an endpoint. The peer there may still be alive.
-  void lost(const std::string& endpoint, instant now);
   /// Puts all pending updates into batches at once. Returns false if some stay pending, because another
   /// update of their object is running.
   bool flush(instant now);
