@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <chrono>
 #include <cstdint>
 
@@ -13,12 +14,6 @@ namespace {
 constexpr duration refusal_pause = std::chrono::minutes(1);  // between two reports of the same problem
 constexpr std::size_t most_client_presences = 32;
 constexpr std::size_t most_early_exchanges = 8;
-
-// A reader can ask for data, and publish its presence. Each other kind of frame can change this node.
-constexpr bool only_reads(kind frame) {
-  return frame == kind::hello || frame == kind::digest || frame == kind::vector || frame == kind::exchange ||
-         frame == kind::fetch || frame == kind::next || frame == kind::inquiry || frame == kind::presence;
-}
 
 }  // namespace
 
@@ -89,17 +84,21 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   if (!from && with_.group) from = with_.group->restore_peer(frame.sender, now);
   std::erase_if(early_, [now](const auto& each) { return each.second.until < now; });
   const auto kind = static_cast<gossip::kind>(frame.kind);
-  if (with_.options.role && (!from || (from->reads_only() && !only_reads(kind)))) {
-    ++with_.stats.unknown_sender;
-    return;
+  if (with_.options.role) {
+    if (!from) {
+      ++with_.stats.unknown_sender;
+      return;
+    }
+    if (kind == kind::hello) {
+      // The transport has introduced the peer, so only its question about the status counts.
+      const auto asked = read<hello>(frame.body, with_.options.wire);
+      const hello answer = with_.survey.on_hello(*from, asked, now);
+      if (!asked.answer) with_.out.answer(from->endpoint, answer);
+      return;
+    }
+    if (with_.peers.is_reader(from->id)) return serve_reader(*from, frame, now);
   }
-  if (kind == kind::hello && with_.options.role) {
-    // The transport has introduced the peer, so only its question about the status counts.
-    const auto asked = read<hello>(frame.body, with_.options.wire);
-    const hello answer = with_.survey.on_hello(*from, asked, now);
-    if (!asked.answer) with_.out.answer(from->endpoint, answer);
-    return;
-  }
+  assert(!with_.peers.is_reader(frame.sender) && "all parts believe the sender from here on");
   if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, with_.options.wire), now);
   if (with_.group) with_.group->heard(frame.sender, now);
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
@@ -131,7 +130,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::chunk:
       return with_.comparison.on_chunk(*from, body(chunk()), now);
     case kind::presence:
-      return on_presence(*from, body(presence()), now);
+      return on_presence(*from, body(presence()), /*frees_places=*/true, now);
     case kind::fragment:
       return on_fragment(*from, body(fragment()), now);
     case kind::next:
@@ -160,6 +159,34 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::relay:
     case kind::nack:
       return;
+  }
+}
+
+// A reader can ask for data, and publish its presence. This node takes neither its batches nor its clock.
+void dispatcher::serve_reader(peer& from, const wire::frame& frame, instant now) {
+  const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
+  switch (static_cast<kind>(frame.kind)) {
+    case kind::digest:
+      return with_.rounds.serve(from, body(digest()), now);
+    case kind::vector:
+      return with_.rounds.serve(from, body(full_vector()), now);
+    case kind::exchange: {
+      exchange request = body(exchange());
+      request.runs.clear();
+      return on_exchange(from, std::move(request), now);
+    }
+    case kind::fetch:
+      with_.delivery.progressed(now);
+      return with_.answers.on_fetch(from, body(fetch()), now);
+    case kind::next:
+      return on_next(from, body(next_fragment()), now);
+    case kind::inquiry:
+      return with_.inquiries.on_inquiry(from.id, body(inquiry()), now);
+    case kind::presence:
+      // A withdrawn value stays in the table for a while, so a reader could fill the table with them.
+      return on_presence(from, body(presence()), /*frees_places=*/false, now);
+    default:  // each other kind can change this node, and so may a future one
+      ++with_.stats.unknown_sender;
   }
 }
 
@@ -218,7 +245,7 @@ const peer& dispatcher::attach(const std::string& endpoint, replica_id id, role 
     with_.comparison.leave(before->id);
   bool fresh = false;
   peer& remote = with_.peers.attach(id, endpoint, as, now, fresh);
-  if (remote.reads_only()) with_.comparison.leave(id);
+  if (as == role::reader) with_.comparison.leave(id);  // it may have been a writer until now
   if (!fresh) return remote;
   with_.seeds.on_hello(id, endpoint, now);
   with_.delivery.wake();
@@ -226,14 +253,14 @@ const peer& dispatcher::attach(const std::string& endpoint, replica_id id, role 
   return remote;
 }
 
-void dispatcher::on_presence(peer& from, presence body, instant now) {
-  // A client must neither speak for others, nor fill the table. A withdrawn value takes a place in it for a
-  // while, so only a writer gets its own place back.
+void dispatcher::on_presence(peer& from, presence body, bool frees_places, instant now) {
+  // A client must neither speak for others, nor fill the table. With `frees_places`, it gets back the place
+  // of a value that it withdraws.
   const bool is_client = from.attached.value_or(role::server) != role::server;
   std::erase_if(body.entries, [&](const presence::entry& each) {
     if (!is_client) return false;
     if (from.presences.contains({each.about, each.who})) {
-      if (!each.value && !from.reads_only()) from.presences.erase({each.about, each.who});
+      if (!each.value && frees_places) from.presences.erase({each.about, each.who});
       return false;
     }
     const bool allowed = each.who == from.id && from.presences.size() < most_client_presences;
@@ -244,10 +271,8 @@ void dispatcher::on_presence(peer& from, presence body, instant now) {
 }
 
 void dispatcher::on_digest(peer& from, const digest& body, instant now) {
-  if (!from.reads_only()) {
-    from.last_digest = now;
-    if (body.time != 0) with_.clocks.on_time(from, body.time);
-  }
+  from.last_digest = now;
+  if (body.time != 0) with_.clocks.on_time(from, body.time);
   with_.rounds.on_digest(from, body, now);
 }
 
@@ -273,7 +298,6 @@ void dispatcher::on_confirmation(replica_id sender, const confirmation& body, in
 }
 
 void dispatcher::on_exchange(peer& from, exchange body, instant now) {
-  if (from.reads_only()) body.runs.clear();
   // A member acknowledges a train only at its end. Until then, its requests show the progress.
   const auto own = std::ranges::find(body.missing, with_.identity.id(), &version_vector::entry::origin);
   if (own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)

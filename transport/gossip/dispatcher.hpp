@@ -38,6 +38,7 @@ namespace hearsay::gossip {
 /// Checks each frame that arrives, and passes its body to the part that it concerns.
 ///
 /// > A frame that cannot be decoded is counted and reported, and no `decode_error` reaches the caller.
+/// > The frames of a reader reach only the functions that answer requests; see `serve_reader`.
 class dispatcher {
  public:
   struct needs {
@@ -88,11 +89,12 @@ class dispatcher {
   };
 
   void dispatch(const wire::frame& frame, instant now);
+  void serve_reader(peer& from, const wire::frame& frame, instant now);
   void note_arrival(replica_id sender, arrival how, instant now);
   void come_back(instant now);
   void on_hello(replica_id sender, const hello& body, instant now);
   void welcome(const peer& remote, instant now);
-  void on_presence(peer& from, presence body, instant now);
+  void on_presence(peer& from, presence body, bool frees_places, instant now);
   void on_digest(peer& from, const digest& body, instant now);
   void on_offer(peer& from, const offer& body, instant now);
   void keep_early(replica_id sender, exchange body, instant now);

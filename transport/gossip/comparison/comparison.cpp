@@ -101,7 +101,7 @@ bool comparison::follows_audit(const peer& of, instant now) {
 
 void comparison::begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects) {
   // It may have been a writer when it gave the reason for this.
-  if (const auto* const remote = with_.peers.find(peer); remote != nullptr && remote->reads_only()) return;
+  if (with_.peers.is_reader(peer)) return;
   if (run_ && run_->kind == scope::reverse) reverse_checks_.insert(run_->peer);  // it has to wait
   if (kind == scope::reverse) reverse_checks_.erase(peer);
   stop();

@@ -392,7 +392,7 @@ void delivery::tick(instant now) {
 
 bool delivery::awaits_eras(const peer& from, instant now) {
   const holders::holder& known = with_.holders.of(from.id);
-  if (knows_eras_ || from.answers_inquiries == false || from.reads_only()) return false;
+  if (knows_eras_ || from.answers_inquiries == false) return false;
   knows_eras_ = known.checked != 0 || with_.catching_up.done();
   if (knows_eras_ || !with_.survivors.needs_eras(now)) return false;
   if (known.next_question <= now) with_.holders.ask(from.id, from, {}, now);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <algorithm>
 #include <bit>
+#include <cassert>
 #include <functional>
 
 #include <hearsay/gossip/detail/peers/peers.hpp>
@@ -47,7 +48,8 @@ void peer_table::remove_seed(const std::string& endpoint) {
 }
 
 void peer_table::forget(replica_id id) {
-  by_id_.erase(id);
+  sources_.erase(id);
+  readers_.erase(id);
   one_way_.erase(id);
 }
 
@@ -104,7 +106,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.joining = true;
     remote.agreed = remote.clock = remote.strays = 0;
     remote.demoted_until = remote.next_offer = {};
-    by_id_[id] = &remote;
+    sources_[id] = &remote;
     deck_.clear();
   }
   return on_frame(id, now);
@@ -115,7 +117,13 @@ peer& peer_table::attach(replica_id id, const std::string& endpoint, role as, in
   remote.attached = as;
   on_hello(id, endpoint, now, fresh);
   remote.takes_fragments = remote.answers_inquiries = remote.handles_churn = true;
-  if (remote.reads_only()) remote.last_digest.reset();  // its clock no longer counts
+  if (as == role::reader) {
+    readers_.insert(sources_.extract(id));
+    remote.last_digest.reset();  // its clock no longer counts
+  } else {
+    sources_.insert(readers_.extract(id));
+  }
+  assert(sources_.contains(id) != readers_.contains(id));
   set_one_way(remote, remote.is_client());
   return remote;
 }
@@ -150,8 +158,9 @@ peer* peer_table::at(const std::string& endpoint) {
 }
 
 peer* peer_table::find(replica_id id) {
-  const auto found = by_id_.find(id);
-  return found == by_id_.end() ? nullptr : found->second;
+  if (const auto source = sources_.find(id); source != sources_.end()) return source->second;
+  const auto reader = readers_.find(id);
+  return reader == readers_.end() ? nullptr : reader->second;
 }
 
 void peer_table::drop(const std::string& endpoint) {
@@ -200,7 +209,7 @@ peer* peer_table::draw(generator& random, std::uint64_t hash, instant now) {
     if (remote && remote->is_client()) return false;
     return remote && remote->demoted_until <= now && !(must_answer && remote->unanswered != 0);
   };
-  must_answer = std::ranges::any_of(by_id_, [&](const auto& each) { return fit(each.second); });
+  must_answer = std::ranges::any_of(sources_, [&](const auto& each) { return fit(each.second); });
   const auto differs = [&](replica_id id) {
     const peer* remote = find(id);
     return fit(remote) && remote->agreed != hash;
@@ -221,7 +230,7 @@ peer* peer_table::draw(generator& random, std::uint64_t hash, instant now) {
 void peer_table::shuffle(generator& random, const std::function<bool(const peer*)>& fit) {
   // Among a thousand peers that only dial out, rounds would rarely draw the few that pass updates on.
   const auto two_way = [&](const auto& each) { return fit(each.second) && !one_way_.contains(each.first); };
-  const bool all = one_way_.empty() || std::ranges::none_of(by_id_, two_way);
+  const bool all = one_way_.empty() || std::ranges::none_of(sources_, two_way);
   const auto wanted = [&](replica_id id, const peer* remote) {
     return fit(remote) && (all || !one_way_.contains(id));
   };
@@ -229,7 +238,7 @@ void peer_table::shuffle(generator& random, const std::function<bool(const peer*
   std::vector<replica_id> others;
   std::erase_if(neighbours_, leaves);
   std::ranges::sort(neighbours_);
-  for (const auto& [id, remote] : by_id_) {
+  for (const auto& [id, remote] : sources_) {
     if (wanted(id, remote) && !std::ranges::binary_search(neighbours_, id)) others.push_back(id);
   }
   while (neighbours_.size() < most_neighbours && !others.empty()) {
@@ -243,18 +252,16 @@ void peer_table::shuffle(generator& random, const std::function<bool(const peer*
 
 const peer* peer_table::random_peer(generator& random, instant now) const {
   std::vector<const peer*> fit;
-  for (const auto& [id, remote] : by_id_) {
-    if (remote->unanswered == 0 && remote->demoted_until <= now && !remote->reads_only())
-      fit.push_back(remote);
+  for (const auto& [id, remote] : sources_) {
+    if (remote->unanswered == 0 && remote->demoted_until <= now) fit.push_back(remote);
   }
   return fit.empty() ? nullptr : fit[draw::index(random, fit.size())];
 }
 
 const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) const {
   const peer* found = nullptr;
-  for (const auto& [id, remote] : by_id_) {
-    if (remote->unanswered != 0 || remote->closed || remote->reads_only() || (fits && !fits(*remote)))
-      continue;
+  for (const auto& [id, remote] : sources_) {
+    if (remote->unanswered != 0 || remote->closed || (fits && !fits(*remote))) continue;
     if (!found || found->last_heard < remote->last_heard) found = remote;
   }
   return found;

@@ -42,7 +42,7 @@ void auditor::tick(instant now) {
   ++with_.stats.unequal_states;
   if (with_.comparison.follows_audit(*by, now)) with_.comparison.offer_to(*by, now);
   // An audit repairs only its sender, and this node sends none to a peer that only dials out.
-  if (with_.peers.one_way().contains(by->id) && !by->reads_only()) compare(*by, now);
+  if (with_.peers.one_way().contains(by->id) && !with_.peers.is_reader(by->id)) compare(*by, now);
 }
 
 std::optional<std::uint64_t> auditor::take(instant now) {

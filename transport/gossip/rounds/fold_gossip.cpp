@@ -45,21 +45,27 @@ bool fold_gossip::send_list(const peer& to, replica_id name) {
 }
 
 void fold_gossip::send_cover(const peer& to, folds::list entries) {
+  if (entries.empty()) return;
   std::ranges::sort(entries, {}, &version_vector::entry::origin);
   entries.erase(std::unique(entries.begin(), entries.end()), entries.end());
   entries.resize(std::min(entries.size(), most_entries()));
   send(to, {.by = with_.versions.folds(), .entries = std::move(entries)});
 }
 
-void fold_gossip::on_vector(const peer& from, std::span<const version_vector::entry> theirs, instant now) {
+folds::list fold_gossip::folded_among(std::span<const version_vector::entry> theirs) const {
   folds::list stale;
   for (const auto& [origin, known] : theirs) {
     const auto found =
         known == 0 ? with_.origins.all_folded().end() : with_.origins.all_folded().find(origin);
     if (found != with_.origins.all_folded().end()) stale.push_back({origin, found->second.sequence});
   }
+  return stale;
+}
+
+void fold_gossip::on_vector(const peer& from, std::span<const version_vector::entry> theirs, instant now) {
+  folds::list stale = folded_among(theirs);
   if (stale.empty()) return;
-  if (!is_held(now) || from.reads_only()) return send_cover(from, std::move(stale));
+  if (!is_held(now)) return send_cover(from, std::move(stale));
   for (const version_vector::entry& each : stale) with_.origins.unfold(each.origin, now);
 }
 

@@ -49,8 +49,11 @@ class fold_gossip {
   /// Sends the list of a fold that a peer lacks. Returns false if the peer has to compare its objects.
   bool send_list(const peer& to, replica_id fold);
 
-  /// Tells a peer that the folds of this node stand for these entries.
+  /// Tells a peer that the folds of this node stand for these entries, if there are any.
   void send_cover(const peer& to, folds::list entries);
+
+  /// The entries that this node has folded, of the origins that a peer still lists.
+  folds::list folded_among(std::span<const version_vector::entry> theirs) const;
 
   /// Looks for folded origins in the version vector of a peer. The peer has to fold them, too, or else this
   /// node has to restore them.

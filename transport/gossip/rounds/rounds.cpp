@@ -244,14 +244,34 @@ void rounds::ask_vector(const peer& to, instant now) {
                                      .demand = peer_table::demand_for(to, now)});
 }
 
+void rounds::on_equal_digest(peer& from, const digest& body, instant now) {
+  ++with_.stats.equal_digests;
+  from.joining = false;
+  from.agreed = spread_hash_ = body.hash;
+  if (body.states) with_.audit.check(from, *body.states, now);
+}
+
+void rounds::serve(peer& to, const digest& body, instant now) {
+  if (body.hash == with_.versions.hash()) return on_equal_digest(to, body, now);
+  if (const auto theirs = with_.digests.understand(body, now))
+    return send_answer(to, batches_for(to, *theirs, body.wishes, body.demand, now), {}, true, now);
+  if (with_.requests.only_backlog(body, to, now)) return;
+  ++with_.stats.full_vectors;
+  to.origins_tag = body.hot.origins_tag;
+  if (has(body.wishes, wish::batches)) send_vector(to, wishes_of(mode::push), now);
+}
+
+void rounds::serve(peer& to, full_vector body, instant now) {
+  read_vector(to, body, now);
+  exchange answer = batches_for(to, body.entries, body.wishes, body.demand, now);
+  with_.folds.send_cover(to, with_.folds.folded_among(body.entries));
+  send_answer(to, std::move(answer), {}, false, now);
+}
+
 void rounds::on_digest(peer& from, const digest& body, instant now) {
   if (body.hash == with_.versions.hash()) {
-    ++with_.stats.equal_digests;
-    from.joining = false;
-    if (!from.reads_only()) shown_(from, {});
-    from.agreed = spread_hash_ = body.hash;
-    if (body.states) with_.audit.check(from, *body.states, now);
-    return;
+    shown_(from, {});
+    return on_equal_digest(from, body, now);
   }
   if (const auto theirs = with_.digests.understand(body, now)) {
     respond(from, *theirs, body.wishes, body.demand, true, now);
@@ -265,7 +285,7 @@ void rounds::on_digest(peer& from, const digest& body, instant now) {
   // out.
   const auto tag = body.hot.origins_tag;
   if (std::exchange(from.origins_tag, tag) == tag && tag != with_.versions.origins_tag() &&
-      !from.reads_only() && with_.peers.one_way().contains(from.id) && !with_.origins.all_folded().empty())
+      with_.peers.one_way().contains(from.id) && !with_.origins.all_folded().empty())
     ask_vector(from, now);
   send_vector(from, answered(body.wishes), now);
 }
@@ -274,7 +294,6 @@ void rounds::on_digest(peer& from, const digest& body, instant now) {
 // batches after those, but offers only what it claims to have.
 void rounds::send_vector(const peer& to, std::uint8_t wishes, instant now) {
   constexpr auto batches = static_cast<std::uint8_t>(wish::batches);
-  if (to.reads_only()) wishes &= ~batches;
   const auto tell = [&](std::uint8_t wanted, std::vector<version_vector::entry> entries) {
     if (wanted != 0)
       with_.out.send(to.endpoint, full_vector{wanted, std::move(entries), peer_table::demand_for(to, now)});
@@ -284,12 +303,11 @@ void rounds::send_vector(const peer& to, std::uint8_t wishes, instant now) {
   tell(ahead ? wishes & ~batches : wishes, with_.origins.offered());
 }
 
-void rounds::on_vector(peer& from, full_vector body, instant now) {
+// Checks the vector of a peer, and adds entries for the origins of which the peer has nothing.
+void rounds::read_vector(peer& from, full_vector& body, instant now) {
   version_vector::check(body.entries);
   answered_by(from);
-  const bool same = std::ranges::equal(body.entries, with_.versions.entries());  // since the digest
-  // The peer's vector has no entries for origins of which it has nothing. Add them.
-  std::vector<version_vector::entry> theirs = std::move(body.entries);
+  std::vector<version_vector::entry>& theirs = body.entries;
   const std::size_t told = theirs.size();
   for (const auto& [origin, sequence] : with_.versions.entries()) {
     const auto end = theirs.begin() + static_cast<std::ptrdiff_t>(told);
@@ -301,7 +319,13 @@ void rounds::on_vector(peer& from, full_vector body, instant now) {
   // once.
   const auto lacks = [this](const auto& each) { return each.sequence < with_.versions.at(each.origin); };
   if (!has(body.wishes, wish::request) && std::ranges::any_of(theirs, lacks)) from.next_offer = now;
-  if (respond(from, theirs, body.wishes, body.demand, false, now) && !same) with_.audit.compare(from, now);
+}
+
+void rounds::on_vector(peer& from, full_vector body, instant now) {
+  const bool same = std::ranges::equal(body.entries, with_.versions.entries());  // since the digest
+  read_vector(from, body, now);
+  if (respond(from, body.entries, body.wishes, body.demand, false, now) && !same)
+    with_.audit.compare(from, now);
 }
 
 // An older member drops the origins that no member remembers. A new one requests them, or compares its
@@ -310,9 +334,16 @@ bool rounds::may_have_dropped(const peer& remote, replica_id origin) const {
   return remote.handles_churn == false && forgotten_(origin);
 }
 
-void rounds::add_batches(exchange& body, peer& to, const std::vector<version_vector::entry>& theirs,
-                         const demand& demand, instant now) {
-  if (with_.newcomers.needs_objects(to, theirs)) return with_.comparison.offer_to(to, now);
+// Begins an answer with the batches that the peer lacks. Sends it folds or an offer where the log has none.
+exchange rounds::batches_for(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
+                             const demand& demand, instant now) {
+  exchange body;
+  body.answers = demand.time;
+  if (!has(wishes, wish::batches) || !with_.sender.takes_more(to, theirs, now)) return body;
+  if (with_.newcomers.needs_objects(to, theirs)) {
+    with_.comparison.offer_to(to, now);
+    return body;
+  }
   // A fold that this node lacks probably explains why the peer lists some origins no more. If not, the peer
   // requests them.
   const bool folds_first = std::ranges::any_of(theirs, [this](const version_vector::entry& each) {
@@ -338,21 +369,19 @@ void rounds::add_batches(exchange& body, peer& to, const std::vector<version_vec
     behind_log |= !with_.sender.add_run(body, to, demand, {origin, known}, left);
   }
   if (may_be_older) with_.out.send(to.endpoint, hello{with_.options.endpoint, false});
-  if (!resumed.empty()) with_.folds.send_cover(to, std::move(resumed));
+  with_.folds.send_cover(to, std::move(resumed));
   if (behind_log) with_.comparison.offer_to(to, now);
+  return body;
 }
 
 // Sends what the peer lacks, and requests what this node lacks. Returns true if there is neither: the vectors
 // differ only in origins that an older member has dropped.
 bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                      const demand& demand, bool ranked, instant now) {
-  const bool believed = !to.reads_only();
-  if (believed && (ranked || has(wishes, wish::request))) shown_(to, theirs);  // else see `send_vector`
-  exchange body;
-  body.answers = demand.time;
+  if (ranked || has(wishes, wish::request)) shown_(to, theirs);  // else see `send_vector`
   std::vector<version_vector::entry> lacking;
   bool equal = to.handles_churn == false;
-  for (const auto& [origin, known] : believed ? std::span(theirs) : std::span(theirs).first(0)) {
+  for (const auto& [origin, known] : theirs) {
     if (known > with_.origins.reached(origin)) with_.origins.unfold(origin, now);
     if (ranked || has(wishes, wish::request))
       with_.trains.merged_by_peer(origin, known);  // else see `send_vector`
@@ -364,9 +393,14 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
       lacking.push_back({origin, known});
     }
   }
-  if (has(wishes, wish::batches) && with_.sender.takes_more(to, theirs, now))
-    add_batches(body, to, theirs, demand, now);
+  exchange answer = batches_for(to, theirs, wishes, demand, now);
   if (!ranked) with_.folds.on_vector(to, theirs, now);
+  send_answer(to, std::move(answer), std::move(lacking), ranked, now);
+  return equal;
+}
+
+void rounds::send_answer(peer& to, exchange body, std::vector<version_vector::entry> lacking, bool ranked,
+                         instant now) {
   // Do not request the same batches twice. This node's own digest will bring them, if there is one. But a
   // whole version vector is itself the answer to a digest, even if it is late.
   if (ranked && expects_answer(now)) {
@@ -376,7 +410,6 @@ bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs,
   }
   if (!body.runs.empty() || !body.request.entries.empty() || !body.missing.empty())
     with_.sender.send(to, body, now);
-  return equal;
 }
 
 void rounds::on_fold(peer& from, fold body, instant now) {

@@ -72,6 +72,11 @@ class rounds {
   /// Begins with a round at the time `now`. `forgotten(origin)` is true if no member remembers that origin.
   rounds(const needs& with, vector_observer shown, writer_test forgotten, instant now);
 
+  /// Takes a digest as a mere request: sends what the peer lacks, and ignores what else it claims to have.
+  void serve(peer& to, const digest& body, instant now);
+  /// The same for a whole version vector. Throws `decode_error` if it is malformed.
+  void serve(peer& to, full_vector body, instant now);
+
   /// Answers a digest.
   void on_digest(peer& from, const digest& body, instant now);
   /// Answers a whole version vector. Throws `decode_error` if it is malformed.
@@ -143,8 +148,12 @@ class rounds {
   bool compared(instant now) const;
   bool respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                const demand& demand, bool ranked, instant now);
-  void add_batches(exchange& body, peer& to, const std::vector<version_vector::entry>& theirs,
-                   const demand& demand, instant now);
+  void on_equal_digest(peer& from, const digest& body, instant now);
+  void read_vector(peer& from, full_vector& body, instant now);
+  exchange batches_for(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
+                       const demand& demand, instant now);
+  void send_answer(peer& to, exchange body, std::vector<version_vector::entry> lacking, bool ranked,
+                   instant now);
   bool may_have_dropped(const peer& remote, replica_id origin) const;
   void send_vector(const peer& to, std::uint8_t wishes, instant now);
 

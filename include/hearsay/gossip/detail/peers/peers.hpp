@@ -61,10 +61,8 @@ struct peer {
   std::uint64_t hidden_batches = 0;  ///< see `engine::hide_log` and `batch_log::shows`
   std::set<std::pair<std::uint64_t, replica_id>> presences{};  ///< the topics and ids that a client has used
 
-  /// True if this node must neither ask the peer for anything, nor believe what it says.
-  bool reads_only() const { return attached == role::reader; }
   /// True if this node is its server.
-  bool is_client() const { return attached == role::writer || reads_only(); }
+  bool is_client() const { return attached == role::writer || attached == role::reader; }
 
   /// True if the peer may be of version 0.2, whose digests have no clock. Such a node leaves the writers that
   /// it has forgotten out of its hashes, so these can differ although a comparison finds nothing.
@@ -73,6 +71,8 @@ struct peer {
 
 /// The known peers, and the shuffled deck of neighbours from which rounds draw them. Each neighbour is drawn
 /// once before any is drawn again. The neighbours are some random peers, replaced one by one.
+///
+/// > The readers of a space are in a list of their own, from which no function chooses a peer.
 class peer_table {
  public:
   /// The random number generator.
@@ -97,6 +97,8 @@ class peer_table {
   peer* on_frame(replica_id id, instant now);
   /// The peer with this id, or null.
   peer* find(replica_id id);
+  /// True if this node must neither ask the peer for data, nor believe what it says.
+  bool is_reader(replica_id id) const { return readers_.contains(id); }
   /// The peer at this endpoint, or null.
   peer* at(const std::string& endpoint);
   /// Notes whether this node can reach a peer only over a connection that the peer has made.
@@ -126,11 +128,10 @@ class peer_table {
 
   /// True once any round trip has been measured.
   bool knows_trip() const { return usual_trip_ > duration{0}; }
-  /// A random peer that has answered its last hello and is no reader, or null if there is none. O(n).
+  /// A random peer that has answered its last hello, or null if there is none. O(n).
   const peer* random_peer(generator& random, instant now) const;
 
-  /// The peer that has sent a frame last, of those that answer, are no readers, and `fits` accepts, or null.
-  /// O(n).
+  /// The peer that has sent a frame last, of those that answer and that `fits` accepts, or null. O(n).
   const peer* latest(const std::function<bool(const peer&)>& fits = {}) const;
 
   /// The latest time that most clocks have passed: `own`, and those of the peers that have sent a digest in
@@ -174,7 +175,7 @@ class peer_table {
   std::size_t members() const { return members_; }
 
   /// The number of peers that have said hello.
-  std::size_t known() const { return by_id_.size(); }
+  std::size_t known() const { return sources_.size() + readers_.size(); }
 
  private:
   // Separates a peer from its process, which is at another endpoint now, or gone. Keeps only seeds.
@@ -191,13 +192,14 @@ class peer_table {
 
   const options& options_;
   std::map<std::string, peer> by_endpoint_;
-  std::map<replica_id, peer*> by_id_;
+  std::map<replica_id, peer*> sources_;  // the peers with an id, except for the readers
   std::set<replica_id> one_way_;
   std::vector<replica_id> deck_;
   std::vector<replica_id> neighbours_;
   std::size_t members_ = 0;
   instant hello_at_ = (instant::max)();  // no hello is due before
   duration usual_trip_{0};               // average round-trip time of all peers, 0 until measured
+  std::map<replica_id, peer*> readers_;
 };
 
 }  // namespace hearsay::gossip
