@@ -8,6 +8,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -53,7 +55,8 @@ wire::fault dispatcher::receive(std::span<const std::byte> bytes, instant now,
       if (with_.contacts.heard()) come_back(now);
       dispatch(frame, now);
       note_arrival(frame.sender, how, now);
-    } else if (frame.kind == static_cast<std::uint8_t>(kind::hello) && !with_.options.role) {
+    } else if (frame.kind == static_cast<std::uint8_t>(kind::hello) &&
+               !role_rules(with_.options).has_only_attached_peers) {
       // This node's own endpoint is among the seeds.
       with_.peers.drop(read<hello>(frame.body, with_.options.wire).endpoint);
     }
@@ -84,7 +87,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   if (!from && with_.group) from = with_.group->restore_peer(frame.sender, now);
   std::erase_if(early_, [now](const auto& each) { return each.second.until < now; });
   const auto kind = static_cast<gossip::kind>(frame.kind);
-  if (with_.options.role) {
+  if (role_rules(with_.options).has_only_attached_peers) {
     if (!from) {
       ++with_.stats.unknown_sender;
       return;

@@ -22,6 +22,7 @@
 #include "transport/gossip/engine_parts.hpp"
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/gossip/ledger/table_hash.hpp"
+#include "transport/gossip/roles/rules.hpp"
 #include "transport/gossip/status/health.hpp"
 #include "transport/gossip/status/report.hpp"
 
@@ -34,9 +35,8 @@ options within_limits(options all) {
   all.chunk_bytes = std::min(all.chunk_bytes, all.wire.elements / 2);
   all.update_bytes =
       std::min(all.update_bytes, std::numeric_limits<std::size_t>::max() / 4);  // no sum overflows
-  // The tickets that a server has taken would end when it sleeps, and their erased sums would stay for ever.
-  if (all.role) all.reuse_writers = false;
-  if (all.role && (all.members || !all.seeds.empty()))
+  if (!role_rules(all).may_reuse_writers) all.reuse_writers = false;
+  if (role_rules(all).has_only_attached_peers && (all.members || !all.seeds.empty()))
     throw option_error("role", "a node of a space has no members and no seeds: remove these options");
   return all;
 }
@@ -54,7 +54,7 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
     : options_(within_limits(with_current_names(std::move(options)))),
       identity_(std::move(self)),
       parts_(std::make_unique<engine_parts>(options_, identity_, seed, now, how)) {
-  if (options_.role == role::reader) set_ban(write_ban::reader);
+  if (role_rules(options_).starts_banned) set_ban(write_ban::reader);
   for (const std::string& each : options_.seeds) add_peer(each, now);
   parts_->join(now);
 }
@@ -298,7 +298,7 @@ std::size_t engine::copies(std::uint64_t sequence) const {
 }
 
 std::shared_ptr<const copy_count> engine::sync(std::size_t copies, instant now) {
-  if (!options_.is_client()) joined(*parts_);
+  if (!role_rules(options_).relies_on_server) joined(*parts_);
   return parts_->delivery.sync(copies, now);
 }
 
@@ -314,7 +314,8 @@ const membership::detector* engine::detector() const {
 }
 
 void engine::attach(const std::string& endpoint, replica_id id, role as, instant now) {
-  assert(options_.role && "only the nodes of a space drop the frames of a reader");
+  assert(role_rules(options_).has_only_attached_peers &&
+         "only the nodes of a space drop the frames of a reader");
   if (id == replica_id{} || id == self().id()) return;
   const bool known = parts_->peers.at(endpoint) != nullptr;
   const peer& remote = parts_->dispatcher.attach(endpoint, id, as, now);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "transport/gossip/peers/seed_list.hpp"
+#include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 
@@ -20,9 +21,8 @@ fold_policy::life fold_policy::life_of(replica_id origin, const history& seen) c
       (remote != nullptr && !remote->closed && remote->unanswered < seed_list::silent_after))
     return life::running;
   const bool was_own = std::ranges::find(with_.written.origins, origin) != with_.written.origins.end();
-  // A server forgets its peers when it sleeps. Most origins that are no peers of it have ended.
-  return with_.group || with_.options.role == role::server || seen.was_peer || was_own ? life::ended
-                                                                                       : life::unknown;
+  if (role_rules(with_.options).takes_strangers_for_ended) return life::ended;
+  return with_.group || seen.was_peer || was_own ? life::ended : life::unknown;
 }
 
 // A fold would hide which of its batches an object lacks, so that two incomplete nodes could not repair each
@@ -37,8 +37,7 @@ causal_context fold_policy::unsettled() const {
 }
 
 void fold_policy::fold_due(bool alone, instant now) {
-  // A server would not take the fold of a reader, and makes its own.
-  if (with_.options.is_client()) return;
+  if (!role_rules(with_.options).makes_folds) return;
   std::erase_if(seen_, [this](const auto& each) { return with_.versions.at(each.first) == 0; });
   // Peers that lack batches of a fold need another round trip.
   const duration settled = alone ? duration{0} : 2 * with_.options.round_max;

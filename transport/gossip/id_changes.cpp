@@ -10,6 +10,8 @@
 #include <memory>
 #include <set>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -60,8 +62,8 @@ void id_changes::renew(instant now) {
 }
 
 void id_changes::retire(instant now) {
-  // This peer is the most likely to be running. A server spends no rights, and its id ends when it sleeps.
-  const peer* const latest = with_.options.role ? nullptr : with_.peers.latest();
+  // This peer is the most likely to be running.
+  const peer* const latest = role_rules(with_.options).bequeaths_rights ? with_.peers.latest() : nullptr;
   const replica_id heir = latest != nullptr ? latest->id : replica_id{};
   const std::set<replica_id> ids{with_.identity.id(), with_.identity.writer().id()};
   const replica_id continued = with_.succession.hands_on_own_id() ? with_.identity.id() : replica_id{};

@@ -9,6 +9,8 @@
 #include <iterator>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -191,8 +193,7 @@ void copies::hand_over_half(const char* why, instant now) {
   }
   for (const object_key& key : open) {
     if (!hand_over(key, nullptr, now) || key.era != with_.objects.era(key.name)) continue;
-    // The program of a mirror opens objects only when it has caught up.
-    if (with_.options.mirror && !with_.objects.at(key).used) continue;
+    if (role_rules(with_.options).opens_after_catching_up && !with_.objects.at(key).used) continue;
     with_.events.add(event_kind::partial_copy, {}, key.name,
                      fmt::format("a part of a peer's copy was merged without the rest, because {}", why));
   }

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -56,7 +58,9 @@ bool delivery::all_kept(const mark& relayed, const std::vector<replica_id>& by) 
   });
 }
 
-bool delivery::stays() const { return !with_.options.mirror && !leave_ && (!stop_ || with_.options.storage); }
+bool delivery::stays() const {
+  return role_rules(with_.options).counts_as_copy && !leave_ && (!stop_ || with_.options.storage);
+}
 
 std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, instant now) {
   auto result = std::make_shared<copy_count>();
@@ -317,7 +321,8 @@ std::string delivery::close(instant now) {
   return fmt::format(
       "the last updates{}{} are on no disk, and no peer has confirmed them. To keep such updates, {}call "
       "sync first",
-      names.empty() ? "" : " of ", fmt::join(names, ", "), with_.options.mirror ? "" : "set a data_dir, or ");
+      names.empty() ? "" : " of ", fmt::join(names, ", "),
+      role_rules(with_.options).counts_as_copy ? "set a data_dir, or " : "");
 }
 
 bool delivery::has_late_updates() const {
@@ -405,7 +410,9 @@ void delivery::wake() {
 }
 
 void delivery::on_confirmation(replica_id sender, const confirmation& body, instant now) {
-  if (with_.options.role && (body.holder != sender || body.asker != with_.identity.id())) return;
+  if (!role_rules(with_.options).relays_inquiries &&
+      (body.holder != sender || body.asker != with_.identity.id()))
+    return;
   if (body.asker != with_.identity.id()) return with_.inquiries.pass_on(sender, body);
   answered_at_ = now;
   if (with_.holders.on_confirmation(body, now)) progressed(now);

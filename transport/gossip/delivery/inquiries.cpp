@@ -4,11 +4,14 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 
 void inquiries::on_inquiry(replica_id sender, const inquiry& body, instant now) {
-  // In a space, nobody speaks for another node.
-  if (with_.options.role && (body.asker != sender || body.holder != with_.identity.id())) return;
+  if (!role_rules(with_.options).relays_inquiries &&
+      (body.asker != sender || body.holder != with_.identity.id()))
+    return;
   if (body.holder != with_.identity.id()) {
     peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
     if (holder == nullptr) return;
@@ -35,7 +38,8 @@ void inquiries::pass_on(replica_id sender, const confirmation& body) {
 // The asker would have to ask again.
 bool inquiries::expects_more(const inquiry& asked) const {
   const auto is_here = [&](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
-  if (with_.options.mirror) return with_.catching_up.done() && !std::ranges::all_of(asked.batches, is_here);
+  if (role_rules(with_.options).confirms_what_it_shows)
+    return with_.catching_up.done() && !std::ranges::all_of(asked.batches, is_here);
   return std::ranges::all_of(asked.batches, is_here) && !with_.durability.has_stored(asked.batches) &&
          with_.durability.is_writing();
 }
@@ -52,7 +56,7 @@ void inquiries::answer(replica_id sender, const inquiry& asked) {
   confirmation body = with_.holders.answer(asked);
   body.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
   body.leaving = !stays_();
-  if (with_.options.mirror)
+  if (role_rules(with_.options).confirms_what_it_shows)
     std::ranges::transform(asked.batches, body.kept.begin(),
                            [&](const auto& each) { return with_.catching_up.show(each, sender); });
   if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);

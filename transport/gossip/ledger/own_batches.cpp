@@ -9,6 +9,8 @@
 #include <cstddef>
 #include <iterator>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -124,9 +126,8 @@ bool own_batches::is_folded() const {
 
 std::vector<version_vector::entry> own_batches::last_batches() const {
   version_vector all;
-  // Each load of a page has an id of its own, so a client may have forgotten some that its server has never
-  // seen.
-  if (with_.options.is_client() && with_.written.origins.size() >= own_writes::most_origins) {
+  if (role_rules(with_.options).may_forget_unsent_origins &&
+      with_.written.origins.size() >= own_writes::most_origins) {
     for (const auto& [origin, sequence] : with_.versions.entries()) all.raise(origin, sequence);
   }
   bool folded = is_folded();

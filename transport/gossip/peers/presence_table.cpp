@@ -10,6 +10,7 @@
 #include <hearsay/gossip/detail/peers/presence_table.hpp>
 
 #include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/roles/rules.hpp"
 #include "transport/membership/draw.hpp"
 
 namespace hearsay::gossip {
@@ -70,7 +71,7 @@ void presence_table::receive(replica_id from, const presence& body, instant now)
     value& stored = others_[name];
     if (stored.content != each.value) news.insert(each.about);
     stored = {each.version, each.value, now + with_.options.presence_ttl};
-    if (each.value && each.who == from && with_.options.role == role::server)
+    if (each.value && each.who == from && role_rules(with_.options).reminds_of_presence)
       stored.remind_at = now + with_.options.presence_ttl / 2;
     expire_at_ = std::min({expire_at_, stored.until, stored.remind_at});
     unsent_[name] = from;

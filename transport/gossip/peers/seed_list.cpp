@@ -95,7 +95,7 @@ const peer* seed_list::other_at(const std::string& endpoint) const {
 }
 
 bool seed_list::empty() const {
-  return !with_.options.is_client() && (seeds_.empty() || (!greeted_ && !unanswered()));
+  return !role_rules(with_.options).relies_on_server && (seeds_.empty() || (!greeted_ && !unanswered()));
 }
 
 bool seed_list::unanswered() const {
@@ -106,7 +106,7 @@ bool seed_list::unanswered() const {
 }
 
 bool seed_list::may_answer(bool patient) const {
-  if (with_.options.is_client()) return resolving_;  // it dials a server, maybe once more
+  if (role_rules(with_.options).relies_on_server) return resolving_;  // it dials a server, maybe once more
   constexpr unsigned first_hellos = 3;
   const auto hopeful = [&](const auto& each) {
     const peer* const remote = other_at(each.first);

@@ -12,6 +12,8 @@
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 
 /// The seeds as the program has named them, and the endpoints that each one stands for.
@@ -55,7 +57,7 @@ class seed_list {
   /// True if the program has named no seed, or only this node itself.
   bool empty() const;
   /// True if the program has named no seed at all.
-  bool none() const { return seeds_.empty() && !resolving_ && !with_.options.is_client(); }
+  bool none() const { return seeds_.empty() && !resolving_ && !role_rules(with_.options).relies_on_server; }
   /// True once any peer has said hello.
   bool greeted() const { return greeted_; }
   /// True if a seed stands for another node, and no node has ever said hello.

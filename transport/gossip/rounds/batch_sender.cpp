@@ -6,6 +6,8 @@
 #include <chrono>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -95,11 +97,10 @@ bool batch_sender::send_unasked(instant now) {
   const auto is_ready = [&](const peer& each) { return each.agreed == before && each.sent.until <= now; };
   const std::uint64_t known = own_sent();
   bool sent = false;
-  // A client has one server and a few siblings, and the timers of a hidden tab would hold its rounds up.
   for (const peer* last = nullptr; (last = with_.peers.latest(is_ready)) != nullptr;) {
     if (!send_own(*with_.peers.find(last->id), known, now)) break;
     sent = true;
-    if (!with_.options.is_client() || is_ready(*last)) break;
+    if (!role_rules(with_.options).sends_to_all_peers || is_ready(*last)) break;
   }
   return sent;
 }

@@ -68,9 +68,10 @@ void catching_up::check() {
   while (!goal_.empty() && visible(with_.origins, locked, goal_.back().origin) >= goal_.back().sequence)
     goal_.pop_back();
   const auto refused = [this](const auto& each) {
-    // The program of a mirror can open objects only afterwards, and until then they may not fit.
+    // An object may not fit until the program opens it.
     const object_table::entry* const entry = with_.objects.find(each.first);
-    if (with_.options.mirror && (entry == nullptr || !entry->state)) return false;
+    if (role_rules(with_.options).opens_after_catching_up && (entry == nullptr || !entry->state))
+      return false;
     return !each.second.shared_by_peer &&
            (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
   };

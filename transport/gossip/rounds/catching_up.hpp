@@ -13,6 +13,7 @@
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/ledger/write_notes.hpp"
+#include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 
@@ -30,8 +31,7 @@ class catching_up {
     peer_table& peers;
   };
 
-  /// The server of a space waits for nobody.
-  explicit catching_up(const needs& with) : with_(with), done_(with.options.role == role::server) {
+  explicit catching_up(const needs& with) : with_(with), done_(role_rules(with.options).starts_caught_up) {
     if (done_) with_.notes.eras_known(true);
   }
 

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -27,7 +29,7 @@ bool peer_search::on_hello(replica_id peer) {
 }
 
 void peer_search::on_silence(bool lacked, instant now) {
-  if (with_.options.role) return;  // the transport attaches the peers, and a hello would load a space
+  if (!role_rules(with_.options).searches_peers) return;
   if (silent_contacts_ < search_after) ++silent_contacts_;
   if (!lacked || active() || with_.peers.known() < few_peers) return;
   // This peer is probably gone. If many are, the survivors still send frames, but rounds would miss most of

@@ -3,6 +3,8 @@
 
 #include <cassert>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 
 instant pushes::next() const {
@@ -31,7 +33,7 @@ void pushes::tick(instant now) {
       with_.rounds.offer_to(*to, now);
   }
   done_ = hash;
-  if (with_.options.role) told_ = with_.versions;
+  if (role_rules(with_.options).relays_unasked) told_ = with_.versions;
 }
 
 }  // namespace hearsay::gossip

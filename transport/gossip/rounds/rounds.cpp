@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -59,7 +61,8 @@ void rounds::notice(instant now) {
   const std::uint64_t own = with_.versions.at(with_.identity.id());
   const bool written = own > std::exchange(noticed_own_, own);
   const bool sent = written && with_.sender.send_unasked(now);
-  if (with_.options.role && (all_agree() || with_.peers.one_way().size() == with_.peers.all().size()))
+  if (role_rules(with_.options).postpones_rounds &&
+      (all_agree() || with_.peers.one_way().size() == with_.peers.all().size()))
     return postpone(now);
   if (all_agree()) return calm_down(sent, now);
   const bool ends_pause = written && interval_ > with_.options.round_min;
@@ -90,8 +93,7 @@ void rounds::calm_down(bool sent, instant now) {
   interval_ = std::min(interval_, (sent ? growth : calm) * with_.options.round_min);
 }
 
-// The connections of a space hardly ever lose a frame, and each frame costs its server a wakeup. A server
-// without partners has nobody to contact anyway.
+// All peers have the change, or this node is a server without partners and has nobody to contact.
 void rounds::postpone(instant now) {
   spread_hash_ = with_.versions.hash();
   if (interval_ < with_.options.round_max) return;  // something else has woken the rounds
@@ -473,7 +475,8 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     if (more || (in_train && outcome == batch_intake::outcome::known))
       lacking.push_back({run.origin, batch_requests::backlog});
     // An earlier frame was lost, and the peer does not know that.
-    if (unasked && outcome == batch_intake::outcome::gap && (run.origin == from.id || with_.options.role))
+    if (unasked && outcome == batch_intake::outcome::gap &&
+        (run.origin == from.id || role_rules(with_.options).relays_unasked))
       lacking.push_back({run.origin, run.first});
     with_.requests.end(run.origin, more ? batch_requests::backlog : received);
   }

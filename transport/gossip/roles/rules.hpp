@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <hearsay/gossip/options.hpp>
+
+namespace hearsay::gossip {
+
+/// What an engine does differently in each role, and why. The parts ask for a rule, and never for the role.
+class role_rules {
+  // A node of a cluster is none of these. The rules are computed from them, so they come first.
+  bool server_, client_, reader_, mirror_;
+  bool in_space_ = server_ || client_;
+
+ public:
+  explicit role_rules(const options& of)
+      : server_(of.role == role::server),
+        client_(of.is_client()),
+        reader_(of.role == role::reader),
+        mirror_(of.mirror) {}
+
+  /// Only the transport knows the rights of a peer. So no hello, seed or list of members may add one.
+  bool has_only_attached_peers = in_space_;
+  /// A hello would wake a sleeping space.
+  bool searches_peers = !in_space_;
+  /// The users of a space do not trust each other, so no node speaks for another one.
+  bool relays_inquiries = !in_space_;
+  /// The tickets that a server has taken would end when it sleeps, and their erased sums would stay for ever.
+  bool may_reuse_writers = !in_space_;
+  /// A server spends no rights, and its id ends when it sleeps.
+  bool bequeaths_rights = !in_space_;
+  /// The connections of a space hardly ever lose a frame, and each frame costs its server a wakeup.
+  bool postpones_rounds = in_space_;
+  /// A server sends the batches of all origins without a request, so an update costs one frame for each
+  /// client.
+  bool relays_unasked = in_space_;
+
+  /// A server has the data of its space on its disk, and waits for no peer.
+  bool starts_caught_up = server_;
+  /// A server forgets its peers when it sleeps. Most origins that are no peers of it have ended.
+  bool takes_strangers_for_ended = server_;
+  /// The timers of a hidden tab are too slow to renew its presence in time.
+  bool reminds_of_presence = server_;
+
+  /// The transport of a client dials a server, which takes the place of the seeds and is the only other copy.
+  bool relies_on_server = client_;
+  /// A server would not take the fold of a reader, and makes its own.
+  bool makes_folds = !client_;
+  /// A client has one server and a few siblings, and the timers of a hidden tab would hold its rounds up.
+  bool sends_to_all_peers = client_;
+  /// Each load of a page has an id of its own, so a client may forget some that its server has never seen.
+  bool may_forget_unsent_origins = client_;
+  /// The server would drop the batches of a reader, so their vectors would differ for ever.
+  bool starts_banned = reader_;
+
+  /// A mirror only shows the data that another node keeps for it.
+  bool counts_as_copy = !mirror_;
+  /// A process asks a mirror in order to learn what the mirror's program will read.
+  bool confirms_what_it_shows = mirror_;
+  /// The program of a mirror waits for the data before it opens an object.
+  bool opens_after_catching_up = mirror_;
+};
+
+}  // namespace hearsay::gossip
