@@ -15,7 +15,6 @@
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
 
-#include "transport/gossip/clock_watch.hpp"
 #include "transport/gossip/comparison/answers.hpp"
 #include "transport/gossip/comparison/comparison.hpp"
 #include "transport/gossip/delivery/delivery.hpp"
@@ -24,13 +23,14 @@
 #include "transport/gossip/fold_policy.hpp"
 #include "transport/gossip/id_changes.hpp"
 #include "transport/gossip/ledger/origins.hpp"
-#include "transport/gossip/limit_watch.hpp"
 #include "transport/gossip/peers/contacts.hpp"
 #include "transport/gossip/peers/fragments.hpp"
 #include "transport/gossip/peers/outbox.hpp"
 #include "transport/gossip/peers/seed_list.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
+#include "transport/gossip/status/clock_watch.hpp"
+#include "transport/gossip/status/limit_watch.hpp"
 #include "transport/gossip/status/survey.hpp"
 
 namespace hearsay::gossip {

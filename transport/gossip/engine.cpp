@@ -23,7 +23,6 @@
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/gossip/ledger/table_hash.hpp"
 #include "transport/gossip/roles/rules.hpp"
-#include "transport/gossip/status/health.hpp"
 #include "transport/gossip/status/report.hpp"
 
 namespace hearsay::gossip {
@@ -46,6 +45,11 @@ group& joined(const engine_parts& parts) {
     throw std::logic_error(
         "this node has no members: set node_options::name, or gossip::options::members, on all nodes");
   return *parts.group;
+}
+
+reported_parts reported(engine_parts& all) {
+  return {all.options,     all.identity,         all.ledger, all.peers,  all.seeds,  all.contacts,
+          all.group.get(), engine::members_name, all.clocks, all.limits, all.survey, all.usage};
 }
 
 }  // namespace
@@ -159,7 +163,7 @@ std::optional<outgoing> engine::poll() { return parts_->out.poll(); }
 std::vector<event> engine::take_events() { return parts_->events.take(); }
 
 std::vector<problem> engine::health(instant now) const {
-  const std::vector<diagnosis> all = health_of(*parts_, known_members(), now);
+  const std::vector<diagnosis> all = health_of(reported(*parts_), known_members(), now);
   return {all.begin(), all.end()};
 }
 
@@ -172,7 +176,7 @@ bool engine::measure(instant now) { return parts_->usage.measure(now); }
 
 bool engine::awaits_survey() const { return parts_->survey.awaits_answers(); }
 
-engine_status engine::status(instant now) { return status_of(*parts_, known_members(), now); }
+engine_status engine::status(instant now) { return status_of(reported(*parts_), known_members(), now); }
 
 instant engine::count_entries(instant now) {
   parts_->usage.tick(now);

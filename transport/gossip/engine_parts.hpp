@@ -93,12 +93,12 @@ struct engine_parts {
   // status/
   gossip::survey survey;
   usage_meter usage{ledger.objects};
-
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
+  limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};
+
   id_changes ids;
   fold_policy policy{{options, identity, ledger.versions, ledger.objects, ledger.folds, ledger.written, peers,
                       folds, group}};
-  limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};
   gossip::housekeeping housekeeping{{options, stats, identity, ledger.versions, ledger.objects, ledger.own,
                                      ledger.retention, ledger.durability, peers, seeds, contacts, comparison,
                                      folds, catching_up, holders, group, delivery, policy},

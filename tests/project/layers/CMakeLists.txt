@@ -6,6 +6,7 @@ set(broken ${CMAKE_CURRENT_BINARY_DIR}/broken)
 file(WRITE ${broken}/include/hearsay/crdt/low.hpp "#include \"hearsay/wire/archive.hpp\"\n")
 file(WRITE ${broken}/transport/gossip/engine.cpp "#  include <zmq.hpp>\nauto now = std::chrono::steady_clock::now();\n")
 file(WRITE ${broken}/transport/gossip/ledger/origins.cpp "#include <hearsay/gossip/detail/peers/peers.hpp>\n")
+file(WRITE ${broken}/transport/gossip/status/report.hpp "#include \"transport/gossip/engine_parts.hpp\"\n")
 file(WRITE ${broken}/transport/gossip/rounds/pushes.cpp "if (with_.options.role) return;\n")
 file(WRITE ${broken}/include/hearsay/gossip/engine.hpp "#include \"transport/gossip/engine_parts.hpp\"\n")
 file(WRITE ${broken}/transport/membership/detector.cpp "#include <hearsay/gossip/engine.hpp>\n")
@@ -20,7 +21,7 @@ file(WRITE ${broken}/transport/node/node.cpp "#include \"transport/settings/host
 file(WRITE ${broken}/bindings/c/options.cpp "#include \"common/system.hpp\"\n")
 hearsay_test(layers_broken COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check ${broken})
 string(JOIN ".*" findings "low.hpp:1:" "crdt must not include this" "detector.cpp:1:" "membership must not include this"
-  "engine.cpp:1:" "gossip must not include this" "engine.cpp:2:" "from its caller" "origins.cpp:1:" "pushes.cpp:1:" "engine.hpp:1:"
-  "lan.cpp:1:" "fork.cpp:1:" "keys.cpp:1:" "database.cpp:1:"
+  "engine.cpp:1:" "gossip must not include this" "engine.cpp:2:" "from its caller" "origins.cpp:1:" "report.hpp:1:"
+  "pushes.cpp:1:" "engine.hpp:1:" "lan.cpp:1:" "fork.cpp:1:" "keys.cpp:1:" "database.cpp:1:"
   "inbox.cpp:1:" "main.cpp:1:" "node.cpp:1:" "options.cpp:1:" "system.cpp:1:")
 set_tests_properties(layers_broken PROPERTIES PASS_REGULAR_EXPRESSION "${findings}")

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/gossip/status/health.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,9 +8,12 @@
 #include <utility>
 #include <vector>
 
+#include "transport/gossip/status/report.hpp"
+
 namespace hearsay::gossip {
 
-std::vector<diagnosis> health_of(const engine_parts& node, const membership::members& members, instant now) {
+std::vector<diagnosis> health_of(const reported_parts& node, const membership::members& members,
+                                 instant now) {
   using subject = problem::subject;
   static constexpr duration long_lock =
       std::chrono::seconds(2);  // a shorter one is an ordinary read or update

@@ -9,8 +9,6 @@
 #include <string>
 #include <utility>
 
-#include "transport/gossip/status/health.hpp"
-
 namespace hearsay::gossip {
 namespace {
 
@@ -30,7 +28,8 @@ std::string version_of(const survey::record& known, const peer* remote) {
 /// Builds the list of members, and finds their problems.
 class member_report {
  public:
-  member_report(engine_parts& node, engine_status& to, instant now) : node_(node), to_(to), now_(now) {
+  member_report(const reported_parts& node, engine_status& to, instant now)
+      : node_(node), to_(to), now_(now) {
     const std::uint64_t wall = node.identity.wall();
     for (const saved_contacts::lost_peer& each : node.contacts.all_lost()) {
       if (!each.name.empty())
@@ -163,7 +162,7 @@ class member_report {
     to_.members.push_back(std::move(row));
   }
 
-  engine_parts& node_;
+  const reported_parts& node_;
   engine_status& to_;
   const instant now_;
   std::map<std::string, lost_member> lost_;
@@ -172,11 +171,11 @@ class member_report {
 
 }  // namespace
 
-engine_status status_of(engine_parts& node, const membership::members& members, instant now) {
+engine_status status_of(const reported_parts& node, const membership::members& members, instant now) {
   engine_status all{.ready = node.survey.is_ready(now)};
   for (diagnosis& each : health_of(node, members, now)) {
     // Nobody can mend these but by correcting the clock, which is a problem of its own until then.
-    if (each.kind != problem_kind::updates_set_aside || each.name != engine::members_name)
+    if (each.kind != problem_kind::updates_set_aside || each.name != node.members_name)
       all.add(std::move(each));
   }
   member_report others(node, all, now);

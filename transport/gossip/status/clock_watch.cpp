@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/gossip/clock_watch.hpp"
+#include "transport/gossip/status/clock_watch.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include "transport/gossip/limit_watch.hpp"
+#include "transport/gossip/status/limit_watch.hpp"
 
 #include <fmt/format.h>
 
