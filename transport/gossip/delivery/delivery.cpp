@@ -6,7 +6,6 @@
 
 #include <iterator>
 #include <set>
-#include <string_view>
 #include <utility>
 
 #include "transport/gossip/roles/rules.hpp"
@@ -85,57 +84,44 @@ std::size_t delivery::count_voters() const {
   return std::max<std::size_t>(voters, unsure && !with_.group->detector().is_leaf() ? 2 : 0);
 }
 
-// Returns false if a member has counted more voters than `most`: a confirmation can overtake the news that
-// members have joined. Its count may also include members that have left since, so this asks it again.
-bool delivery::check_voters(replica_id who, std::size_t most, instant now) {
-  const holders::holder& known = with_.holders.of(who);
-  if (known.voters <= most) return true;
-  if (known.next_question + delivery_pause <= now) wanted_.try_emplace(who);
-  return false;
+// The member has counted more voters than this node: a confirmation can overtake the news that members have
+// joined. Its count may also include members that have left since.
+void delivery::ask_for_recount(replica_id who, instant now) {
+  if (with_.holders.of(who).next_question + delivery_pause <= now) wanted_.try_emplace(who);
 }
 
-// A client and its server are the only two copies that it can count.
-void delivery::count_at_server(sync_wait& of, copy_count& result, instant now) {
-  result = {.wanted = of.copies == copy_count::majority ? 2 : of.copies, .voters = 2};
-  if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of) || !is_saved(*of.own)) return;
-  result.own = stays() ? 1 : 0;
-  const peer* const server =
-      with_.peers.latest([](const peer& each) { return each.attached == role::server; });
-  if (server != nullptr && with_.holders.holds(server->id, *of.own)) {
-    result.others = {server->id};
-    confirmed_ = std::max(confirmed_, of.own->writes);
+// `own` is null while some updates are in no batch.
+sync_facts delivery::facts_of_sync(std::size_t copies, const mark* own) const {
+  sync_facts is{.copies = copies, .saved = own != nullptr && is_saved(*own), .stays = stays()};
+  if (role_rules(with_.options).relies_on_server) {
+    is.voters = 2;
+    const peer* const server =
+        with_.peers.latest([](const peer& each) { return each.attached == role::server; });
+    if (is.saved && server != nullptr)
+      is.others = {{.id = server->id, .holds = with_.holders.holds(server->id, *own)}};
+    return is;
   }
-  result.enough = result.own + result.others.size() >= result.wanted;
-  if (!result.enough && server != nullptr) want(of, {server->id}, 1, {&*of.own}, now);
+  is.leaf = with_.group->detector().is_leaf();
+  if (copies == copy_count::majority) is.voters = count_voters();
+  if (own == nullptr) return is;
+  for (const replica_id who : with_.group->others()) {
+    const membership::member& each = *with_.group->known().find(who);
+    const holders::holder& known = with_.holders.of(who);
+    is.others.push_back({who, each.profile.name, with_.holders.holds(who, *own), each.is_leaf(),
+                         known.leaving == true, known.voters});
+  }
+  return is;
 }
 
 void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
-  if (!with_.group) return count_at_server(of, result, now);
-  const bool vote = of.copies == copy_count::majority;
-  const std::size_t voters = vote ? count_voters() : 0;
-  result = {.wanted = vote ? voters / 2 + 1 : of.copies, .voters = voters};
-  if (has_late_updates() || !with_.own.unsent().empty() || !take_mark(of)) return;
-  const group& members = *with_.group;
-  const bool saved = is_saved(*of.own);
-  const std::size_t itself = stays() && !(vote && members.detector().is_leaf()) ? 1 : 0;
-  result.own = saved ? itself : 0;
-  // A member that has restarted has two ids for a moment, but one disk.
-  std::set<std::string_view> names;
-  std::vector<replica_id> lacking;
-  for (const replica_id who : members.others()) {
-    const membership::member& each = *members.known().find(who);
-    if ((vote && each.is_leaf()) || with_.holders.of(who).leaving == true) continue;
-    if (!with_.holders.holds(who, *of.own)) {
-      lacking.push_back(who);
-    } else if ((!vote || check_voters(who, 2 * result.wanted - 1, now)) &&
-               names.insert(each.profile.name).second) {
-      result.others.push_back(who);
-    }
-  }
+  const bool marked = !has_late_updates() && with_.own.unsent().empty() && take_mark(of);
+  const sync_facts is = facts_of_sync(of.copies, marked ? &*of.own : nullptr);
+  sync_verdict verdict = judge_sync(is);
+  result = std::move(verdict.count);
+  for (const replica_id who : verdict.disagreeing) ask_for_recount(who, now);
   if (!result.others.empty()) confirmed_ = std::max(confirmed_, of.own->writes);
-  const std::size_t found = itself + result.others.size();
-  result.enough = saved && found >= result.wanted;
-  if (saved && !result.enough) want(of, std::move(lacking), result.wanted - found, {&*of.own}, now);
+  if (is.saved && !result.enough)
+    want(of, std::move(verdict.lacking), result.wanted - result.own - result.others.size(), {&*of.own}, now);
 }
 
 void delivery::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
@@ -178,56 +164,61 @@ void delivery::leave(instant now) {
 bool delivery::is_last_member(instant now) {
   const bool unheard = with_.seeds.unanswered() && !with_.written.origins.empty();
   if (!knows_members() || unheard || with_.group->misses_others()) return false;
-  const auto knows_more = [&, voters = with_.group->voters()](replica_id who) {
-    return !check_voters(who, voters, now);
-  };
-  return std::ranges::count_if(with_.group->others(), knows_more) == 0;
+  const std::size_t voters = with_.group->voters();
+  std::vector<replica_id> disagreeing = with_.group->others();
+  std::erase_if(disagreeing, [&](replica_id who) { return with_.holders.of(who).voters <= voters; });
+  for (const replica_id who : disagreeing) ask_for_recount(who, now);
+  return disagreeing.empty();
+}
+
+leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool last, instant now) const {
+  const last_wait& my = *leave_;
+  const duration probe = with_.options.members->probe_timeout;
+  leave_facts is{
+      .wanted = with_.options.members->handover_members, .last = last, .announced = my.handed_over};
+  std::vector<replica_id> holding;
+  for (const replica_id who : heirs) {
+    const bool holds = with_.holders.holds(who, *my.own);
+    if (holds) holding.push_back(who);
+    if (holds || (way_to(who) != nullptr && with_.holders.of(who).silent_since > now - probe)) ++is.answering;
+  }
+  is.holding = holding.size();
+  is.relayed_kept = all_kept(my.relayed, holding);
+  // Members that have been dead for long will hardly return within the timeout.
+  is.deserted = now >= my.begun + 2 * probe && with_.group->others().empty() && knows_members() &&
+                !with_.seeds.may_answer(true) && !with_.group->detector().recent_death(now);
+  is.bequeathing = with_.succession.is_ending();
+  is.asked = now < with_.inquiries.asked_at() + 4 * delivery_pause && now < my.moved + 2 * probe;
+  return is;
 }
 
 void delivery::proceed_leave(instant now) {
   last_wait& my = *leave_;
   group& members = *with_.group;
-  const membership::options& limits = *with_.options.members;
   members.leave();  // this node may have taken a new id
   // The list of members may come behind large objects.
   if (!knows_members() && members.others().empty() && with_.origins.beyond_vector()) progressed(now);
   my.over = my.deadline() <= now;
   if (my.over || !take_mark(my)) return;
-  const std::vector<replica_id> all = members.others();
   // Two members that leave together must not rely on each other, unless the whole cluster ends.
-  std::vector<replica_id> heirs = all;
-  if (!my.handed_over)
-    std::erase_if(heirs, [&](replica_id who) { return with_.holders.of(who).leaving == true; });
-  const bool last = heirs.empty() && (my.handed_over || is_last_member(now));
-  if (last) heirs = all;
-  std::vector<replica_id> holding;
-  // Silent members are skipped, because the time to leave could run out before they are declared dead.
-  std::size_t answering = 0;
-  for (const replica_id who : heirs) {
-    const bool holds = with_.holders.holds(who, *my.own);
-    if (holds) holding.push_back(who);
-    if (holds || (way_to(who) != nullptr && with_.holders.of(who).silent_since > now - limits.probe_timeout))
-      ++answering;
-  }
-  const std::size_t needed =
-      std::max<std::size_t>(std::min(limits.handover_members, answering), last || my.handed_over ? 0 : 1);
-  if (holding.size() < needed || (needed != 0 && !all_kept(my.relayed, holding))) {
-    // Members that have been dead for long will hardly return within the timeout.
-    my.over = all.empty() && knows_members() && !with_.seeds.may_answer(true) &&
-              !members.detector().recent_death(now) && now >= my.begun + 2 * limits.probe_timeout;
-    return want(my, std::move(heirs), needed, {&*my.own, &my.relayed}, now);
-  }
-  if (!holding.empty()) confirmed_ = std::max(confirmed_, my.own->writes);
+  std::vector<replica_id> heirs = members.others();
+  const auto leaves = [&](replica_id who) { return with_.holders.of(who).leaving == true; };
+  const bool last = !my.handed_over && std::ranges::all_of(heirs, leaves) && is_last_member(now);
+  if (!my.handed_over && !last) std::erase_if(heirs, leaves);
+  const leave_facts is = facts_of_leave(heirs, last, now);
+  const auto [step, needed] = judge_leave(is);
+  my.over = step == leave_step::give_up || step == leave_step::end;
+  if (step == leave_step::give_up) return;
+  if (step == leave_step::ask) return want(my, std::move(heirs), needed, {&*my.own, &my.relayed}, now);
+  if (is.holding != 0) confirmed_ = std::max(confirmed_, my.own->writes);
   with_.succession.on_delivered(now);
-  if (with_.succession.is_ending()) return;  // members take no tickets from a node that has left
-  if (std::exchange(my.handed_over, true)) {
-    // Members that leave at the same time may still need an answer.
-    my.over =
-        with_.inquiries.asked_at() + 4 * delivery_pause <= now || my.moved + 2 * limits.probe_timeout <= now;
-    return;
-  }
-  // The announcement comes last, because the other members drop this node as soon as they get it.
-  members.announce_leave(now);
+  if (step == leave_step::announce) announce_leave(my, now);
+}
+
+// The announcement is an update, too. So the wait begins again, for that update alone.
+void delivery::announce_leave(last_wait& my, instant now) {
+  my.handed_over = true;
+  with_.group->announce_leave(now);
   static_cast<wait&>(my) = begin(now);
   my.relayed = {};
   my.moved = now;
@@ -241,49 +232,56 @@ void delivery::stop(std::optional<duration> timeout, bool for_good, instant now)
   stop_ = begin_last(limit, limit, now);
 }
 
+stop_facts delivery::facts_of_stop(const std::vector<replica_id>& heirs, instant now) const {
+  const last_wait& my = *stop_;
+  if (!my.own) return {.marked = false};
+  const mark& own = *my.own;
+  stop_facts is{.empty = own.batches.empty() && my.relayed.batches.empty(), .peers = heirs.size()};
+  std::vector<replica_id> staying;
+  for (const replica_id who : heirs) {
+    const peer& each = *with_.peers.find(who);
+    is.heard |=
+        each.answers_inquiries.has_value() && !each.closed && each.last_heard + stop_patience > my.begun;
+    if (!with_.holders.holds(who, own)) continue;
+    if (with_.holders.of(who).leaving == true) ++is.ending;
+    if (with_.holders.of(who).leaving == false) staying.push_back(who);
+  }
+  is.staying = staying.size();
+  is.relayed_kept = all_kept(my.relayed, staying);
+  is.confirmed = confirmed_ >= own.writes;
+  is.probably_safe = (with_.options.storage && is_saved(own)) || with_.holders.shown() >= own.writes;
+  is.seed_soon = with_.seeds.may_answer();
+  is.seed_later = with_.seeds.may_answer(true);
+  is.left = left(now) && leave_->own && leave_->own->writes == own.writes;
+  is.handed_over = handed_over();
+  is.published = with_.own.published();
+  is.bequeathing = with_.succession.is_ending();
+  return is;
+}
+
 void delivery::proceed_stop(instant now) {
   last_wait& my = *stop_;
   const bool marked = take_mark(my);
-  std::vector<replica_id> heirs, holding;
-  bool all_hold = marked, heard = false;
   // A peer that refuses connections may be restarting. Only a timeout of the program waits for that.
-  const bool patient =
+  const bool awaits_restarts =
       stop_has_timeout_ && std::max(confirmed_, with_.holders.shown()) < with_.written.number;
+  std::vector<replica_id> heirs;
   for (const auto& [endpoint, each] : with_.peers.all()) {
-    if (each.id == replica_id{} || (each.closed && !each.failure.empty() && !patient)) continue;
-    heirs.push_back(each.id);
-    heard |= each.answers_inquiries.has_value() && !each.closed && each.last_heard + stop_patience > my.begun;
-    const bool holds = marked && with_.holders.holds(each.id, *my.own);
-    all_hold &= holds && with_.holders.of(each.id).leaving == true;
-    if (holds && with_.holders.of(each.id).leaving == false) holding.push_back(each.id);
+    const bool refuses = each.closed && !each.failure.empty();
+    if (each.id != replica_id{} && (!refuses || awaits_restarts)) heirs.push_back(each.id);
   }
-  // If all peers end as well, nobody else can take the updates.
-  if (!holding.empty() || (all_hold && !heirs.empty())) confirmed_ = std::max(confirmed_, my.own->writes);
-  const bool at_stake = !marked || confirmed_ < my.own->writes;
+  const stop_verdict verdict = judge_stop(facts_of_stop(heirs, now));
+  if (verdict.confirmed) confirmed_ = std::max(confirmed_, my.own->writes);
+  if (verdict.settled) with_.succession.on_delivered(now);
   if (!stop_has_timeout_) {
-    const bool safe =
-        marked && ((with_.options.storage && is_saved(*my.own)) || with_.holders.shown() >= my.own->writes);
-    // A distant seed needs several round trips for its hello.
-    my.patience = at_stake && (!safe || heard || with_.seeds.may_answer()) ? stop_patience : stop_courtesy;
-    if (!at_stake) my.limit = std::min(my.limit, now + stop_patience);
+    my.patience = verdict.patient ? stop_patience : stop_courtesy;
+    if (verdict.confirmed) my.limit = std::min(my.limit, now + stop_patience);
   }
-  const bool tried = marked && left(now) && leave_->own && leave_->own->writes == my.own->writes &&
-                     (!at_stake || !handed_over());
-  const bool nothing = marked && my.own->batches.empty() && my.relayed.batches.empty();
-  const bool delivered = !holding.empty() && all_kept(my.relayed, holding);
-  const bool ends = tried || nothing || delivered || (all_hold && !with_.seeds.may_answer(at_stake));
-  if (ends) with_.succession.on_delivered(now);
-  if (ends && with_.succession.is_ending() && !stop_has_timeout_) my.patience = stop_patience;
-  const bool done = ends && with_.own.published() && !with_.succession.is_ending();
-  if (done && !heirs.empty() && std::exchange(stop_leaves_, false)) {
+  if (verdict.done && !heirs.empty() && std::exchange(stop_leaves_, false)) {
     with_.group->leave();
-    with_.group->announce_leave(now);
-    static_cast<wait&>(my) = begin(now);
-    my.relayed = {};
-    my.moved = now;
-    return;
+    return announce_leave(my, now);
   }
-  my.over = my.deadline() <= now || done;
+  my.over = my.deadline() <= now || verdict.done;
   if (my.over) say_farewell();
   next_ = std::min(next_, my.deadline());
   if (marked && !my.over) want(my, std::move(heirs), 1, {&*my.own, &my.relayed}, now);

@@ -23,6 +23,7 @@
 #include "transport/gossip/delivery/holders.hpp"
 #include "transport/gossip/delivery/inquiries.hpp"
 #include "transport/gossip/delivery/succession.hpp"
+#include "transport/gossip/delivery/verdicts.hpp"
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/origins.hpp"
@@ -36,8 +37,8 @@
 
 namespace hearsay::gossip {
 
-/// Decides when `sync`, `leave` and `stop` end, and what they report. Each takes a `mark` of the updates so
-/// far, and waits until enough `holders` have it. docs/internals/confirmations.md has the rules.
+/// Runs the waits of `sync`, `leave` and `stop`. Each takes a `mark` of the updates so far, and asks the
+/// `holders` until a function of verdicts.hpp finds that enough of them have it.
 ///
 /// > A copy counts only if its holder has said that it keeps the updates. No decision rests on statistics.
 class delivery {
@@ -144,13 +145,16 @@ class delivery {
   bool is_saved(const mark& updates) const;
   bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
   std::size_t count_voters() const;
-  bool check_voters(replica_id who, std::size_t most, instant now);
+  void ask_for_recount(replica_id who, instant now);
   bool is_last_member(instant now);
-  void count_at_server(sync_wait& of, copy_count& result, instant now);
+  sync_facts facts_of_sync(std::size_t copies, const mark* own) const;
+  leave_facts facts_of_leave(const std::vector<replica_id>& heirs, bool last, instant now) const;
+  stop_facts facts_of_stop(const std::vector<replica_id>& heirs, instant now) const;
   void count_copies(sync_wait& of, copy_count& result, instant now);
   void proceed_roll(roll_wait& of, roll_call& call, instant now);
   void proceed_leave(instant now);
   void proceed_stop(instant now);
+  void announce_leave(last_wait& my, instant now);
   void say_farewell();
   void want(const wait& of, std::vector<replica_id> from, std::size_t count, std::vector<const mark*> marks,
             instant now);
