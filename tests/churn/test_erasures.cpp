@@ -312,6 +312,23 @@ TEST_CASE("a job that only writes and ends learns of an erasure from older peers
   CHECK(all.value(0) == 1);
 }
 
+TEST_CASE("a write follows those of the process before it, although its clock is behind an erasure") {
+  site all(false);
+  all.cut({site::job});
+  all[0].erase("hits", all.now());
+  all.run_for(100ms);
+  all.restart(site::job, all.options);
+  all.count(site::job, "first");
+  all.run_for(100ms);
+  all.clock_of(site::job).offset = -1'000;
+  all.restart_with_data(site::job, all.options);
+  all.count(site::job, "second");
+  all.heal();
+  all.run_for(1min);
+  CHECK(all.value(0, "first") == 1);
+  CHECK(all.value(0, "second") == 1);
+}
+
 TEST_CASE("a new node reports no erasure of a name that it has never had") {
   site all(false);
   all.count(0);

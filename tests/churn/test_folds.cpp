@@ -149,6 +149,39 @@ void relay(site& all, const Message& body) {
   REQUIRE(all[0].receive(frame, all.now()) == hearsay::wire::fault::none);
 }
 
+TEST_CASE("a copy does not wait for an entry that its peer has folded meanwhile") {
+  site all(false, {.chunk_bytes = 200});
+  all.run_jobs(40);
+  for (int key = 0; key < 200; ++key)
+    all.update<counters>(0, "large", [&](auto& map, auto& me) { map.increment(me, std::to_string(key)); });
+  all.run_for(10s);
+  gossip::engine& fresh = all.restart_without_disk(site::job, {.seeds = {"n0"}});
+
+  // Node 0 gets a late batch of an origin that it has folded and forgotten. It names that batch in one answer
+  // in the middle of the comparison, and then learns that its fold covers the batch.
+  const hearsay::dot late{hearsay::replica_id{7}, 1};
+  bool named = false;
+  all.on_frame = [&](std::size_t, std::size_t, const hearsay::bytes& bytes) {
+    const auto [frame, fault] = hearsay::wire::open(bytes, hearsay::wire::cluster_tag("hearsay"), {});
+    if (gossip::kind{frame.kind} != gossip::kind::fetch) return;
+    const auto asked = gossip::read<gossip::fetch>(frame.body, {});
+    named = asked.claims && asked.strays != 0 && !asked.questions.empty();
+    if (!named) return;
+    gossip::exchange batches;
+    batches.runs.push_back({late.by, late.counter, {gossip::encode_batch({}, late)}});
+    relay(all, batches);
+  };
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return named; }));
+  all.on_frame = {};
+  gossip::fold cover{.by = all[0].versions().folds(), .entries = {{late.by, late.counter}}};
+  cover.check = gossip::checksum(hearsay::wire::encode(cover));
+  relay(all, cover);
+  REQUIRE(all[0].versions().at(late.by) == 0);
+
+  CHECK(all.run_until(all.now() + 5s, [&] { return fresh.caught_up(); }));
+  CHECK(all.value(site::job) == 40);
+}
+
 TEST_CASE("a node folds idle origins that it has never met once there are 1,024") {
   site all(false);
   const std::uint64_t origins = GENERATE(1'023U, 1'024U);

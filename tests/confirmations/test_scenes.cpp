@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Cases that the storms do not reach, because they need days, wrong clocks or certain links.
+#include <hearsay/gossip/inquiry.hpp>
+#include <hearsay/gossip/message.hpp>
+
 #include "tests/catch.hpp"
 #include "tests/confirmations/tokens.hpp"
 
@@ -128,6 +131,45 @@ TEST_CASE("two members that leave together are not the last ones if one of them 
   all[0].leave(all.now());
   all.write(1, set, 1);
   CHECK_FALSE(all.leave(1));
+}
+
+TEST_CASE("a new node can leave although the peer that it has asked for the data has ended") {
+  members all(2, {.log_bytes = 0});  // a new node has to copy the objects
+  all.options.log_bytes = 1 << 20;
+  all.set({.latency_min = 150ms, .latency_max = 150ms});  // its retries take longer than `leave_timeout`
+  gossip::engine& fresh = all.add(all.options);
+  REQUIRE(all.run_until(all.now() + 5s, [&] { return fresh.transferring(); }));
+  const std::size_t asked = fresh.copies_from() == all[0].self().id() ? 0 : 1;
+  all.crash(asked);
+  all.write(2, set, 1);
+  CHECK(all.leave(2));
+  CHECK(all.read(1 - asked, set) == token_set{1});
+}
+
+TEST_CASE("a late version vector keeps what a new mirror has confirmed") {
+  members all(1);
+  const hearsay::replica_id keeper = all[0].self().id();
+  all.write(0, set, 1);
+  REQUIRE(all.sync(0, 1));
+  all.cut({1});
+  all.options.mirror = true;
+  all.add(all.options);
+  gossip::engine& mirror = all.restart_without_disk(1, all.options);
+  const auto deliver = [&]<class Body>(const Body& body) {
+    namespace wire = hearsay::wire;
+    const auto kind = static_cast<std::uint8_t>(Body::id);
+    mirror.receive(wire::seal(kind, wire::cluster_tag("hearsay"), keeper, wire::encode(body)), all.now());
+  };
+
+  // The inquiry about the write overtakes the vector from before the keeper's first batch.
+  deliver(gossip::hello{sim::cluster::name(0), true});
+  deliver(gossip::inquiry{
+      .number = 1, .asker = keeper, .holder = mirror.self().id(), .batches = {{keeper, all[0].sealed()}}});
+  REQUIRE(mirror.stats().frames_out[static_cast<std::size_t>(gossip::kind::confirmation)] == 1);
+  deliver(gossip::full_vector{static_cast<std::uint8_t>(gossip::wish::request), {}, {}});
+  all.heal();
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return mirror.caught_up(); }));
+  CHECK(all.read(1, set) == token_set{1});
 }
 
 TEST_CASE("sync covers the writes of earlier processes that the members have forgotten") {

@@ -142,6 +142,34 @@ TEST_CASE_METHOD(one_server, "a server gets the later batches of an origin that 
   CHECK(all.run(20s, [&] { return bob.items().contains("late"); }));
 }
 
+TEST_CASE_METHOD(one_server, "a reader with a fold that its restored server lacks lets the space sleep") {
+  const auto make_fold = [&] {
+    device& writer = joined();
+    for (int i = 0; i < 40; ++i) {
+      writer.crash();
+      writer.start();
+      writer.count(1);
+      REQUIRE(writer.sync());
+    }
+    writer.crash();
+    all.run(10s);
+  };
+  const device& reader = joined({"bob", "list", right::read});
+  make_fold();  // the restored server will offer this one, which the reader has replaced by the next
+  const auto backup = server.disk.all;
+  make_fold();
+  REQUIRE(!reader.engine->versions().folds().empty());
+  server.crash();
+  server.disk.all = backup;
+  server.start();
+
+  all.run(5min);
+  const std::uint64_t loads = stats().loads;
+  all.run(5min);
+  CHECK(stats().loads == loads);
+  CHECK(stats().loaded == 1);
+}
+
 TEST_CASE("a space is not loaded again before the disk has its last writes") {
   one_server with({.space_bytes = 5000});
   device &ann = with.joined(), &bob = with.joined({"bob"});
