@@ -8,6 +8,7 @@
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
 #include "tests/seeds.hpp"
+#include "transport/sim/oracle_view.hpp"
 
 namespace document_storm_test {
 
@@ -29,9 +30,26 @@ TEST_CASE("documents and trees lose nothing in a storm", "[oracle]") {
     INFO("replay: " << sim::replay(seed));
     CHECK_NOTHROW(oracle.run(seed));
   }
-  // In these, a node removes an erased sum while an update erases its element.
-  for (const std::uint64_t seed : {105u, 525u}) CHECK_NOTHROW(oracle.run(seed));
   CHECK(oracle.totals().updates > 0);
+}
+
+TEST_CASE("the oracle lets a node remove an erased sum while an update erases its element", "[oracle]") {
+  using state = sim::detail::state_of<document>;
+  const auto object = sim::detail::subject_of<document>("document", random_change<document>);
+  sim::detail::history past(object);
+  const auto note = [&](document delta) { past.add({.delta = state::make(std::move(delta))}, {}); };
+  replica me(replica_id{1});
+  document written;
+  note(written.set(me, "/rows", nlohmann::json::array({{{"title", "pie"}}})));
+  note(written.set(me, "/rows/0/votes", as_counter()));
+  note(written.increment(me, "/rows/0/votes", 5));
+  note(written.erase(me, "/rows/0/votes"));
+  const auto shown = state::make(written);
+  REQUIRE(shown->absorb(*shown->removal_of_sums()));
+  note(written.erase(me, "/rows/0"));  // the node lacks this update
+
+  REQUIRE_FALSE(past.accept_tidying(*shown, 0, 0));
+  CHECK_NOTHROW(sim::detail::view(past, 0, {}, "").check({shown, {}}, 0, 0));
 }
 
 }  // namespace document_storm_test

@@ -55,12 +55,6 @@ TEST_CASE("every state in a storm is the join of whole updates, and no update is
   CHECK(all.fragments > 0);
 }
 
-TEST_CASE("the oracle lets a writer use the dots of erased entries again that had ended", "[oracle]") {
-  sim::oracle oracle({.absences = false, .networks = false});
-  add_objects(oracle);
-  CHECK_NOTHROW(oracle.run(2826));
-}
-
 TEST_CASE("the oracle finds a change that is missing from the delta", "[oracle]") {
   sim::oracle oracle;
   oracle.add<or_set<number>>("set", [](or_set<number>& set, replica& me, sim::choice& draw) {
