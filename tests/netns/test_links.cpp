@@ -9,8 +9,6 @@
 #include <numeric>
 #include <sstream>
 
-#include <hearsay/membership/options.hpp>
-
 #include "tests/catch.hpp"
 #include "tests/paths.hpp"
 #include "tests/process/process.hpp"
@@ -125,7 +123,7 @@ class network {
           event.from = i;
           parts >> at >> event.what >> event.whom >> event.alive;
           event.at = milliseconds(at);
-          seen_[i] = {event.alive, event.at};
+          seen_[i] = event.alive;
           events.push_back(std::move(event));
         }
       }
@@ -141,11 +139,7 @@ class network {
     return last != events.rend() && last->whom == 0;
   }
   bool all_see(std::size_t alive) const {
-    return std::ranges::all_of(seen_, [&](const auto& each) { return each.first == alive; });
-  }
-  /// The time of the latest event that any node has reported.
-  milliseconds since() const {
-    return std::ranges::max(seen_, {}, [](const auto& each) { return each.second; }).second;
+    return std::ranges::all_of(seen_, [&](std::size_t each) { return each == alive; });
   }
   std::string text() const {
     std::string all;
@@ -164,7 +158,7 @@ class network {
   std::string hub_id_;
   std::vector<std::unique_ptr<process>> nodes_;
   std::vector<std::string> ids_;
-  std::vector<std::pair<std::size_t, milliseconds>> seen_;  // number seen alive, time of the last event
+  std::vector<std::size_t> seen_;  // how many members each node sees alive
 };
 
 std::vector<std::size_t> all_but(std::vector<std::size_t> some) {
@@ -201,48 +195,34 @@ TEST_CASE("a node with a single working link does not cause false deaths among o
   }
 }
 
-TEST_CASE("after a partition heals, its halves see each other within 3 s", "[netns]") {
+// tests/unit/membership checks how soon this and the next case happen, in virtual time.
+TEST_CASE("after a partition heals, its halves see each other", "[netns]") {
   network all(size);
   std::vector<std::size_t> half(size / 2);
   std::iota(half.begin(), half.end(), size / 2);
   all.move(half, "other");
-  const auto apart = now();
   if (nightly()) all.within(60s);
   INFO(all.text());
   REQUIRE(all.within(30s, [&] { return all.all_see(size / 2); }));
-  const auto split = all.since() - apart;
   all.events.clear();
   all.move(half, "one");
-  const auto healed = now();
   const bool whole = all.within(60s, [&] { return all.all_see(size); });
-  const auto took = all.since() - healed;
-  fmt::print("two halves: apart after {} ms, together after {} ms{}\n", split.count(), took.count(),
-             whole ? "" : ", incomplete");
   INFO(all.text());
   CHECK(whole);
-  CHECK(took <= 3s);
 }
 
-TEST_CASE("a peer to which sending fails is suspect within two probe intervals", "[netns]") {
-  for (int i = 0; i < (nightly() ? 20 : 2); ++i) {
-    network all(2);
-    REQUIRE(all.within(30s, [&] { return all.healthy(0); }));
-    all.events.clear();
-    all.block(0, {1});
-    const auto cut = now();
-    const auto suspects = [&] {
-      return std::ranges::find_if(all.events, [](const member_event& each) {
-        return each.from == 0 && each.whom == 1 && each.what == "suspected";
-      });
-    };
-    INFO(all.text());
-    REQUIRE(all.within(10s, [&] { return suspects() != all.events.end(); }));
-    const auto took = suspects()->at - cut;
-    fmt::print("sending fails: suspect after {} ms\n", took.count());
-    const hearsay::membership::options defaults;
-    // At most one interval until the next probe, and its timeout. The 100 ms allow for a slow machine.
-    CHECK(took <= defaults.probe_interval + defaults.probe_timeout + 100ms);
-  }
+TEST_CASE("a peer to which sending fails becomes suspect", "[netns]") {
+  network all(2);
+  REQUIRE(all.within(30s, [&] { return all.healthy(0); }));
+  all.events.clear();
+  all.block(0, {1});
+  const bool suspected = all.within(10s, [&] {
+    return std::ranges::any_of(all.events, [](const member_event& each) {
+      return each.from == 0 && each.whom == 1 && each.what == "suspected";
+    });
+  });
+  INFO(all.text());
+  CHECK(suspected);
 }
 
 TEST_CASE("a large set reaches a node over a slow link, and nobody is declared dead meanwhile", "[netns]") {
