@@ -6,6 +6,7 @@ endif()
 set(parts 4)
 math(EXPR last "${parts} - 1")
 foreach(part RANGE ${last})
-  hearsay_add_test(every_type_${part} ${optimized} SOURCES test_every_type.cpp ../memory.cpp LIBS hearsay::laws hearsay::document)
+  hearsay_add_test(every_type_${part} ${optimized} SOURCES test_every_type.cpp ../memory.cpp ${PROJECT_SOURCE_DIR}/transport/sim/seeds.cpp
+                   LIBS hearsay::laws hearsay::document)
   target_compile_definitions(every_type_${part} PRIVATE PART=${part} PARTS=${parts})
 endforeach()

@@ -22,6 +22,7 @@
 #include "tests/golden/golden.hpp"
 #include "tests/memory.hpp"
 #include "tests/scaled_laws.hpp"
+#include "tests/seeds.hpp"
 #include "tests/types/types.hpp"
 #include "tests/unit/crdt/asking.hpp"
 #include "tests/unit/wire/allocations.hpp"
@@ -124,7 +125,7 @@ TEMPLATE_LIST_TEST_CASE("every type: the laws hold in all small histories", "[la
 
 TEMPLATE_LIST_TEST_CASE("every type: a comparison with another state yields their join", "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 1; seed <= testing::scaled(100u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(100)) {
     CAPTURE(seed);
     const auto states = random_states<T>(seed);
     REQUIRE(crdt_test::after_asking(states[0], states[1], 2 + seed % 3, 1 + seed % 2 * 100) ==
@@ -146,7 +147,7 @@ TEMPLATE_LIST_TEST_CASE("every type: an update notices all changes, merges and a
   using T = typename TestType::type;
   static_assert(reports_changes<T>);
   auto alice = replica_with_id(98), bob = replica_with_id(99);
-  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(200)) {
     CAPTURE(seed);
     auto choices = laws::source::random(seed);
     choices.elements(10);
@@ -180,7 +181,7 @@ TEMPLATE_LIST_TEST_CASE("every type: the dots of deltas stand for their join", "
   CHECK(detail::sliceable<T> == detail::causal_type<T>);
   if constexpr (detail::sliceable<T>) {
     auto alice = replica_with_id(98);
-    for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
+    for (const std::uint64_t seed : testing::scaled_seeds(200)) {
       CAPTURE(seed);
       auto choices = laws::source::random(seed);
       choices.elements(10);
@@ -199,7 +200,7 @@ TEMPLATE_LIST_TEST_CASE("every type: the dots of deltas stand for their join", "
 TEMPLATE_LIST_TEST_CASE("every type: a merge without a result still tells whether it has changed the state",
                         "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 0; seed < testing::scaled(100u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(100)) {
     CAPTURE(seed);
     const std::vector<T> states = random_states<T>(seed);
     T state = states.front();
@@ -229,7 +230,7 @@ TEMPLATE_LIST_TEST_CASE("every type: states survive a round trip through every a
   using T = typename TestType::type;
   crdt_test::check_round_trips(T{});
   crdt_test::check_round_trips(TestType::sample());
-  for (std::uint64_t seed = 0; seed < testing::scaled(30u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(30)) {
     CAPTURE(seed);
     for (const T& x : random_states<T>(seed)) crdt_test::check_round_trips(x);
   }
@@ -290,7 +291,7 @@ TEMPLATE_LIST_TEST_CASE("every type: copies are independent, and a moved-from st
 
 TEMPLATE_LIST_TEST_CASE("every type: the fingerprint differs after each change", "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 1; seed <= testing::scaled(60u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(60)) {
     CAPTURE(seed);
     const auto states = random_states<T>(seed);
     auto choices = laws::source::random(seed);
@@ -312,7 +313,7 @@ TEMPLATE_LIST_TEST_CASE("every type: the fingerprint differs after each change",
 TEMPLATE_LIST_TEST_CASE("every type: a failed allocation leaves a valid state", "", listed) {
   using T = typename TestType::type;
   std::size_t failures = 0;
-  for (std::uint64_t seed = 1; seed <= testing::scaled(60u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(60)) {
     CAPTURE(seed);
     const auto states = random_states<T>(seed, 10);
     const T &before = states[0], &other = states[1];
@@ -356,7 +357,7 @@ TEMPLATE_LIST_TEST_CASE("every type: a failed allocation leaves a valid state", 
 
 TEMPLATE_LIST_TEST_CASE("every type: forgetting expired writers changes no value", "", listed) {
   using T = typename TestType::type;
-  for (std::uint64_t seed = 1; seed <= testing::scaled(300u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(300)) {
     CAPTURE(seed);
     const T before = random_states<T>(seed).front();
     const auto gone = [](replica_id by) { return by.value <= 2; };

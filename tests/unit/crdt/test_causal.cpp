@@ -7,7 +7,7 @@
 #include <hearsay/crdt/causal.hpp>
 #include <hearsay/crdt/detail/stores/dot_map.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace causal_test {
@@ -230,7 +230,7 @@ struct history {
 
 template <class Key, class Payload, class MakeKey, class MakePayload>
 void check_histories(std::uint64_t seeds, MakeKey make_key, MakePayload make_payload) {
-  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(seeds)) {
     CAPTURE(seed);
     choices choose(seed);
     history<Key, Payload> world;

@@ -8,7 +8,7 @@
 
 #include <hearsay/crdt/causal_context.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace causal_context_test {
@@ -100,7 +100,7 @@ TEST_CASE("a gap adds an interval until it is filled") {
 }
 
 TEST_CASE("contexts behave like naive sets of dots") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(300U); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(300)) {
     CAPTURE(seed);
     choices choose(seed);
     const auto [x, naive_x] = some(choose);

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 #include "tests/unit/crdt/orders.hpp"
 
@@ -207,7 +207,7 @@ namespace {
 // another replica lacks.
 template <class T>
 void check_histories(const std::function<void(T&, replica&, crdt_test::choices&)>& write) {
-  for (std::uint64_t seed = 0; seed < testing::scaled(30u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(30)) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     std::vector<replica> writers;

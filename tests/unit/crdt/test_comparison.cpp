@@ -10,7 +10,7 @@
 #include <hearsay/wire.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/asking.hpp"
 
 namespace comparison_test {
@@ -22,7 +22,7 @@ namespace {
 
 template <class T, class Change>
 void check(const Change& change) {
-  for (std::uint64_t seed = 1; seed <= testing::scaled(300u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(300)) {
     CAPTURE(type_name<T>(), seed);
     std::mt19937_64 random(seed);
     const auto below = [&](std::uint64_t n) { return random() % n; };

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 #include "tests/unit/crdt/orders.hpp"
 
@@ -166,7 +166,7 @@ TEST_CASE("random histories of counters by key lose nothing, and bring nothing b
     counts state{};
     std::set<std::size_t> seen{};
   };
-  for (std::uint64_t seed = 0; seed < testing::scaled(3'000u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(3'000)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const auto below = [&](std::size_t n) { return random() % n; };

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace deadline_test {
@@ -59,7 +59,7 @@ TEST_CASE("whatever the clocks, an extended entry stays, and all replicas remove
     counter_map<std::string> counts{};
   };
   constexpr std::uint64_t unit = 1'000, start = 1'000'000;
-  for (std::uint64_t seed = 0; seed < testing::scaled(3'000u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(3'000)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const auto below = [&](std::uint64_t n) { return random() % n; };

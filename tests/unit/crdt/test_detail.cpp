@@ -14,7 +14,7 @@
 #include <hearsay/crdt/detail/slot_table.hpp>
 #include <hearsay/crdt/detail/stores/dot_index.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace detail_test {
@@ -44,7 +44,7 @@ TEST_CASE("boxed values are copied deeply, and equal by value") {
 }
 
 TEST_CASE("a slot table keeps every value at its number") {
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+  for (const std::uint64_t seed : testing::seeds(20, 20)) {
     CAPTURE(seed);
     choices choose(seed);
     slot_table<std::string> table;
@@ -135,7 +135,7 @@ void check_dots(const dot_index& index, const std::map<dot, slot_number>& model,
 }  // namespace
 
 TEST_CASE("a dot index finds the slots of dots") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(60U); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(60)) {
     CAPTURE(seed);
     choices choose(seed);
     dot_index index;
@@ -206,7 +206,7 @@ struct numbered {
 
 template <class Entry, class Make>
 void check_keys(Make make, std::uint64_t seeds = 20, std::uint64_t keys = 100, std::uint64_t steps = 500) {
-  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(seeds)) {
     CAPTURE(seed);
     choices choose(seed);
     slot_table<Entry> table;

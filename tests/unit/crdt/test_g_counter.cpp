@@ -6,6 +6,7 @@
 
 #include <hearsay/crdt/g_counter.hpp>
 
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace g_counter_test {
@@ -83,7 +84,7 @@ TEST_CASE("a value above 2^64 - 1 is refused, and the counter is unchanged") {
 }
 
 TEST_CASE("counters behave like naive ones, in any order of delivery") {
-  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+  for (const std::uint64_t seed : testing::seeds(200, 200)) {
     CAPTURE(seed);
     choices choose(seed);
     using model = std::map<std::uint64_t, std::uint64_t>;

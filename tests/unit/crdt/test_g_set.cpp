@@ -9,7 +9,7 @@
 
 #include <hearsay/crdt/g_set.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace g_set_test {
@@ -53,7 +53,7 @@ std::uint8_t octet(std::uint64_t i) { return static_cast<std::uint8_t>(i); }
 
 template <class T>
 void check_histories(T (*element)(std::uint64_t)) {
-  for (std::uint64_t seed = 0; seed < testing::scaled(100U); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(100)) {
     CAPTURE(seed);
     choices choose(seed);
     const auto alphabet = 1 + choose.below(seed % 2 == 0 ? 3 : 60);

@@ -10,6 +10,7 @@
 
 #include <hearsay/crdt/lexicographic.hpp>
 
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace lexicographic_test {
@@ -114,7 +115,7 @@ TEST_CASE("dots start again after an advance, and are not confused with earlier 
     deltas.push_back(a.update([&](auto& set) { return set.remove(alice, "y" + std::to_string(day)); }));
     if (day != 3) deltas.push_back(a.advance([&](auto& first) { return first.raise(alice, day); }));
   }
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+  for (const std::uint64_t seed : testing::seeds(100, 100)) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     std::shuffle(deltas.begin(), deltas.end(), choose.engine());
@@ -153,7 +154,7 @@ TEST_CASE("the second component is not split up because the first one fills a pa
 }
 
 TEST_CASE("the parts of a pair are complete while it changes and advances") {
-  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+  for (const std::uint64_t seed : testing::seeds(300, 300)) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     auto alice = replica_with_id(1), bob = replica_with_id(2);

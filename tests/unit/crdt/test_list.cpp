@@ -9,7 +9,7 @@
 #include <hearsay/crdt/list.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 #include "tests/unit/crdt/orders.hpp"
 
@@ -41,7 +41,7 @@ TEST_CASE("list: the example in the header") {
 }
 
 TEST_CASE("list: one writer sees the same as with a std::vector") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(50u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(50)) {
     CAPTURE(seed);
     choices choose(seed);
     auto me = replica_with_id(1);
@@ -100,7 +100,7 @@ TEST_CASE("list: an element that two people move at once is there once") {
 }
 
 TEST_CASE("list: what two people insert in a row at one place stays together") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(100u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(100)) {
     CAPTURE(seed);
     auto alice = replica_with_id(1000 + seed), bob = replica_with_id(2000 + seed);
     words here;
@@ -146,7 +146,7 @@ TEST_CASE("list: places stay short where people insert and move again and again 
 }
 
 TEST_CASE("list: apply returns the steps from the old list to the new one") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(300u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(300)) {
     CAPTURE(seed);
     choices choose(seed);
     std::vector<replica> writers;

@@ -7,7 +7,7 @@
 
 #include <hearsay/crdt/lww_map.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace lww_map_test {
@@ -152,7 +152,7 @@ TEST_CASE("an erase wins over every older put, even if that arrives later") {
 
 TEST_CASE("tombstones from before a time can be forgotten, and nothing else changes") {
   using map = lww_map<std::uint64_t, int>;
-  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(200)) {
     CAPTURE(seed);
     choices choose(seed);
     auto now = std::make_shared<std::uint64_t>(1000);
@@ -190,7 +190,7 @@ TEST_CASE("a write that needs a timestamp beyond the last one is refused, and th
 }
 
 TEST_CASE("a merge that moves its argument has the same result") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(50u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(50)) {
     CAPTURE(seed);
     choices choose(seed);
     auto now = std::make_shared<std::uint64_t>(1000);

@@ -10,7 +10,7 @@
 
 #include <hearsay/crdt/lww_map.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace lww_map_model_test {
@@ -33,7 +33,7 @@ struct operation {
 template <class K>
 void check_histories(std::uint64_t seeds, K (*key)(std::uint64_t)) {
   using map = lww_map<K, std::uint64_t>;
-  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(seeds)) {
     CAPTURE(seed);
     choices choose(seed);
     const auto count = 2 + choose.below(3);

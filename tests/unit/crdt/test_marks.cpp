@@ -9,6 +9,7 @@
 #include <hearsay/crdt.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace marks_test {
@@ -84,7 +85,7 @@ TEST_CASE("marks merge as in the examples of Peritext") {
 }
 
 TEST_CASE("marks agree with a model in which each character has its own") {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+  for (const std::uint64_t seed : testing::seeds(100, 100)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const auto below = [&](std::size_t n) { return static_cast<std::size_t>(random() % n); };

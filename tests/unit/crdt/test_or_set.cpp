@@ -8,7 +8,7 @@
 
 #include <hearsay/crdt/or_set.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace or_set_test {
@@ -147,7 +147,7 @@ struct replica_model {
 
 template <class T>
 void check_histories(std::uint64_t seeds, const std::function<T(std::uint64_t)>& element) {
-  for (std::uint64_t seed = 0; seed < testing::scaled(seeds); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(seeds)) {
     CAPTURE(seed);
     choices choose(seed);
     const auto count = 2 + choose.below(3);

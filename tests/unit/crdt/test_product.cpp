@@ -9,7 +9,7 @@
 
 #include <hearsay/crdt/product.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace product_test {
@@ -202,7 +202,7 @@ TEST_CASE("the parts of a product go from field to field, at every depth") {
 }
 
 TEST_CASE("the parts of a product are complete while all fields change") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(200)) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     auto alice = replica_with_id(1), bob = replica_with_id(2);

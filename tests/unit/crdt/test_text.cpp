@@ -15,7 +15,7 @@
 #include <hearsay/laws.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 #include "tests/unit/crdt/orders.hpp"
 
@@ -180,7 +180,7 @@ TEST_CASE("text: an editor that counts in UTF-16 gets steps in UTF-16") {
 }
 
 TEST_CASE("text: apply returns the steps from the old text to the new one") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(300u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(300)) {
     CAPTURE(seed);
     choices choose(seed);
     std::vector<replica> writers;
@@ -206,7 +206,7 @@ TEST_CASE("text: apply returns the steps from the old text to the new one") {
 }
 
 TEST_CASE("text: old tombstones are removed, and text that depends on none of them stays in its place") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(200)) {
     CAPTURE(seed);
     choices choose(seed);
     auto alice = replica_with_id(1), bob = replica_with_id(2);
@@ -233,7 +233,7 @@ TEST_CASE("text: old tombstones are removed, and text that depends on none of th
 }
 
 TEST_CASE("text: new text is at its position, whatever tombstones of whatever age are there") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(1000u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(1000)) {
     CAPTURE(seed);
     choices choose(seed);
     std::vector<replica> writers;
@@ -274,7 +274,7 @@ TEST_CASE("text_history: undo and redo touch only one's own edits") {
 }
 
 TEST_CASE("text_history: undoing all steps restores every text, and redoing them, too", "[long]") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(1000u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(1000)) {
     CAPTURE(seed);
     choices choose(seed);
     auto alice = replica_with_id(1);
@@ -309,7 +309,7 @@ TEST_CASE("text_history: undoing all steps restores every text, and redoing them
 }
 
 TEST_CASE("text_history: undoing and redoing a step changes nothing, whatever others have typed") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(2000u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(2000)) {
     CAPTURE(seed);
     choices choose(seed);
     auto alice = replica_with_id(1 + 2 * choose.below(2)), bob = replica_with_id(2);
@@ -333,7 +333,7 @@ TEST_CASE("text_history: undoing and redoing a step changes nothing, whatever ot
 }
 
 TEST_CASE("text_history: anchors return to their places when an erase is undone") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(300u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(300)) {
     CAPTURE(seed);
     choices choose(seed);
     std::vector<replica> writers;
@@ -375,7 +375,7 @@ TEST_CASE("text_history: anchors return to their places when an erase is undone"
 
 // The characters of the first text are all different, and nobody types them again.
 TEST_CASE("text_history: an anchor finds its character whoever has erased and restored it") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(500u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(500)) {
     CAPTURE(seed);
     choices choose(seed);
     const std::string letters = "abcdefghijkl";
@@ -480,7 +480,7 @@ TEST_CASE("text: what is replaced again and again does not take more and more me
 // A program with a bug can write any links. Whatever the order in which they arrive, the text has to be the
 // same everywhere.
 TEST_CASE("text_tree: any links give the same text in every order") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(3000u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(3000)) {
     CAPTURE(seed);
     choices choose(seed);
     std::vector<run> all;

@@ -9,7 +9,7 @@
 
 #include <hearsay/crdt/two_phase_set.hpp>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/crdt/crdt_test.hpp"
 
 namespace two_phase_set_test {
@@ -84,7 +84,7 @@ TEST_CASE("the delta of a remove includes the add") {
 }
 
 TEST_CASE("two-phase sets behave like naive ones, in any order of delivery") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(200u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(200)) {
     CAPTURE(seed);
     crdt_test::choices choose(seed);
     using set = two_phase_set<std::uint64_t>;

@@ -8,8 +8,8 @@
 
 #include <hearsay/crdt.hpp>
 
-#include "tests/effort.hpp"
 #include "tests/memory.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/document/document_test.hpp"
 
 namespace assignments_test {
@@ -194,9 +194,9 @@ json any_value(std::mt19937& random, int levels) {
 }
 
 TEST_CASE("document: each way to assign gives the plain value, and a failing patch changes nothing") {
-  for (unsigned seed = 0; seed < testing::scaled(3000U); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(3000)) {
     CAPTURE(seed);
-    std::mt19937 random(seed);
+    std::mt19937 random(static_cast<unsigned>(seed));
     two both;
     for (int step = 0; step < 8; ++step) {
       const json value = any_value(random, 3), before = both.a.contains("/k") ? both.a.get("/k") : json();
@@ -223,8 +223,8 @@ TEST_CASE("document: each way to assign gives the plain value, and a failing pat
 }
 
 TEST_CASE("document: of two changes of one text, each keeps its words") {
-  for (unsigned seed = 0; seed < testing::scaled(3000U); ++seed) {
-    std::mt19937 random(seed);
+  for (const std::uint64_t seed : testing::scaled_seeds(3000)) {
+    std::mt19937 random(static_cast<unsigned>(seed));
     std::string before, mine, theirs, both;
     for (int i = 0; i < 12; ++i) {
       const auto who = random() % 4;

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/effort.hpp"
+#include "tests/seeds.hpp"
 #include "tests/unit/document/document_test.hpp"
 
 namespace history_test {
@@ -79,7 +79,7 @@ struct writer {
 };
 
 TEST_CASE("document_history: alone, undo and redo lead through all earlier values, with their kinds") {
-  for (std::uint64_t seed = 1; seed <= testing::scaled(std::uint64_t{2000}); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(2000)) {
     CAPTURE(seed);
     writer ann{std::mt19937_64(seed)};
     document x, follower;
@@ -115,7 +115,7 @@ TEST_CASE("document_history: alone, undo and redo lead through all earlier value
 }
 
 TEST_CASE("document_history: whatever others do meanwhile, undo throws nothing, and replicas converge") {
-  for (std::uint64_t seed = 1; seed <= testing::scaled(std::uint64_t{1000}); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(1000)) {
     CAPTURE(seed);
     writer both[] = {{std::mt19937_64(seed)}, {std::mt19937_64(~seed)}};
     document copies[2];
@@ -190,7 +190,7 @@ TEST_CASE("document_history: undo keeps what others have written at the same tim
 
 TEST_CASE("document_history: two people who type the same letters undo only their own") {
   // The oracle is a second text, in which Bob types capitals. It has the same dots, and so the same order.
-  for (std::uint64_t seed = 1; seed <= testing::scaled(std::uint64_t{500}); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(500)) {
     CAPTURE(seed);
     const auto run = [seed](char bobs_first) {
       writer both[] = {{std::mt19937_64(seed), replica(replica_id{1})},

@@ -6,6 +6,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/scaled_laws.hpp"
+#include "tests/seeds.hpp"
 
 namespace document_laws_test {
 
@@ -23,7 +24,7 @@ TEST_CASE("the laws hold for a map of documents") {
 }
 
 TEST_CASE("a plain copy follows the patches of deltas, states and parts in any order") {
-  for (std::uint64_t seed = 0; seed < testing::scaled(100u); ++seed) {
+  for (const std::uint64_t seed : testing::scaled_seeds(100)) {
     CAPTURE(seed);
     auto choices = laws::source::random(seed);
     choices.elements(4);
