@@ -40,7 +40,7 @@ if(HEARSAY_BUILD_TESTS AND HEARSAY_WITH_NODE AND CMAKE_CXX_COMPILER_ID MATCHES "
 endif()
 
 # See tests/paths.hpp.
-if(HEARSAY_BUILD_TESTS OR HEARSAY_BUILD_BENCH)
+if(HEARSAY_BUILD_TESTS)
   add_library(hearsay_test_paths STATIC tests/paths.cpp)
   hearsay_warnings(hearsay_test_paths)
   target_include_directories(hearsay_test_paths PUBLIC ${PROJECT_SOURCE_DIR})

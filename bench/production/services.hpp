@@ -27,7 +27,7 @@
 #include <hearsay/crdt.hpp>
 #include <hearsay/node.hpp>
 
-#include "bench/redis/server.hpp"
+#include "bench/production/redis.hpp"
 
 /// Two stores of strings, each with a copy in another process.
 namespace bench {
