@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { TMPDIR, end, free_port, open, serve, until } from "./browser.mjs";
 
-const readme = readFileSync("../../../programs/web/README.md", "utf8");
+const readme = readFileSync("../../../bindings/js/README.md", "utf8");
 mkdirSync(`${TMPDIR}/empty`);
 process.chdir(`${TMPDIR}/empty`);
 execFileSync("sh", ["-ec", readme.match(/```sh\n(.*?)```/s)[1]]);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-// A browser for simulation.mjs, which runs the modules of programs/web. Its network, clock, storage, locks and worker are simulated.
+// A browser for simulation.mjs, which runs the modules of bindings/js. Its network, clock, storage, locks and worker are simulated.
 import { setMaxListeners } from "node:events";
 import { readFileSync } from "node:fs";
 
@@ -21,7 +21,7 @@ const compiled = new Map();
 function load(file, globals, loaded = new Map()) {
   if (!compiled.has(file)) {
     const names = [];
-    const source = readFileSync(new URL("../../../programs/web/" + file, import.meta.url), "utf8")
+    const source = readFileSync(new URL("../../../bindings/js/" + file, import.meta.url), "utf8")
       .replace(/^import (\{.*\}) from "\.\/(.*)";$/gm, 'const $1 = load("$2");')
       .replace(/^export \{(.*)\};$/gm, (_, some) => (names.push(some), ""))
       .replace(/^export ((?:async )?\w+ (\w+))/gm, (_, declaration, name) => (names.push(name), declaration));
