@@ -14,7 +14,6 @@
 #include <cstdint>
 #include <cstdlib>
 #include <ctime>
-#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <memory>
@@ -28,30 +27,13 @@
 #include <hearsay/node.hpp>
 
 #include "bench/production/redis.hpp"
+#include "tests/folder.hpp"
 
 /// Two stores of strings, each with a copy in another process.
 namespace bench {
 
 using steady = std::chrono::steady_clock;
 using strings = hearsay::lww_map<std::string, std::string>;
-
-/// A new folder in the temporary one.
-class scratch_folder {
- public:
-  scratch_folder() {
-    if (::mkdtemp(path_.data()) == nullptr) throw std::runtime_error("cannot create " + path_);
-  }
-  scratch_folder(const scratch_folder&) = delete;
-  scratch_folder& operator=(const scratch_folder&) = delete;
-  ~scratch_folder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_ = std::filesystem::temp_directory_path() / "hearsay-bench-XXXXXX";
-};
 
 /// Waits until `holds()`. Throws after a minute.
 inline void await(const std::function<bool()>& holds) {
@@ -171,7 +153,7 @@ class two_nodes {
   }
 
   const setting with_;
-  const scratch_folder folder_;
+  const testing::folder folder_;
   const std::string secret_ = hearsay::key_pair().secret();
   shared_memory* const shared_ =
       new (::mmap(nullptr, sizeof(shared_memory), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0))
@@ -213,11 +195,11 @@ class two_servers {
   std::vector<pid_t> processes() const { return {::getpid(), primary_.process(), replica_.process()}; }
 
  private:
-  static std::vector<std::string> options(const scratch_folder& in) {
+  static std::vector<std::string> options(const testing::folder& in) {
     return {"--dir", in.path(), "--appendonly", "yes", "--appendfsync", "always"};
   }
 
-  const scratch_folder first_, second_;
+  const testing::folder first_, second_;
   redis_server primary_, replica_;
   redis_client own_{primary_.port()};
 };

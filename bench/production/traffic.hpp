@@ -45,7 +45,7 @@ inline steady::duration time_of(const std::function<void()>& work) {
 
 /// One commit of bare SQLite, with the settings of a node.
 inline double sqlite_commit() {
-  const scratch_folder folder;
+  const testing::folder folder;
   sqlite3* db = nullptr;
   sqlite3_open((folder.path() + "/bare.sqlite").c_str(), &db);
   const std::unique_ptr<sqlite3, int (*)(sqlite3*)> closing(db, sqlite3_close);

@@ -57,7 +57,7 @@ struct large_object {
 /// A node restarts with two million saved keys.
 inline large_object use_large_object() {
   constexpr std::size_t size = 2'000'000;
-  const scratch_folder folder;
+  const testing::folder folder;
   const std::string secret = hearsay::key_pair().secret();
   const auto options = [&](const std::string& name) {
     hearsay::node_options all;

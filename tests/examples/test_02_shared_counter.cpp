@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "example.hpp"
-#include "program.hpp"
 #include "tests/catch.hpp"
 #include "tests/process/process.hpp"
 

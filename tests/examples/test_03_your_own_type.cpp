@@ -5,9 +5,9 @@
 #include <string>
 
 #include "example.hpp"
-#include "program.hpp"
 #include "tests/catch.hpp"
 #include "tests/paths.hpp"
+#include "tests/process/process.hpp"
 
 namespace your_own_type_test {
 

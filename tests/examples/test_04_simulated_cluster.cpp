@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "example.hpp"
-#include "program.hpp"
 #include "tests/catch.hpp"
+#include "tests/process/process.hpp"
 
 namespace simulated_cluster_test {
 

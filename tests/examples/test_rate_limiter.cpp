@@ -10,7 +10,6 @@
 
 #include "example.hpp"
 #include "examples/rate_limiter/limiter.hpp"
-#include "program.hpp"
 #include "tests/catch.hpp"
 #include "tests/process/process.hpp"
 

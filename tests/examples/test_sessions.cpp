@@ -10,7 +10,6 @@
 
 #include "example.hpp"
 #include "examples/sessions/session.hpp"
-#include "program.hpp"
 #include "tests/catch.hpp"
 #include "tests/process/process.hpp"
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <chrono>
 #include <cstdlib>
-#include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,19 +10,20 @@
 
 #include "example.hpp"
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
 #include "tests/process/process.hpp"
 
 namespace todo_test {
 
 /// The program on one device.
 struct device {
-  explicit device(const std::string& with) : secret(with), folder(temporary()) {}
-  ~device() { running.reset(), std::filesystem::remove_all(folder); }
+  explicit device(const std::string& with) : secret(with) {}
 
   /// Kills the last process, and returns the list that the next one shows.
   std::string start(const std::vector<std::string>& seeds = {}) {
     std::vector<std::string> command{"/usr/bin/env", "HEARSAY_SECRET=" + secret,
-                                     "HEARSAY_LISTEN=tcp://127.0.0.1:*", testing::example("todo"), folder};
+                                     "HEARSAY_LISTEN=tcp://127.0.0.1:*", testing::example("todo"),
+                                     folder.path()};
     command.insert(command.end(), seeds.begin(), seeds.end());
     running.emplace(command);
     return answer();
@@ -38,12 +38,9 @@ struct device {
     }
     return all;
   }
-  static std::string temporary() {
-    std::string name = std::filesystem::temp_directory_path() / "todo-XXXXXX";
-    return mkdtemp(name.data());
-  }
 
-  std::string secret, folder;
+  std::string secret;
+  testing::folder folder;
   std::optional<testing::process> running;
 };
 

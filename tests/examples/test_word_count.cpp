@@ -2,8 +2,9 @@
 #include <sys/stat.h>
 
 #include "example.hpp"
-#include "program.hpp"
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
+#include "tests/process/process.hpp"
 
 namespace word_count_test {
 

@@ -3,8 +3,8 @@
 #include <random>
 
 #include "examples/word_count/words.hpp"
-#include "program.hpp"
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
 
 namespace words_test {
 

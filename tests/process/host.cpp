@@ -82,6 +82,7 @@ void start_under_signals() {
 }
 
 void crash_in_callback() {
+  std::filesystem::remove(app.folder.parent.path());  // no destructor will run
   std::signal(SIGSEGV, [](int) { std::_Exit(EXIT_SUCCESS); });
   hearsay::node node;
   node.catch_up({}, [](bool) {

@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
 #include "tests/process/writers.hpp"
 #include "tests/unit/node/node_test.hpp"
@@ -40,13 +41,10 @@ void kill_rewriters(int processes) {
   const std::uint32_t seed = std::random_device{}();
   CAPTURE(seed);
   std::mt19937 random(seed);
-  struct temporary {
-    ~temporary() { fs::remove_all(path); }
-    std::string path = writers::folder(3);
-  } const folder;
+  const testing::folder folder;
   int saved = 0, kept = 0;
   for (int left = processes; left > 0; --left) {
-    process one({testing::build_path("tests/process/process_rewriter"), folder.path});
+    process one({testing::build_path("tests/process/process_rewriter"), folder.path("data")});
     const std::string found = one.read_line();
     REQUIRE((found == "has " + std::to_string(saved) || found == "has " + std::to_string(saved + 1)));
     kept += found == "has " + std::to_string(saved) ? 0 : 1;

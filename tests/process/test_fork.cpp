@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
 #include "tests/process/process.hpp"
 

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
 #include "tests/process/module.hpp"
 #include "tests/unit/node/node_test.hpp"

@@ -8,7 +8,7 @@
 #include <hearsay/sim.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/process/process.hpp"
 
 namespace cluster_test {
 

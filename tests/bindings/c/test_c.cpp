@@ -18,8 +18,9 @@
 #include <vector>
 
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
+#include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
 
 namespace {

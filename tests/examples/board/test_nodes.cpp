@@ -5,13 +5,13 @@
 #include <unistd.h>
 
 #include <chrono>
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "nodes.hpp"
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
 
 using testing::board_node;
@@ -239,9 +239,9 @@ TEST_CASE("the number of pages is limited, and a closed page makes room for anot
 }
 
 TEST_CASE("a node that saves the board has it after a restart") {
-  const auto folder = std::filesystem::temp_directory_path() / fmt::format("hearsay-board-{}", ::getpid());
+  const testing::folder folder;
   auto options = testing::three_columns;
-  options.insert(options.end(), {"--data-dir", folder});
+  options.insert(options.end(), {"--data-dir", folder.path("data")});
   std::string before;
   {
     board_node node("Ann", {}, options);
@@ -257,7 +257,6 @@ TEST_CASE("a node that saves the board has it after a restart") {
     CHECK(node.get("/board") == before);
     node.ask({{"do", "create"}, {"column", node.column()}, {"title", "Paint again"}});
   }
-  std::filesystem::remove_all(folder);
 }
 
 TEST_CASE("the program refuses wrong arguments, and exits cleanly on SIGINT") {

@@ -16,7 +16,7 @@
 #include "programs/agent/channel.hpp"
 #include "programs/agent/protocol.hpp"
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
 #include "tests/process/descriptors.hpp"
 #include "tests/process/process.hpp"

@@ -16,8 +16,9 @@
 #include <hearsay/node.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
+#include "tests/process/process.hpp"
 #include "tests/programs/kinds/c_program.hpp"
 #include "tests/programs/kinds/http_page.hpp"
 

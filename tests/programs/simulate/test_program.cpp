@@ -10,8 +10,9 @@
 #include <vector>
 
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
+#include "tests/process/process.hpp"
 
 namespace program_test {
 

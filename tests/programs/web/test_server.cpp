@@ -11,7 +11,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <stdexcept>
@@ -24,6 +23,7 @@
 
 #include "common/http_loop.hpp"
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
 #include "web/server.hpp"
 
 namespace server_test {
@@ -275,10 +275,9 @@ TEST_CASE("a node holds 1000 idle pages") {
 }
 
 TEST_CASE("other sites may link to any page, and browsers may keep it") {
-  const auto folder = std::filesystem::temp_directory_path() / ("hearsay-site-" + std::to_string(getpid()));
-  std::filesystem::create_directory(folder);
-  std::ofstream(folder / "second.html") << "first version";
-  site here({}, "", folder);
+  const testing::folder folder;
+  folder.file("second.html", "first version");
+  site here({}, "", folder.path());
   const httplib::Headers link{
       {"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Dest", "document"}, {"Accept-Encoding", "gzip, br"}};
   const auto first = here.http().Get("/second.html", link);
@@ -291,9 +290,8 @@ TEST_CASE("other sites may link to any page, and browsers may keep it") {
 
   const httplib::Headers again{{"If-None-Match", first->get_header_value("ETag")}};
   CHECK(here.http().Get("/second.html", again)->status == 304);
-  std::ofstream(folder / "second.html") << "the next version";
+  folder.file("second.html", "the next version");
   CHECK(here.http().Get("/second.html", again)->body == "the next version");
-  std::filesystem::remove_all(folder);
 }
 
 }  // namespace server_test

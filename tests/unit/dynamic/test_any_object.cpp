@@ -10,7 +10,7 @@
 #include <hearsay/dynamic.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/paths.hpp"
 #include "tests/unit/dynamic/watched_copy.hpp"
 

@@ -19,6 +19,8 @@
 #include <hearsay/crdt/g_set.hpp>
 #include <hearsay/node.hpp>
 
+#include "tests/folder.hpp"
+
 namespace testing {
 
 using namespace std::chrono_literals;
@@ -96,11 +98,11 @@ inline std::string socket_path() {
       .string();
 }
 
-/// A unique path for a folder, which the destructor removes.
+/// The path of a folder that does not exist yet, so that the code under test has to create it.
 struct temporary_folder {
-  ~temporary_folder() { std::filesystem::remove_all(path); }
   std::string operator/(const char* name) const { return path + "/" + name; }
-  std::string path = socket_path();
+  testing::folder parent;
+  std::string path = parent.path("new");
 };
 
 }  // namespace testing

@@ -9,7 +9,7 @@
 #include <hearsay/crdt.hpp>
 
 #include "tests/catch.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/unit/node/node_test.hpp"
 
 namespace backups_test {

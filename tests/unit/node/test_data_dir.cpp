@@ -23,14 +23,7 @@ using hearsay::or_set;
 
 namespace {
 
-/// A folder that is removed at the end.
-struct folder {
-  fs::path path =
-      fs::temp_directory_path() / ("hearsay-test-" + fmt::format("{}", hearsay::replica_id::random()));
-  ~folder() { fs::remove_all(path); }
-};
-
-hearsay::node_options with_data(const folder& where, std::vector<std::string> seeds = {}) {
+hearsay::node_options with_data(const temporary_folder& where, std::vector<std::string> seeds = {}) {
   auto options = quick_options(std::move(seeds));
   options.data_dir = where.path;
   return options;
@@ -58,7 +51,7 @@ struct odd_is_refused {
 }  // namespace
 
 TEST_CASE("a node with a data_dir continues where it stopped, under a new id", "[data_dir]") {
-  const folder here;
+  const temporary_folder here;
   std::optional<hearsay::replica_id> before;
   for (std::uint64_t start = 0; start < 5; ++start) {
     hearsay::node node(with_data(here));
@@ -72,7 +65,7 @@ TEST_CASE("a node with a data_dir continues where it stopped, under a new id", "
 }
 
 TEST_CASE("sync does not confirm an update that cannot be encoded, and saves all others", "[data_dir]") {
-  const folder here;
+  const temporary_folder here;
   {
     hearsay::node node(with_data(here));
     auto refused = node.open<odd_is_refused>("refused");
@@ -91,7 +84,7 @@ TEST_CASE("sync does not confirm an update that cannot be encoded, and saves all
 }
 
 TEST_CASE("sync returns when the updates are on the disk", "[data_dir]") {
-  const folder here, copy;
+  const temporary_folder here, copy;
   hearsay::node node(with_data(here));
   auto count = node.open<g_counter>("n");
   for (int i = 0; i < 10; ++i) {
@@ -109,7 +102,7 @@ TEST_CASE("sync returns when the updates are on the disk", "[data_dir]") {
 
 TEST_CASE("a node that stops offers its last updates to others, although they go to the disk first",
           "[data_dir]") {
-  const folder here;
+  const temporary_folder here;
   hearsay::node other(quick_options());
   auto there = other.open<g_counter>("n");
   auto options = with_data(here, {other.endpoint()});
@@ -123,20 +116,20 @@ TEST_CASE("a node that stops offers its last updates to others, although they go
 }
 
 TEST_CASE("two processes cannot use one data_dir", "[data_dir]") {
-  const folder here;
+  const temporary_folder here;
   std::optional<hearsay::node> node(std::in_place, with_data(here));
   try {
     hearsay::node second(with_data(here));
     FAIL("it started");
   } catch (const std::runtime_error& error) {
-    CHECK(std::string(error.what()) == "another process uses the folder " + here.path.string());
+    CHECK(std::string(error.what()) == "another process uses the folder " + here.path);
   }
   node.reset();
   hearsay::node second(with_data(here));
 }
 
 TEST_CASE("a clone of a disk is a node of its own", "[data_dir]") {
-  const folder here, clone;
+  const temporary_folder here, clone;
   {
     hearsay::node node(with_data(here));
     node.open<g_counter>("n").update(plus(5));
@@ -151,7 +144,7 @@ TEST_CASE("a clone of a disk is a node of its own", "[data_dir]") {
 }
 
 TEST_CASE("a damaged data_dir yields what can be read, and never garbage", "[data_dir]") {
-  const folder original, damaged;
+  const temporary_folder original, damaged;
   {
     auto options = with_data(original);
     options.gossip.checkpoint_bytes = 20'000;
@@ -162,8 +155,8 @@ TEST_CASE("a damaged data_dir yields what can be read, and never garbage", "[dat
       if (i % 20 == 0) node.sync();
     }
   }
-  const fs::path file = "state.sqlite";
-  const auto size = fs::file_size(original.path / file);
+  const char* const file = "state.sqlite";
+  const auto size = fs::file_size(original / file);
   REQUIRE(size > 40'000);
   int complete = 0;
   for (std::uintmax_t at = 0; at < size; at += 4096) {
@@ -172,9 +165,9 @@ TEST_CASE("a damaged data_dir yields what can be read, and never garbage", "[dat
       fs::remove_all(damaged.path);
       fs::copy(original.path, damaged.path);
       if (cut) {
-        fs::resize_file(damaged.path / file, at);
+        fs::resize_file(damaged / file, at);
       } else {
-        std::fstream(damaged.path / file, std::ios::in | std::ios::out | std::ios::binary)
+        std::fstream(damaged / file, std::ios::in | std::ios::out | std::ios::binary)
                 .seekp(static_cast<std::streamoff>(at) + 50)
             << "XXXX";
       }
@@ -204,9 +197,9 @@ TEST_CASE("a damaged data_dir yields what can be read, and never garbage", "[dat
 }
 
 TEST_CASE("an export has the state of one moment, and can be imported anywhere", "[data_dir]") {
-  const folder here, other;
+  const temporary_folder here, other;
   fs::create_directory(other.path);
-  const std::string file = other.path / "export";
+  const std::string file = other / "export";
   hearsay::node node(with_data(here));
   auto set = node.open<or_set<std::string>>("s");
   node.open<g_counter>("dropped").update(plus(1));
@@ -233,15 +226,14 @@ TEST_CASE("an export has the state of one moment, and can be imported anywhere",
   fresh.import_from(file);
   CHECK(peer.wait_for(deadline, [&] { return elements(there) == std::set<std::string>{"a", "b"}; }));
   CHECK(fresh.open<g_counter>("dropped").value() == 0);
-  std::ofstream(other.path / "text") << "not an export";
-  CHECK_THROWS_AS(fresh.import_from(other.path / "text"), std::runtime_error);
-  CHECK_THROWS_WITH(
-      fresh.import_from(other.path / "none"),
-      (other.path / "none").string() + " does not exist: name a file that export_to has written");
+  std::ofstream(other / "text") << "not an export";
+  CHECK_THROWS_AS(fresh.import_from(other / "text"), std::runtime_error);
+  CHECK_THROWS_WITH(fresh.import_from(other / "none"),
+                    other / "none" + " does not exist: name a file that export_to has written");
 }
 
 TEST_CASE("updates wait for the disks of other members", "[data_dir]") {
-  std::array<folder, 3> folders;
+  std::array<temporary_folder, 3> folders;
   std::vector<std::unique_ptr<hearsay::node>> nodes;
   for (std::size_t i = 0; i < 3; ++i) {
     auto options =
@@ -287,7 +279,7 @@ TEST_CASE("two members with one key are reported", "[data_dir][keys]") {
 // If the format changes, it needs a new number in database.cpp, code that reads the old one, and another
 // golden file. HEARSAY_WRITE_GOLDEN=1 writes it.
 TEST_CASE("data of the first format can be read, and data of a later one is refused", "[data_dir]") {
-  const folder here;
+  const temporary_folder here;
   const fs::path golden = testing::source_path("tests/golden/state-1.sqlite");
   const auto add = [](auto& set, const std::string& name) {
     set.update([&](auto& all, auto& me) { return all.add(me, name); });
@@ -303,14 +295,14 @@ TEST_CASE("data of the first format can be read, and data of a later one is refu
     fs::remove_all(here.path);
   }
   fs::create_directory(here.path);
-  fs::copy_file(golden, here.path / "state.sqlite");
+  fs::copy_file(golden, here / "state.sqlite");
   {
     hearsay::node node(with_data(here));
     auto set = node.open<or_set<std::string>>("s");
     CHECK(set.read([](const auto& all) { return all.size(); }) == 20);
     CHECK(node.health().empty());
   }
-  std::fstream file(here.path / "state.sqlite", std::ios::in | std::ios::out | std::ios::binary);
+  std::fstream file(here / "state.sqlite", std::ios::in | std::ios::out | std::ios::binary);
   file.seekp(60);  // the user_version in the header of a SQLite database
   file.write("\0\0\0\7", 4);
   file.close();

@@ -27,11 +27,6 @@ namespace {
 /// A folder for data, and what a node that uses it reports.
 class home {
  public:
-  home() { fs::create_directories(path); }
-  home(const home&) = delete;
-  home& operator=(const home&) = delete;
-  ~home() { fs::remove_all(path); }
-
   hearsay::node_options options(std::vector<std::string> seeds = {}) {
     auto made = quick_options(std::move(seeds));
     made.data_dir = path / "data";
@@ -45,8 +40,8 @@ class home {
     return eventually([&] { return events_[static_cast<std::size_t>(kind)] > 0; });
   }
 
-  const fs::path path =
-      fs::temp_directory_path() / ("hearsay-trouble-" + fmt::format("{}", hearsay::replica_id::random()));
+  const testing::folder folder;
+  const fs::path path = folder.path();
   std::atomic<event_cause> cause = event_cause::none;  // of the last failure
 
  private:

@@ -20,7 +20,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/effort.hpp"
-#include "tests/examples/program.hpp"
+#include "tests/folder.hpp"
 #include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
 

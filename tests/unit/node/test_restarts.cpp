@@ -19,8 +19,7 @@ using hearsay::node;
 namespace {
 
 /// A folder that is removed at the end, and the options of a node that keeps its writer there.
-struct home {
-  fs::path path = socket_path();
+struct home : temporary_folder {
   log_recorder log;
   hearsay::node_options options = quick_options();
 
@@ -29,9 +28,6 @@ struct home {
     options.keep_writer = true;
     options.log = log.sink();
   }
-  home(const home&) = delete;
-  home& operator=(const home&) = delete;
-  ~home() { fs::remove_all(path); }
 
   /// Runs one process, which adds a seat. Returns its rights.
   std::uint64_t run() const {
@@ -88,9 +84,9 @@ TEST_CASE("keep_writer continues the id after a clean stop, and only from the sa
   }
   SECTION("a running node has no ticket, so a crash leaves none") {
     std::optional<node> one(here.options);
-    CHECK_FALSE(fs::exists(here.path / "writer"));
+    CHECK_FALSE(fs::exists(here / "writer"));
     one.reset();
-    REQUIRE(fs::remove(here.path / "writer"));
+    REQUIRE(fs::remove(here / "writer"));
     CHECK(here.run() == 1);
     CHECK(here.log.count("did not stop cleanly") == 1);
   }

@@ -17,8 +17,7 @@ using hearsay::node;
 using strings = hearsay::lww_map<std::string, std::string>;
 namespace fs = std::filesystem;
 
-struct shared_folder_test {
-  ~shared_folder_test() { fs::remove_all(path), fs::remove_all(path + "-2"); }
+struct shared_folder_test : temporary_folder {
   hearsay::node_options options() {
     hearsay::node_options made;
     made.shared_dir = path;
@@ -28,7 +27,6 @@ struct shared_folder_test {
   std::unique_ptr<node> start() { return std::make_unique<node>(options()); }
   static auto visits(node& of) { return of.open<g_counter>("visits"); }
 
-  std::string path = socket_path();
   log_recorder log;
 };
 
