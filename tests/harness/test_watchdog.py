@@ -21,6 +21,15 @@ class Watchdog(Case):
             with self.subTest(script):
                 self.assertEqual(watch(script).returncode, status)
 
+    def test_a_skip_of_node_is_no_pass(self):
+        self.need("node")
+        for code, status in (('test("a # SKIP", () => {})', 0), ('describe.skip("a", () => {})', 77),
+                             ('describe("a", () => { test("b", (t) => t.skip("why")); })', 77)):
+            write(self.folder, {"case.mjs": f'import {{ describe, test }} from "node:test"; {code};'})
+            for reporter in ("spec", "tap"):
+                with self.subTest(code, reporter=reporter):
+                    self.assertEqual(watch(f"node --test-reporter={reporter} '{self.folder}/case.mjs'").returncode, status)
+
     def test_a_hang_shows_where_each_process_is(self):
         self.need("gdb")
         write(self.folder, {"hang.py": "import signal\ndef wait_for_ever(): signal.pause()\nwait_for_ever()\n"})

@@ -3,7 +3,8 @@
 """watchdog.py SECONDS COMMAND...: runs a test, and ends all processes that it has left behind.
 
 A test that passes its time limit fails, and the watchdog prints its processes with their stacks. A test that has printed
-"skipped: " at the start of a line has not passed: the watchdog exits with 77, unless the test has failed.
+"skipped: " at the start of a line has not passed: the watchdog exits with 77, unless the test has failed. The same holds
+if Python's unittest or node:test reports a skip.
 """
 import contextlib
 import ctypes
@@ -17,7 +18,8 @@ import threading
 import time
 
 SKIPPED = 77
-SKIP_LINE = re.compile(rb"[ .]*skipped: |OK \(skipped=")  # Python's unittest prints the dots, and the second form
+SKIP_LINE = re.compile((r"[ .]*skipped: |OK \(skipped="  # Python's unittest prints the dots, and the second form
+                        r"| *﹣ | *ok \d+ .* # SKIP").encode())  # the reporters `spec` and `tap` of node:test
 DEBUGGER_SECONDS = 60  # for all processes together
 LAST_WORDS_SECONDS = 10
 PR_SET_CHILD_SUBREAPER = 36

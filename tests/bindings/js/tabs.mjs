@@ -8,6 +8,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { device, is_firefox, open_in, site } from "./browser.mjs";
 import { random, scaled, seeds, server, token, until } from "./support.mjs";
 
+const chromium_test = is_firefox ? () => {} : test;  // no skip, since the run with Chromium has these cases
+
 async function tabs(t, servers = []) {
   const [home, new_tab] = [await site(t), await device(t)];
   const load = async (page, options) => (await page.goto(`${home.address}/blank`), await open_in(page, servers, options), page);
@@ -112,7 +114,7 @@ test("a tab is not saved while the work of another one has not reached the serve
   assert.equal(await hub.value("list", "hits"), 1);
 });
 
-test("a new tab has the work of one that is frozen", { skip: is_firefox }, async (t) => {
+chromium_test("a new tab has the work of one that is frozen", async (t) => {
   const { tab } = await tabs(t), frozen = await tab();
   await frozen.evaluate("space.counter('hits').add(), space.keep()");
   const debug = await frozen.createCDPSession();
@@ -120,7 +122,7 @@ test("a new tab has the work of one that is frozen", { skip: is_firefox }, async
   assert.equal(await hits(await tab())(), 1);
 });
 
-test("a tab saves everything again after its database was cleared", { skip: is_firefox }, async (t) => {
+chromium_test("a tab saves everything again after its database was cleared", async (t) => {
   const { home, tab, load } = await tabs(t), page = await tab();
   await page.evaluate("space.counter('hits').add(), space.keep()");
   await (await page.createCDPSession()).send("Storage.clearDataForOrigin", { origin: home.address, storageTypes: "indexeddb" });
@@ -169,7 +171,7 @@ test("a presence lasts in a tab whose timers do not run", async (t) => {
   await hidden.evaluate("space.counter('hits').add(), space.sync()");
 });
 
-test("errors name what keeps the module from loading, and a page without HTTPS stores nothing", { skip: is_firefox }, async (t) => {
+chromium_test("errors name what keeps the module from loading, and a page without HTTPS stores nothing", async (t) => {
   const { home, new_tab, tab } = await tabs(t);
   await assert.rejects(tab({ wasm: "/missing.wasm" }), /cannot load \/missing.wasm: the server answers with the status 404/);
   const plain = await new_tab(`${home.address.replace("127.0.0.1", "plain.example")}/blank`);
@@ -192,7 +194,7 @@ test("a damaged slot is set aside, and the server has the rest", async (t) => {
   assert.equal(await in_store("store.get('damaged 0')"), "1,2,3");
 });
 
-test("open does not wait long for a large slot, and is not saved until it has that", { skip: is_firefox }, async (t) => {
+chromium_test("open does not wait long for a large slot, and is not saved until it has that", async (t) => {
   const hub = await server("--rate", "64MB"), { home, new_tab, tab } = await tabs(t), [first, second] = [await tab(), await tab()];
   await second.evaluate("for (let key = 0; key < 100; ++key) space.map('map').set(`${key}`, 'x'.repeat(50_000)); space.keep()");
   await first.close(), await second.close();
