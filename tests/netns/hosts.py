@@ -16,10 +16,11 @@ import subprocess
 import sys
 import time
 
+from support import PATIENCE, until
+
 EXAMPLES = pathlib.Path(os.environ["EXAMPLES"]).resolve()
 HEARSAY = EXAMPLES / "hearsay/hearsay"
 SECRET = base64.b64encode(os.urandom(32)).decode()
-PATIENCE = 60  # seconds
 SKIPPED = 77
 NUMBERS = itertools.count(1)
 
@@ -32,15 +33,6 @@ def skip_unless(holds, what):
     if not holds:
         print(f"skipped: it needs {what}")
         sys.exit(SKIPPED)
-
-
-def until(look, wanted=True):
-    """Waits until look() returns what is wanted. Returns the seconds that this has taken."""
-    begin = time.monotonic()
-    while (found := look()) != wanted:
-        assert time.monotonic() < begin + PATIENCE, f"{found!r:.2000} is not {wanted!r:.2000}"
-        time.sleep(0.05)
-    return time.monotonic() - begin
 
 
 def names(**addresses):

@@ -19,7 +19,7 @@ import time
 import hearsay
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "programs/server"), str(TESTS / "bindings/python")]
+sys.path.insert(0, str(TESTS / "programs/server"))
 try:
     from django.conf import settings
     from django.core.cache import cache

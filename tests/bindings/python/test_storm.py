@@ -9,13 +9,12 @@ import os
 import random
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import time
 
 import hearsay
-from support import PATIENCE, line_of, process, scaled, script, until
+from support import PATIENCE, free_port, line_of, process, scaled, script, until
 
 JOB = """
     import os, sys, hearsay
@@ -37,8 +36,7 @@ JOB = """
 
 class Agent:
     def __init__(self, folder, name):
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.endpoint = f"tcp://127.0.0.1:{free.getsockname()[1]}"
+        self.endpoint = f"tcp://127.0.0.1:{free_port()}"
         self.name, self.data, self.process = name, f"{folder}/{name}", None
         self.command = [os.environ["AGENT"], "--ipc", f"{folder}/{name}.ipc/agent", "--timeout", str(PATIENCE)]
 

@@ -1,48 +1,25 @@
 # SPDX-License-Identifier: BSL-1.0
 """Real servers with the module, on loopback. REDIS_SERVER, REDIS_MODULE and REDIS_FAULTS name the files."""
+import functools
 import os
 import pathlib
-import random
-import socket
 import struct
 import subprocess
 import tempfile
-import time
 import unittest
 
 import redis
 
+import support
 
-RESERVED = []
-
-
-def free_port():
-    """A port that no other test draws, also while its server is down: a UDP socket reserves the number."""
-    while True:
-        port = random.SystemRandom().randrange(12000, 20000)
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", port))
-                RESERVED.append(socket.socket(type=socket.SOCK_DGRAM))
-                RESERVED[-1].bind(("127.0.0.1", port))
-                return port
-            except OSError:
-                pass
-
-
-def until(look, wanted=True):
-    """Waits until look() returns what is wanted."""
-    end = time.monotonic() + 120
-    while (found := look()) != wanted:
-        assert time.monotonic() < end, f"{found!r:.2000} is not {wanted!r:.2000}"
-        time.sleep(0.002)
+until = functools.partial(support.until, patience=120)
 
 
 class Server:
     def __init__(self, *arguments, config=(), module=True, faults=False):
         self.temporary = tempfile.TemporaryDirectory(prefix="hearsay-test-")
         self.folder = pathlib.Path(self.temporary.name)
-        self.port, self.endpoint = free_port(), f"tcp://127.0.0.1:{free_port()}"
+        self.port, self.endpoint = support.free_port(), f"tcp://127.0.0.1:{support.free_port()}"
         self.arguments, self.config, self.module = list(arguments), list(config), module
         self.process = None
         self.client = redis.Redis("127.0.0.1", self.port, decode_responses=True, socket_timeout=120)

@@ -1,11 +1,7 @@
 # SPDX-License-Identifier: BSL-1.0
 import contextlib
-import pathlib
-import sys
 
 import pytest
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bindings/python"))  # for `support`
 
 
 @pytest.fixture

@@ -14,14 +14,9 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 import hearsay
-from support import PATIENCE, ROOT, process, until
+from support import PATIENCE, ROOT, free_port, process, until
 
 SERVER = os.environ["SERVER"]
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
 
 
 def listens(port):

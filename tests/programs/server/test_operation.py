@@ -5,8 +5,8 @@ import shutil
 
 import pytest
 
-from servers import free_port, get
-from support import PATIENCE, until
+from servers import get
+from support import PATIENCE, free_port, until
 
 
 def write(site, server, space, **values):
