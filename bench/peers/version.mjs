@@ -3,4 +3,4 @@ import { readFileSync } from 'node:fs'
 
 /// Returns the version of a package that package.json pins.
 export const version = (name) =>
-  JSON.parse(readFileSync(new URL('package.json', import.meta.url))).dependencies[name]
+  JSON.parse(readFileSync(new URL('../package.json', import.meta.url))).dependencies[name]

@@ -21,5 +21,5 @@ class Clients(Case):
         self.assertEqual(servers[0]("GET n"), str(sent))
 
     def test_javascript(self):
-        subprocess.run([HERE / "../../harness/npm_install", HERE], check=True)
+        subprocess.run([HERE / "../../harness/npm_install", HERE / "../.."], check=True)
         subprocess.run(["node", HERE / "clients.mjs", *(str(each.port) for each in self.cluster(3))], check=True, timeout=200)
