@@ -6,13 +6,11 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { extname } from "node:path";
 import { after } from "node:test";
-import puppeteer from "puppeteer-core";
+import { start_browser } from "../../fixtures/support.mjs";
 import { token } from "./support.mjs";
 
 export const is_firefox = Boolean(process.env.FIREFOX);
-export const browser = await puppeteer.launch(is_firefox ? { browser: "firefox", executablePath: process.env.FIREFOX, timeout: 0 } : {
-  executablePath: process.env.CHROMIUM, pipe: true, timeout: 0, env: { ...process.env, LD_PRELOAD: "" },  // without libfaketime
-  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP plain.example 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"] });
+export const browser = await start_browser();
 after(() => browser.close());
 
 const types = { ".js": "text/javascript", ".wasm": "application/wasm", ".html": "text/html", ".css": "text/css" };

@@ -1,24 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
 // Real servers, a backend that makes their tokens, and seeded random numbers. See run.
-import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { generateKeyPairSync, sign } from "node:crypto";
-import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
-import { setTimeout as pause } from "node:timers/promises";
-import { isDeepStrictEqual } from "node:util";
+import { free_port, kill, running, start, until } from "../../fixtures/support.mjs";
 
+export { free_port, kill, start, until };
 export const effort = Number(process.env.HEARSAY_EFFORT ?? 100);
 export const scaled = (full) => Math.max(1, Math.floor((full * effort) / 100));
 export const folder = () => mkdtempSync(`${tmpdir()}/t`);
-
-export async function until(look, wanted = true) {
-  const end = performance.now() + 60_000;
-  for (let found; !isDeepStrictEqual(found = await look(), wanted); await pause(5)) if (performance.now() > end) assert.deepEqual(found, wanted);
-}
 
 /** The seeds of a test. HEARSAY_SEED replays one. */
 export const seeds = (count) => (process.env.HEARSAY_SEED ? [Number(process.env.HEARSAY_SEED)]
@@ -42,26 +34,6 @@ export function token(sub, space, access = "write", seconds = 600, later = 0) {
 }
 writeFileSync(`${home}/admin.jwt`, token("second", "*", "admin", 86_400));
 
-const running = new Set();
-process.on("exit", () => running.forEach((each) => each.kill("SIGKILL")));
-
-/** Starts a program, which ends with this one. */
-export function start(program, words, options = {}) {
-  const child = spawn(program, words, { stdio: ["pipe", "pipe", "inherit"], ...options });
-  running.add(child.on("exit", () => running.delete(child)));
-  return child;
-}
-export async function kill(child) {
-  child.ref();
-  if (running.has(child) && child.kill("SIGKILL")) await once(child, "exit");
-}
-
-export async function free_port() {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = probe.address();
-  return await once(probe.close(), "close"), port;
-}
 export const listens = (port) => new Promise((done) => {
   const socket = connect(port, "127.0.0.1", () => (socket.destroy(), done(true))).on("error", () => done(false));
 });

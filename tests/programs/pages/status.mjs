@@ -3,16 +3,15 @@
 /* global document */
 // status.mjs [FOLDER]: the status page of an agent. Saves pictures into the folder.
 import assert from "node:assert/strict";
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import axe from "axe-core";
-import { TMPDIR, desktop, end, free_port, open, phone, until } from "./browser.mjs";
+import { TMPDIR, desktop, end, free_port, open, phone, start, until } from "./browser.mjs";
 
 const seed = `tcp://127.0.0.1:${await free_port()}`, port = await free_port();
 const words_for = (name) => ["--ipc", `${TMPDIR}/${name}.ipc/agent`, "--keys", `${TMPDIR}/keys`];
 const agents = [["alpha", "--listen", seed, "--metrics", port], ["beta", "--seed", seed], ["gamma", "--seed", seed]].map(([name, ...options]) =>
-  spawn("hearsay", [...words_for(name), "agent", "--name", name, "--data-dir", name, ...options], { stdio: "ignore", cwd: TMPDIR }));
-process.on("exit", () => agents.forEach((each) => each.kill("SIGKILL")));
+  start("hearsay", [...words_for(name), "agent", "--name", name, "--data-dir", name, ...options], { stdio: "ignore", cwd: TMPDIR }));
 const run = (words, input) => execFileSync("hearsay", [...words_for("alpha"), ...words], { input, stdio: ["pipe", "ignore", "inherit"] });
 const status = () => JSON.parse(spawnSync("hearsay", [...words_for("alpha"), "--json", "status"]).stdout.toString() || "{}");
 const lines = (count, line) => Array.from({ length: count }, (_, i) => line(i) + "\n").join("");

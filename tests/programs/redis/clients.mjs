@@ -4,12 +4,12 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import process from "node:process";
-import { isDeepStrictEqual } from "node:util";
 import { RedisStore } from "connect-redis";
 import express from "express";
 import session from "express-session";
 import Redis from "ioredis";
 import { createClient } from "redis";
+import { until } from "../../fixtures/support.mjs";
 
 const host = "127.0.0.1";
 const sites = await Promise.all(process.argv.slice(2).map(Number).map(async (port) => {
@@ -25,11 +25,7 @@ const sites = await Promise.all(process.argv.slice(2).map(Number).map(async (por
 }));
 
 async function everywhere(look, wanted) {
-  const end = Date.now() + 60_000;
-  for (const site of sites) {
-    while (!isDeepStrictEqual(await look(site), wanted) && Date.now() < end);
-    assert.deepEqual(await look(site), wanted);
-  }
+  for (const site of sites) await until(() => look(site), wanted);
 }
 
 const headers = { cookie: (await fetch(`${sites[0].url}/login`)).headers.get("set-cookie").split(";")[0] };
