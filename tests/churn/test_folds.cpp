@@ -149,6 +149,26 @@ void relay(site& all, const Message& body) {
   REQUIRE(all[0].receive(frame, all.now()) == hearsay::wire::fault::none);
 }
 
+TEST_CASE("a long sync succeeds although its node has forgotten an earlier id meanwhile") {
+  site all(true, {.max_origins = 32});
+  all.count(0);
+  all.run_for(1s);
+  const hearsay::replica_id earlier = all[0].self().id();
+  all.crash(2);
+  all.restart_with_data(0, all.options_for("n0"));
+  const auto copies = all[0].sync(4, all.now());
+  for (int i = 0; i < 3; ++i) {
+    all.run_jobs(12);
+    all.run_for(40s);
+  }
+  REQUIRE(all[0].versions().at(earlier) == 0);
+  REQUIRE(!copies->enough);
+
+  all.restart(2, all.options_for("n2"));
+  all.start_job();
+  CHECK(all.run_until(all.now() + 30s, [&] { return copies->enough; }));
+}
+
 TEST_CASE("a copy does not wait for an entry that its peer has folded meanwhile") {
   site all(false, {.chunk_bytes = 200});
   all.run_jobs(40);

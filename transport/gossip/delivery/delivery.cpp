@@ -49,7 +49,13 @@ bool delivery::take_mark(wait& of) {
   return of.own.has_value();
 }
 
-bool delivery::is_saved(const mark& updates) const { return with_.durability.has_stored(updates.batches); }
+bool delivery::is_saved(const mark& updates) const {
+  return std::ranges::all_of(updates.batches, [this](const version_vector::entry& each) {
+    if (with_.durability.stored(each.origin) >= each.sequence) return true;
+    // During a long wait, this node may have folded the origin, and forgotten it.
+    return with_.holders.is_folded(each) && with_.durability.has_stored(with_.versions.folds());
+  });
+}
 
 bool delivery::all_kept(const mark& relayed, const std::vector<replica_id>& by) const {
   return std::ranges::all_of(relayed.batches, [&](const version_vector::entry& each) {

@@ -74,6 +74,8 @@ class holders {
   bool holds(replica_id who, const mark& updates) const;
   /// Whether a node keeps these batches. If this node has folded their origin, its folds count, too.
   bool keeps(replica_id who, const version_vector::entry& batches) const;
+  /// True if the folds of this node stand for these batches of a mark.
+  bool is_folded(const version_vector::entry& batches) const;
   /// The writes up to this `own_writes::number` were in the version vector of some peer.
   std::uint64_t shown() const { return shown_; }
 
@@ -114,7 +116,6 @@ class holders {
   };
 
   inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
-  bool is_folded(const version_vector::entry& batches) const;
   void note_shown(std::span<const version_vector::entry> theirs, bool others_equal);
 
   const needs with_;
