@@ -142,6 +142,26 @@ TEST_CASE_METHOD(one_server, "a server gets the later batches of an origin that 
   CHECK(all.run(20s, [&] { return bob.items().contains("late"); }));
 }
 
+TEST_CASE_METHOD(one_server, "a reader with own writes lets the space sleep despite useless chunks") {
+  joined().add("milk");
+  device& reader = all.add_device({"bob", "list", right::read});
+  reader.add("before it knows its rights");
+  // After each load, a server can offer an origin that a writer then shows to be folded. So the reader gets
+  // chunks that bring nothing.
+  replica_id load;
+  reader.on_received = [&](const spaces::message& got) {
+    const auto* const frame = std::get_if<spaces::carried>(&got);
+    const replica_id sender = frame != nullptr ? spaces::open_frame(frame->frame)->sender : load;
+    if (std::exchange(load, sender) != sender)
+      reader.link->on_message(spaces::encode(spaces::carried{1, frame_of(load, gossip::chunk())}), all.now);
+  };
+
+  all.run(5min);
+  const std::uint64_t loads = stats().loads;
+  all.run(5min);
+  CHECK(stats().loads == loads);
+}
+
 TEST_CASE_METHOD(one_server, "a reader with a fold that its restored server lacks lets the space sleep") {
   const auto make_fold = [&] {
     device& writer = joined();

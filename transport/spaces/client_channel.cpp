@@ -34,8 +34,7 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
   rests_with_.reset();
   const auto kind = static_cast<gossip::kind>(opened->kind);
   // Only data count as progress. A reader with a fold that a restored server lacks gets offers without end.
-  if (kind == gossip::kind::chunk || kind == gossip::kind::exchange || kind == gossip::kind::fragment)
-    last_rest_.reset();
+  if (kind == gossip::kind::exchange || kind == gossip::kind::fragment) last_rest_.reset();
   if (std::exchange(server_id_, opened->sender) != opened->sender)  // each load has a new id
     engine_.attach(server_, server_id_, gossip::role::server, now);
   // The refused batches may be larger than any space, although the objects fit by now.
@@ -46,6 +45,9 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
 void client_channel::on_resting(const fingerprint& with, instant now) {
   asked_at_ = instant::max();
   rests_with_ = with;
+  // A comparison counts as progress only if it is unfinished, since each load can cause one that brings
+  // nothing.
+  if (engine_.transferring()) last_rest_.reset();
   // If the server had nothing to send during a whole waking time, it refuses what this client has.
   const std::pair both(with.vector, engine_.versions().hash());
   differs_for_good_ = std::exchange(last_rest_, both) == both && (!admitted_.may_write || refused_);
