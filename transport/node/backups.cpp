@@ -13,7 +13,7 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/files/backup_reader.hpp"
-#include "transport/gossip/ledger/exports.hpp"
+#include "transport/gossip/backup_import.hpp"
 #include "transport/node/folder/shared_folder.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
@@ -203,15 +203,10 @@ backup_report detail::backup_access::import_from(const node& to, const backup_so
                     found.files.size()));
   }
   if (plan.restores) leave_out_damaged(found);
-  std::string erased;
-  for (auto& parts : by_object(std::move(found.deltas), here.options().update_bytes)) {
-    const std::string name = parts.front().object.name;
-    // In one turn of the node's thread, so that the erasure and the first content travel together.
-    here.run([&](gossip::engine& engine) {
-      if (plan.restores && std::exchange(erased, name) != name) engine.erase(name, transport::steady_now());
-      engine.import(std::move(parts), transport::steady_now());
-    });
-  }
+  const auto in_turn = [&](const auto& step) {
+    here.run([&](gossip::engine& engine) { step(engine, transport::steady_now()); });
+  };
+  gossip::import_backup(std::move(found.deltas), plan.restores, here.options().update_bytes, in_turn);
   if (service != nullptr) {
     if (lock_count::held == 0) await_names(here, found.report);
     for (const auto& each : found.files)

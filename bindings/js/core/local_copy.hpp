@@ -10,7 +10,7 @@
 #include "handle.hpp"
 #include "record_log.hpp"
 #include "server_clock.hpp"
-#include "transport/spaces/message.hpp"
+#include "transport/spaces/siblings.hpp"
 
 namespace hearsay::js {
 
@@ -25,19 +25,13 @@ struct local_copy {
     if (!log->noted.may_write) engine.set_ban(gossip::write_ban::reader);
   }
 
-  /// Begins to exchange updates with another engine on this device. Its first frame tells its id.
+  /// Begins to exchange updates with another engine on this device.
   void greet(const std::string& endpoint, gossip::instant at) {
-    engine.detach(endpoint, at);
-    engine.attach(endpoint, replica_id::random(), gossip::role::sibling, at);
+    spaces::greet_sibling(engine, endpoint, replica_id::random(), at);
   }
   /// Takes a frame of such an engine.
   void receive(const std::string& endpoint, std::span<const std::byte> frame, gossip::instant at) {
-    const auto opened = spaces::open_frame(frame);
-    if (!opened) return;
-    const auto known = engine.peers().all().find(endpoint);
-    if (known == engine.peers().all().end() || known->second.id != opened->sender)
-      engine.attach(endpoint, opened->sender, gossip::role::sibling, at);
-    engine.receive(frame, at);
+    spaces::receive_from_sibling(engine, endpoint, frame, at);
   }
   /// Does the work of the engine that is due.
   void work(gossip::instant at) {
