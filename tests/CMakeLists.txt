@@ -53,7 +53,7 @@ set(longest broken project/conda project/headers)
 # Each label is a stage of scripts/test.
 hearsay_add_tests(quick types golden unit/crdt unit/wire unit/gossip unit/node project/layers project/readme)
 hearsay_add_tests(library unit/document unit/membership unit/dynamic unit/server laws broken traces sim confirmations churn spaces saving
-                  fuzz process netns bindings/c)
+                  storm fuzz process netns bindings/c)
 hearsay_add_tests(programs examples examples/board programs/agent programs/redis programs/simulate programs/pages programs/web
                   programs/kinds programs/server bindings/python bindings/js)
 hearsay_add_tests(project harness released platforms project/conda project/consumer project/manual project/headers

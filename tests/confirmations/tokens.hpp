@@ -24,13 +24,6 @@ inline const std::array<std::string, 3> names{"set", "map", "counter"};
 inline constexpr token counter_bits = 63;         // a write to the counter adds a power of two
 inline constexpr token first_filler = 1'000'000;  // these keys of the map are no tokens
 
-using handles = std::array<std::shared_ptr<gossip::object>, 3>;
-
-inline handles open_all(gossip::engine& node, gossip::instant now) {
-  return {node.open<set>(names[0], now), node.open<map>(names[1], now),
-          node.open<hearsay::g_counter>(names[2], now)};
-}
-
 inline void write(gossip::engine& node, std::size_t object, token which, gossip::instant now) {
   const std::string& name = names.at(object);
   if (object == 0)
@@ -69,14 +62,6 @@ inline token_set read(gossip::engine& node, std::size_t object, token count, gos
   if (object == 1) node.open<map>(names[1], now)->read(collect);
   if (object == 2) node.open<hearsay::g_counter>(names[2], now)->read(collect);
   return found;
-}
-
-/// For `gossip::options::make_object`: knows the map.
-inline std::shared_ptr<gossip::object> make_map(const std::string& name, std::uint32_t type,
-                                                const hearsay::wire::limits& most) {
-  return type == gossip::type_tag(hearsay::type_name<map>())
-             ? std::make_shared<gossip::replicated<map>>(name, most)
-             : nullptr;
 }
 
 /// Imports a copy of a disk, as `node::import_from` does.

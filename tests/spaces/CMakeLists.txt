@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-hearsay_add_unit_test(spaces hearsay::sim OPTIMIZED BY_SOURCE)
-target_link_libraries(spaces PRIVATE hearsay::spaces hearsay::document)
-target_sources(spaces PRIVATE world.cpp)
+add_library(spaces_world STATIC world.cpp)
+hearsay_program(spaces_world OPTIMIZED)
+target_link_libraries(spaces_world PUBLIC hearsay::sim hearsay::spaces hearsay::document hearsay_test_paths)
+hearsay_add_unit_test(spaces spaces_world OPTIMIZED BY_SOURCE)

@@ -73,7 +73,7 @@ void alarm::set(world& in, instant when, std::function<void()> ring) {
 
 server_machine::server_machine(world& in, std::string called, const spaces::server_limits& limits)
     : name(std::move(called)),
-      options{read_token, known_object, limits, [&in] { return in.wall(); }},
+      options{read_token, in.make_object, limits, [&in] { return in.wall(); }},
       world_(in) {
   disk.on_write = [this](bool urgent) { write_soon(urgent ? world_.up_to(world_.disk_time) : 200ms); };
 }
@@ -189,7 +189,7 @@ void device::later(duration delay, std::function<void()> action) {
 
 void device::start() {
   gossip::options options{.endpoint = "client", .storage = disk};
-  options.make_object = known_object;
+  options.make_object = world_.make_object;
   options.role = reads_only ? gossip::role::reader : gossip::role::writer;
   hearsay::clock time([this] { return world_.wall() + static_cast<std::uint64_t>(clock_error); });
   engine = std::make_unique<gossip::engine>(options, hearsay::replica({world_.random() | 1}, std::move(time)),
@@ -216,7 +216,6 @@ void device::serve() {
   link->tick(world_.now);
   for (auto some : {engine->take_events(), link->take_events()})
     events.insert(events.end(), some.begin(), some.end());
-  if (on_served) on_served();
   alarm_.set(world_, std::max(std::min(engine->next_tick(), link->next_tick()), world_.now + 10us),
              [this] { serve(); });
 }
@@ -286,6 +285,7 @@ void device::dial(const std::string& server) {
     server_machine& to = *std::ranges::find(world_.servers, server, &server_machine::name);
     if (!to.core) return link->on_close("it is refused", world_.now);
     connection = world_.connect(*this, to);
+    if (on_connected) on_connected(to);
     to.core->on_open(connection, world_.now);
     to.serve();
     link->on_open(world_.now);
@@ -299,6 +299,12 @@ void device::hang_up() {
   ++attempt_;
   if (connection != 0) world_.close(std::exchange(connection, 0), *this);
 }
+
+void device::pass_on(gossip::outgoing frame) {
+  if (on_passed) on_passed(std::move(frame));
+}
+
+world::world(std::uint64_t seed) : random(seed), make_object(known_object) {}
 
 server_machine& world::add_server(const spaces::server_limits& limits) {
   server_machine& made = servers.emplace_back(*this, fmt::format("server {}", servers.size() + 1), limits);

@@ -62,6 +62,8 @@ class server_machine final : public machine, spaces::server::host {
   void stop();
   /// Keeps a connection to another server, from now on.
   void follow(server_machine& other, std::string prefix = "");
+  /// Takes effect at the next start.
+  void stop_following() { followed_ = nullptr; }
   /// Does the work that is due after a call of `core`.
   void serve();
   /// The elements of the set "items" of a space, as the disk has them.
@@ -150,7 +152,8 @@ class device final : public machine, spaces::client::host {
   std::uint64_t connection = 0;
   std::function<void(const spaces::message&)> on_received;
   std::function<bool(const spaces::message&)> loses;  ///< as if the server had dropped it
-  std::function<void()> on_served;
+  std::function<void(const server_machine&)> on_connected;
+  std::function<void(gossip::outgoing)> on_passed;  ///< gets the frames for other tabs
 
  private:
   void fetch_token() override;
@@ -158,6 +161,7 @@ class device final : public machine, spaces::client::host {
   std::size_t unsent() const override;
   void hang_up() override;
   void admit(const std::string& name, bool may_write) override { user = name, reads_only = !may_write; }
+  void pass_on(gossip::outgoing frame) override;
   void later(duration delay, std::function<void()> action);
 
   world& world_;
@@ -167,7 +171,7 @@ class device final : public machine, spaces::client::host {
 
 class world {
  public:
-  explicit world(std::uint64_t seed = 1) : random(seed) {}
+  explicit world(std::uint64_t seed = 1);
 
   server_machine& add_server(const spaces::server_limits& limits = {});
   /// It dials all servers, unless some are named.
@@ -197,6 +201,7 @@ class world {
   /// @}
 
   std::mt19937_64 random;
+  decltype(gossip::options::make_object) make_object;  ///< for the machines that are added from now on
   instant now = 1s;
   duration latency = 20ms, disk_time = 2ms, work_time = 1ms;
   std::size_t sent_bytes = 0, sent_frames = 0;

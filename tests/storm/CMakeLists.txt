@@ -1,0 +1,6 @@
+# SPDX-License-Identifier: BSL-1.0
+if(NOT TARGET hearsay::dynamic)
+  return()
+endif()
+hearsay_glob(sources ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+hearsay_add_test(storm OPTIMIZED BY_SOURCE SOURCES ${sources} LIBS hearsay::dynamic spaces_world)

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <hearsay/sim/cluster.hpp>
+
+#include "tests/storm/deployment.hpp"
+
+namespace storm {
+
+/// Lasting nodes, of which the first three are the seeds, and places for jobs.
+class cluster : public deployment {
+ public:
+  static constexpr std::size_t job_places = 3;
+
+  /// Nothing runs until `heal` or `start`. All nodes have default options, and the lasting ones have disks.
+  explicit cluster(std::uint64_t seed = 1, std::size_t lasting = 3);
+  /// Draws other limits, links and roles.
+  virtual void vary();
+
+  process& job(std::size_t i) { return processes.at(lasting_ + i); }
+  void start(process& at) override;
+  void kill(process& at) override;
+  /// Destroys the machine. The next process gets a new disk, if it is `with_disk`.
+  virtual void replace(process& at, bool with_disk = true);
+  /// Replaces the disk by a copy of an earlier one.
+  void put_back(process& at, const backup& copied);
+  backup copy_disk(process& at) { return {records_of(at), at.disk, judge.now()}; }
+  /// Begins to end a process as SIGTERM ends an agent.
+  void leave(process& at);
+  /// Begins to end a process as the destructor of its node does.
+  void stop(process& at);
+  void await_end(process& at);
+  /// Destroys all machines, and imports an export into new ones.
+  void recover(const backup& file);
+
+  instant now() const override { return network.now(); }
+  void come_or_go() override;
+  void disturb() override;
+  void strike(const promise& said) override;
+  void retire(process& which) override;
+  void operate(const std::function<void()>& meanwhile) override;
+  void heal() override;
+  void isolate(process& which) override;
+  std::size_t most_copies(const process&) const override { return named_ ? lasting_ : 0; }
+
+  hearsay::sim::cluster network;
+
+ protected:
+  virtual gossip::options options_for(const process& at);
+  /// Begins to end a process in good order.
+  virtual void shut_down(process& at);
+  /// Returns a running process at which the operator can give commands.
+  virtual process& console() { return processes.front(); }
+  void vary_limits();
+  void draw_clock(const process& at);
+
+  bool advance(duration most, const std::function<bool()>& done) override;
+  confirmation wait_for_copies(process& at, std::size_t wanted) override;
+  const records& records_of(const process& at) override { return network.disk_of(at.number).records(); }
+  copies lasting_copies(const std::string& space) override;
+  std::string trouble() override;
+  void mend() override;
+  void await_silence() override;
+  void check_disks() override;
+
+  const std::size_t lasting_;
+  gossip::options options_;
+  std::set<std::size_t> merging_;  // the nodes that know all kinds, as the agent does
+
+ private:
+  process& any_lasting() { return processes.at(draw.below(lasting_)); }
+  void check_majority(const process& at, const copies& holders);
+  copies heirs_since(moment then, const process& of, bool also_memories) const;
+  void export_at_new_node();
+  void switch_off(process& at);
+  void overwrite(process& at);
+  void flood(process& at);
+  void forget_dead_jobs(process& at);
+
+  const subject ballast_{"", "ballast", make_workload("map")};  // the judge knows nothing of it
+  hearsay::sim::link links_;
+  duration disk_time_ = 1ms;
+  bool named_ = true;
+  bool wrong_clocks_ = false;
+  std::size_t store_objects_ = options_.max_objects;  // the limit of the nodes that open nothing
+  std::map<hearsay::replica_id, copy> keepers_;       // of all processes so far
+  copies disks_;                                      // likewise
+  std::map<std::size_t, moment> departures_;          // the last `leave` of each lasting node
+  std::optional<backup> old_disk_, export_;
+  bool erased_before_export_ = false;
+};
+
+}  // namespace storm

@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "tests/storm/deployment.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <hearsay/sim/disk.hpp>
+#include <hearsay/sim/invariants.hpp>
+
+#include "tests/storm/left_out.hpp"
+#include "transport/gossip/backup_import.hpp"
+
+namespace storm {
+namespace {
+
+std::shared_ptr<hearsay::sim::disk> disk_with(const records& content) {
+  auto made = std::make_shared<hearsay::sim::disk>([](const auto&) {}, [] { return 0; });
+  made->restore(content);
+  return made;
+}
+
+// A node without peers. Its clock is ahead of all simulated ones, so that it sets no update aside.
+gossip::engine lone_node(std::shared_ptr<gossip::storage> disk, instant now) {
+  gossip::options options{.endpoint = "alone", .storage = std::move(disk)};
+  options.make_object = make_object;
+  return {options, hearsay::replica({2}, hearsay::clock([] { return 2'000'000'000'000; })), 1, now};
+}
+
+view view_at(gossip::engine& node, const subject& which, instant now) {
+  return which.load->read(handle(node, which.load->type, which.name, now).value());
+}
+
+// Returns false if the backup lacks the object.
+bool import_at(gossip::engine& node, const subject& which, const records& file, bool restores, instant now) {
+  auto deltas = gossip::to_import(gossip::deltas_of(gossip::records::read(*disk_with(file))));
+  std::erase_if(deltas, [&](const gossip::object_delta& each) { return each.object.name != which.name; });
+  bool found = false;
+  gossip::import_backup(std::move(deltas), restores, node.options().update_bytes, [&](const auto& step) {
+    step(node, now);
+    found = true;
+  });
+  return found;
+}
+
+}  // namespace
+
+void require(bool holds, const std::string& otherwise) {
+  if (!holds) throw hearsay::sim::violation(otherwise);
+}
+
+bool deployment::avoids(std::string_view combination) const {
+  return avoids_known_faults && leaves_out(combination);
+}
+
+void deployment::note(const std::string& who, const std::string& what, const std::string& detail) {
+  ++counts[what];
+  story.push_back(fmt::format("{} ms: {} {} {}", now() / 1ms, who, what, detail));
+}
+
+std::vector<process*> deployment::active() {
+  std::vector<process*> found;
+  for (process& each : processes) {
+    if (each.node != nullptr && each.opens) found.push_back(&each);
+  }
+  return found;
+}
+
+std::vector<subject*> deployment::subjects_of(const std::string& space) {
+  std::vector<subject*> found;
+  for (subject& each : subjects) {
+    if (each.space == space) found.push_back(&each);
+  }
+  return found;
+}
+
+void deployment::on_start(process& at, gossip::engine& node) {
+  at.node = &node;
+  at.memory = judge.new_copy();
+  at.started = node.self().time().wall();
+  note(at.name, "starts",
+       fmt::format("as {}, memory {}, disk {}{}", node.self().id(), at.memory, at.disk,
+                   at.opens ? "" : ", without users"));
+}
+
+void deployment::on_end(process& at) {
+  if (!at.node->can_save()) judge.refuse(at.memory, at.disk);
+  judge.lose(std::exchange(at.memory, 0));
+  at.handles.clear();
+  at.node = nullptr;
+  at.ending = false;
+}
+
+void deployment::await(process& at, std::string what, std::function<bool()> look) {
+  waits_.push_back({&at, at.memory, std::move(what), std::move(look)});
+}
+
+void deployment::look_at_waits() {
+  for (auto each = waits_.begin(); each != waits_.end();)
+    each = each->of->memory != each->memory || each->look() ? waits_.erase(each) : std::next(each);
+}
+
+bool deployment::run(duration most, const std::function<bool()>& done) {
+  return advance(most, [&] {
+    look_at_waits();
+    return done && done();
+  });
+}
+
+bool deployment::within(duration most, const std::function<bool()>& done) {
+  for (const instant begun = now(); !done(); run(20ms + (now() - begun) / 4)) {
+    if (now() - begun > most) return false;
+  }
+  return true;
+}
+
+const handle& deployment::open(process& at, const subject& which) {
+  return at.handles.try_emplace(which.name, *at.node, which.load->type, which.name, now()).first->second;
+}
+
+void deployment::call(process& at, subject& which, const char* what,
+                      change (workload::*function)(const turn&)) try {
+  const std::uint64_t era = at.node->objects().era(which.name);
+  const bool can_repair = !destroys && at.disk != 0;
+  change made = ((*which.load).*function)({open(at, which), draw, now(), at.memory, era, can_repair});
+  note(at.name, fmt::format("{} {}", what, which.name),
+       fmt::format("+{} -{} again {}", made.adds, made.removes, made.revives));
+  if (!at.reader) judge.did(at.memory, at.disk, which.label(), std::move(made));
+} catch (const gossip::access_error&) {
+  require(at.reader, at.name + " may not write");
+}
+
+moment deployment::drop(process& at, const subject& which) {
+  const view seen = read(at, which);
+  note(at.name, "drops", fmt::format("{} with {}", which.name, seen));
+  at.node->erase(which.name, now());
+  has_erased = true;
+  return judge.did(at.memory, at.disk, which.label(),
+                   {.removes = {seen.begin(), seen.end()}, .erases = true});
+}
+
+view deployment::view_in(const backup& file, const subject& which) const {
+  gossip::engine empty = lone_node(nullptr, now());
+  import_at(empty, which, file.content, false, now());
+  return view_at(empty, which, now());
+}
+
+moment deployment::import(process& at, const subject& which, const backup& from, bool restores) {
+  const view content = view_in(from, which);
+  change made{.adds = {content.begin(), content.end()}, .erases = restores};
+  if (restores)
+    std::ranges::set_difference(read(at, which), content, std::inserter(made.removes, made.removes.end()));
+  if (!import_at(*at.node, which, from.content, restores, now())) return 0;
+  note(at.name, restores ? "restores" : "imports", fmt::format("{} with {}", which.name, content));
+  has_erased |= restores;
+  return judge.did(at.memory, at.disk, which.label(), std::move(made));
+}
+
+std::shared_ptr<std::optional<promise>> deployment::begin_sync(process& at, std::size_t wanted) {
+  note(at.name, "calls sync", wanted == majority ? "for a majority" : fmt::format("for {}", wanted));
+  auto result = std::make_shared<std::optional<promise>>();
+  await(at, "sync", [this, &at, result, call = judge.now(), look = wait_for_copies(at, wanted)] {
+    *result = look();
+    // The call of a program throws then.
+    if (!*result) return !at.node->can_save();
+    note(at.name, "has copies", fmt::format("{}", (*result)->of));
+    judge.confirm(at.memory, at.disk, call, **result);
+    on_synced(at);
+    return true;
+  });
+  return result;
+}
+
+std::optional<promise> deployment::sync(process& at, std::size_t wanted, duration timeout) {
+  const auto result = begin_sync(at, wanted);
+  run(timeout, [&] { return result.use_count() == 1; });
+  return *result;
+}
+
+void deployment::catch_up(process& at) {
+  await(at, "catch_up", [this, &at, new_jobs = std::set<hearsay::replica_id>()]() mutable {
+    for (const process& each : processes) {
+      if (each.node != nullptr && !each.lasting && !each.node->caught_up())
+        new_jobs.insert(each.node->self().id());
+    }
+    const auto is_new = [&](const auto& peer) { return new_jobs.contains(peer.second.id); };
+    if ((has_empty_node || std::ranges::any_of(at.node->peers().all(), is_new)) &&
+        avoids("catch_up_beside_empty_node"))
+      return true;
+    if (!at.node->caught_up()) return false;
+    note(at.name, "has caught up");
+    for (const subject* each : subjects_of(at.space))
+      judge.check_caught_up(each->label(), read(at, *each), at.memory);
+    return true;
+  });
+}
+
+std::optional<backup> deployment::export_from(process& at) {
+  note(at.name, "exports");
+  const storm::judge at_the_call = judge;
+  const moment taken = judge.now();
+  at.node->flush(now());
+  gossip::export_wait waiting = at.node->prepare_export(now());
+  require(run(10min, [&] { return waiting.ready(now()); }), "an export does not end");
+  if (!waiting.flaw().empty()) return std::nullopt;
+  const backup made{records_of(at), at.disk, taken, at.space};
+  for (const subject* each : subjects_of(at.space))
+    at_the_call.check_copy(each->label(), view_in(made, *each), at.disk);
+  return made;
+}
+
+void deployment::check_copy(gossip::engine& node, const std::string& space, copy which) {
+  for (const subject* each : subjects_of(space))
+    judge.check_copy(each->label(), view_at(node, *each, now()), which);
+}
+
+void deployment::check_disk(const records& content, const std::string& space, copy which) {
+  note("the judge", "reads a disk", std::to_string(which));
+  gossip::engine loaded = lone_node(disk_with(content), now());
+  check_copy(loaded, space, which);
+}
+
+void deployment::finish_waits() {
+  if (run(30s, [this] { return waits_.empty(); })) return;
+  const wait& first = waits_.front();
+  require(false,
+          fmt::format("{} of {} does not succeed in a healthy deployment", first.what, first.of->name));
+}
+
+void deployment::await_health() {
+  const auto is_healthy = [this] { return trouble().empty(); };
+  // A node without open objects makes no audits. It finds what an interrupted copy has left after ten
+  // minutes.
+  if (within(25min, is_healthy)) return;
+  mend();
+  if (!within(1min, is_healthy)) require(false, "the faults have ended, but " + trouble());
+}
+
+void deployment::settle() {
+  note("the operator", "ends all faults");
+  heal();
+  for (process* each : active()) {
+    for (const subject* object : subjects_of(each->space)) open(*each, *object);
+  }
+  await_health();
+  for (process* each : active()) {
+    if (const std::size_t most = most_copies(*each); most != 0) {
+      begin_sync(*each, most);
+      begin_sync(*each, majority);
+    } else {
+      // It cannot wait, but it has run until now, and reports no problem.
+      judge.confirm(each->memory, each->disk, judge.now(),
+                    {promise::held_by::each, lasting_copies(each->space)});
+    }
+  }
+  finish_waits();
+  await_silence();
+  note("the judge", "reads all objects");
+  for (subject& object : subjects) {
+    std::optional<json> value;
+    for (process* each : active()) {
+      if (each->space != object.space || !must_agree(*each)) continue;
+      const json its = open(*each, object).value();
+      if (!value) value = its;
+      require(its == *value, fmt::format("{} shows another '{}'", each->name, object.label()));
+    }
+    if (!value) continue;  // its space is deleted
+    object.load->check_whole(*value);
+    judge.settle(object.label(), object.load->read(*value), judge.copies_since(judge.now()),
+                 lasting_copies(object.space));
+  }
+  check_disks();
+  has_empty_node = false;
+}
+
+}  // namespace storm

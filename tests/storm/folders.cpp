@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "tests/storm/folders.hpp"
+
+#include "transport/node/folder/folder_roll_call.hpp"
+
+namespace storm {
+
+using hearsay::transport::folder_roll_call;
+
+folders::folders(std::uint64_t seed, std::size_t machines) : cluster(seed, machines) {
+  for (process& each : processes) {
+    each.opens = false;
+    merging_.insert(each.number);
+    network.set_behind_nat(each.number, !each.lasting);
+    if (each.lasting) shown_.push_back(judge.new_copy());
+  }
+}
+
+std::vector<process*> folders::workers_of(const process& keeper) {
+  std::vector<process*> found;
+  for (process& each : processes) {
+    if (!each.lasting && each.node != nullptr && &keeper_of(each) == &keeper) found.push_back(&each);
+  }
+  return found;
+}
+
+gossip::options folders::options_for(const process& at) {
+  gossip::options own = cluster::options_for(at);
+  if (at.lasting) return own;
+  own.seeds = {keeper_of(at).name};
+  return hearsay::transport::as_mirror(own, own.members->name);
+}
+
+// The constructor of a worker's node returns when it has caught up.
+void folders::start(process& at) {
+  if (at.lasting) return cluster::start(at);
+  network.clock_of(at.number) = network.clock_of(keeper_of(at).number);
+  at.opens = false;
+  cluster::start(at);
+  await(at, "the start", [this, &at] {
+    at.opens = at.node->caught_up();
+    if (at.opens) check_copy(*at.node, {}, shown_.at(keeper_of(at).number));
+    return at.opens;
+  });
+  catch_up(at);
+}
+
+void folders::replace(process& at, bool with_disk) {
+  for (process* each : workers_of(at)) kill(*each);
+  if (at.lasting) judge.lose(std::exchange(shown_.at(at.number), judge.new_copy()));
+  cluster::replace(at, with_disk);
+}
+
+std::function<bool()> folders::call_roll(process& at, bool of_all) {
+  using enum folder_roll_call::reach;
+  const auto keeper_name = [this, &at] { return keeper_of(at).node != nullptr ? keeper_of(at).name : ""; };
+  const auto others = [this, &at] {
+    std::set<std::string> names;
+    for (const process* each : workers_of(keeper_of(at))) {
+      if (each != &at) names.insert(each->node->options().members->name);
+    }
+    return names;
+  };
+  auto look = [=, this, &at, call = folder_roll_call(of_all ? all_processes : keeper)]() mutable {
+    return call.look(*at.node, now(), keeper_name, others);
+  };
+  look();
+  return look;
+}
+
+deployment::confirmation folders::wait_for_copies(process& at, std::size_t wanted) {
+  // A keeper that knows no member yet must not pass for the whole cluster.
+  const std::size_t machines = wanted == majority ? std::min<std::size_t>(lasting_, 2) : wanted;
+  return
+      [=, this, &at, shown = call_roll(at, true), rest = confirmation()]() mutable -> std::optional<promise> {
+        if (!rest && !shown()) return std::nullopt;
+        if (!rest && machines != 1) rest = cluster::wait_for_copies(at, machines);
+        std::optional<promise> said = rest ? rest() : promise{promise::held_by::each, {keeper_of(at).disk}};
+        if (said) said->of.insert(shown_.at(keeper_of(at).number));
+        return said;
+      };
+}
+
+void folders::on_synced(process& at) {
+  for (process* each : workers_of(keeper_of(at))) {
+    if (each->opens) check_copy(*each->node, {}, shown_.at(keeper_of(at).number));
+  }
+}
+
+void folders::shut_down(process& at) {
+  if (at.node == nullptr || at.ending) return;
+  if (!at.opens) return stop(at);
+  at.ending = true;
+  await(at, "the end", [this, &at, call = judge.now(), saved = call_roll(at, false), end = now() + 30s] {
+    const bool kept = saved();
+    if (!kept && now() < end) return false;
+    if (kept) judge.confirm(at.memory, 0, call, {promise::held_by::some, {keeper_of(at).disk}});
+    stop(at);
+    return true;
+  });
+}
+
+// The write must reach the new worker, although the keeper may have answered it already.
+void folders::write_during_start(const process& worker) {
+  run(draw.up_to(100ms));
+  process& writer = *draw.any_of(workers_of(keeper_of(worker)));
+  if (!writer.opens || writer.ending || destroys) return;
+  write(writer, subjects.front());
+  sync(writer, 1, 1s);
+}
+
+void folders::come_or_go() {
+  process& at = job(draw.below(job_places));
+  if (at.node == nullptr) {
+    start(at);
+    return write_during_start(at);
+  }
+  if (draw.one_in(2)) draw.one_in(3) ? kill(at) : shut_down(at);
+}
+
+void folders::strike(const promise& said) {
+  promise of_disks = said;
+  for (const copy each : shown_) of_disks.of.erase(each);
+  cluster::strike(of_disks);
+}
+
+void folders::heal() {
+  cluster::heal();
+  console();
+}
+
+process& folders::console() {
+  process& first = job(0);
+  if (first.node == nullptr) start(first);
+  require(run(15min, [&] { return first.opens; }), "a worker cannot start");
+  return first;
+}
+
+}  // namespace storm

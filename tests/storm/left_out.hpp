@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+
+namespace storm {
+
+/// The combinations in which hearsay is known to break a promise, and which the storm therefore avoids. Each
+/// has a scene in test_known_faults.cpp. When you mend one, remove it here and from the storm; its scene then
+/// has to pass. HEARSAY_STORM_WITH=NAME lets the storm try one of them, and `all` stands for all.
+inline constexpr auto left_out = std::to_array<std::string_view>({
+    // A running process misses an erasure, and changes the object after that erasure was confirmed.
+    "write_after_missed_erasure",
+    // A process counts before it has heard of a restore.
+    "count_after_missed_restore",
+    // A process removes something before it has heard of a restore.
+    "removal_after_missed_restore",
+    // An object is erased while a clock says that it was opened or erased later.
+    "erasure_behind_a_clock",
+    // Anything else happens while a restore spreads.
+    "disturbed_restore",
+    // An old machine joins a recovered cluster, and an object was erased before the backup.
+    "old_machine_after_erasure",
+    // A client has heard that its space was deleted, and meets a server that was restored from before that.
+    "client_of_undeleted_space",
+    // A server follows one that has deleted a space after moving it there.
+    "second_move",
+    // A process catches up beside a node that is still empty, or has an old disk.
+    "catch_up_beside_empty_node",
+    // The operator ends a move as soon as the status allows it.
+    "move_by_status",
+    // A user relies on a majority that includes nodes without a disk, or on their `leave` after all disks
+    // left.
+    "majority_of_jobs",
+    // A user relies on the majority of a member that has started after others left by SIGTERM.
+    "majority_after_shutdown",
+    // A user relies on a majority while empty nodes may know only each other.
+    "majority_of_new_nodes",
+    // A user waits for a majority while killed jobs are members.
+    "majority_beside_killed_jobs",
+    // One user erases a record in a map, and another one changes a field of it.
+    "edit_of_erased_record",
+    // One user undoes the creation of a record, and another one has written to it.
+    "undo_of_edited_record",
+    // One user undoes the erasure of a record, and another one saves that record.
+    "undo_beside_repair",
+    // A record or an item needs a repair in one of the cases that docs/guide/documents.md lists as failing.
+    "failing_repair",
+    // One user erases a record with a counter, and another one saves it. See also the failing case in
+    // tests/unit/document/test_rescue_storm.cpp, which takes no new seeds until it passes.
+    "repair_of_counter",
+    // One user works in a default, and another one has written something else there, or erases the object.
+    "edit_of_default",
+    // A user replaces a list of numbers by an equally long one.
+    "equally_long_numbers",
+    // Two users change the same cell in a list of rows.
+    "same_cell",
+});
+
+inline bool is_known_fault(std::string_view combination) {
+  return std::ranges::count(left_out, combination) != 0;
+}
+
+/// Whether the storm has to avoid a combination.
+inline bool leaves_out(std::string_view combination) {
+  const char* const variable = std::getenv("HEARSAY_STORM_WITH");
+  const std::string_view wanted = variable != nullptr ? variable : "";
+  for (const std::string_view each : {combination, wanted}) {
+    if (!each.empty() && each != "all" && !is_known_fault(each))
+      throw std::invalid_argument("'" + std::string(each) + "' is not listed in tests/storm/left_out.hpp");
+  }
+  return wanted != "all" && wanted != combination;
+}
+
+}  // namespace storm

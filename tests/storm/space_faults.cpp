@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// What a storm draws for spaces: the limits, the clients, the faults, and the tasks of the operator.
+#include <fmt/format.h>
+
+#include "tests/storm/spaces.hpp"
+
+namespace storm {
+
+void spaces::vary() {
+  world.latency = 100us + draw.up_to(draw.one_in(2) ? 2ms : 60ms);
+  world.disk_time = draw.up_to(draw.one_in(4) ? 300ms : 3ms);
+  world.work_time = draw.up_to(draw.one_in(4) ? 300ms : 1ms);
+  hearsay::spaces::server_limits limits{.sleep_after = 3s + draw.up_to(draw.one_in(4) ? 42s : 3s)};
+  if (draw.one_in(4)) limits.space_bytes = 500 + draw.below(5'000);
+  if (draw.one_in(8)) limits.memory_bytes = 50'000 + draw.below(100'000);
+  if (draw.one_in(8)) limits.unsent_bytes = 200 + draw.below(2000);
+  if (draw.one_in(8)) limits.rate = 20'000 + draw.below(100'000);
+  for (server& each : servers) {
+    each.machine.crash();
+    each.machine.options.limits = limits;
+    each.machine.start();
+  }
+  for (const char* space : {"a", "a", "b"}) add_client(space);
+  if (draw.one_in(2)) add_tab(processes.front());
+  if (draw.one_in(2)) add_client("a", true);
+  if (draw.one_in(3)) add_client("b", draw.one_in(2));
+  const bool wrong_clocks = draw.one_in(3);
+  for (process& each : processes) {
+    spaces_test::device& its = device_of(each);
+    its.token.valid = 8s + draw.up_to(draw.one_in(2) ? 30s : 1h);
+    its.ignores_rights = each.reader && draw.one_in(2);
+    if (wrong_clocks && !tabs_.contains(each.number)) {
+      its.clock_error = static_cast<std::int64_t>(draw.below(8'000)) - 4'000;
+      note(each.name, "has a wrong clock", fmt::format("by {} ms", its.clock_error));
+    }
+    start(each);
+  }
+}
+
+void spaces::come_or_go() {
+  process& at = processes.at(draw.below(processes.size()));
+  if (at.node == nullptr) {
+    device_of(at).ignores_rights |= at.reader && draw.one_in(4);
+    start(at);
+    if (!at.reader) catch_up(at);
+    return;
+  }
+  switch (draw.below(6)) {
+    case 0:
+      return destroys && draw.one_in(3) ? wipe(at) : kill(at);
+    case 1:
+      return start(at);
+    case 2:
+      return isolate(at);
+    default:
+      note(at.name, "is online");
+      device_of(at).has_tokens = !draw.one_in(8);
+      return device_of(at).link->set_online(true, now());
+  }
+}
+
+void spaces::disturb() {
+  process& user = processes.at(draw.below(processes.size()));
+  server& at = *draw.any_of(servers_of(user.space));
+  spaces_test::server_machine& machine = at.machine;
+  if (!machine.core) {
+    note(machine.name, "starts");
+    return machine.start();
+  }
+  switch (draw.below(8)) {
+    case 0:
+      note(machine.name, "crashes");
+      return machine.crash(draw.one_in(4));
+    case 1:
+      return stop(at);
+    case 2:
+      if (moved_.empty()) backup_ = back_up(at);
+      return;
+    case 3:
+      machine.disk_hangs = draw.one_in(3);
+      machine.disk.filled = draw.one_in(5);
+      return note(machine.name, machine.disk_hangs || machine.disk.filled ? "cannot save" : "can save");
+    case 4:
+      note(machine.name, "revokes", user.name);
+      machine.core->revoke(user.name, now());
+      return machine.serve();
+    case 5:
+      if (user.reader || !draw.one_in(6)) return;
+      note(user.name, "starts so often that the servers fold its origins");
+      for (int left = 50; left > 0; --left) {
+        start(user);
+        handle(*user.node, kind::counter, "starts", now()).apply({{"do", "add"}, {"by", 1}}, now());
+        run(draw.up_to(600ms));
+      }
+      return;
+    default:
+      note(machine.name, "loses a connection");
+      if (const auto open = world.connections_of(machine); !open.empty()) world.cut(draw.any_of(open));
+  }
+}
+
+void spaces::strike(const promise& said) {
+  for (const std::string space : names) {
+    for (server* each : servers_of(space)) {
+      if (said.of.contains(each->disk)) check_server(*each, space);
+    }
+  }
+  for (server& each : servers) {
+    if (each.machine.core && draw.one_in(2)) each.machine.crash();
+  }
+  const bool all_clients = destroys && said.of.size() > 1 && draw.one_in(2);
+  for (process& each : processes) all_clients ? wipe(each) : kill(each);
+}
+
+void spaces::retire(process& which) { sync(which, 2) && destroys ? wipe(which) : kill(which); }
+
+void spaces::operate(const std::function<void()>& meanwhile) {
+  const std::string space = draw.any_of(names);
+  const std::vector<server*> homes = servers_of(space);
+  switch (draw.below(destroys ? 7 : 3)) {
+    case 0:
+      note("the operator", "restarts one node after the other");
+      for (server* each : homes) {
+        stop(*each);
+        meanwhile();
+        each->machine.start();
+        meanwhile();
+      }
+      return;
+    case 1:
+      note("the operator", "stops and starts everything");
+      for (server* each : homes) stop(*each);
+      meanwhile();
+      for (process& each : processes) kill(each);
+      return heal();
+    case 2:
+      if (moved_.contains(space) || (!moved_.empty() && avoids("second_move"))) return;
+      backup_.reset();  // it would bring the space back at its old server
+      return move(space, !avoids("move_by_status"));
+    case 3:
+    case 4:
+      note("the operator", "replaces a node");
+      meanwhile();
+      return replace(*homes.back(), draw.one_in(2) ? backup_ : std::nullopt);
+    case 5: {
+      note("the operator", "recovers from the loss of all machines");
+      const server_backup old_machine = back_up(*homes.back());
+      for (server* each : homes) replace(*each, backup_);
+      meanwhile();
+      if (homes.size() == 1) return;
+      note("an old machine", "returns");
+      return replace(*homes.back(), old_machine);
+    }
+    default:
+      delete_and_restore(space);
+      for (process& each : processes) {
+        if (each.space == space && avoids("client_of_undeleted_space")) wipe(each);
+      }
+      settle();
+  }
+}
+
+}  // namespace storm

@@ -1,0 +1,339 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A scene for each combination in left_out.hpp. Each runs twice. Without its `trigger`, it has to pass. With
+// it, it has to fail in the known way while the combination is listed, and to pass afterwards.
+#include <hearsay/sim/invariants.hpp>
+
+#include "tests/catch.hpp"
+#include "tests/storm/cluster.hpp"
+#include "tests/storm/left_out.hpp"
+#include "tests/storm/spaces.hpp"
+
+namespace storm::known_faults {
+
+// Three members with default options, which agree on an object with one write.
+struct three : cluster {
+  explicit three(const std::string& load = "set", bool keeps_log = true)
+      : object(subjects.emplace_back(subject{"", load})) {
+    if (!keeps_log) options_.log_bytes = 0;
+    heal();
+    write(a, object);
+    settle();
+  }
+  process& start_job(std::size_t i = 0) {
+    start(job(i));
+    run(1s);
+    return job(i);
+  }
+  void restore(const backup& file) {
+    import(a, object, file, true);
+    REQUIRE(sync(a, 2));
+    run(1s);
+  }
+  void end_all(bool by_sigterm) {
+    for (process* each : {&c, &b, &a}) {
+      by_sigterm ? leave(*each) : kill(*each);
+      await_end(*each);
+    }
+  }
+
+  subject& object;
+  process &a = processes[0], &b = processes[1], &c = processes[2];
+};
+
+// One server with two spaces, each with a client that has written to a set.
+struct customers : spaces {
+  customers() : spaces(1, 1) {
+    for (const std::string space : names) {
+      start(add_client(space));
+      write(processes.back(), subjects.emplace_back(subject{space, "set"}));
+    }
+    settle();
+  }
+};
+
+// Two of these members share a document. The judge does not know it.
+struct editors : three {
+  explicit editors(const json& first = json::object(), const json& kinds = json::object(),
+                   bool keeps_log = true)
+      : three("set", keeps_log) {
+    ann.apply({{"do", "set"}, {"path", ""}, {"value", first}, {"as", kinds}}, now());
+    run(1s);
+    isolate(b);
+  }
+  void apply(const handle& by, const char* operation) {
+    by.apply(json::parse(operation), now());
+    run(1s);
+  }
+  void demand_one_of(const char* outcomes) {
+    settle();
+    const json allowed = json::parse(outcomes);
+    require(std::count(allowed.begin(), allowed.end(), ann.value()) != 0,
+            "the document is " + ann.value().dump());
+  }
+
+  handle ann{*a.node, kind::document, "app", now()}, bob{*b.node, kind::document, "app", now()};
+};
+
+void write_after_missed_erasure(bool trigger) {
+  three all;
+  if (trigger) all.isolate(all.c);
+  all.drop(all.a, all.object);
+  REQUIRE(all.sync(all.a, three::majority));
+  all.run(1s);
+  all.write(all.c, all.object);
+  all.settle();
+}
+
+void count_after_missed_restore(bool trigger) {
+  three all("counter");
+  all.write(all.start_job(), all.object);
+  all.stop(all.job(0));
+  all.settle();
+  const backup file = all.export_from(all.a).value();
+  process& heir = all.start_job();  // it continues the writer id
+  if (trigger) all.isolate(heir);
+  all.restore(file);
+  all.write(heir, all.object);
+  all.settle();
+}
+
+void removal_after_missed_restore(bool trigger) {
+  three all;
+  all.kill(all.c);
+  all.restore(all.export_from(all.a).value());
+  all.start(all.c);
+  if (!trigger) all.run(5s);
+  all.edit(all.c, all.object);
+  all.settle();
+}
+
+void erasure_behind_a_clock(bool trigger) {
+  three all;
+  all.network.clock_of(all.job(0).number).offset = trigger ? 10'000 : 0;
+  all.write(all.start_job(), all.object);
+  all.run(1s);
+  all.drop(all.a, all.object);
+  all.settle();
+}
+
+void disturbed_restore(bool trigger) {
+  three all;
+  for (int left = 600; left > 0; --left) all.write(all.a, all.object);
+  all.settle();
+  all.network.set({.bytes_per_second = 128 * 1024});
+  all.import(all.a, all.object, all.export_from(all.a).value(), true);
+  all.run(10s, [&] { return trigger && all.read(all.b, all.object).empty(); });
+  all.isolate(all.a);
+  all.replace(all.a);
+  all.run(10s);
+  all.settle();
+}
+
+void old_machine_after_erasure(bool trigger) {
+  three all;
+  if (trigger) all.drop(all.a, all.object);
+  all.write(all.a, all.object);
+  all.settle();
+  const backup old_machine = all.copy_disk(all.c);
+  all.recover(all.export_from(all.a).value());
+  all.write(all.start_job(), all.object);
+  REQUIRE(all.sync(all.job(0), 4));
+  all.stop(all.job(0));
+  all.await_end(all.job(0));
+  all.put_back(all.job(0), old_machine);
+  all.settle();
+}
+
+void client_of_undeleted_space(bool trigger) {
+  customers all;
+  all.delete_and_restore("a");
+  if (!trigger) all.wipe(all.processes.front());
+  all.settle();
+}
+
+void second_move(bool trigger) {
+  customers all;
+  all.move("a", false);
+  if (trigger) all.move("b", false);
+}
+
+void catch_up_beside_empty_node(bool trigger) {
+  three all;
+  if (trigger) all.replace(all.c);
+  all.network.cut({all.a.number, all.b.number});  // stands for the time that a large copy takes
+  all.start(all.c);
+  all.catch_up(all.start_job());
+  all.run(1s);
+  all.settle();
+}
+
+void move_by_status(bool trigger) { customers().move("a", trigger); }
+
+void majority_of_jobs(bool trigger) {
+  three all;
+  process& job = all.start_job();
+  all.end_all(trigger);
+  all.write(job, all.object);
+  all.sync(job, three::majority);
+}
+
+void majority_after_shutdown(bool trigger) {
+  three all;
+  all.end_all(trigger);
+  all.start(all.a);
+  all.write(all.a, all.object);
+  all.sync(all.a, three::majority);
+}
+
+void majority_of_new_nodes(bool trigger) {
+  three all;
+  all.replace(all.a);
+  all.network.cut({all.b.number, all.c.number});
+  all.start(all.a);
+  all.network.set_behind_nat(all.job(0).number);  // so it does not vote
+  if (trigger) all.start_job();
+  all.write(all.a, all.object);
+  all.sync(all.a, three::majority);
+}
+
+void majority_beside_killed_jobs(bool trigger) {
+  three all;
+  for (std::size_t i = 0; i < 3; ++i) trigger ? all.kill(all.start_job(i)) : all.stop(all.start_job(i));
+  all.write(all.a, all.object);
+  require(all.sync(all.a, three::majority, 1min).has_value(), "three members are no majority");
+}
+
+void edit_of_erased_record(bool trigger) {
+  editors all(R"({"t": {"title": "Milk", "done": false}})"_json);
+  all.apply(all.ann, R"({"do": "erase", "path": "/t"})");
+  if (trigger) all.apply(all.bob, R"({"do": "set", "path": "/t/done", "value": true})");
+  all.demand_one_of(R"([{}, {"t": {"title": "Milk", "done": true}}])");
+}
+
+void undo_of_edited_record(bool trigger) {
+  editors all;
+  const auto undo =
+      all.ann.apply_with_undo(R"({"do": "set", "path": "/s", "value": {"x": 0, "y": 0}})"_json, all.now());
+  all.settle();
+  if (trigger) all.apply(all.bob, R"({"do": "set", "path": "/s/x", "value": 50})");
+  undo(all.now());
+  all.demand_one_of(R"([{}, {"s": {"x": 50, "y": 0}}])");
+}
+
+void undo_beside_repair(bool trigger) {
+  editors all(R"({"t": {"tags": ["may"], "votes": 10}})"_json, {{"/t/votes", "counter"}});
+  const auto undo = all.ann.apply_with_undo(R"({"do": "erase", "path": "/t"})"_json, all.now());
+  all.run(1s);
+  undo(all.now());
+  if (trigger) all.apply(all.bob, R"({"do": "set", "path": "/t", "value": {"tags": ["may"], "votes": 10}})");
+  all.demand_one_of(R"([{"t": {"tags": ["may"], "votes": 10}}])");
+}
+
+// The only node that could make the repair is lost before it hears of the erasure.
+void failing_repair(bool trigger) {
+  editors all(R"({"t": {"title": "Rome", "tags": ["may"]}})"_json);
+  all.apply(all.ann, R"({"do": "erase", "path": "/t"})");
+  all.apply(all.bob, R"({"do": "set", "path": "/t", "value": {"title": "Naples", "tags": ["may"]}})");
+  if (trigger) {
+    all.start(all.b);  // this process does not open the document
+    all.settle();
+    all.replace(all.b);
+  }
+  all.demand_one_of(R"([{}, {"t": {"title": "Naples", "tags": ["may"]}}])");
+}
+
+// The sums of a writer that has ended are removed an hour after their erasure. Bob gets both at once.
+void repair_of_counter(bool trigger) {
+  editors all(json::object(), json::object(), false);
+  all.heal();
+  all.start(all.job(0));
+  all.apply(handle(*all.job(0).node, kind::document, "app", all.now()),
+            R"({"do": "set", "path": "/t", "value": {"votes": 10}, "as": {"/votes": "counter"}})");
+  all.leave(all.job(0));
+  all.settle();
+  all.isolate(all.b);
+  all.apply(all.bob, R"({"do": "set", "path": "/t", "value": {"votes": 10}})");
+  all.apply(all.ann, R"({"do": "erase", "path": "/t"})");
+  if (trigger) all.network.sleep_for(2h);
+  all.run(10s);
+  all.demand_one_of(R"([{}, {"t": {"votes": 10}}])");
+}
+
+void edit_of_default(bool trigger) {
+  editors all;
+  all.apply(all.ann, R"({"do": "set", "path": "/title", "value": "Summer trip"})");
+  all.apply(all.bob, R"({"do": "set_default", "path": "/title", "value": "Untitled", "as": {"": "text"}})");
+  if (trigger) all.apply(all.bob, R"({"do": "splice", "path": "/title", "count": 0, "text": "!"})");
+  all.demand_one_of(R"([{"title": "Summer trip"}, {"title": "Untitled!"}])");
+}
+
+void equally_long_numbers(bool trigger) {
+  editors all(R"({"queue": [101, 102, 103]})"_json);
+  all.apply(all.ann, R"({"do": "assign", "path": "/queue", "value": [102, 103, 104]})");
+  if (trigger) all.apply(all.bob, R"({"do": "erase", "path": "/queue/1"})");
+  all.demand_one_of(R"([{"queue": [103, 104]}, {"queue": [102, 103, 104]}])");
+}
+
+void same_cell(bool trigger) {
+  editors all(R"({"rows": [["Ann", 30, "Rome"]]})"_json);
+  all.apply(all.ann, R"({"do": "assign", "path": "/rows", "value": [["Ann", 31, "Rome"]]})");
+  if (trigger) all.apply(all.bob, R"({"do": "assign", "path": "/rows", "value": [["Ann", 32, "Rome"]]})");
+  all.demand_one_of(R"([{"rows": [["Ann", 31, "Rome"]]}, {"rows": [["Ann", 32, "Rome"]]}])");
+}
+
+struct scene {
+  std::string_view name;
+  void (*play)(bool trigger);
+  std::string_view failure;
+};
+
+constexpr auto scenes = std::to_array<scene>({
+    {"write_after_missed_erasure", write_after_missed_erasure, "<1002> of 'set' is lost"},
+    {"count_after_missed_restore", count_after_missed_restore, "of 'counter' is lost"},
+    {"removal_after_missed_restore", removal_after_missed_restore, "<1001> of 'set' is back"},
+    {"erasure_behind_a_clock", erasure_behind_a_clock, "<1002> of 'set' is back"},
+    {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},
+    {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
+    {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
+    {"second_move", second_move, "was deleted"},
+    {"catch_up_beside_empty_node", catch_up_beside_empty_node, "<1001> of 'set' is lost"},
+    {"move_by_status", move_by_status, "<1001> of 'a set' is lost"},
+    {"majority_of_jobs", majority_of_jobs, "takes 0 of 3 machines for a majority"},
+    {"majority_after_shutdown", majority_after_shutdown, "takes 1 of 3 machines for a majority"},
+    {"majority_of_new_nodes", majority_of_new_nodes, "takes 1 of 3 machines for a majority"},
+    {"majority_beside_killed_jobs", majority_beside_killed_jobs, "three members are no majority"},
+    {"edit_of_erased_record", edit_of_erased_record, R"({"t":{"done":true}})"},
+    {"undo_of_edited_record", undo_of_edited_record, R"({"s":{"x":50}})"},
+    {"undo_beside_repair", undo_beside_repair, R"("votes":20)"},
+    {"failing_repair", failing_repair, R"("tags":[])"},
+    {"repair_of_counter", repair_of_counter, R"("votes":0)"},
+    {"edit_of_default", edit_of_default, R"({"title":"!"})"},
+    {"equally_long_numbers", equally_long_numbers, "[102,104]"},
+    {"same_cell", same_cell, R"(["Ann",3)"},
+});
+
+std::string failure_of(const scene& which, bool trigger) try {
+  which.play(trigger);
+  return {};
+} catch (const hearsay::sim::violation& found) {
+  return found.what();
+}
+
+TEST_CASE("a scene fails as long as the storm leaves its combination out") {
+  for (const scene& each : scenes) {
+    const std::string control = failure_of(each, false), failure = failure_of(each, true);
+    CAPTURE(each.name, control, failure);
+    CHECK(control.empty());
+    CHECK((is_known_fault(each.name) ? failure.find(each.failure) != std::string::npos : failure.empty()));
+  }
+}
+
+TEST_CASE("each combination that the storm leaves out has a scene") {
+  for (const std::string_view name : left_out) {
+    CAPTURE(name);
+    CHECK(std::ranges::count(scenes, name, &scene::name) == 1);
+  }
+}
+
+}  // namespace storm::known_faults

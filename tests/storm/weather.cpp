@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "tests/storm/weather.hpp"
+
+#include <algorithm>
+
+#include "tests/storm/left_out.hpp"
+
+namespace storm {
+namespace {
+
+std::uint64_t clock_of(const process& at) { return at.node->self().time().wall(); }
+
+// When a process has opened an object, by its own clock.
+std::uint64_t opened(const process& at, const subject& which) {
+  for (const auto& [key, entry] : at.node->objects().all()) {
+    if (key.name == which.name && entry.state) return entry.opened;
+  }
+  return clock_of(at);
+}
+
+}  // namespace
+
+weather::weather(deployment& of) : all_(of), erases_(all_.destroys && draw_.one_in(2)) {}
+
+void weather::run() {
+  for (int period = 0; period < 3; ++period) {
+    for (std::size_t left = 10 + draw_.below(draw_.one_in(4) ? 200 : 60); left > 0; --left) {
+      act();
+      pause();
+    }
+    test_a_promise();
+    settle();
+    if (erases_ && (!backup_ || draw_.one_in(2))) {
+      backup_ = all_.export_from(all_.processes.front());
+      require(backup_.has_value(), "an export fails in a healthy deployment");
+    }
+    all_.operate([this] {
+      for (std::size_t left = draw_.below(6); left > 0; --left) {
+        draw_.one_in(3) ? all_.come_or_go() : work();
+        pause();
+      }
+    });
+  }
+  settle();
+}
+
+void weather::pause() { all_.run(draw_.up_to(draw_.one_in(15) ? 5s : draw_.one_in(3) ? 5ms : 200ms)); }
+
+void weather::settle() {
+  all_.settle();
+  for (process* each : all_.active()) {
+    for (const subject* object : all_.subjects_of(each->space)) {
+      const std::uint64_t era = each->node->objects().era(object->name);
+      std::erase_if(erasures_[object], [&](const erasure& lost) { return lost.era > era; });
+    }
+  }
+}
+
+process* weather::any_user() {
+  std::vector<process*> users = all_.active();
+  std::erase_if(users, [](const process* each) { return each->reader || each->ending; });
+  return users.empty() ? nullptr : draw_.any_of(users);
+}
+
+void weather::act() {
+  const std::size_t choice = draw_.below(20);
+  if (choice < 3) return all_.disturb();
+  if (choice < 8) return all_.come_or_go();
+  if (choice < 9 && erases_) return erase_object();
+  work();
+}
+
+// A process may also write while it ends.
+void weather::work() {
+  if (all_.active().empty()) return;
+  process& at = *draw_.any_of(all_.active());
+  for (std::size_t left = 1 + draw_.below(3); left > 0; --left)
+    change_object(at, *draw_.any_of(all_.subjects_of(at.space)));
+  if (const std::size_t most = all_.most_copies(at); most != 0 && !at.ending && draw_.one_in(3))
+    all_.begin_sync(at, draw_.below(most + 1));
+}
+
+void weather::change_object(process& at, subject& which) {
+  const bool edits = draw_.one_in(3);
+  if (is_left_out(at, which, edits)) return;
+  edits ? all_.edit(at, which) : all_.write(at, which);
+  last_write_[&which] = std::max(last_write_[&which], clock_of(at));
+}
+
+bool weather::is_left_out(process& at, const subject& which, bool removes) {
+  all_.open(at, which);
+  return std::ranges::any_of(erasures_[&which], [&](const erasure& missed) {
+    if (missed.era <= at.node->objects().era(which.name)) return false;
+    // The next process on a disk knows only when this one has started.
+    const bool was_running = (at.disk != 0 ? at.started : opened(at, which)) <= gossip::era_start(missed.era);
+    if (was_running && all_.judge.is_confirmed(missed.made) && leaves_out("write_after_missed_erasure"))
+      return true;
+    if (missed.restores && which.load->counts() && leaves_out("count_after_missed_restore")) return true;
+    return missed.restores && removes && leaves_out("removal_after_missed_restore");
+  });
+}
+
+void weather::erase_object() {
+  const bool restores = backup_ && draw_.one_in(2);
+  const bool undisturbed = restores && leaves_out("disturbed_restore");
+  if (undisturbed) settle();
+  process* const at = any_user();
+  if (at == nullptr || (restores && at->space != backup_->space)) return;
+  subject& which = *draw_.any_of(all_.subjects_of(at->space));
+  if (clock_of(*at) <= last_write_[&which] && leaves_out("erasure_behind_a_clock")) return;
+  if (draw_.one_in(2)) all_.come_or_go();
+  if (at->node == nullptr || at->ending) return;
+  const moment made = restores ? all_.import(*at, which, *backup_, true) : all_.drop(*at, which);
+  if (made == 0) return;
+  const std::uint64_t era = at->node->objects().era(which.name);
+  erasures_[&which].push_back({era, made, restores});
+  last_write_[&which] = std::max(last_write_[&which], gossip::era_start(era));
+  process& other = *any_user();
+  const bool misses_it = &other != at && !other.lasting && other.space == at->space;
+  if (misses_it) draw_.one_in(3) ? all_.isolate(other) : all_.kill(other);
+  if (undisturbed) all_.run(30s);
+  if (const std::size_t most = all_.most_copies(*at); most != 0 && !draw_.one_in(4))
+    all_.sync(*at, draw_.one_in(2) ? most : deployment::majority, 2s);
+  if (misses_it) write_unaware(other, which);
+  // The manual says that an import brings a dropped object back.
+  if (!restores && backup_ && at->node != nullptr && at->space == backup_->space && draw_.one_in(4))
+    all_.import(*at, which, *backup_, false);
+}
+
+// A process writes before it has heard of an erasure, and may leave the delivery to the next one.
+void weather::write_unaware(process& late, subject& erased) {
+  if (late.node == nullptr) all_.start(late);
+  if (!late.opens) return;
+  const bool offline = late.disk != 0 && all_.most_copies(late) != 0 && draw_.one_in(2);
+  if (offline) all_.isolate(late);
+  change_object(late, erased);
+  if (offline) {
+    all_.sync(late, 1);
+    all_.start(late);
+  } else if (all_.most_copies(late) > 1 && all_.sync(late, 2, 2s)) {
+    all_.kill(late);
+  }
+  if (draw_.one_in(2)) settle();  // before another erasure hides a loss
+}
+
+void weather::test_a_promise() {
+  process* const at = any_user();
+  if (at == nullptr) return;
+  if (draw_.one_in(4)) all_.isolate(*at);
+  if (draw_.one_in(4)) all_.run(draw_.up_to(1min));
+  change_object(*at, *draw_.any_of(all_.subjects_of(at->space)));
+  if (all_.most_copies(*at) == 0 || draw_.one_in(2)) return all_.retire(*at);
+  if (const auto said = all_.sync(*at, draw_.below(all_.most_copies(*at) + 1))) all_.strike(*said);
+}
+
+}  // namespace storm
