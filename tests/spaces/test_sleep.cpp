@@ -162,6 +162,27 @@ TEST_CASE_METHOD(one_server, "a reader with own writes lets the space sleep desp
   CHECK(stats().loads == loads);
 }
 
+TEST_CASE_METHOD(one_server, "a reader wakes the space again after its comparison was cut off") {
+  device& writer = joined();
+  for (std::size_t i = 0; i < 40; ++i) {  // the server folds these origins, so the reader needs a comparison
+    writer.crash();
+    writer.start();
+    writer.add(item(i, 3000));
+    REQUIRE(writer.sync());
+  }
+  all.run(10s);
+  writer.crash();
+  sleep();
+
+  device& reader = all.add_device({"bob", "list", right::read});
+  REQUIRE(all.run(10s, [&] { return frames_in(reader, gossip::kind::chunk) == 2; }));
+  reader.loses = [](const spaces::message& got) { return std::holds_alternative<spaces::carried>(got); };
+  all.run(1min);
+  REQUIRE(reader.items().empty());
+  reader.loses = nullptr;
+  CHECK(all.run(5min, [&] { return reader.items().size() == 40; }));
+}
+
 TEST_CASE_METHOD(one_server, "a reader with a fold that its restored server lacks lets the space sleep") {
   const auto make_fold = [&] {
     device& writer = joined();

@@ -40,14 +40,15 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
   // The refused batches may be larger than any space, although the objects fit by now.
   if (refused_) engine_.hide_log(server_);
   engine_.receive(frame, now);
+  was_comparing_ = engine_.transferring();
 }
 
 void client_channel::on_resting(const fingerprint& with, instant now) {
   asked_at_ = instant::max();
   rests_with_ = with;
   // A comparison counts as progress only if it is unfinished, since each load can cause one that brings
-  // nothing.
-  if (engine_.transferring()) last_rest_.reset();
+  // nothing. If the server has dropped its answers, the engine may have given it up by now.
+  if (std::exchange(was_comparing_, false) || engine_.transferring()) last_rest_.reset();
   // If the server had nothing to send during a whole waking time, it refuses what this client has.
   const std::pair both(with.vector, engine_.versions().hash());
   differs_for_good_ = std::exchange(last_rest_, both) == both && (!admitted_.may_write || refused_);

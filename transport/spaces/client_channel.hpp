@@ -72,6 +72,7 @@ class client_channel {
   // The hashes of the server's vector and of this client's when the space last went to sleep.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> last_rest_;
   bool differs_for_good_ = false;
+  bool was_comparing_ = false;  // after the last frame of this waking time
   std::optional<refused_updates> refused_;
   std::shared_ptr<const gossip::copy_count> earlier_writes_;  // of a reader, until the server has answered
   std::uint64_t confirmations_ = 0;                           // before that wait
