@@ -7,7 +7,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include <hearsay/gossip/engine.hpp>
@@ -15,13 +14,13 @@
 
 #include "transport/discovery/lan.hpp"
 #include "transport/discovery/name_watch.hpp"
+#include "transport/gossip/peers/seed_list.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/security.hpp"
 
 namespace hearsay::transport {
 
-/// The seed that stands for the nodes on the local networks.
-inline constexpr std::string_view lan_seed = "lan";
+using gossip::lan_seed;
 
 /// Returns a seed in canonical form. Throws `std::invalid_argument` if a node with these options cannot use
 /// it.
@@ -54,7 +53,6 @@ class seed_sources {
   int handle() const { return lan_ ? lan_->handle() : -1; }
   void receive(instant now);
 
-  bool has_lan() const { return wants_lan_; }
   /// Whether a seed may be another node than this one, which announces the endpoint `own`.
   bool has_other_than(const std::string& own) const;
   /// Whether a seed may be on another machine.

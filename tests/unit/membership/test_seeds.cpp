@@ -52,6 +52,20 @@ TEST_CASE("a seed with several endpoints is silent only if none of them answers"
   CHECK(all[0].health(all.now()).at(0).name == "peers");
 }
 
+TEST_CASE("a node that searches the local networks is no majority by itself", "[seeds]") {
+  const bool searches = GENERATE(true, false);
+  strangers all(2);
+  const std::string seed = searches ? "lan" : "own name";
+  all[0].set_seed(seed, {}, all.now());
+  const auto copies = all[0].sync(gossip::copy_count::majority, all.now());
+  all.run_for(5s);
+  CHECK(copies->enough == !searches);
+
+  all[0].set_seed(seed, {"n1"}, all.now());
+  all.run_for(5s);
+  CHECK(copies->enough);
+}
+
 TEST_CASE("an endpoint stays a seed while any seed stands for it", "[seeds]") {
   strangers all(1);
   all[0].set_seed("one", {"a", "b"}, all.now());

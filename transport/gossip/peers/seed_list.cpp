@@ -99,7 +99,11 @@ bool seed_list::empty() const {
 }
 
 bool seed_list::unanswered() const {
-  const auto unresolved = [](const auto& each) { return !each.second.failure.empty(); };
+  // A host name without endpoints may be this node's own. A search of the local networks is always for
+  // others.
+  const auto unresolved = [](const auto& each) {
+    return !each.second.failure.empty() || each.first == lan_seed;
+  };
   const auto other = [this](const auto& each) { return other_at(each.first) != nullptr; };
   return !greeted_ &&
          (resolving_ || std::ranges::any_of(seeds_, unresolved) || std::ranges::any_of(seeds_at_, other));

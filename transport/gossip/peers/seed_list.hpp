@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,9 @@
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
+
+/// The seed that stands for the nodes on the local networks.
+inline constexpr std::string_view lan_seed = "lan";
 
 /// The seeds as the program has named them, and the endpoints that each one stands for.
 ///

@@ -49,8 +49,7 @@ class cluster_member final : public node_role {
       const bool met_peer = engine.caught_up() || engine.peers().known() != 0;
       facts.confirmed = engine.is_confirmed();
       facts.knew_members = list.by_name().size() > 1 || list.horizon() != timestamp();
-      facts.expected_peer =
-          core->seeds().has_lan() || (met_peer && core->seeds().has_other_than(core->endpoint()));
+      facts.expected_peer = met_peer && core->seeds().has_other_than(core->endpoint());
     });
     return has_succeeded(facts);
   }

@@ -10,13 +10,13 @@ struct member_leave {
   bool files_held = false;     ///< see `hand_over_files`
   bool confirmed = false;      ///< see `gossip::engine::is_confirmed`
   bool knew_members = false;   ///< its list has or had another member
-  bool expected_peer = false;  ///< it searches the local networks, or it has seeds and has met a peer
+  bool expected_peer = false;  ///< it has seeds, and has met a peer
 };
 
 constexpr bool has_succeeded(const member_leave& leave) {
   if (!leave.handed_over || !leave.files_held) return false;
-  // Without other members, the engine asks for no confirmation unless a seed is silent. But the seed `lan`
-  // has no endpoint that could be silent, and a seed that has answered may have no list of members.
+  // Without other members, the engine asks for no confirmation unless a seed is silent. But a seed that
+  // has answered may have no list of members.
   if (leave.expected_peer && !leave.knew_members) return leave.confirmed;
   return true;
 }
