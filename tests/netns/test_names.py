@@ -4,11 +4,20 @@ import signal
 import sys
 import time
 
-from hosts import PATIENCE, SECRET, Host, main, names, together, until
+from hosts import EXAMPLES, PATIENCE, SECRET, Host, main, names, together, until
 
 
 def replicas(count):
     return [Host(f"pod{i}", "lan", f"192.0.2.{i}") for i in range(1, count + 1)]
+
+
+def test_the_only_replica_leaves_after_the_visit_of_a_node_without_a_name():
+    pod, = replicas(1)
+    names(peers=["127.0.0.1"])
+    pod.start("--listen", "tcp://127.0.0.1:7400", "--seed", "tcp://peers:7400", "--allow-insecure-network")
+    pod.sh(EXAMPLES / "02_shared_counter/02_shared_counter", "7401", "7400", "--add", "1", "--until", "1")
+    assert pod("add", "words", "last") is not None
+    assert pod.attempt("leave").returncode == 0
 
 
 def test_replicas_with_one_name_and_one_secret_return_at_other_addresses():

@@ -107,7 +107,9 @@ bool seed_sources::is_own(const parsed_endpoint& where) const {
 
 bool seed_sources::has_other_than(const std::string& own) const {
   return wants_lan_ || std::ranges::any_of(sources_, [&](const source& each) {
-           return each.where.text != own && (each.where.named || !is_own(each.where));
+           if (each.where.text == own) return false;
+           // A name without any address may stand for any node.
+           return each.name ? each.had_others || each.name->known().addresses.empty() : !is_own(each.where);
          });
 }
 
@@ -156,6 +158,7 @@ void seed_sources::publish(gossip::engine& engine, source& seed, instant now) co
     if (seed.addresses.size() < most_routes) seed.addresses.push_back(address);
     for (const auto& key : keys) endpoints.push_back(tcp_endpoint(address, where.port, key));
   }
+  seed.had_others |= !seed.addresses.empty();
   engine.set_seed(where.text, std::move(endpoints), now);
   if (seed.name) engine.unreachable(where.text, seed.name->known().failure);
 }

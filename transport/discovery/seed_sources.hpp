@@ -66,6 +66,7 @@ class seed_sources {
     std::optional<name_watch> name{};
     std::vector<std::string> addresses{};  // without those of this node
     bool changed = true;
+    bool had_others = false;  // `addresses` was not empty at some time
   };
 
   bool is_own(const parsed_endpoint& where) const;
