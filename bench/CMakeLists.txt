@@ -51,8 +51,6 @@ hearsay_bench(attacks LIBS hearsay::node hearsay_uses::cppzmq)
 hearsay_bench(storage LIBS hearsay::node hearsay_uses::SQLite3)
 
 hearsay_bench(peers HAS_SCRIPT SOURCES peers/hearsay.cpp LIBS hearsay::crdt)
-hearsay_bench(document_peers HAS_SCRIPT SOURCES peers/document.cpp LIBS hearsay::document)
-hearsay_bench(text_peers HAS_SCRIPT SOURCES peers/text.cpp LIBS hearsay::crdt hearsay_uses::nlohmann_json)
 hearsay_bench(c HAS_SCRIPT SOURCES languages/c.cpp LIBS hearsay::node hearsay::c)
 hearsay_bench(production HAS_SCRIPT SOURCES production/main.cpp LIBS hearsay::node hearsay_uses::SQLite3)
 hearsay_bench(spaces HAS_SCRIPT OPTIMIZED SOURCES spaces/clients.cpp LIBS hearsay::server hearsay_uses::SQLite3)
