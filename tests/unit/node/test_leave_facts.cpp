@@ -8,7 +8,7 @@ using hearsay::transport::client_leave;
 using hearsay::transport::member_leave;
 
 TEST_CASE("the result of a member's leave follows from its facts") {
-  // handed over, files held, confirmed, knew members, expected a peer
+  // handed over, files held, confirmed, knew members, expected a peer, unsaved, only received
   const auto [name, facts, expected] = GENERATE(table<const char*, member_leave, bool>({
       {"a member has everything", {true, true, true, true, true}, true},
       {"the handover has timed out", {false, true, true, true, true}, false},
@@ -17,6 +17,9 @@ TEST_CASE("the result of a member's leave follows from its facts") {
       {"it was meant to be alone", {true, true, false, false, false}, true},
       {"its seeds have led to no member", {true, true, false, false, true}, false},
       {"a peer without a name has the updates", {true, true, true, false, true}, true},
+      {"a peer without a name has left it updates", {true, true, true, false, true, false, true}, false},
+      {"it is the last member, and its disk is full", {true, true, false, false, false, true}, false},
+      {"a member has what its full disk lacks", {true, true, true, true, true, true}, true},
   }));
   INFO(name);
   CHECK(has_succeeded(facts) == expected);

@@ -64,6 +64,30 @@ TEST_CASE("leave() hands over all updates, even right after many writes", "[memb
   CHECK(here.read([](const auto& words) { return words.size(); }) == many);
 }
 
+TEST_CASE("a member does not leave with the only copy of what a node without a name wrote", "[members]") {
+  hearsay::node seed;
+  seed.open<hearsay::g_counter>("visits").update([](auto& now, auto& me) { now.increment(me); });
+  hearsay::node job(member("job", {seed.endpoint()}));
+  const auto visits = job.open<hearsay::g_counter>("visits");
+  REQUIRE(job.wait_for(60s, [&] { return visits.value() == 1; }));
+  seed.stop();
+  CHECK_FALSE(job.leave());
+}
+
+TEST_CASE("the last member does not leave if its storage lacks an update", "[members]") {
+  struct full_storage final : hearsay::gossip::storage {
+    void load(const reader&) override {}
+    void write(hearsay::gossip::storage_write) override {}
+    std::uint64_t confirmed() const override { return 0; }
+  };
+  hearsay::node_options options = member("only", {});
+  options.gossip.storage = std::make_shared<full_storage>();
+  options.stop_timeout = 10ms;
+  hearsay::node only(options);
+  only.open<hearsay::g_counter>("visits").update([](auto& now, auto& me) { now.increment(me); });
+  CHECK_FALSE(only.leave());
+}
+
 TEST_CASE("a member whose seed has no name leaves only if that seed takes its updates", "[members]") {
   const bool seed_runs = GENERATE(true, false);
   hearsay::node seed;

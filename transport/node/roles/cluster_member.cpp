@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <stdexcept>
 
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/file_waits.hpp"
 #include "transport/node/roles/leave_facts.hpp"
 #include "transport/node/roles/node_role.hpp"
@@ -8,6 +10,10 @@
 
 namespace hearsay::transport {
 namespace {
+
+bool is_of_program(const gossip::object_info& object) {
+  return !object.name.starts_with(gossip::reserved_names);
+}
 
 // A node among equal peers. Without a list of members, it can neither count copies nor leave.
 class cluster_member final : public node_role {
@@ -48,6 +54,9 @@ class cluster_member final : public node_role {
       const auto& list = engine.known_members();
       const bool met_peer = engine.caught_up() || engine.peers().known() != 0;
       facts.confirmed = engine.is_confirmed();
+      facts.unsaved = engine.options().storage && !engine.published();
+      facts.only_received =
+          engine.written().origins.empty() && std::ranges::any_of(engine.objects().list(), is_of_program);
       facts.knew_members = list.by_name().size() > 1 || list.horizon() != timestamp();
       facts.expected_peer = met_peer && core->seeds().has_other_than(core->endpoint());
     });

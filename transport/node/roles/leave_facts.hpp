@@ -11,13 +11,17 @@ struct member_leave {
   bool confirmed = false;      ///< see `gossip::engine::is_confirmed`
   bool knew_members = false;   ///< its list has or had another member
   bool expected_peer = false;  ///< it has seeds, and has met a peer
+  bool unsaved = false;        ///< it has a storage, which lacks some of its updates
+  bool only_received = false;  ///< it has objects, but has written nothing
 };
 
 constexpr bool has_succeeded(const member_leave& leave) {
   if (!leave.handed_over || !leave.files_held) return false;
+  // The last member needs no confirmation only because its disk keeps the data.
+  if (leave.unsaved && !leave.confirmed) return false;
   // Without other members, the engine asks for no confirmation unless a seed is silent. But a seed that
   // has answered may have no list of members.
-  if (leave.expected_peer && !leave.knew_members) return leave.confirmed;
+  if (leave.expected_peer && !leave.knew_members) return leave.confirmed && !leave.only_received;
   return true;
 }
 
