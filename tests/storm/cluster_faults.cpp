@@ -157,7 +157,8 @@ void cluster::export_at_new_node() {
   start(at);
   const std::optional<backup> file = export_from(at);
   require(file.has_value(), "an export fails in a healthy cluster");
-  for (const subject& each : subjects) judge.check_caught_up(each.label(), view_in(*file, each), at.memory);
+  for (const subject& each : subjects)
+    judge.check_caught_up(each.label(), view_in(*file, each), at.memory, lasting_copies({}));
   replace(at, false);
 }
 

@@ -189,7 +189,7 @@ void deployment::catch_up(process& at) {
     if (!at.node->caught_up()) return false;
     note(at.name, "has caught up");
     for (const subject* each : subjects_of(at.space))
-      judge.check_caught_up(each->label(), read(at, *each), at.memory);
+      judge.check_caught_up(each->label(), read(at, *each), at.memory, lasting_copies(at.space));
     return true;
   });
 }

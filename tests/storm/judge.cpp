@@ -146,7 +146,8 @@ bool judge::may_be_back(const history& of, const act& removal, const promise& sa
     settled |= other.is_view() && other.adds.contains(which);
     if (&other == &removal || other.is_view()) continue;
     // A write to a key wins against a removal that has not seen it.
-    if (other.revives.contains(which)) return true;
+    const bool all_had_it = other.settled != 0 && other.settled < removal.begun;
+    if (other.revives.contains(which) && !all_had_it) return true;
     if (follows(removal, said, other)) continue;
     // A restore, an import or a `set` writes it again, and an erasure has taken the record of its removal.
     const bool added_again = other.adds.contains(which) && other.begun != of.written.at(which);
@@ -188,9 +189,11 @@ void judge::check_copy(const std::string& object, const view& shown, copy which)
   });
 }
 
-void judge::check_caught_up(const std::string& object, const view& shown, moment started) const {
+void judge::check_caught_up(const std::string& object, const view& shown, moment started,
+                            const copies& lasting) const {
   check(object, shown, [&](const act& each, const given_promise& said) {
-    return each.is_view() && said.to_writer && said.given < started;
+    const bool by_all = said.how == promise::held_by::each && std::ranges::includes(said.of, lasting);
+    return (each.is_view() || by_all) && said.to_writer && said.given < started;
   });
 }
 

@@ -76,7 +76,8 @@ class judge {
   /// Demands what a copy has confirmed.
   void check_copy(const std::string& object, const view& shown, copy which) const;
   /// Demands what all lasting nodes had before a process has started.
-  void check_caught_up(const std::string& object, const view& shown, moment started) const;
+  void check_caught_up(const std::string& object, const view& shown, moment started,
+                       const copies& lasting) const;
   /// Demands all that was confirmed.
   void check_all(const std::string& object, const view& shown) const;
   /// The same, when `all` copies agree. This view binds from now on, while one of the `lasting` ones

@@ -13,9 +13,7 @@ namespace storm::known_faults {
 
 // Three members with default options, which agree on an object with one write.
 struct three : cluster {
-  explicit three(const std::string& load = "set", bool keeps_log = true)
-      : object(subjects.emplace_back(subject{"", load})) {
-    if (!keeps_log) options_.log_bytes = 0;
+  explicit three(const std::string& load = "set") : object(subjects.emplace_back(subject{"", load})) {
     heal();
     write(a, object);
     settle();
@@ -54,9 +52,7 @@ struct customers : spaces {
 
 // Two of these members share a document. The judge does not know it.
 struct editors : three {
-  explicit editors(const json& first = json::object(), const json& kinds = json::object(),
-                   bool keeps_log = true)
-      : three("set", keeps_log) {
+  explicit editors(const json& first = json::object(), const json& kinds = json::object()) {
     ann.apply({{"do", "set"}, {"path", ""}, {"value", first}, {"as", kinds}}, now());
     run(1s);
     isolate(b);
@@ -243,9 +239,9 @@ void failing_repair(bool trigger) {
   all.demand_one_of(R"([{}, {"t": {"title": "Naples", "tags": ["may"]}}])");
 }
 
-// The sums of a writer that has ended are removed an hour after their erasure. Bob gets both at once.
+// A third node removes the erased sums of a writer that has ended, and that overtakes the erasure.
 void repair_of_counter(bool trigger) {
-  editors all(json::object(), json::object(), false);
+  editors all;
   all.heal();
   all.start(all.job(0));
   all.apply(handle(*all.job(0).node, kind::document, "app", all.now()),
@@ -255,7 +251,11 @@ void repair_of_counter(bool trigger) {
   all.isolate(all.b);
   all.apply(all.bob, R"({"do": "set", "path": "/t", "value": {"votes": 10}})");
   all.apply(all.ann, R"({"do": "erase", "path": "/t"})");
-  if (trigger) all.network.sleep_for(2h);
+  // A node looks for such sums when it opens an object, and batches travel in the order of their origins.
+  do {
+    all.start(all.c);
+  } while (trigger != (all.c.node->self().id() < all.a.node->self().id()));
+  const handle opened(*all.c.node, kind::document, "app", all.now());
   all.run(10s);
   all.demand_one_of(R"([{}, {"t": {"votes": 10}}])");
 }
