@@ -157,8 +157,8 @@ void cluster::export_at_new_node() {
   start(at);
   const std::optional<backup> file = export_from(at);
   require(file.has_value(), "an export fails in a healthy cluster");
-  for (const subject& each : subjects)
-    judge.check_caught_up(each.label(), view_in(*file, each), at.memory, lasting_copies({}));
+  for (const subject* each : to_check({}))
+    judge.check_caught_up(each->label(), view_in(*file, *each), at.memory, lasting_copies({}));
   replace(at, false);
 }
 
@@ -222,10 +222,12 @@ void cluster::operate(const std::function<void()>& meanwhile) {
       return start(one);
     default: {
       const backup old_machine = copy_disk(processes.front());
+      const bool had_imported = counts.contains("imports");
       old_disk_.reset();
       recover(*export_);
       meanwhile();
-      if (lasting_ == 1 || (erased_before_export_ && avoids("old_machine_after_erasure"))) return;
+      const bool meets_other_era = erased_before_export_ || counts.contains("restores") || had_imported;
+      if (lasting_ == 1 || (meets_other_era && avoids("old_machine_after_erasure"))) return;
       note("an old machine", "returns");
       put_back(processes.at(lasting_ - 1), old_machine);
       settle();

@@ -73,6 +73,13 @@ std::vector<subject*> deployment::subjects_of(const std::string& space) {
   return found;
 }
 
+std::vector<subject*> deployment::to_check(const std::string& space) {
+  std::vector<subject*> found = subjects_of(space);
+  if (now() > 24h && avoids("catch_up_after_a_day"))
+    std::erase_if(found, [](const subject* each) { return each->load->type == kind::map; });
+  return found;
+}
+
 void deployment::on_start(process& at, gossip::engine& node) {
   at.node = &node;
   at.memory = judge.new_copy();
@@ -177,18 +184,19 @@ std::optional<promise> deployment::sync(process& at, std::size_t wanted, duratio
 }
 
 void deployment::catch_up(process& at) {
-  await(at, "catch_up", [this, &at, new_jobs = std::set<hearsay::replica_id>()]() mutable {
+  await(at, "catch_up", [this, &at, lagging = std::set<hearsay::replica_id>()]() mutable {
+    const gossip::engine* const first = processes.front().node;
     for (const process& each : processes) {
-      if (each.node != nullptr && !each.lasting && !each.node->caught_up())
-        new_jobs.insert(each.node->self().id());
+      if (each.node != nullptr && !each.lasting &&
+          (first == nullptr || each.node->versions() != first->versions()))
+        lagging.insert(each.node->self().id());
     }
-    const auto is_new = [&](const auto& peer) { return new_jobs.contains(peer.second.id); };
-    if ((has_empty_node || std::ranges::any_of(at.node->peers().all(), is_new)) &&
-        avoids("catch_up_beside_empty_node"))
-      return true;
+    const auto lags = [&](const auto& peer) { return lagging.contains(peer.second.id); };
+    const bool may_be_misled = has_empty_node || std::ranges::any_of(at.node->peers().all(), lags);
+    if (may_be_misled && avoids("catch_up_beside_empty_node")) return true;
     if (!at.node->caught_up()) return false;
     note(at.name, "has caught up");
-    for (const subject* each : subjects_of(at.space))
+    for (const subject* each : to_check(at.space))
       judge.check_caught_up(each->label(), read(at, *each), at.memory, lasting_copies(at.space));
     return true;
   });
@@ -209,7 +217,7 @@ std::optional<backup> deployment::export_from(process& at) {
 }
 
 void deployment::check_copy(gossip::engine& node, const std::string& space, copy which) {
-  for (const subject* each : subjects_of(space))
+  for (const subject* each : to_check(space))
     judge.check_copy(each->label(), view_at(node, *each, now()), which);
 }
 

@@ -145,6 +145,8 @@ class deployment {
 
  protected:
   bool avoids(std::string_view combination) const;
+  /// The objects of which a single node has to show the right content.
+  std::vector<subject*> to_check(const std::string& space);
   /// Call these after the start of a process, and before its end.
   void on_start(process& at, gossip::engine& node);
   void on_end(process& at);

@@ -191,7 +191,7 @@ class saved_state_workload final : public workload {
           {"id", name}, {"title", add_mark(made, {first_mark(name), "title"})}, {"tags", json::array()}};
       items.insert(items.begin() + static_cast<std::ptrdiff_t>(at.draw.below(items.size() + 1)), item);
       if (at.draw.one_in(3))
-        state["note"] = fmt::format("{}{} ", state["note"].get<std::string>(), add_mark(made));
+        state["note"] = fmt::format("{}w{} ", state["note"].get<std::string>(), first_mark(add_mark(made)));
     });
   }
 
@@ -221,6 +221,10 @@ class saved_state_workload final : public workload {
   view read(const json& value) const override {
     view found = workload::read(value);
     found.merge(bits_of(value.value("saves", json(0)), 0));
+    // Saving keeps words whole, but not the punctuation around them. So a mark in the note is a word.
+    const std::string note = value.value("note", "");
+    for (std::size_t at = note.find('w'); at != std::string::npos; at = note.find('w', at + 1))
+      found.insert(std::stoull(note.substr(at + 1)));
     return found;
   }
   void check_whole(const json& value) const override {
@@ -233,16 +237,18 @@ class saved_state_workload final : public workload {
     at.apply(R"({"do": "set_default", "path": "/items", "value": []})"_json);
     at.apply(R"({"do": "set_default", "path": "/note", "value": "", "as": {"": "text"}})"_json);
     at.apply(R"({"do": "set_default", "path": "/saves", "value": 0, "as": {"": "counter"}})"_json);
-    const std::size_t way = at.draw.below(3);
+    const bool from_old_copy = at.draw.one_in(3);
+    const bool sets =
+        !from_old_copy && at.draw.one_in(2) && (at.can_repair || !leaves_out("set_after_missed_restore"));
     json& before = copies_[{at.process, at.era}];
-    if (way != 0 || before.is_null()) before = at.object.value();
+    if (!from_old_copy || before.is_null()) before = at.object.value();
     json after = before;
     change made;
     edit(after, made);
     after["saves"] = after["saves"].get<std::int64_t>() + add_bit(made);
-    json operation = {{"do", way == 1 ? "set" : "assign"}, {"path", ""}, {"value", after}};
-    if (way == 0) operation["before"] = before;
-    if (way == 1) {
+    json operation = {{"do", sets ? "set" : "assign"}, {"path", ""}, {"value", after}};
+    if (from_old_copy) operation["before"] = before;
+    if (sets) {
       const view all = read(before);
       made.repeats = {all.begin(), all.end()};
     }

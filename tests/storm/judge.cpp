@@ -146,8 +146,8 @@ bool judge::may_be_back(const history& of, const act& removal, const promise& sa
     settled |= other.is_view() && other.adds.contains(which);
     if (&other == &removal || other.is_view()) continue;
     // A write to a key wins against a removal that has not seen it.
-    const bool all_had_it = other.settled != 0 && other.settled < removal.begun;
-    if (other.revives.contains(which) && !all_had_it) return true;
+    const bool was_seen = !other.adds.empty() && std::ranges::includes(removal.removes, other.adds);
+    if (other.revives.contains(which) && !was_seen) return true;
     if (follows(removal, said, other)) continue;
     // A restore, an import or a `set` writes it again, and an erasure has taken the record of its removal.
     const bool added_again = other.adds.contains(which) && other.begun != of.written.at(which);

@@ -20,18 +20,23 @@ inline constexpr auto left_out = std::to_array<std::string_view>({
     "count_after_missed_restore",
     // A process removes something before it has heard of a restore.
     "removal_after_missed_restore",
+    // A process writes a whole document with `set` before it has heard of a restore.
+    "set_after_missed_restore",
     // An object is erased while a clock says that it was opened or erased later.
     "erasure_behind_a_clock",
     // Anything else happens while a restore spreads.
     "disturbed_restore",
-    // An old machine joins a recovered cluster, and an object was erased before the backup.
+    // An old machine joins a recovered cluster, and an object was erased before the backup, or put back
+    // since.
     "old_machine_after_erasure",
     // A client has heard that its space was deleted, and meets a server that was restored from before that.
     "client_of_undeleted_space",
     // A server follows one that has deleted a space after moving it there.
     "second_move",
-    // A process catches up beside a node that is still empty, or has an old disk.
+    // A process catches up beside an empty node, a node with an old disk, or a job that lags.
     "catch_up_beside_empty_node",
+    // A process catches up by a comparison, and has a key of a map that was erased more than a day ago.
+    "catch_up_after_a_day",
     // The operator ends a move as soon as the status allows it.
     "move_by_status",
     // A user relies on a majority that includes nodes without a disk, or on their `leave` after all disks

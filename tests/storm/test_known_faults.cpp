@@ -28,6 +28,13 @@ struct three : cluster {
     REQUIRE(sync(a, 2));
     run(1s);
   }
+  void turn_logs_off() {
+    options_.log_bytes = 0;
+    for (process* each : active()) {
+      start(*each);
+      open(*each, object);
+    }
+  }
   void end_all(bool by_sigterm) {
     for (process* each : {&c, &b, &a}) {
       by_sigterm ? leave(*each) : kill(*each);
@@ -104,6 +111,17 @@ void removal_after_missed_restore(bool trigger) {
   all.settle();
 }
 
+void set_after_missed_restore(bool trigger) {
+  three all("records");
+  all.kill(all.c);
+  all.restore(all.export_from(all.a).value());
+  all.start(all.c);
+  if (!trigger) all.run(5s);
+  const handle& document = all.open(all.c, all.object);
+  document.apply({{"do", "set"}, {"path", ""}, {"value", document.value()}}, all.now());
+  all.settle();
+}
+
 void erasure_behind_a_clock(bool trigger) {
   three all;
   all.network.clock_of(all.job(0).number).offset = trigger ? 10'000 : 0;
@@ -162,6 +180,20 @@ void catch_up_beside_empty_node(bool trigger) {
   all.catch_up(all.start_job());
   all.run(1s);
   all.settle();
+}
+
+void catch_up_after_a_day(bool trigger) {
+  three all("map");
+  all.kill(all.c);
+  all.turn_logs_off();
+  while (!all.read(all.a, all.object).empty()) all.edit(all.a, all.object);
+  REQUIRE(all.sync(all.a, 2));
+  all.network.sleep_for(trigger ? 30h : 1h);
+  all.run(1min);
+  all.start(all.c);
+  all.open(all.c, all.object);
+  REQUIRE(all.run(1min, [&] { return all.c.node->caught_up(); }));
+  require(all.read(all.c, all.object).empty(), "an erased key shows");
 }
 
 void move_by_status(bool trigger) { customers().move("a", trigger); }
@@ -292,12 +324,14 @@ constexpr auto scenes = std::to_array<scene>({
     {"write_after_missed_erasure", write_after_missed_erasure, "<1002> of 'set' is lost"},
     {"count_after_missed_restore", count_after_missed_restore, "of 'counter' is lost"},
     {"removal_after_missed_restore", removal_after_missed_restore, "<1001> of 'set' is back"},
+    {"set_after_missed_restore", set_after_missed_restore, R"(["<1003>","<1003>"])"},
     {"erasure_behind_a_clock", erasure_behind_a_clock, "<1002> of 'set' is back"},
     {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},
     {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
     {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
     {"second_move", second_move, "was deleted"},
     {"catch_up_beside_empty_node", catch_up_beside_empty_node, "<1001> of 'set' is lost"},
+    {"catch_up_after_a_day", catch_up_after_a_day, "an erased key shows"},
     {"move_by_status", move_by_status, "<1001> of 'a set' is lost"},
     {"majority_of_jobs", majority_of_jobs, "takes 0 of 3 machines for a majority"},
     {"majority_after_shutdown", majority_after_shutdown, "takes 1 of 3 machines for a majority"},

@@ -91,9 +91,17 @@ bool weather::is_left_out(process& at, const subject& which, bool removes) {
   all_.open(at, which);
   return std::ranges::any_of(erasures_[&which], [&](const erasure& missed) {
     if (missed.era <= at.node->objects().era(which.name)) return false;
-    // The next process on a disk knows only when this one has started.
-    const bool was_running = (at.disk != 0 ? at.started : opened(at, which)) <= gossip::era_start(missed.era);
-    if (was_running && all_.judge.is_confirmed(missed.made) && leaves_out("write_after_missed_erasure"))
+    // The next process on a disk repeats a write only if this one has started after the erasure, and has met
+    // no peer that had missed it.
+    const auto may_miss_it = [&](const process& other) {
+      if (&other == &at || other.space != at.space) return false;
+      return other.node != nullptr ? other.node->objects().era(which.name) < missed.era : other.lasting;
+    };
+    const std::uint64_t erased_at = gossip::era_start(missed.era);
+    const bool may_be_lost = at.disk == 0 ? opened(at, which) <= erased_at
+                                          : at.started <= erased_at || at.memory < missed.made ||
+                                                std::ranges::any_of(all_.processes, may_miss_it);
+    if (may_be_lost && all_.judge.is_confirmed(missed.made) && leaves_out("write_after_missed_erasure"))
       return true;
     if (missed.restores && which.load->counts() && leaves_out("count_after_missed_restore")) return true;
     return missed.restores && removes && leaves_out("removal_after_missed_restore");
@@ -113,7 +121,9 @@ void weather::erase_object() {
   const moment made = restores ? all_.import(*at, which, *backup_, true) : all_.drop(*at, which);
   if (made == 0) return;
   const std::uint64_t era = at->node->objects().era(which.name);
-  erasures_[&which].push_back({era, made, restores});
+  // The manual says that an import brings a dropped object back.
+  const bool imports = !restores && backup_ && at->space == backup_->space && draw_.one_in(3);
+  erasures_[&which].push_back({era, made, restores || imports});
   last_write_[&which] = std::max(last_write_[&which], gossip::era_start(era));
   process& other = *any_user();
   const bool misses_it = &other != at && !other.lasting && other.space == at->space;
@@ -122,9 +132,7 @@ void weather::erase_object() {
   if (const std::size_t most = all_.most_copies(*at); most != 0 && !draw_.one_in(4))
     all_.sync(*at, draw_.one_in(2) ? most : deployment::majority, 2s);
   if (misses_it) write_unaware(other, which);
-  // The manual says that an import brings a dropped object back.
-  if (!restores && backup_ && at->node != nullptr && at->space == backup_->space && draw_.one_in(4))
-    all_.import(*at, which, *backup_, false);
+  if (imports && at->node != nullptr) all_.import(*at, which, *backup_, false);
 }
 
 // A process writes before it has heard of an erasure, and may leave the delivery to the next one.
