@@ -136,4 +136,19 @@ TEST_CASE("the last member can leave once it has forgotten the others, also afte
   CHECK(all[0].handed_over());
 }
 
+TEST_CASE("a member that has left joins again, although it starts during an outage") {
+  const auto outage = GENERATE(range(1, 10)) * 1s;
+  CAPTURE(outage / 1s);
+  site all(true);
+  all.restart(site::job, all.options_for("agent"));
+  all.run_for(5s);
+  all.end(site::job);
+  all.run_for(5s);
+  all.cut({site::job});
+  const gossip::engine& agent = all.restart_with_data(site::job, all.options_for("agent"));
+  all.run_for(outage);
+  all.heal();
+  CHECK(all.run_until(all.now() + 2min, [&] { return agent.caught_up() && all[0].members().size() == 4; }));
+}
+
 }  // namespace churn::members_test

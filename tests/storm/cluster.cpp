@@ -4,6 +4,7 @@
 #include "tests/storm/cluster.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -240,7 +241,11 @@ std::string cluster::trouble() {
     // It has told its user that an update is lost, and says so until its end.
     if (!each.node->can_save()) start(each);
     if (running > 1 && !each.node->caught_up()) return each.name + " has not caught up";
-    if (named_ && std::ssize(each.node->members()) != running) return each.name + " has wrong members";
+    std::vector<std::string> members;
+    for (const auto& [id, member] : each.node->members())
+      members.push_back(fmt::format("{} as {}", member.profile.name, id));
+    if (named_ && std::ssize(members) != running)
+      return fmt::format("{} has the members {}", each.name, members);
     for (const gossip::problem& found : each.node->health(now())) {
       // The limits are small, so a table may stay nearly full.
       if (found.text.find(" of at most ") == std::string::npos)

@@ -108,7 +108,13 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   if (kind == kind::inquiry) return with_.inquiries.on_inquiry(frame.sender, body(inquiry()), now);
   if (kind == kind::confirmation) return on_confirmation(frame.sender, body(confirmation()), now);
   if (kind == kind::grant) return with_.tickets.on_grant(frame.sender, body(grant()), now);
+  const auto has_said_hello = [](const auto& each) { return each.second.answers_inquiries.has_value(); };
   const bool about_members = kind >= kind::ping && kind <= kind::nack;
+  // A member answers the ping of a stranger, and that answer ends the hellos. If all of them were lost, no
+  // member would ever take another frame of this node.
+  if (kind == kind::ack && from && !with_.catching_up.done() &&
+      std::ranges::none_of(with_.peers.all(), has_said_hello))
+    with_.out.send(from->endpoint, hello{with_.options.endpoint, false});
   if (about_members && with_.group) return with_.group->receive(frame, now);
   if (about_members || !from) {
     ++with_.stats.unknown_sender;  // the sender will say hello
