@@ -82,7 +82,7 @@ void cluster::disturb() {
       links_.loss = 0.1;
       return network.set(links_);
     case 6:
-      if (at.disk != 0) old_disk_ = copy_disk(at);
+      if (at.disk != 0 && !(has_open_erasure && avoids("late_erasure"))) old_disk_ = copy_disk(at);
       return;
     case 7:
       note("the nodes", "get the time to forget folded origins");

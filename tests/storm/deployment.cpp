@@ -140,7 +140,7 @@ moment deployment::drop(process& at, const subject& which) {
   const view seen = read(at, which);
   note(at.name, "drops", fmt::format("{} with {}", which.name, seen));
   at.node->erase(which.name, now());
-  has_erased = true;
+  has_erased = has_open_erasure = true;
   return judge.did(at.memory, at.disk, which.label(),
                    {.removes = {seen.begin(), seen.end()}, .erases = true});
 }
@@ -158,7 +158,7 @@ moment deployment::import(process& at, const subject& which, const backup& from,
     std::ranges::set_difference(read(at, which), content, std::inserter(made.removes, made.removes.end()));
   if (!import_at(*at.node, which, from.content, restores, now())) return 0;
   note(at.name, restores ? "restores" : "imports", fmt::format("{} with {}", which.name, content));
-  has_erased |= restores;
+  if (restores) has_erased = has_open_erasure = true;
   return judge.did(at.memory, at.disk, which.label(), std::move(made));
 }
 
@@ -277,7 +277,7 @@ void deployment::settle() {
                  lasting_copies(object.space));
   }
   check_disks();
-  has_empty_node = false;
+  has_empty_node = has_open_erasure = false;
 }
 
 }  // namespace storm

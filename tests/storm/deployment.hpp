@@ -140,6 +140,7 @@ class deployment {
   bool destroys = true;              ///< false if no disk is ever lost, and no object is erased
   bool has_empty_node = false;       ///< a node has begun empty or with an old disk since the last `settle`
   bool has_erased = false;
+  bool has_open_erasure = false;  ///< one since the last `settle`, which may still be lost
   std::vector<std::string> story;
   tally counts;
 

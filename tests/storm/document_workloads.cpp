@@ -155,6 +155,8 @@ class records_workload final : public workload {
       require_whole(read(each).size() == 3 && each.value("votes", 0) == votes, each);
   }
 
+  bool counts() const override { return true; }
+
  private:
   static constexpr int votes = 10;
   struct step {

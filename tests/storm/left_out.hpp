@@ -24,6 +24,9 @@ inline constexpr auto left_out = std::to_array<std::string_view>({
     "set_after_missed_restore",
     // An object is erased while a clock says that it was opened or erased later.
     "erasure_behind_a_clock",
+    // An old disk brings an erasure that all others had lost. Later writes outlive it, but not their
+    // removals.
+    "late_erasure",
     // Anything else happens while a restore spreads.
     "disturbed_restore",
     // An old machine joins a recovered cluster, and an object was erased before the backup, or put back

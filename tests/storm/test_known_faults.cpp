@@ -131,6 +131,22 @@ void erasure_behind_a_clock(bool trigger) {
   all.settle();
 }
 
+void late_erasure(bool trigger) {
+  three all;
+  all.isolate(all.c);
+  if (trigger) all.drop(all.c, all.object);
+  all.run(1s);
+  const backup old_disk = all.copy_disk(all.c);
+  all.replace(all.c);
+  all.settle();
+  all.write(all.c, all.object);
+  all.settle();
+  while (!all.read(all.a, all.object).empty()) all.edit(all.a, all.object);
+  all.settle();
+  all.put_back(all.job(0), old_disk);
+  all.settle();
+}
+
 void disturbed_restore(bool trigger) {
   three all;
   for (int left = 600; left > 0; --left) all.write(all.a, all.object);
@@ -283,12 +299,20 @@ void repair_of_counter(bool trigger) {
   all.isolate(all.b);
   all.apply(all.bob, R"({"do": "set", "path": "/t", "value": {"votes": 10}})");
   all.apply(all.ann, R"({"do": "erase", "path": "/t"})");
-  // A node looks for such sums when it opens an object, and batches travel in the order of their origins.
-  do {
-    all.start(all.c);
-  } while (trigger != (all.c.node->self().id() < all.a.node->self().id()));
-  const handle opened(*all.c.node, kind::document, "app", all.now());
-  all.run(10s);
+  if (trigger) {
+    all.start(all.c);  // a node looks for such sums when it opens an object
+    const handle opened(*all.c.node, kind::document, "app", all.now());
+    all.run(10s);
+    const hearsay::replica_id origin = all.c.node->self().id();
+    gossip::exchange early{.runs = {{origin, 1, {}}}, .request = {}, .missing = {}};
+    for (std::uint64_t i = 1; i <= all.c.node->sealed(); ++i)
+      early.runs[0].batches.push_back(*all.c.node->log().find(origin, i));
+    namespace wire = hearsay::wire;
+    all.b.node->receive(
+        wire::seal(static_cast<std::uint8_t>(gossip::kind::exchange), wire::cluster_tag("hearsay"),
+                   all.a.node->self().id(), wire::encode(early)),
+        all.now());
+  }
   all.demand_one_of(R"([{}, {"t": {"votes": 10}}])");
 }
 
@@ -326,6 +350,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"removal_after_missed_restore", removal_after_missed_restore, "<1001> of 'set' is back"},
     {"set_after_missed_restore", set_after_missed_restore, R"(["<1003>","<1003>"])"},
     {"erasure_behind_a_clock", erasure_behind_a_clock, "<1002> of 'set' is back"},
+    {"late_erasure", late_erasure, "<1002> of 'set' is back"},
     {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},
     {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
     {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
