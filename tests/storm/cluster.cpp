@@ -182,10 +182,14 @@ void cluster::isolate(process& which) {
   network.cut({which.number});
 }
 
+void cluster::lose_frames(double part) {
+  links_.loss = part;
+  network.set(links_);
+}
+
 void cluster::heal() {
   network.heal();
-  links_.loss = 0;
-  network.set(links_);
+  lose_frames(0);
   for (process& each : processes) await_end(each);
   for (process& each : processes) {
     if (each.node == nullptr && (each.lasting || each.disk != 0)) start(each);

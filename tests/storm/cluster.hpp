@@ -51,6 +51,9 @@ class cluster : public deployment {
   virtual void shut_down(process& at);
   /// Returns a running process at which the operator can give commands.
   virtual process& console() { return processes.front(); }
+  /// Makes an update of which the judge knows nothing.
+  void add_ballast(process& at, std::size_t bytes);
+  void lose_frames(double part);
   void vary_limits();
   void draw_clock(const process& at);
 
@@ -77,7 +80,7 @@ class cluster : public deployment {
   void flood(process& at);
   void forget_dead_jobs(process& at);
 
-  const subject ballast_{"", "ballast", make_workload("map")};  // the judge knows nothing of it
+  const subject ballast_{"", "ballast", make_workload("map")};
   hearsay::sim::link links_;
   duration disk_time_ = 1ms;
   bool named_ = true;

@@ -79,8 +79,7 @@ void cluster::disturb() {
     }
     case 5:
       note("the network", "loses frames");
-      links_.loss = 0.1;
-      return network.set(links_);
+      return lose_frames(0.1);
     case 6:
       if (at.disk != 0 && !(has_open_erasure && avoids("late_erasure"))) old_disk_ = copy_disk(at);
       return;
@@ -97,13 +96,16 @@ void cluster::disturb() {
   }
 }
 
+void cluster::add_ballast(process& at, std::size_t bytes) {
+  open(at, ballast_).apply({{"do", "set"}, {"key", ""}, {"value", std::string(bytes, '.')}}, now());
+}
+
 // Makes more updates than a node can set aside that does not know their type.
 void cluster::overwrite(process& at) {
   note(at.name, "overwrites");
-  const handle& ballast = open(at, ballast_);
   const duration pause = 4ms + draw.up_to(40ms);
   for (int left = 50; left > 0; --left) {
-    ballast.apply({{"do", "set"}, {"key", ""}, {"value", std::string(4'000, '.')}}, now());
+    add_ballast(at, 4'000);
     run(pause);
   }
 }

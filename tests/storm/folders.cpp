@@ -100,18 +100,24 @@ void folders::shut_down(process& at) {
   });
 }
 
-// The write must reach the new worker, although the keeper may have answered it already.
+// Each write must reach the new worker, although the keeper may have answered it already. Behind a large
+// update, a write arrives later than the question for it.
 void folders::write_during_start(const process& worker) {
-  run(draw.up_to(100ms));
   process& writer = *draw.any_of(workers_of(keeper_of(worker)));
   if (!writer.opens || writer.ending || destroys) return;
-  write(writer, subjects.front());
-  sync(writer, 1, 1s);
+  if (draw.one_in(2)) lose_frames(0.3);
+  for (int left = 5; left > 0 && !worker.opens; --left) {
+    run(draw.up_to(50ms));
+    add_ballast(writer, draw.below(20'000));
+    write(writer, subjects.front());
+    sync(writer, 1, 1s);
+  }
+  lose_frames(0);
 }
 
 void folders::come_or_go() {
   process& at = job(draw.below(job_places));
-  if (at.node == nullptr) {
+  if (at.node == nullptr || draw.one_in(4)) {
     start(at);
     return write_during_start(at);
   }

@@ -117,7 +117,7 @@ void weather::erase_object() {
   subject& which = *draw_.any_of(all_.subjects_of(at->space));
   if (clock_of(*at) <= last_write_[&which] && leaves_out("erasure_behind_a_clock")) return;
   if (draw_.one_in(2)) all_.come_or_go();
-  if (at->node == nullptr || at->ending) return;
+  if (at->node == nullptr || !at->opens || at->ending) return;
   const moment made = restores ? all_.import(*at, which, *backup_, true) : all_.drop(*at, which);
   if (made == 0) return;
   const std::uint64_t era = at->node->objects().era(which.name);
