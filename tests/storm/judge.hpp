@@ -15,7 +15,7 @@ using mark = std::uint64_t;
 using marks = std::set<mark>;
 /// The marks that a user sees in an object.
 using view = std::multiset<mark>;
-/// Orders all that the judge is told.
+/// A logical timestamp. The judge gives each event a higher one than the event before.
 using moment = std::uint64_t;
 /// Names a disk, or the memory of a process. 0 stands for none.
 using copy = std::uint64_t;
