@@ -63,7 +63,7 @@ struct two_counters {
 // One job counts 100. The next one counts 10 and 1 after an erasure that it has missed. Returns whether the
 // second job has continued the first one.
 template <class T, class Count, class Value>
-bool outlives_erasure(Count count, Value value) {
+bool continues_total(Count count, Value value) {
   site all(false);
   std::vector<hearsay::replica_id> authors;
   const auto add = [&](std::uint8_t amount) {
@@ -90,72 +90,52 @@ bool outlives_erasure(Count count, Value value) {
   REQUIRE(shown(0) == 110);
   all.heal();
   all.run_for(1min);
-  CHECK(shown(2) == 10);
+  const bool continued = authors[0] == authors[1];
+  const int kept = continued ? 0 : 10;
+  CHECK(shown(2) == kept);
   add(1);
   all.run_for(1s);
-  for (std::size_t i = 0; i <= site::job; ++i) CHECK(shown(i) == 11);
+  for (std::size_t i = 0; i <= site::job; ++i) CHECK(shown(i) == kept + 1);
   all.hits(site::job);
   CHECK(all.settles());
-  CHECK(all.events(site::job, gossip::event_kind::updates_lost) == 0);
-  return authors[0] == authors[1];
+  CHECK(all.events(site::job, gossip::event_kind::updates_lost) == (continued ? 1U : 0U));
+  return continued;
 }
 
-TEST_CASE(
-    "the counts of a process outlive an erasure that it has missed, without those that it has continued") {
+TEST_CASE("a total that a process has continued does not outlive an erasure, and the node reports that") {
   const auto up = [](auto& state, replica& me, unsigned amount) { return state.increment(me, amount); };
   const auto value = [](const auto& state) { return state.value(); };
-  CHECK(outlives_erasure<hearsay::g_counter>(up, value));
-  CHECK(outlives_erasure<shown_votes>(up, value));
-  CHECK_FALSE(outlives_erasure<votes>(up, value));
+  CHECK(continues_total<hearsay::g_counter>(up, value));
+  CHECK(continues_total<shown_votes>(up, value));
+  CHECK_FALSE(continues_total<votes>(up, value));
 
   const auto both_ways = [](auto& state, replica& me, int amount) {
     state.increment(me, 3 * amount);
     state.decrement(me, 2 * amount);
   };
-  CHECK(outlives_erasure<hearsay::pn_counter>(both_ways, value));
-  CHECK(outlives_erasure<hearsay::or_counter>(both_ways, value));
+  CHECK(continues_total<hearsay::pn_counter>(both_ways, value));
+  CHECK(continues_total<hearsay::or_counter>(both_ways, value));
 
   const auto by_key = [](counters& state, replica& me, int amount) {
     if (amount == 100) state.increment(me, "a", 7), state.erase(me, "a"), state.increment(me, "b", 40);
     state.increment(me, "a", amount == 100 ? 60 : amount);
   };
-  CHECK(outlives_erasure<counters>(by_key,
-                                   [](const counters& all) { return all.value("a") + all.value("b"); }));
+  CHECK(
+      continues_total<counters>(by_key, [](const counters& all) { return all.value("a") + all.value("b"); }));
 
   using pair = hearsay::product<two_counters>;
   const auto in_both = [](pair& state, replica& me, int amount) {
     state.update(me, &two_counters::first, [&](auto& field) { field.increment(me, 3 * amount); });
     state.update(me, &two_counters::second, [&](auto& field) { field.increment(me, 2 * amount); });
   };
-  CHECK(outlives_erasure<pair>(in_both,
-                               [](const pair& both) { return both->first.value() - both->second.value(); }));
+  CHECK(continues_total<pair>(in_both,
+                              [](const pair& both) { return both->first.value() - both->second.value(); }));
 
-  CHECK(outlives_erasure<hearsay::document>(
+  CHECK(continues_total<hearsay::document>(
       [](hearsay::document& state, replica& me, int amount) { state.increment(me, "/a/b", amount); },
-      [](const hearsay::document& state) { return state.get("/a/b").get<std::int64_t>(); }));
-}
-
-TEST_CASE("a counter that has begun again inherits nothing") {
-  using epochs = hearsay::lexicographic<hearsay::max_register<int>, hearsay::g_counter>;
-  const bool advances = GENERATE(false, true);
-  site all(false);
-  const auto count = [&](int amount) {
-    all.update<epochs>(site::job, "it", [&](epochs& state, replica& me) {
-      if (advances) state.advance([&](auto& epoch) { epoch.raise(me, 1000 - amount); });
-      state.update([&](auto& counter) { counter.increment(me, amount); });
-    });
-  };
-  all.start_job();
-  count(100);
-  all.end(site::job);
-  all.cut({2});
-  all[2].erase("it", all.now());
-  all.run_for(1s);
-  REQUIRE(all.start_job().stats().tickets_used == 1);
-  count(10);
-  all.heal();
-  all.run_for(1min);
-  CHECK(all[2].open<epochs>("it")->read([](const epochs& now) { return now.second().value(); }) == 10);
+      [](const hearsay::document& state) {
+        return state.is_bottom() ? 0 : state.get("/a/b").get<std::int64_t>();
+      }));
 }
 
 TEST_CASE("the elements that a process has added outlive an erasure that it has missed, and no others") {
@@ -196,7 +176,7 @@ TEST_CASE("an update of two objects uses a writer id only if both types can cont
   CHECK(all.value(0) == 4);
 }
 
-TEST_CASE("a process keeps its writer id until a peer has told it of the erasures") {
+TEST_CASE("the next holder of a writer id counts from 0 after an erasure that the last one had missed") {
   site all(GENERATE(false, true));
   all.run_jobs(3);
   REQUIRE(all.start_job().stats().tickets_used == 1);
@@ -207,7 +187,7 @@ TEST_CASE("a process keeps its writer id until a peer has told it of the erasure
   all.heal();
   all.end(site::job);
   all.run_jobs(1);
-  CHECK(all.value(1) == 2);
+  CHECK(all.value(1) == 1);
 }
 
 TEST_CASE("a process that has handed its writer id on repeats no counts, and reports that") {
@@ -228,7 +208,8 @@ TEST_CASE("a process that has handed its writer id on repeats no counts, and rep
   all.count(second);
   all.heal();
   all.run_for(1min);
-  CHECK(all.value(2) == 1);
+  CHECK(all.value(2) == 0);
+  CHECK(all.events(second, gossip::event_kind::updates_lost) == 1);
   CHECK(all.events(site::job, gossip::event_kind::updates_lost) == 1);
 }
 
@@ -273,7 +254,9 @@ TEST_CASE("inherited counts stay erased beside an import or the offline writes o
   all.run_for(1s);
   all.heal();
   all.run_for(1min);
-  for (std::size_t i = 0; i <= site::job; ++i) CHECK((all.value(i, "a") == 10 && all.value(i, "z") == 1));
+  for (std::size_t i = 0; i <= site::job; ++i)
+    CHECK((all.value(i, "a") == 0 && all.value(i, "z") == (imports ? 0 : 1)));
+  CHECK(all.events(site::job, gossip::event_kind::updates_lost) == 1);
   CHECK(all.settles());
 }
 

@@ -9,7 +9,7 @@
 #include <hearsay/crdt.hpp>
 #include <hearsay/sim.hpp>
 
-#include "transport/gossip/ledger/exports.hpp"
+#include "transport/gossip/backup_import.hpp"
 
 /// Objects in which each write leaves a token of its own, so that a reader can tell which writes it has.
 namespace tokens {
@@ -64,14 +64,14 @@ inline token_set read(gossip::engine& node, std::size_t object, token count, gos
   return found;
 }
 
-/// Imports a copy of a disk, as `node::import_from` does.
-inline void import(gossip::engine& node, const std::map<std::string, hearsay::bytes>& records,
-                   gossip::instant now) {
+/// Imports or restores a copy of a disk, as a `node` does. Returns the warnings.
+inline std::vector<std::string> import(gossip::engine& node,
+                                       const std::map<std::string, hearsay::bytes>& records,
+                                       gossip::instant now, bool restores = false) {
   hearsay::sim::disk file([](const auto&) {}, [] { return 0; });
   file.restore(records);
-  for (auto& parts :
-       by_object(to_import(gossip::deltas_of(gossip::records::read(file))), node.options().update_bytes))
-    node.import(std::move(parts), now);
+  return gossip::import_backup(to_import(gossip::deltas_of(gossip::records::read(file))), restores,
+                               node.options().update_bytes, [&](const auto& step) { step(node, now); });
 }
 
 }  // namespace tokens

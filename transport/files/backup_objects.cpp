@@ -76,10 +76,12 @@ void backup_objects::list(const std::vector<std::string>& names) {
   }
   const std::set<std::string> chosen(names.begin(), names.end());
   std::erase_if(deltas, [&](const auto& each) {
-    return each.delta.empty() || !(chosen.empty() || chosen.contains(each.object.name));
+    return (each.delta.empty() && each.object.type != 0) ||
+           !(chosen.empty() || chosen.contains(each.object.name));
   });
   std::map<gossip::object_key, std::vector<const gossip::object_delta*>> sorted;
   for (gossip::object_delta& each : deltas) {
+    if (each.object.type == 0) continue;  // only the era of a name
     auto& parts = sorted[each.object];
     if (parts.empty()) each.type_name = types[each.object.type];
     parts.push_back(&each);

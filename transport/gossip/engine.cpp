@@ -40,6 +40,12 @@ options within_limits(options all) {
   return all;
 }
 
+void require_erasable(const std::string& name, const options& limits) {
+  if (name.empty() || name.size() > limits.max_name_bytes || name.starts_with(reserved_names))
+    throw std::invalid_argument(
+        fmt::format("cannot erase '{}': the name is empty, too long or reserved", name));
+}
+
 group& joined(const engine_parts& parts) {
   if (!parts.group)
     throw std::logic_error(
@@ -84,9 +90,7 @@ std::shared_ptr<object> engine::open(opening& steps, instant now) {
 
 void engine::erase(const std::string& name, instant now) {
   require_writer();
-  if (name.empty() || name.size() > options_.max_name_bytes || name.starts_with(reserved_names))
-    throw std::invalid_argument(
-        fmt::format("cannot erase '{}': the name is empty, too long or reserved", name));
+  require_erasable(name, options_);
   parts_->ledger.direct.erase(name, now);
 }
 
@@ -94,6 +98,35 @@ void engine::import(std::vector<object_delta> parts, instant now) {
   require_writer();
   // What a new process has from its disk may be erased by now, and the import has to outlive that.
   parts_->ledger.direct.import(std::move(parts), now, !parts_->catching_up.done());
+}
+
+void engine::restore(std::vector<object_delta> parts, instant now) {
+  require_writer();
+  if (parts.empty()) return;
+  const object_key first = parts.front().object;
+  require_erasable(first.name, options_);
+  for (const object_delta& each : parts) {
+    if (each.object.name != first.name || each.object.era != first.era || each.object.type == 0)
+      throw std::invalid_argument(fmt::format(
+          "cannot restore '{}': pass only parts of objects with this name, from one era", first.name));
+  }
+  parts_->ledger.direct.restore(std::move(parts), now);
+}
+
+std::string engine::adopt_era(const std::string& name, std::uint64_t era, instant now) {
+  require_writer();
+  if (era <= objects().era(name) || !valid_era(name, era)) return {};
+  if (!parts_->catching_up.done() && !(parts_->seeds.empty() && peers().known() == 0))
+    return "this node has not caught up";
+  if (parts_->group && parts_->group->misses_others()) return "a member is dead";
+  if (const char* const doubt = parts_->survey.doubt()) return doubt;
+  for (const object_key& each : keys_named(objects().all(), name)) {
+    const std::shared_ptr<object>& state = objects().at(each).state;
+    if (!objects().is_current(each) || (state && !state->looks_empty()))
+      return "the cluster has content under this name";
+  }
+  parts_->ledger.direct.adopt_era(name, era, now);
+  return {};
 }
 
 void engine::take_over(std::vector<object_delta> parts, instant now) {
@@ -303,8 +336,20 @@ std::size_t engine::copies(std::uint64_t sequence) const {
 
 std::shared_ptr<const copy_count> engine::sync(std::size_t copies, instant now) {
   if (!role_rules(options_).relies_on_server) joined(*parts_);
-  return parts_->delivery.sync(copies, now);
+  return parts_->delivery.sync(copies, true, now);
 }
+
+std::shared_ptr<const copy_count> engine::count_copies(std::size_t copies, instant now) {
+  if (!role_rules(options_).relies_on_server) joined(*parts_);
+  return parts_->delivery.sync(copies, false, now);
+}
+
+wait_start engine::start_wait(instant now) {
+  if (!stopped()) flush(now);
+  return parts_->ledger.discards.start_wait();
+}
+
+std::string engine::take_discarded(const wait_start& since) { return parts_->ledger.discards.take(since); }
 
 void engine::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
   joined(*parts_);
@@ -349,12 +394,12 @@ std::uint64_t engine::growth() const { return parts_->usage.growth(options_.max_
 replica_id engine::copies_from() const { return parts_->comparison.partner(); }
 
 void engine::compact_storage() {
-  parts_->ledger.notes.eras_known(true);  // or the batches of offline writes would stay
+  parts_->ledger.written.eras_known(true);  // or the batches of offline writes would stay
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();
 }
 
 void engine::adopt_writes_of(const engine& other) {
-  parts_->ledger.notes.adopt(other.written().origins);
+  parts_->ledger.written.adopt(other.written().origins);
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();  // so that a write takes the note along
 }
 
@@ -409,11 +454,10 @@ void engine::require_sent() const {
   if (parts_->delivery.has_late_updates()) throw storage_error("updates are not saved: the node has stopped");
   const auto all = parts_->ledger.own.unsent();
   if (all.empty()) return;
-  throw storage_error(
-      fmt::format("an update of '{}' can be neither saved nor sent: {}. Everything else was saved. {} to "
-                  "continue without this update",
-                  all.begin()->first.name, all.begin()->second,
-                  all.begin()->first.type == 0 ? "Restart the process" : "Erase the object"));
+  throw storage_error(fmt::format(
+      "an update of '{}' can be neither saved nor sent: {}. Everything else was saved. Erase the object to "
+      "continue without this update",
+      all.begin()->first.name, all.begin()->second));
 }
 
 bool engine::can_save() const {

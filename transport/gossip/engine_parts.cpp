@@ -31,7 +31,7 @@ engine_parts::engine_parts(gossip::options& settings, gossip::identity& node, st
       survey({options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own, ledger.gaps,
               ledger.durability, peers, out, seeds, catching_up, rounds, group},
              now),
-      ids({options, random, events, identity, ledger.objects, ledger.gaps, ledger.flushes, ledger.notes,
+      ids({options, random, events, identity, ledger.objects, ledger.gaps, ledger.flushes, ledger.written,
            ledger.own, ledger.stamps, ledger.retention, peers, comparison, rounds, succession},
           from_storage.deltas, std::bind_front(&engine_parts::introduce, this)) {}
 
@@ -52,6 +52,7 @@ bool engine_parts::forgotten(replica_id who) {
 
 void engine_parts::on_shown(const peer& by, std::span<const version_vector::entry> entries) {
   if (by.attached != role::sibling) catching_up.on_vector(by, entries);
+  if (by.answers_inquiries == false) ledger.survivors.on_old_peer();
   holders.on_vector(by, entries, catching_up.done());
   survey.on_vector(by, entries);
 }

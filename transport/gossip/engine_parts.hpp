@@ -48,7 +48,7 @@ struct engine_parts {
                            ledger.unbatched, ledger.own, ledger.postponed, ledger.retention, peers, out,
                            fragments}};
   gossip::copies copies{{options, events, ledger.origins, ledger.objects, ledger.gaps, ledger.logged,
-                         ledger.postponed, ledger.copied}};
+                         ledger.postponed, ledger.direct, ledger.copied}};
   gossip::compaction compaction{
       {options, random, ledger.versions, ledger.objects, ledger.gaps, ledger.postponed, peers, out}};
   gossip::questions questions{{options, ledger.objects, ledger.retention, copies}};
@@ -61,7 +61,7 @@ struct engine_parts {
 
   // rounds/
   gossip::catching_up catching_up{
-      {options, ledger.origins, ledger.objects, ledger.gaps, ledger.notes, ledger.postponed, peers}};
+      {options, ledger.origins, ledger.objects, ledger.gaps, ledger.written, ledger.postponed, peers}};
   auditor audit;
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};
@@ -76,7 +76,7 @@ struct engine_parts {
 
   // delivery/
   gossip::holders holders{{options, identity, ledger.origins, ledger.versions, ledger.objects, ledger.written,
-                           ledger.notes, ledger.own, ledger.direct, ledger.durability, peers, out}};
+                           ledger.own, ledger.direct, ledger.durability, peers, out}};
   ticket_exchange tickets{
       {options, random, identity, ledger.versions, ledger.tickets, ledger.own, peers, out}};
   gossip::succession succession{{options, stats, identity, peers, ledger.objects, ledger.flushes,
@@ -86,9 +86,26 @@ struct engine_parts {
   gossip::inquiries inquiries{{options, identity, ledger.origins, ledger.versions, ledger.durability, peers,
                                out, catching_up, rounds, holders, group},
                               [this] { return delivery.stays(); }};
-  gossip::delivery delivery{{options, identity, ledger.origins, ledger.versions, ledger.gaps, ledger.flushes,
-                             ledger.written, ledger.own, ledger.survivors, ledger.durability, peers, out,
-                             seeds, catching_up, rounds, holders, inquiries, group, succession}};
+  gossip::delivery delivery{{options,
+                             identity,
+                             ledger.origins,
+                             ledger.versions,
+                             ledger.gaps,
+                             ledger.flushes,
+                             ledger.written,
+                             ledger.discards,
+                             ledger.own,
+                             ledger.survivors,
+                             ledger.durability,
+                             peers,
+                             out,
+                             seeds,
+                             catching_up,
+                             rounds,
+                             holders,
+                             inquiries,
+                             group,
+                             succession}};
 
   // status/
   gossip::survey survey;

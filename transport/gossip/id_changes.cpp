@@ -51,10 +51,10 @@ void id_changes::renew(instant now) {
                         ? first_identity_pause
                         : std::clamp(2 * identity_pause_, first_identity_pause, longest_identity_pause);
   next_identity_ = now + identity_pause_;
-  with_.notes.set_offline_since(0);  // whole states must not outlive an erasure
+  with_.written.started = 0;  // whole states must not outlive an erasure
   rename(now);
   for (const std::shared_ptr<object>& each : with_.objects.opened()) {
-    if (with_.succession.has_used_ticket()) with_.notes.note_inherited(each->key());
+    if (!each->key().name.starts_with(reserved_names)) with_.written.objects[each->key()].resent = true;
     each->resend();
     with_.flushes.touched(each, now);
   }

@@ -16,9 +16,9 @@
 #include "transport/gossip/delivery/succession.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/retention.hpp"
 #include "transport/gossip/ledger/stamp_check.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 
 namespace hearsay::gossip {
@@ -39,7 +39,7 @@ class id_changes {
     const object_table& objects;
     const gossip::gaps& gaps;
     flush_queue& flushes;
-    write_notes& notes;
+    own_writes& written;
     own_batches& own;
     stamp_check& stamps;
     gossip::retention& retention;

@@ -37,6 +37,8 @@ class condition {
 
   /// Before their first look, conditions of one type with equal arguments can stand for each other.
   const argument_list arguments;
+  /// True for a `sync` of the program, which fails if an erasure has discarded updates.
+  bool reports_discards = false;
 };
 
 /// How a wait has ended.

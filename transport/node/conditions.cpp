@@ -37,7 +37,7 @@ condition::progress enough_copies::look(gossip::engine& engine, instant now, boo
     if (service_ != nullptr) files_ = {service_->own(), {}};
   }
   // An engine that has stopped keeps no count current, and the disk may have saved the updates since.
-  if (!count_ || (stopped && !count_->enough)) count_ = engine.sync(copies_, now);
+  if (!count_ || (stopped && !count_->enough)) count_ = engine.count_copies(copies_, now);
   if (!stopped && !engine.can_save()) {
     const progress own = own_copy_.look(engine, now, stopped);  // throws the reason
     if (!own.found.enough) return own;

@@ -35,6 +35,32 @@ void check_sync(const transport::node_role& role) {
   require_no_lock();
 }
 
+std::unique_ptr<transport::condition> of_program(std::unique_ptr<transport::condition> sync) {
+  sync->reports_discards = true;
+  return sync;
+}
+
+// The caller's thread does these steps itself, as in `saver::save`.
+gossip::wait_start begin_sync(transport::runner& here) {
+  const auto lock = here.engine().lock();
+  here.mail().take_updates(here.engine().get(lock));
+  return here.engine().get(lock).start_wait(steady_now());
+}
+
+void require_kept(transport::runner& here, const gossip::wait_start& since) {
+  const auto lock = here.engine().lock();
+  here.waiting().require_kept(here.engine().get(lock), since);
+}
+
+// `leave` has no other way than the log to name the objects.
+bool has_kept(transport::runner& here, const gossip::wait_start& since) try {
+  require_kept(here, since);
+  return true;
+} catch (const gossip::discarded_error& error) {
+  here.out().log().write(error.what());
+  return false;
+}
+
 void start_wait(const detail::core_ptr& core, std::unique_ptr<transport::condition> what, time_limit timeout,
                 transport::completions::callback done) {
   // The callback may destroy the node before this returns.
@@ -128,12 +154,14 @@ void node::set_tags(const membership::tag_map& tags) {
 
 void node::sync() const {
   check_sync(*role_);
+  const gossip::wait_start start = begin_sync(*core_);
   role_->save();
+  require_kept(*core_, start);
 }
 
 void node::sync(completion<std::exception_ptr> done) const {
   check_sync(*role_);
-  start_wait(core_, role_->saved(), gossip::for_ever,
+  start_wait(core_, of_program(role_->saved()), gossip::for_ever,
              [call = std::move(done.call_)](const auto& result) { call(result.error); });
 }
 
@@ -143,7 +171,7 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
 
 saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope) const {
   require_no_lock();
-  return core_->waiting().wait(role_->copied(copies, scope), steady_now() + timeout.value());
+  return core_->waiting().wait(of_program(role_->copied(copies, scope)), steady_now() + timeout.value());
 }
 
 void node::sync(std::size_t copies, time_limit timeout,
@@ -154,13 +182,16 @@ void node::sync(std::size_t copies, time_limit timeout,
 void node::sync(std::size_t copies, time_limit timeout, sync_scope scope,
                 completion<std::exception_ptr, saved_copies> done) const {
   require_no_lock();
-  start_wait(core_, role_->copied(copies, scope), timeout,
+  start_wait(core_, of_program(role_->copied(copies, scope)), timeout,
              [call = std::move(done.call_)](const auto& result) { call(result.error, result.found); });
 }
 
 bool node::leave() {
   const auto kept = role_;  // as in `stop`
-  return kept->leave();
+  const gossip::wait_start start = begin_sync(*kept->core);
+  const bool complete = has_kept(*kept->core, start);  // while the disk can still note that it is reported
+  const bool left = kept->leave();
+  return complete && has_kept(*kept->core, start) && left;
 }
 
 void node::forget(const std::string& name) {

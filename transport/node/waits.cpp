@@ -38,8 +38,9 @@ std::shared_ptr<waits::group> waits::add(std::unique_ptr<condition>& what, insta
   std::unique_lock lock(mutex_);
   if (closed_) return nullptr;
   if (who->done) callbacks_.reserve();
-  const auto [place, is_first] =
-      new_.try_emplace({typeid(asked), asked.arguments}, std::make_shared<group>());
+  const auto [place, is_first] = new_.try_emplace(
+      {typeid(asked), asked.arguments, asked.reports_discards ? std::optional(reported_) : std::nullopt},
+      std::make_shared<group>());
   std::shared_ptr<group> joined = place->second;
   if (is_first) joined->what = std::move(what);
   const bool ends_first = is_first || end < joined->by_end.begin()->first;
@@ -49,9 +50,21 @@ std::shared_ptr<waits::group> waits::add(std::unique_ptr<condition>& what, insta
   return joined;
 }
 
+void waits::require_kept(gossip::engine& engine, const gossip::wait_start& since) {
+  const std::string message = engine.take_discarded(since);
+  if (message.empty()) return;
+  const std::uint64_t reported = engine.start_wait(steady_now()).reported;
+  const std::lock_guard lock(mutex_);
+  reported_ = reported;
+  throw gossip::discarded_error(message);
+}
+
 wait_result waits::look_after_stop(condition& what) try {
   wait_result result;
-  engine_.run([&](gossip::engine& engine) { result.found = what.look(engine, steady_now(), true).found; });
+  engine_.run([&](gossip::engine& engine) {
+    result.found = what.look(engine, steady_now(), true).found;
+    if (what.reports_discards) require_kept(engine, engine.start_wait(steady_now()));
+  });
   return result;
 } catch (...) {
   return {std::current_exception()};
@@ -109,17 +122,24 @@ void waits::close(gossip::engine& engine, instant now) {
 gossip::instant waits::look_at(group_list& groups, gossip::engine& engine, instant now, bool stopped) {
   instant next = instant::max();
   for (const auto& [key, each] : groups) {
+    if (const auto reported = std::get<2>(key); reported && !each->start) {
+      each->start = engine.start_wait(now);
+      each->start->reported = *reported;  // the program has been waiting since then
+    }
     for (auto& left = each->by_end; !left.empty(); left.erase(left.begin())) {
       const auto& [end, who] = *left.begin();
       condition::progress seen;
       std::exception_ptr error;
+      bool over = true;
       try {
         seen = each->what->look(engine, now, stopped);
         if (!seen.found.enough && end <= now) each->what->check_failure(engine);
+        over = seen.found.enough || seen.gives_up || stopped || end <= now;
+        if (over && each->start) require_kept(engine, *each->start);
       } catch (...) {
         error = std::current_exception();
       }
-      if (!error && !seen.found.enough && !seen.gives_up && !stopped && now < end) {
+      if (!over) {
         next = std::min({next, seen.next, end});
         const std::lock_guard lock(mutex_);
         each->so_far = seen.found;

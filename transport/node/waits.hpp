@@ -44,6 +44,10 @@ class waits {
   void close(gossip::engine& engine, instant now);
   /// @}
 
+  /// Throws `gossip::discarded_error` as `gossip::engine::take_discarded` demands. Requires the engine's
+  /// lock.
+  void require_kept(gossip::engine& engine, const gossip::wait_start& since);
+
  private:
   struct waiter {
     std::unique_ptr<completions::callback> done;  // null for a thread that blocks
@@ -55,9 +59,11 @@ class waits {
     const instant made = steady_now();
     std::unique_ptr<condition> what;
     std::multimap<instant, std::shared_ptr<waiter>> by_end;
-    std::optional<saved_copies> so_far;  // guarded by `mutex_`
+    std::optional<gossip::wait_start> start;  // from the first look on, if it reports discards
+    std::optional<saved_copies> so_far;       // guarded by `mutex_`
   };
-  using group_key = std::pair<std::type_index, condition::argument_list>;
+  // The last element is `reported_` when the waits were added, if they report discards.
+  using group_key = std::tuple<std::type_index, condition::argument_list, std::optional<std::uint64_t>>;
   using group_list = std::multimap<group_key, std::shared_ptr<group>>;
 
   std::shared_ptr<group> add(std::unique_ptr<condition>& what, instant end, std::shared_ptr<waiter> who);
@@ -78,6 +84,7 @@ class waits {
   std::mutex mutex_;  // guards everything below
   std::map<group_key, std::shared_ptr<group>> new_;
   bool closed_ = false;
+  std::uint64_t reported_ = 0;  // see `gossip::wait_start`; guarded by `mutex_`
 };
 
 }  // namespace hearsay::transport

@@ -155,8 +155,8 @@ void judge::follow_clock(std::size_t i) {
   mark_early();
 }
 
-// The writes of earlier processes can outlive an erasure, too; see `offline_writes`. They are writes of this
-// process from then on.
+// The writes of earlier processes can outlive an erasure, too; see `surviving_writes`. They are writes of
+// this process from then on.
 void judge::follow_offline(std::size_t i, std::size_t o, bool erased_here) {
   opened& it = nodes_[i].objects[o];
   history& past = histories_[o];

@@ -18,7 +18,7 @@ void client_channel::on_joined(const joined& body, instant now) {
     earlier_writes_.reset();
     refused_writes_ = false;
   } else if ((admitted_.may_write || admitted_.user.empty()) && !engine_.written().origins.empty()) {
-    earlier_writes_ = engine_.sync(2, now);
+    earlier_writes_ = engine_.count_copies(2, now);
     confirmations_ = confirmations();
   }
   admitted_ = body;

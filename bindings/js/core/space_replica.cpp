@@ -76,7 +76,7 @@ void space_replica::count_changes() {
 void space_replica::confirm(gossip::instant time) {
   if (inquiry_ && inquiry_->enough) saved_ = std::max(saved_, asked_), inquiry_.reset();
   if (!client_->is_admitted() || client_->problem()) return inquiry_.reset();
-  if (!inquiry_ && saved_ != changes_) inquiry_ = engine().sync(2, time), asked_ = changes_;
+  if (!inquiry_ && saved_ != changes_) inquiry_ = engine().count_copies(2, time), asked_ = changes_;
 }
 
 gossip::instant space_replica::next() const {

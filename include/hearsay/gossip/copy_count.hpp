@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,6 +21,15 @@ struct copy_count {
   std::vector<replica_id> others{};  ///< the members that keep the updates
   bool enough = false;               ///< true if these are enough; the wait has ended then
   std::size_t voters = 0;            ///< for a majority: the number of members of which it is one
+  /// Names the objects of which an erasure has discarded updates. If it is not empty, the wait has failed.
+  std::string discarded{};
+};
+
+/// The beginning of a wait; see `engine::take_discarded`.
+struct wait_start {
+  std::uint64_t writes = 0;    ///< counts the writes until then
+  std::uint64_t discards = 0;  ///< counts the times that an erasure had discarded some
+  std::uint64_t reported = 0;  ///< how many of these a wait had reported
 };
 
 /// The state of a wait for certain members, which the engine keeps current until it is complete.

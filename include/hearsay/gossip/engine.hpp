@@ -35,7 +35,7 @@ namespace hearsay::gossip {
 struct engine_parts;
 class export_wait;
 class opening;
-struct own_writes;
+class own_writes;
 
 /// What a transport with authentication knows of the peer that sent a frame.
 struct verified_peer {
@@ -193,6 +193,11 @@ class engine {
   void erase(const std::string& name, instant now);
   /// Merges the parts of one object from an export, as if this node had made them in one update.
   void import(std::vector<object_delta> parts, instant now);
+  /// Replaces all objects of one name by these parts from an export, in one update of any size.
+  void restore(std::vector<object_delta> parts, instant now);
+  /// Moves a name without content into the era that it has in an export, so that an old node cannot erase it
+  /// again. Returns why that is not safe, or nothing. Call `begin_survey` some time before.
+  std::string adopt_era(const std::string& name, std::uint64_t era, instant now);
   /// Like `import`, but the parts have no effect if their object was erased after they were saved.
   void take_over(std::vector<object_delta> parts, instant now);
   /// Like `import`, for a single part.
@@ -276,9 +281,16 @@ class engine {
   /// How many of these members have acknowledged the first `sequence` batches.
   std::size_t copies(std::uint64_t sequence) const;
   /// Begins to wait until so many members keep all earlier updates; see `node::sync`. The wait ends when the
-  /// result says `enough`, or is destroyed. The client of a space counts itself and its server. Throws
-  /// `std::logic_error` for any other node without `options::members`.
+  /// result says `enough` or `discarded`, or is destroyed. The client of a space counts itself and its
+  /// server. Throws `std::logic_error` for any other node without `options::members`.
   std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
+  /// The same, but leaves discarded updates to `take_discarded`, as `call_roll` does.
+  std::shared_ptr<const copy_count> count_copies(std::size_t copies, instant now);
+  /// Flushes, and marks the beginning of a wait for all earlier updates.
+  wait_start start_wait(instant now);
+  /// Call it when such a wait ends. If an erasure has discarded updates of this node, returns a message with
+  /// which the wait has to fail. Waits that begin afterwards do not fail for the same updates.
+  std::string take_discarded(const wait_start& since);
   /// Begins to wait until the members of `call` have confirmed all earlier updates. If it is passed again
   /// with other names, it waits for the same updates. Throws `std::logic_error` without `options::members`.
   void call_roll(const std::shared_ptr<roll_call>& call, instant now);

@@ -33,7 +33,7 @@ enum class event_kind : std::uint8_t {
   incomplete,
   /// `object` has all updates again.
   repaired,
-  /// Certain updates of `object` are lost. No remaining node has them.
+  /// Certain updates of `object` are lost. No remaining node has them, or an erasure has discarded them.
   updates_lost,
   /// Another node erased the objects with this name.
   erased,

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <hearsay/gossip/detail/version_vector.hpp>
+#include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/object_key.hpp>
 
 /// The messages with which a node finds out who keeps its updates. Only peers with `hello::answers_inquiries`
@@ -40,11 +41,13 @@ struct confirmation {
   std::vector<object_key> erased{};  ///< the later eras of the objects in the inquiry
   std::uint32_t voters = 0;          ///< how many members count in a majority, as far as the holder knows
   bool leaving = false;              ///< true if the holder is about to give up its data
+  std::vector<bytes> erasures{};     ///< what the holder knows of each of `erased`; empty before version 0.5
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number, asker, holder, kept, erased, voters, leaving);
+    appended(archive, erasures);
   }
 };
 

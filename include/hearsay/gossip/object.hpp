@@ -269,7 +269,7 @@ class replicated final : public object {
     dismiss_guests();  // for the rest of an outer `read`, so that its updates show together
     const std::lock_guard writing(mutexes_[writing_lock]);
     replica& node = writer();
-    replica renamed(node, use_author(node));
+    replica renamed(node, authors_.use(node));
     replica& me = renamed.author() == node.author() ? node : renamed;
     if constexpr (value_of<T>::facts.restampable || value_of<T>::facts.sums) {
       if (!receipts_.writes_as(me)) begin_writer(me);

@@ -43,6 +43,13 @@ class storage_error : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// An erasure or a restore has discarded updates that this node made before it heard of that. The node goes
+/// on working, so the program can make these updates again.
+class discarded_error : public storage_error {
+ public:
+  using storage_error::storage_error;
+};
+
 /// Where a node keeps what has to survive its process: a map from keys to values, ordered by the bytes of the
 /// keys.
 ///

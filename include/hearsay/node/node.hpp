@@ -108,9 +108,10 @@ class node {
   }
 
   /// Erases all objects with this name on every node. The name can be used again at once. Handles stay valid,
-  /// and their objects continue without content. The other nodes get the event `erased`. Updates that they
-  /// make before they receive the erasure are erased, too. Throws `std::invalid_argument` for a name that is
-  /// empty, too long, or begins with "hearsay.".
+  /// and their objects continue without content. The other nodes get the event `erased`. If one of them
+  /// has to discard an update that this node had not seen, its `sync` throws `gossip::discarded_error` once,
+  /// or its `leave` returns false. Throws `std::invalid_argument` for a name that is empty, too long, or
+  /// begins with "hearsay.".
   void erase(const std::string& name);
 
   /// What each node publishes about itself at the moment, such as its cursor. Nodes that use the same name
@@ -223,9 +224,9 @@ class node {
   /// The same for the objects with these names, or for all if there are none. Throws `std::invalid_argument`,
   /// and merges nothing, if the file lacks one of them.
   void import_from(const std::string& file, const std::vector<std::string>& names) const;
-  /// Puts the objects with these names, or all in the file, back as they were: it does an `erase` and an
-  /// import for each name. Other objects stay as they are, and so does one that is damaged in the file.
-  /// Throws like `import_from`.
+  /// Puts the objects with these names, or all in the file, back as they were. For each name, an
+  /// `erase` and an import form one update. Other objects stay as they are, and so does one that is damaged
+  /// in the file. Throws like `import_from`.
   void restore_from(const std::string& file, const std::vector<std::string>& names = {}) const;
   /// @}
 

@@ -127,6 +127,7 @@ class answers::finding {
     if (!erased && made_.has == piece::extent::some && made_.next.end && made_.parts.empty() &&
         made_.unequal.empty() && made_.lacks.empty() && !made_.receipts)
       return std::nullopt;
+    if (erased && !mine->erasure.empty()) made_.parts = {mine->erasure};
     made_.type_name = objects.type_name(key().type);
     return std::move(made_);
   }

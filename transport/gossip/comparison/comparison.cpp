@@ -19,6 +19,7 @@ constexpr duration pull_pause = std::chrono::milliseconds(100);  // between requ
 constexpr duration last_wait = std::chrono::seconds(10);         // for these
 constexpr duration repair_min = std::chrono::milliseconds(100);  // between two repairs
 constexpr duration repair_max = std::chrono::minutes(1);
+constexpr duration erasure_wait = std::chrono::seconds(1);    // for one that a delta has overtaken
 constexpr duration listing_pause = std::chrono::minutes(10);  // see `next_listing_`
 constexpr duration hold_time = std::chrono::seconds(10);      // see `hold_back`
 constexpr duration least_hold = std::chrono::seconds(1);
@@ -58,7 +59,7 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
   const auto ahead = [&](const auto& each) { return each.sequence > with_.origins.reached(each.origin); };
   const bool audit = std::ranges::equal(body.vector, with_.versions.entries());
   // An older peer confirms updates, and tells of erasures, only to a node that has caught up.
-  const bool follows = !stays_behind_ || from.answers_inquiries == false;
+  const bool follows = !stays_behind_ || from.answers_inquiries == false || with_.gaps.awaits_erasure();
   if (!(audit ? follows_audit(from, now) : follows && std::ranges::any_of(body.vector, ahead))) return;
   // A peer makes an offer in place of batches. If this node waits for them, it probably waits in vain.
   if (has_awaited_batches(body.vector)) run_->successor = from.id;
@@ -352,10 +353,22 @@ void comparison::on_claims(claims told, std::uint64_t calm, instant now) {
   if (my.kind == scope::all) with_.origins.look_ahead(my.first->vector);
 }
 
+// Returns false if the piece is no object, or one that was erased.
+bool comparison::follow_era(piece& found, replica_id from, instant now) {
+  const object_key& key = found.object;
+  if (key.type != 0) return with_.copies.is_restored(key) || with_.direct.enter_era(key, from, now);
+  bytes told = found.parts.empty() ? bytes() : std::move(found.parts.front());
+  if (key.era > with_.objects.era(key.name) && erasure::decode(told, key.era).restores) {
+    with_.copies.add_restore(key, std::move(told), from);
+  } else {
+    with_.direct.enter_era(key, from, now, told);
+  }
+  return false;
+}
+
 // Takes what the peer says of an object. `asked` is null if this node did not know the object.
 void comparison::take(piece& found, const question* asked, replica_id from, instant now) {
-  const bool exists = with_.direct.enter_era(found.object, from, now) && found.object.type != 0;
-  if (!exists) return with_.questions.drop(found.object);
+  if (!follow_era(found, from, now)) return with_.questions.drop(found.object);
   with_.objects.name_type(found.object.type, found.type_name);
   questions::notes& known = with_.questions.notes_on(found.object);
   known.lacks.merge(found.lacks);
@@ -364,7 +377,8 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
   if (found.has != piece::extent::none) known.busy_since = instant::max();
   if (found.has == piece::extent::none && with_.questions.skip_if_stuck(found.object, now)) return;
   known.from_state = found.open;
-  if (!found.parts.empty() && with_.opener.list(found.object, now) != found.object)
+  if (const object_key here = in_current_era(with_.objects, found.object);
+      !found.parts.empty() && with_.opener.list(here, now) != here)
     with_.copies.refuse(found.object, gap_cause::too_many_objects);
   // Deltas replace nothing. They are worth fetching only for an incomplete object, and while there is room.
   const bool wanted = with_.gaps.all().contains(found.object) &&
@@ -410,6 +424,7 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
 void comparison::finish(instant now) {
   run done = std::move(*run_);
   run_.reset();
+  with_.copies.finish_restores(now);
   if (done.kind != scope::check && done.kind != scope::reverse)
     with_.review.conclude({done.kind == scope::all, *done.first, *done.last, done.unlisted}, now);
   std::size_t wasted = 0;
@@ -463,13 +478,19 @@ void comparison::repair(instant now) {
     for (const object_key& key : keys) with_.gaps.end_doubt(key);
   }
   if (from == nullptr) return;
+  // The erasure usually comes in a batch. Only a comparison of all objects finds it otherwise.
+  if (const auto since = with_.gaps.awaits_erasure();
+      since && now - *since >= erasure_wait && !with_.origins.beyond_vector())
+    return begin_all(*from, false, now);
   // Only a comparison of all objects shows whether those without room fit by now.
   if (keys.front() == gaps::unlisted() &&
       (with_.objects.size() < with_.options.max_objects || next_listing_ <= now)) {
     next_listing_ = now + listing_pause;
     return begin_all(*from, false, now);
   }
-  std::erase_if(keys, [this](const object_key& key) { return !is_open(key); });  // see `compaction`
+  std::erase_if(keys, [this](const object_key& key) {
+    return !is_open(key) || with_.gaps.of(key).awaited_era() != 0;  // for unopened ones, see `compaction`
+  });
   if (!keys.empty()) begin(from->id, scope::repair, now, std::move(keys));
 }
 

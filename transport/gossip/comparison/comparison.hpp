@@ -172,6 +172,7 @@ class comparison {
   void proceed(instant now);
   void ask(instant now);
   void send(instant now);
+  bool follow_era(piece& found, replica_id from, instant now);
   void take(piece& found, const question* asked, replica_id from, instant now);
   bool take_receipts(const piece& found, const question& asked);
   void advance(const question& asked, const piece* found);

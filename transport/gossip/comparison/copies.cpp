@@ -26,21 +26,58 @@ std::size_t copies::limit() const {
 
 bool copies::have_room() const { return arrived_.size() < most_undecoded && size_ <= limit(); }
 
+bool copies::is_restored(const object_key& key) const {
+  return key.era > with_.objects.era(key.name) && restores_.contains({key.name, 0, key.era});
+}
+
+// The open object that can decode these parts, or null.
+const object* copies::type_of(const object_key& key) const {
+  const object_table::entry* const mine =
+      with_.objects.find(is_restored(key) ? in_current_era(with_.objects, key) : key);
+  return mine != nullptr ? mine->state.get() : nullptr;
+}
+
+void copies::enter_era(const object_key& key, instant now) {
+  if (!is_restored(key)) return;
+  std::vector<whole_delta> content;
+  for (const object_key& each : keys_named(due_, key.name)) {
+    while (decode_next(each)) {
+    }
+    const auto held = copies_.find(each);
+    if (held == copies_.end()) continue;
+    content.push_back({each, {}, {{}, held->second.parts.decoded}});
+    std::ranges::copy(held->second.removals, std::back_inserter(content.back().parts.decoded));
+  }
+  const restore& found = restores_.at({key.name, 0, key.era});
+  with_.direct.enter_era(key, found.from, now, found.told, content);
+}
+
+void copies::finish_restores(instant now) {
+  const auto was_locked = [this](const object_key& key) { return refused(key) == gap_cause::locked; };
+  for (const auto& [key, each] : restores_) {
+    // A later comparison will bring this content.
+    if (keys_named(copies_, key.name).empty() &&
+        std::ranges::none_of(keys_named(refused_, key.name), was_locked))
+      enter_era(key, now);
+  }
+}
+
 void copies::add(const object_key& key, std::vector<bytes> parts, bool unseen) {
   if (parts.empty() || refused(key)) return;
   complete_.erase(key);  // an object that was busy is asked about twice
   due_.erase(key);
   copy& held = copies_[key];
+  // The content of a restore cannot be merged in halves. An open object has no limit, and will hold it soon.
+  const bool counts = !is_restored(key) || type_of(key) == nullptr;
   for (bytes& each : parts) {
-    held.size += each.size();
-    size_ += each.size();
+    held.size += counts ? each.size() : 0;
+    size_ += counts ? each.size() : 0;
     held.parts.encoded.push_back(std::move(each));
     arrived_.push_back(key);
   }
   if (unseen) held.unseen = held.parts.encoded.size();
-  const object_table::entry* const mine = with_.objects.find(key);
   // The parts of an unopened object will be set aside, so more than there is room for are of no use.
-  if ((!mine || !mine->state) && (held.size > with_.options.set_aside_bytes || size_ > limit()))
+  if (type_of(key) == nullptr && (held.size > with_.options.set_aside_bytes || size_ > limit()))
     refuse(key, gap_cause::no_room);
 }
 
@@ -89,12 +126,12 @@ void copies::on_claims(replica_id peer, const claims& before, const claims& afte
 // Returns false if there is nothing to decode.
 bool copies::decode_next(const object_key& key) {
   const auto held = copies_.find(key);
-  const object_table::entry* const mine = with_.objects.find(key);
-  if (held == copies_.end() || !mine || !mine->state) return false;
+  const object* const type = type_of(key);
+  if (held == copies_.end() || type == nullptr) return false;
   delta_parts& parts = held->second.parts;
   try {
-    if (!parts.decode_next(*mine->state, with_.options.wire)) return false;
-    if (auto removals = mine->state->take_removals(*parts.decoded.back()))
+    if (!parts.decode_next(*type, with_.options.wire)) return false;
+    if (auto removals = type->take_removals(*parts.decoded.back()))
       held->second.removals.push_back(std::move(removals));
     return true;
   } catch (const std::exception&) {
@@ -120,8 +157,10 @@ void copies::tick(instant now) {
   const auto here = [&](const version_vector::entry& each) { return with_.origins.contains(each); };
   std::shared_ptr<const condition> met, unmet;  // most objects have the same as the one before
   std::size_t left = objects_at_once;
-  for (auto each = due_.begin(); each != due_.end() && left > 0;) {
-    const auto [key, waits_for] = *each++;
+  object_key key;  // a step can remove other keys, too
+  for (auto each = due_.begin(); each != due_.end() && left > 0; each = due_.upper_bound(key)) {
+    key = each->first;
+    const auto waits_for = each->second;
     // An entry that was written again meanwhile has left a range that was still to be read for one that had
     // been read. It is in one of the batches that the peer has had since, and so is the rest of half an
     // update.
@@ -132,6 +171,10 @@ void copies::tick(instant now) {
            ? met
            : unmet) = waits_for;
     if (waits_for != met || with_.postponed.waits_for_program(key)) continue;
+    // The erasure of a restore ends the objects of all types at once.
+    if (!has_last_batches_ && is_restored(key) && keys_named(with_.objects.all(), key.name).size() > 1)
+      continue;
+    enter_era(key, now);
     add_missed(key, waits_for->source.meanwhile);
     if (!hand_over(key, &waits_for->source, now)) continue;
     due_.erase(key);
@@ -148,6 +191,7 @@ void copies::add_missed(const object_key& key, const causal_context& meanwhile) 
   const gap& lacks = with_.gaps.of(listed ? key : gaps::unlisted());
   copy& held = copies_.at(key);
   const causal_context missed = meanwhile.intersection(lacks.batches).minus(held.missed);
+  if (!missed.empty() && lacks.awaited_era() != 0) return refuse(key, lacks.cause);
   auto parts = with_.logged.parts_of(key, missed);
   if (!parts) return refuse(key, lacks.cause);
   held.missed.merge(missed);
@@ -189,7 +233,7 @@ void copies::hand_over_half(const char* why, instant now) {
   for (const auto& [key, held] : copies_) {
     const object_table::entry* const mine = with_.objects.find(key);
     if (mine && mine->state && held.size != 0) open.push_back(key);
-    if (key.era != with_.objects.era(key.name)) open.push_back(key);  // this drops the parts
+    if (key.era < with_.objects.era(key.name)) open.push_back(key);  // this drops the parts
   }
   for (const object_key& key : open) {
     if (!hand_over(key, nullptr, now) || key.era != with_.objects.era(key.name)) continue;
@@ -216,6 +260,7 @@ void copies::clear(bool finished) {
   complete_.clear();
   due_.clear();
   refused_.clear();
+  restores_.clear();
   has_last_batches_ = false;
   size_ = 0;
   next_ = instant::max();

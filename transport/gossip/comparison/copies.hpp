@@ -18,6 +18,7 @@
 #include <hearsay/gossip/options.hpp>
 
 #include "transport/gossip/ledger/copy_intake.hpp"
+#include "transport/gossip/ledger/direct_writes.hpp"
 #include "transport/gossip/ledger/log_reader.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
@@ -40,6 +41,7 @@ class copies {
     gossip::gaps& gaps;
     const log_reader& logged;
     const postponed_deltas& postponed;
+    direct_writes& direct;
     copy_intake& copied;
   };
 
@@ -52,6 +54,14 @@ class copies {
   /// Creates an object without parts.
   explicit copies(const needs& with) : with_(with) {}
 
+  /// Holds the erasure of a restore back until its content is here, too.
+  void add_restore(const object_key& key, bytes told, replica_id from) {
+    restores_[key] = {std::move(told), from};
+  }
+  /// True if an object is such content.
+  bool is_restored(const object_key& key) const;
+  /// Carries out the restores that have no content, or whose content has found no room.
+  void finish_restores(instant now);
   /// Adds parts of an object. `unseen` is true if they have events that this node had not seen.
   void add(const object_key& key, std::vector<bytes> parts, bool unseen);
   /// Adds receipts of an object, which the peer has read before the parts that follow.
@@ -114,6 +124,13 @@ class copies {
     snapshot_source source;
   };
 
+  struct restore {
+    bytes told;
+    replica_id from;
+  };
+
+  const object* type_of(const object_key& key) const;
+  void enter_era(const object_key& key, instant now);
   bool decode_next(const object_key& key);
   void add_missed(const object_key& key, const causal_context& meanwhile);
   bool hand_over(const object_key& key, const snapshot_source* whole, instant now);
@@ -122,8 +139,9 @@ class copies {
 
   const needs with_;
   std::map<object_key, copy> copies_;
-  std::size_t size_ = 0;           // of all copies
-  std::list<object_key> arrived_;  // once for each part that is not decoded yet
+  std::size_t size_ = 0;                    // of all copies
+  std::list<object_key> arrived_;           // once for each part that is not decoded yet
+  std::map<object_key, restore> restores_;  // by the key of the erasure
   std::set<object_key> complete_;
   std::map<object_key, std::shared_ptr<const condition>> due_;
   std::map<object_key, gap_cause> refused_;

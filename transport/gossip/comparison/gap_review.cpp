@@ -33,13 +33,19 @@ void gap_review::conclude(const result& done, instant now) {
   // Objects without room share one gap, which stays if any of them lacks something.
   std::map<object_key, gap> reported;
   for (const auto& [object, found] : with_.questions.all_notes()) {
+    if (with_.copies.is_restored(object)) {  // its content has not come, so the old object stays for now
+      const object_key here = with_.opener.list(in_current_era(with_.objects, object), now);
+      reported[here].batches.merge(told);
+      reported[here].cause = gap_cause::early;
+      with_.gaps.await(here, object.era, now);
+    }
     if (object.era != with_.objects.era(object.name)) continue;
     gap theirs = gaps::decode(found.lacks);
     if (all && found.received == 0) theirs.batches.merge(gaps::decode(done.unlisted).batches);
     // A later batch that the object lacks may have replaced something that this node was still to read.
     const bool overtaken = !meanwhile.intersection(with_.gaps.of(object).batches).empty();
     const auto refused = with_.copies.refused(object);
-    if (refused || overtaken) theirs.batches = told;
+    if (refused || overtaken) theirs.batches.merge(told);
     const object_key key = theirs.batches.empty() && !theirs.doubt ? object : with_.opener.list(object, now);
     gap& sum = reported[key];
     sum.batches.merge(theirs.batches);
@@ -49,8 +55,16 @@ void gap_review::conclude(const result& done, instant now) {
   for (const auto& [key, theirs] : reported) {
     causal_context unknown = fresh;
     unknown.merge(with_.gaps.of(key).batches);
-    with_.gaps.add(key, theirs.batches.intersection(unknown), theirs.cause, now);
-    if (all || key != gaps::unlisted()) with_.gaps.close(key, told.minus(theirs.batches));
+    const causal_context inherited = theirs.batches.intersection(unknown);
+    // The batches that the peer lacks may belong to a later era, so the erasure must not clear this gap.
+    if (theirs.awaited_era() != 0 && inherited.replicas() != 0)
+      with_.gaps.await(key, theirs.awaited_era(), now);
+    with_.gaps.add(key, inherited, theirs.cause, now);
+    // A peer in a later era says nothing about this object, and only a comparison of all objects shows that.
+    if (all || (key != gaps::unlisted() && with_.gaps.of(key).awaited_era() == 0))
+      with_.gaps.close(key, told.minus(theirs.batches));
+    if (all && with_.gaps.of(key).batches.replicas() == 1)
+      with_.gaps.await(key, 0, now);  // nothing else is left
     if (theirs.cause == gap_cause::inherited) with_.gaps.compared(key);
     note_doubt(key, theirs, told, !fresh.empty(), now);
     with_.copied.repair_from_log(key, now);

@@ -15,6 +15,8 @@ namespace {
 
 constexpr duration delivery_pause = std::chrono::milliseconds(25);  // the longest between two looks at a wait
 
+bool is_over(const copy_count& wait) { return wait.enough || !wait.discarded.empty(); }
+
 }  // namespace
 
 delivery::wait delivery::begin(instant now) {
@@ -67,12 +69,13 @@ bool delivery::stays() const {
   return role_rules(with_.options).counts_as_copy && !leave_ && (!stop_ || with_.options.storage);
 }
 
-std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, instant now) {
+std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, bool reports_discards, instant now) {
   auto result = std::make_shared<copy_count>();
   sync_wait made{begin(now), copies, result};
+  if (reports_discards) made.start = with_.discards.start_wait();
   count_copies(made, *result, now);
   wanted_.clear();  // `tick` asks, after the rounds have sent the batches
-  if (!result->enough && !closed_) syncs_.push_back(std::move(made));
+  if (!is_over(*result) && !closed_) syncs_.push_back(std::move(made));
   return result;
 }
 
@@ -128,6 +131,8 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   if (!result.others.empty()) confirmed_ = std::max(confirmed_, of.own->writes);
   if (is.saved && !result.enough)
     want(of, std::move(verdict.lacking), result.wanted - result.own - result.others.size(), {&*of.own}, now);
+  if (result.enough && of.start) result.discarded = with_.discards.take(*of.start);
+  result.enough &= result.discarded.empty();
 }
 
 void delivery::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
@@ -163,6 +168,7 @@ void delivery::leave(instant now) {
   if (leave_ || closed_) return;
   with_.group->reconnect();  // members that are believed to be dead get a last chance
   leave_ = begin_last(with_.options.members->leave_timeout, with_.options.members->leave_limit, now);
+  leave_start_ = with_.discards.start_wait();
   with_.group->leave();
 }
 
@@ -259,7 +265,7 @@ stop_facts delivery::facts_of_stop(const std::vector<replica_id>& heirs, instant
   is.seed_soon = with_.seeds.may_answer();
   is.seed_later = with_.seeds.may_answer(true);
   is.left = left(now) && leave_->own && leave_->own->writes == own.writes;
-  is.handed_over = handed_over();
+  is.handed_over = leave_ && leave_->handed_over;
   is.published = with_.own.published();
   is.bequeathing = with_.succession.is_ending();
   return is;
@@ -289,6 +295,7 @@ void delivery::proceed_stop(instant now) {
   }
   my.over = my.deadline() <= now || verdict.done;
   if (my.over) say_farewell();
+  if (my.over) with_.written.save_delivered();
   next_ = std::min(next_, my.deadline());
   if (marked && !my.over) want(my, std::move(heirs), 1, {&*my.own, &my.relayed}, now);
 }
@@ -383,7 +390,7 @@ void delivery::tick(instant now) {
   next_ = now + delivery_pause;
   std::erase_if(syncs_, [](const sync_wait& each) {
     const auto result = each.result.lock();
-    return !result || result->enough;
+    return !result || is_over(*result);
   });
   for (sync_wait& each : syncs_) {
     if (const auto result = each.result.lock()) count_copies(each, *result, now);
@@ -392,6 +399,8 @@ void delivery::tick(instant now) {
   for (roll_wait& each : rolls_) {
     if (const auto call = each.result.lock()) proceed_roll(each, *call, now);
   }
+  // Nobody confirms a write to a restored object until this node has the content.
+  if ((leave_ || stop_) && with_.origins.beyond_vector() && with_.gaps.awaits_erasure()) progressed(now);
   if (leave_ && !leave_->over) proceed_leave(now);
   if (stop_ && !stop_->over) proceed_stop(now);
   for (const auto& [who, marks] : std::exchange(wanted_, {})) ask(who, marks, now);
@@ -402,7 +411,7 @@ void delivery::tick(instant now) {
 bool delivery::awaits_eras(const peer& from, instant now) {
   const holders::holder& known = with_.holders.of(from.id);
   if (knows_eras_ || from.answers_inquiries == false) return false;
-  knows_eras_ = known.checked != 0 || with_.catching_up.done();
+  knows_eras_ = known.checked != 0 || with_.gaps.awaits_erasure() || with_.catching_up.done();
   if (knows_eras_ || !with_.survivors.needs_eras(now)) return false;
   if (known.next_question <= now) with_.holders.ask(from.id, from, {}, now);
   return true;

@@ -50,7 +50,8 @@ class delivery {
     const version_vector& versions;
     const gossip::gaps& gaps;
     const flush_queue& flushes;
-    const own_writes& written;
+    own_writes& written;
+    gossip::discards& discards;
     own_batches& own;
     surviving_writes& survivors;
     gossip::durability& durability;
@@ -77,10 +78,10 @@ class delivery {
 
   /// @name See the functions of `engine` with the same names.
   /// @{
-  std::shared_ptr<const copy_count> sync(std::size_t copies, instant now);
+  std::shared_ptr<const copy_count> sync(std::size_t copies, bool reports_discards, instant now);
   void call_roll(const std::shared_ptr<roll_call>& call, instant now);
   void leave(instant now);
-  bool handed_over() const { return leave_ && leave_->handed_over; }
+  bool handed_over() const { return leave_ && leave_->handed_over && !with_.discards.concern(leave_start_); }
   bool left(instant now) const { return leave_ && (leave_->over || leave_->deadline() <= now); }
   void stop(std::optional<duration> timeout, bool for_good, instant now);
   bool stopped() const { return stop_ && stop_->over; }
@@ -124,6 +125,7 @@ class delivery {
   struct sync_wait : wait {
     std::size_t copies = 0;
     std::weak_ptr<copy_count> result{};
+    std::optional<wait_start> start{};  // if it reports `discards`
   };
   struct roll_wait : wait {
     std::weak_ptr<roll_call> result{};
@@ -165,6 +167,7 @@ class delivery {
   std::vector<sync_wait> syncs_;
   std::vector<roll_wait> rolls_;
   std::optional<last_wait> leave_, stop_;
+  wait_start leave_start_;
   bool stop_has_timeout_ = false;
   bool stop_leaves_ = false;              // true until `stop` has announced that
   bool knows_eras_ = false;               // see `awaits_eras`

@@ -10,6 +10,7 @@ namespace {
 
 constexpr duration inquiry_min = std::chrono::milliseconds(1);  // from an answer to the next inquiry
 constexpr duration inquiry_max = std::chrono::milliseconds(25);
+constexpr std::uint64_t recent_restore_ms = 60'000;  // until then, it may still be on its way to some members
 constexpr std::size_t item_bytes =
     20;  // the most that an origin takes in an inquiry, or an object without its name
 
@@ -91,16 +92,51 @@ void holders::ask(replica_id who, const peer& via, std::span<const mark* const> 
   with_.out.send(via.endpoint, *known.asked);
 }
 
+bytes holders::describe(const object_key& erased) const {
+  const bytes stored = erasure_of(with_.objects, erased.name);
+  if (stored.empty()) return {};
+  erasure told = erasure::decode(stored, erased.era);
+  told.spread = std::ranges::all_of(with_.written.runs_of(erased), [this](const records::run& own) {
+    return with_.written.delivered.at(own.origin) >= own.last;
+  });
+  return wire::encode(told);
+}
+
 confirmation holders::answer(const inquiry& asked) {
   note_shown(asked.batches, false);
   confirmation body{.number = asked.number, .asker = asked.asker, .holder = asked.holder};
   for (const version_vector::entry& each : asked.batches)
     body.kept.push_back(with_.durability.saved(each.origin));
+  std::size_t room = with_.options.wire.frame_bytes / 4;
   for (const object_key& each : asked.written) {
-    if (const std::uint64_t era = with_.objects.era(each.name); era > each.era)
-      body.erased.push_back({each.name, 0, era});
+    const std::uint64_t era = with_.objects.era(each.name);
+    if (era <= each.era) continue;
+    body.erased.push_back({each.name, 0, era});
+    body.erasures.push_back(erasure::within(room, describe(body.erased.back()), era));
+    room -= std::min(room, body.erasures.back().size());
   }
   return body;
+}
+
+// Returns false if the node has to wait for the content of a restore.
+bool holders::follow_era(const object_key& key, const bytes& told, replica_id holder, instant now) {
+  const erasure cause = erasure::decode(told, key.era);
+  const std::vector<object_key> mine = keys_named(with_.objects.all(), key.name);
+  const auto has_others = [this](const object_key& each) { return with_.objects.at(each).own_since == 0; };
+  // A process that writes once and ends need not copy the data of its cluster for a restore of long ago.
+  const std::uint64_t wall = with_.identity.wall();
+  const bool recent = std::max(wall, cause.made) - std::min(wall, cause.made) < recent_restore_ms;
+  if (!cause.restores || key.era <= with_.objects.era(key.name) || !valid_era(key.name, key.era) ||
+      (cause.spread && !recent && !with_.written.knows_all_eras() &&
+       std::ranges::none_of(mine, has_others))) {
+    with_.direct.enter_era(key, holder, now, told);
+    return true;
+  }
+  for (const object_key& each : mine) with_.objects.gaps().await(each, key.era, now);
+  if (const object_key name = in_current_era(with_.objects, key);
+      mine.empty() && with_.objects.find(name) != nullptr)
+    with_.objects.gaps().await(name, key.era, now);
+  return false;
 }
 
 bool holders::on_confirmation(const confirmation& body, instant now) {
@@ -121,16 +157,24 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   known.leaving = body.leaving;
   known.voters = body.voters;
   known.silent_since = instant::max();
-  if (!known.check->ends) {
+  bool followed = true;
+  for (std::size_t i = 0; i < body.erased.size(); ++i)
+    followed &=
+        follow_era(body.erased[i], i < body.erasures.size() ? body.erasures[i] : bytes(), body.holder, now);
+  if (!followed) {
+    known.check.reset();
+    all = false;
+  } else if (!known.check->ends) {
     known.check->after = asked.written.back();
   } else {
     known.checked = known.check->writes;
+    for (const version_vector::entry& each : asked.batches)
+      with_.written.note_delivered({each.origin, known.kept.at(each.origin)});
     known.check.reset();
   }
   known.pause = all || known.check ? duration{0} : std::clamp(2 * known.pause, inquiry_min, inquiry_max);
   known.next_question = now + known.pause;
-  for (const object_key& each : body.erased) with_.direct.enter_era(each, body.holder, now);
-  if (known.checked == with_.written.number) with_.notes.eras_known(false);
+  if (known.checked == with_.written.number) with_.written.eras_known(false);
   return more;
 }
 
@@ -151,8 +195,27 @@ void holders::note_shown(std::span<const version_vector::entry> theirs, bool oth
     shown_ = with_.written.number;
 }
 
+// A peer that is ahead may know an erasure, and have dropped the deltas of this node.
+void holders::note_delivered(std::span<const version_vector::entry> theirs) {
+  const auto is_here = [this](const auto& each) {
+    return with_.origins.reached(each.origin) >= each.sequence;
+  };
+  if (!std::ranges::all_of(theirs, is_here) || with_.objects.gaps().awaits_erasure()) return;
+  for (const replica_id origin : with_.written.origins) {
+    const std::uint64_t last = with_.origins.reached(origin);
+    if (with_.written.delivered.at(origin) >= last) continue;
+    const auto listed = std::ranges::find(theirs, origin, &version_vector::entry::origin);
+    if (listed != theirs.end()) {
+      with_.written.note_delivered(*listed);
+    } else if (theirs.empty() || with_.versions.at(origin) != 0) {
+      with_.written.note_delivered({origin, last});
+    }
+  }
+}
+
 void holders::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up) {
   note_shown(theirs, true);
+  note_delivered(theirs);
   if (from.answers_inquiries != false || of(from.id).silent_since == instant::max()) return;
   record& known = records_.at(from.id);
   std::map<replica_id, std::uint64_t> all;

@@ -20,7 +20,6 @@
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 #include "transport/gossip/peers/outbox.hpp"
 
 namespace hearsay::gossip {
@@ -46,8 +45,7 @@ class holders {
     const gossip::origins& origins;
     const version_vector& versions;
     object_table& objects;
-    const own_writes& written;
-    write_notes& notes;
+    own_writes& written;
     const own_batches& own;
     direct_writes& direct;
     gossip::durability& durability;
@@ -116,6 +114,9 @@ class holders {
   };
 
   inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
+  bytes describe(const object_key& erased) const;
+  bool follow_era(const object_key& key, const bytes& told, replica_id holder, instant now);
+  void note_delivered(std::span<const version_vector::entry> theirs);
   void note_shown(std::span<const version_vector::entry> theirs, bool others_equal);
 
   const needs with_;

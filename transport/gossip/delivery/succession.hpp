@@ -52,8 +52,6 @@ class succession {
   /// True once the process has a ticket, or knows that it gets none.
   bool has_chosen() const { return phase_ >= phase::running; }
 
-  /// True once the process has continued the id of another one.
-  bool has_used_ticket() const { return with_.stats.tickets_used != 0; }
 
   /// True while the process hands its tickets on.
   bool is_ending() const { return phase_ == phase::closing || phase_ == phase::bequeathing; }

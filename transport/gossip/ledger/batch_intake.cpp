@@ -10,6 +10,16 @@
 
 namespace hearsay::gossip {
 
+namespace {
+
+// No writer with the same options sends a larger train. A restore that exceeds the log travels as a copy.
+std::size_t largest(const train& begun, const options& limits) {
+  const bool restores = !begun.deltas.empty() && begun.deltas.front().object.type == 0;
+  return std::max(2 * train_bytes(limits), restores ? limits.log_bytes : 0);
+}
+
+}  // namespace
+
 batch_intake::outcome batch_intake::add(replica_id origin, std::uint64_t sequence, bytes body,
                                         replica_id sender, instant now) {
   const std::uint64_t known = with_.origins.reached(origin), end = with_.origins.received(origin);
@@ -61,8 +71,7 @@ batch_intake::outcome batch_intake::add(replica_id origin, std::uint64_t sequenc
   train& held = with_.trains.add({origin, sequence}, std::move(body), std::move(contents), now);
   if (held.finished) {
     commit(with_.trains.take(origin), now);
-  } else if (held.size >
-             2 * train_bytes(with_.options)) {  // no writer with the same options makes such a train
+  } else if (held.size > largest(held, with_.options)) {
     commit_part(with_.trains.take(origin), "it exceeds the option update_bytes", now);
   } else if (!held.deltas.empty()) {
     with_.merger.prepare(held.deltas.back(), now);
@@ -90,9 +99,11 @@ void batch_intake::commit(train whole, instant now) {
   assert(next || first == with_.origins.merged(origin) + 1);
   std::vector<object_key> refused;
   const std::uint64_t touches = with_.flushes.touches();
-  for (whole_delta& each : whole.deltas) {
-    object_key key = each.object;
-    if (with_.deltas.apply(std::move(each), whole.first, delta_intake::source::peer, now).refused)
+  for (std::span left(whole.deltas); !left.empty(); left = left.subspan(1)) {
+    object_key key = left.front().object;
+    if (with_.deltas
+            .apply(std::move(left.front()), whole.first, delta_intake::source::peer, now, left.subspan(1))
+            .refused)
       refused.push_back(std::move(key));
   }
   with_.direct.repeat_writes(now);  // before the disk gets the erasure
@@ -100,7 +111,7 @@ void batch_intake::commit(train whole, instant now) {
   // number first.
   if (with_.recorder && with_.flushes.touches() != touches && origin != with_.identity.id())
     with_.own.flush(now);
-  with_.notes.on_peer_data();
+  with_.written.on_peer_data();
   with_.stats.merged += whole.batches.size();
   if (!next) {
     if (with_.recorder) with_.recorder->copied();

@@ -16,10 +16,10 @@
 #include "transport/gossip/ledger/merger.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/ledger/recorder.hpp"
 #include "transport/gossip/ledger/trains.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 
 namespace hearsay::gossip {
 
@@ -39,7 +39,7 @@ class batch_intake {
     gossip::origins& origins;
     const object_table& objects;
     std::optional<gossip::recorder>& recorder;
-    write_notes& notes;
+    own_writes& written;
     const flush_queue& flushes;
     own_batches& own;
     const postponed_deltas& postponed;

@@ -13,7 +13,7 @@ constexpr std::size_t most_recalled = 1024;  // batches that one call of `recall
 delta_intake::taken copy_intake::take_parts(const object_key& key, delta_parts& parts, instant now,
                                             const snapshot_source* snapshot) {
   using source = delta_intake::source;
-  with_.notes.on_peer_data();
+  with_.written.on_peer_data();
   const source from =
       !with_.origins.ahead().empty() || with_.gaps.all().contains(key) ? source::copy : source::check;
   const delta_intake::taken result = with_.deltas.take(key, parts, {}, from, now, snapshot);
@@ -31,7 +31,7 @@ delta_intake::taken copy_intake::take_parts(const object_key& key, delta_parts& 
 }
 
 void copy_intake::repair_from_log(const object_key& key, instant now) {
-  if (with_.objects.find(key) == nullptr) return;
+  if (with_.objects.find(key) == nullptr || with_.gaps.of(key).awaited_era() != 0) return;
   const causal_context lacks = with_.gaps.of(key).batches;
   with_.gaps.close(key, with_.logged.recall(key, lacks, most_recalled, [&](delta_parts& parts, dot batch) {
     const auto result = with_.deltas.take(key, parts, batch, delta_intake::source::log, now);

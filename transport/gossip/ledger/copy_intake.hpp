@@ -9,9 +9,9 @@
 #include "transport/gossip/ledger/delta_intake.hpp"
 #include "transport/gossip/ledger/log_reader.hpp"
 #include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/recorder.hpp"
 #include "transport/gossip/ledger/unbatched_changes.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 
 namespace hearsay::gossip {
 
@@ -27,7 +27,7 @@ class copy_intake {
     gossip::gaps& gaps;
     std::optional<gossip::recorder>& recorder;
     unbatched_changes& unbatched;
-    write_notes& notes;
+    own_writes& written;
     const log_reader& logged;
     delta_intake& deltas;
   };

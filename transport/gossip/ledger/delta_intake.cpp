@@ -21,6 +21,8 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
       return refuse(gaps::unlisted(), gap_cause::too_many_objects);
     at = with_.objects.make(key, now);
     with_.opener.open_if_known(at, now);
+  } else if (!at->second.state && at->second.waiting.all().empty()) {
+    with_.opener.open_if_known(at, now);  // an erasure has left only its gap
   }
   if (from != source::own) at->second.own_since = 0;
   with_.objects.changed(key);
@@ -48,10 +50,58 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
   return kept ? taken{.news = news} : refuse(key, gap_cause::no_room);
 }
 
-delta_intake::taken delta_intake::apply(whole_delta delta, dot batch, source from, instant now) {
+// A delta can overtake the erasure that has begun its era. Only that erasure says what it has seen, and has
+// the content of a restore.
+bool delta_intake::is_early(const object_key& key) const {
+  const object_key here = in_current_era(with_.objects, key);
+  const object_table::entry* const mine = key.type != 0 ? with_.objects.find(here) : nullptr;
+  if (mine == nullptr || key.era < here.era) return false;
+  if (key.era > here.era) return valid_era(key.name, key.era);
+  // Writes that have left the log outlive the awaited erasure only if the object has no others.
+  return mine->own_since != 0 && with_.gaps.of(here).awaited_era() != 0;
+}
+
+// The gap keeps this node from confirming the batch. If there is no room, peers will send the delta again.
+void delta_intake::keep_early(whole_delta delta, dot batch, instant now) {
+  constexpr std::size_t overhead = 256;
+  const object_key here = in_current_era(with_.objects, delta.object);
+  if (delta.object != here) with_.gaps.await(here, delta.object.era, now);
+  const std::size_t size = delta.parts.size_bytes() + overhead;
+  if (early_bytes_ + size > with_.options.set_aside_bytes)
+    return with_.gaps.add(here, batch, gap_cause::early, now);
+  causal_context exact;
+  exact.insert(batch);
+  with_.gaps.add(here, exact, gap_cause::early, now);
+  early_deltas& kept = early_[here];
+  kept.all.emplace_back(std::move(delta), batch);
+  kept.batches.insert(batch);
+  kept.size += size;
+  early_bytes_ += size;
+}
+
+void delta_intake::take_early(instant now) {
+  const auto is_over = [this](const auto& each) { return with_.gaps.of(each.first).awaited_era() == 0; };
+  for (auto next = early_.begin(); (next = std::ranges::find_if(early_, is_over)) != early_.end();) {
+    auto kept = early_.extract(next);
+    early_bytes_ -= kept.mapped().size;
+    const object_key here = in_current_era(with_.objects, kept.key());
+    if (here == kept.key()) continue;  // the erasure will never come
+    with_.gaps.close(here, kept.mapped().batches);
+    with_.unbatched.add(here);
+    for (auto& [delta, batch] : kept.mapped().all) apply(std::move(delta), batch, source::peer, now);
+  }
+}
+
+delta_intake::taken delta_intake::apply(whole_delta delta, dot batch, source from, instant now,
+                                        std::span<whole_delta> rest) {
   const object_key& key = delta.object;
   const std::uint64_t before = with_.objects.era(key.name);
-  if (!with_.erased.enter_era(key, batch.by, now)) return {};
+  if (from == source::peer && is_early(key)) {
+    keep_early(std::move(delta), batch, now);
+    return {.refused = gap_cause::early};
+  }
+  const bytes told = key.type == 0 ? std::move(delta.parts.encoded.front()) : bytes();
+  if (!with_.erased.enter_era(key, batch.by, now, told, rest)) return {};
   if (key.type == 0) return {.news = key.era != before};
   const bool known = with_.objects.all().contains(key);
   const taken result = take(key, delta.parts, batch, from, now);

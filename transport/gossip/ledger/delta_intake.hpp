@@ -16,12 +16,13 @@
 
 namespace hearsay::gossip {
 
-/// The only way for a delta from outside into an object. It keeps no state.
+/// The only way for a delta from outside into an object. It owns the deltas that have overtaken an erasure.
 ///
 /// > Each delta of a batch is merged, set aside, or noted in the `gaps`, unless its object was erased.
 class delta_intake {
  public:
   struct needs {
+    const gossip::options& options;
     counters& stats;
     event_list& events;
     object_table& objects;
@@ -57,11 +58,25 @@ class delta_intake {
   /// deltas that it contains.
   taken take(const object_key& key, delta_parts& parts, dot batch, source from, instant now,
              const snapshot_source* snapshot = nullptr);
-  /// The same after following the era and the name of the type in a batch.
-  taken apply(whole_delta delta, dot batch, source from, instant now);
+  /// The same after following the era and the name of the type in a batch. `rest` are the later deltas of
+  /// that batch or train.
+  taken apply(whole_delta delta, dot batch, source from, instant now, std::span<whole_delta> rest = {});
+  /// Merges the deltas whose erasure has arrived.
+  void take_early(instant now);
 
  private:
+  struct early_deltas {
+    std::vector<std::pair<whole_delta, dot>> all;
+    causal_context batches;
+    std::size_t size = 0;
+  };
+
+  void keep_early(whole_delta delta, dot batch, instant now);
+  bool is_early(const object_key& key) const;
+
   const needs with_;
+  std::map<object_key, early_deltas> early_;  // by the object that waits for the erasure
+  std::size_t early_bytes_ = 0;
 };
 
 }  // namespace hearsay::gossip

@@ -1,14 +1,62 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/ledger/direct_writes.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cassert>
+#include <stdexcept>
 #include <utility>
 
 namespace hearsay::gossip {
 
 void direct_writes::erase(const std::string& name, instant now) {
-  with_.survivors.forget(name);
-  with_.flushes.erased(with_.erased.erase(name, now), now);
+  object_delta made = with_.erased.erase(name, now);
+  with_.flushes.erased(made.object, std::move(made.delta), now);
+}
+
+// Throws if an object would be empty after its restore, because it cannot take the content.
+void direct_writes::check_restore(whole_delta& content, instant now) {
+  const object_key here = in_current_era(with_.objects, content.object);
+  with_.opener.prepare_import(here, now);
+  const std::shared_ptr<object> state = with_.objects.at(here).state;
+  while (state && content.parts.decode_next(*state, with_.options.wire)) {
+    const timestamp latest = content.parts.decoded.back()->deciding;
+    if (!with_.identity.time().is_future(latest)) continue;
+    throw std::runtime_error(
+        fmt::format("'{}' is not restored: the backup has entries that are {} s ahead of this node's clock, "
+                    "so no node would show them. Correct the clock, or use another backup",
+                    here.name, (latest.milliseconds() - with_.identity.wall()) / 1000));
+  }
+}
+
+void direct_writes::restore(std::vector<object_delta> parts, instant now) {
+  with_.own.flush(now);
+  std::ranges::stable_sort(parts, {}, &object_delta::object);
+  const object_key first = parts.front().object;
+  std::vector<whole_delta> content;
+  for (object_delta& each : parts) {
+    each.receipt.reset();
+    add_part(content, each);
+  }
+  for (whole_delta& each : content) check_restore(each, now);
+  // An old machine may have the era of the backup.
+  object_delta erasure =
+      with_.erased.erase(first.name, now, content, valid_era(first.name, first.era) ? first.era : 0);
+  for (object_delta& each : parts) each.object.era = erasure.object.era;
+  const dot batch{with_.identity.id(), with_.own.sealed() + 1};
+  for (whole_delta& each : content)
+    with_.deltas.apply(std::move(each), batch, delta_intake::source::own, now);
+  parts.insert(parts.begin(), std::move(erasure));
+  with_.own.seal(std::move(parts), now);
+}
+
+void direct_writes::adopt_era(const std::string& name, std::uint64_t era, instant now) {
+  const object_key key{name, 0, era};
+  const bytes told = with_.erased.describe({.made = era_start(era), .adopts = true});
+  with_.flushes.erased(key, told, now);
+  with_.erased.enter_era(key, with_.identity.id(), now, told);
+  repeat_writes(now);
 }
 
 void direct_writes::import(std::vector<object_delta> parts, instant now, bool even_if_known) {
@@ -27,32 +75,32 @@ void direct_writes::take_over(std::vector<object_delta> parts, instant now, bool
   assert(deltas.size() == 1);
   const object_key key = deltas.front().object;
   const bool needed = even_if_known || key.era > with_.objects.era(key.name);
-  if (!enter_era(key, with_.identity.id(), now)) return;
+  if (!enter_era(key, with_.identity.id(), now, key.type == 0 ? parts.front().delta : bytes())) return;
   if (key.type != 0) with_.opener.prepare_import(key, now);
   const dot batch{with_.identity.id(), with_.own.sealed() + 1};
   if (!with_.deltas.apply(std::move(deltas.front()), batch, delta_intake::source::own, now).news && !needed)
     return;
   with_.own.seal(std::move(parts), now);
-  if (const auto written = with_.written.objects.find(key); written != with_.written.objects.end()) {
-    written->second.imports.insert(batch.by, {batch.counter, with_.own.sealed()});
+  if (const auto written = with_.written.objects.find(key); written != with_.written.objects.end())
     written->second.imported = true;
-  }
 }
 
-bool direct_writes::enter_era(const object_key& key, replica_id by, instant now) {
+bool direct_writes::enter_era(const object_key& key, replica_id by, instant now, const bytes& told,
+                              std::span<whole_delta> content) {
   if (key.era > with_.objects.era(key.name)) {
     with_.unbatched.add(key);
     if (with_.recorder) with_.recorder->copied();
   }
-  const bool current = with_.erased.enter_era(key, by, now);
+  const bool current = with_.erased.enter_era(key, by, now, told, content);
   repeat_writes(now);
   return current;
 }
 
 void direct_writes::repeat_writes(instant now) {
+  with_.deltas.take_early(now);
   auto writes = with_.survivors.take();
   if (writes.empty()) return;
-  with_.notes.note_repeat();
+  with_.written.note_repeat();
   for (std::vector<object_delta>& parts : writes) take_over(std::move(parts), now);
   if (with_.recorder)
     with_.recorder->copied();  // a running checkpoint would remove the old era without saving the new one

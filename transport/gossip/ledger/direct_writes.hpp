@@ -17,7 +17,6 @@
 #include "transport/gossip/ledger/recorder.hpp"
 #include "transport/gossip/ledger/surviving_writes.hpp"
 #include "transport/gossip/ledger/unbatched_changes.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 
 namespace hearsay::gossip {
 
@@ -28,13 +27,13 @@ namespace hearsay::gossip {
 class direct_writes {
  public:
   struct needs {
+    const gossip::options& options;
     const gossip::identity& identity;
     const object_table& objects;
     std::optional<gossip::recorder>& recorder;
     unbatched_changes& unbatched;
     flush_queue& flushes;
     own_writes& written;
-    write_notes& notes;
     own_batches& own;
     surviving_writes& survivors;
     erased_names& erased;
@@ -46,6 +45,10 @@ class direct_writes {
 
   /// Erases the objects with this name on this node, and with the next flush on all others.
   void erase(const std::string& name, instant now);
+  /// See `engine::restore`.
+  void restore(std::vector<object_delta> parts, instant now);
+  /// Moves a name into a later era on all nodes, with what these have under it.
+  void adopt_era(const std::string& name, std::uint64_t era, instant now);
   /// Merges the parts of one object from elsewhere, as if this node had made them in one update. Does nothing
   /// if this node is known to have them already, unless `even_if_known`. They belong to the current era of
   /// their name.
@@ -53,11 +56,15 @@ class direct_writes {
   /// The same for parts that keep their era, so they have no effect if their object was erased since.
   void take_over(std::vector<object_delta> parts, instant now, bool even_if_known = false);
   /// Follows the era of a key that came outside of a batch; see `erased_names::enter_era`.
-  bool enter_era(const object_key& key, replica_id by, instant now);
-  /// Sends the writes again that have outlived the erasures since the last call.
+  bool enter_era(const object_key& key, replica_id by, instant now, const bytes& told = {},
+                 std::span<whole_delta> content = {});
+  /// Sends the writes again that have outlived the erasures since the last call, and merges the deltas that
+  /// have waited for these.
   void repeat_writes(instant now);
 
  private:
+  void check_restore(whole_delta& content, instant now);
+
   const needs with_;
 };
 

@@ -15,7 +15,11 @@ void durability::publish(instant now) {
 
 void durability::checkpoint(bool expects_peers, instant now) {
   if (!with_.recorder) return;
-  if (with_.notes.knows_all_eras()) with_.notes.eras_known(true);  // an object may have been busy then
+  if (with_.written.knows_all_eras()) with_.written.eras_known(true);  // an object may have been busy then
+  if (now >= next_delivered_) {
+    next_delivered_ = now + std::chrono::seconds(10);  // a write for each confirmation would slow `sync` down
+    with_.written.save_delivered();
+  }
   if (!with_.recorder->running()) {
     if (!with_.recorder->due()) return;
     std::vector<records::saved_version> vector;
@@ -24,8 +28,10 @@ void durability::checkpoint(bool expects_peers, instant now) {
       vector.push_back({origin, each.sequence, 1});
     with_.recorder->begin(std::move(vector));
   }
-  if (with_.recorder->proceed([&](const auto& state) { return with_.own.sealed_turn(state, now); }))
-    with_.recorder->finish(with_.identity.time().last(), with_.stamps.accepted(), expects_peers);
+  if (!with_.recorder->proceed([&](const auto& state) { return with_.own.sealed_turn(state, now); })) return;
+
+  with_.recorder->finish(with_.identity.time().last(), with_.stamps.accepted(), expects_peers,
+                         std::bind_front(&own_writes::runs_of, &with_.written));
 }
 
 std::uint64_t durability::saved(replica_id origin) {
@@ -67,7 +73,8 @@ void durability::save_again() {
       "the data in this node's storage were removed or damaged. The node saves everything again");
   const saved_contacts contacts = with_.recorder->contacts();
   with_.recorder.emplace(with_.options, *with_.options.storage, with_.objects, with_.recorder->writes());
-  if (!with_.written.origins.empty()) with_.recorder->note_own_origins(with_.written.origins);
+  if (!with_.written.origins.empty())
+    with_.recorder->note(records::kind::own_origins, wire::encode(with_.written.origins));
   if (contacts != saved_contacts()) with_.recorder->save(contacts);
   for (const auto& [key, entry] : with_.objects.all()) with_.objects.changed(key);
   for (const auto& [origin, sequence] : with_.versions.entries()) with_.recorder->skipped(origin, 0);

@@ -19,7 +19,6 @@
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/recorder.hpp"
 #include "transport/gossip/ledger/stamp_check.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 
 namespace hearsay::gossip {
 
@@ -38,8 +37,7 @@ class durability {
     object_table& objects;
     const gossip::gaps& gaps;
     std::optional<gossip::recorder>& recorder;
-    const own_writes& written;
-    write_notes& notes;
+    own_writes& written;
     own_batches& own;
     const stamp_check& stamps;
   };
@@ -89,6 +87,7 @@ class durability {
 
   const needs with_;
   std::string storage_failure_;
+  instant next_delivered_{0};
 };
 
 }  // namespace hearsay::gossip

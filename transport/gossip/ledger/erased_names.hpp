@@ -29,37 +29,52 @@ class erased_names {
     const gossip::options& options;
     event_list& events;
     const gossip::identity& identity;
+    const gossip::origins& origins;
     object_table& objects;
     flush_queue& flushes;
+    own_writes& written;
     surviving_writes& survivors;
     postponed_deltas& postponed;
     unused_objects& unused;
   };
 
+  /// A node remembers this much of what the latest erasures have seen.
+  static constexpr std::size_t most_detailed_bytes = 1 << 20;
+
   explicit erased_names(const needs& with) : with_(with) {}
 
-  /// Erases all objects with this name. Returns the key that makes other nodes do the same. Objects that the
-  /// program still holds continue without content.
-  object_key erase(const std::string& name, instant now);
+  /// Erases all objects with this name. Returns the delta that makes other nodes do the same. Objects that
+  /// the program still holds continue empty, or with the `content` of a restore, which the caller has to
+  /// merge. The new era is above `after`.
+  object_delta erase(const std::string& name, instant now, std::span<whole_delta> content = {},
+                     std::uint64_t after = 0);
+  /// Completes and encodes an erasure of this node.
+  bytes describe(erasure made) const;
   /// True if the object `key` has not been erased. If its era is later than the one known here, the objects
-  /// with this name are erased first. `by` is the peer that sent the key.
-  bool enter_era(const object_key& key, replica_id by, instant now);
+  /// with this name are erased first. `by` is the peer that sent the key, and `told` its encoded `erasure`.
+  bool enter_era(const object_key& key, replica_id by, instant now, const bytes& told = {},
+                 std::span<whole_delta> content = {});
   /// Notes an erased name from the storage.
-  void restore(const object_key& key, instant now) { erased_.emplace(now, key); }
+  void restore(const object_key& key, bytes told, instant now);
   /// See `authors::unused`.
   std::uint64_t unused_generation(const std::string& name) const;
 
  private:
   bool make_room();
   void report_forgotten(const std::string& name);
-  void begin_era(const object_key& key, bool by_peer, instant now);
+  void begin_era(const object_key& key, const std::optional<erasure>& by_peer, std::span<whole_delta> content,
+                 instant now);
+  void remember(const object_key& key, bytes encoded);
+  void keep_early(const object_key& key, const gap& lacks, const erasure& cause, instant now);
   void release_erased();
   void remove(object_table::row* which);
 
   const needs with_;
-  std::set<std::pair<instant, object_key>> erased_;  // when, and the name; the keys have type 0
-  std::list<object_key> held_;                       // erased while the program held them
-  bool forgot_erased_ = false;                       // reported already
+  std::set<std::pair<instant, object_key>> erased_;         // when, and the name; the keys have type 0
+  std::list<object_key> held_;                              // erased while the program held them
+  std::list<std::pair<object_key, std::size_t>> detailed_;  // the names with `erasure::seen`, and its size
+  std::size_t detailed_bytes_ = 0;
+  bool forgot_erased_ = false;  // reported already
 };
 
 }  // namespace hearsay::gossip

@@ -40,7 +40,7 @@ std::vector<object_delta> deltas_of(records::content found) {
   }
   std::size_t train_start = all.size();
   bool in_train = false, torn = false;
-  dot expected;
+  dot first, expected;
   // Damage can tear a train, and a half could remove old values without their replacements.
   const auto end_train = [&] {
     if (found.damaged != 0 && (torn || in_train)) all.resize(train_start);
@@ -50,7 +50,14 @@ std::vector<object_delta> deltas_of(records::content found) {
     batch contents = decode_batch(body, name, wire::limits::none());
     if (!in_train || name != expected) {
       end_train();
+      first = name;
       torn = (contents.train & batch::continues) != 0;
+    }
+    // Such a delta may have overtaken its erasure, and would stand for the whole object.
+    if (const auto refused = found.refused.find(first); refused != found.refused.end()) {
+      std::erase_if(contents.deltas, [&](const object_delta& each) {
+        return each.object.era != 0 && std::ranges::count(refused->second, each.object) != 0;
+      });
     }
     std::ranges::move(contents.deltas, std::back_inserter(all));
     in_train = (contents.train & batch::more_follows) != 0;
@@ -64,8 +71,7 @@ std::vector<object_delta> to_import(std::vector<object_delta> all) {
   std::map<std::string, std::uint64_t> eras;  // earlier ones were erased
   for (const auto& each : all) eras[each.object.name] = std::max(eras[each.object.name], each.object.era);
   std::erase_if(all, [&](const object_delta& each) {
-    const auto& [name, type, era] = each.object;
-    return type == 0 || era != eras[name] || name.starts_with(reserved_names);
+    return each.object.era != eras[each.object.name] || each.object.name.starts_with(reserved_names);
   });
   return all;
 }

@@ -54,7 +54,8 @@ class export_wait {
 
 /// The deltas of all objects in a storage.
 std::vector<object_delta> deltas_of(records::content found);
-/// Leaves those that an import merges: none of erased objects, and none of hearsay's own objects.
+/// Leaves those that an import merges: none of erased objects, and none of hearsay's own objects. The last
+/// erasure of each name stays, for its era.
 std::vector<object_delta> to_import(std::vector<object_delta> all);
 /// Groups deltas by their objects, so that a node merges each object as a whole. A group has about
 /// `most_bytes` at most.

@@ -25,8 +25,8 @@ bool flush_queue::has_flushed(std::uint64_t touches) const {
 // The first update after a pause leaves at once. Those that follow it closely share a batch.
 void flush_queue::schedule_flush(instant now) { flush_at_ = std::min(flush_at_, std::max(now, next_flush_)); }
 
-void flush_queue::erased(const object_key& key, instant now) {
-  waiting_.erased.insert(key);
+void flush_queue::erased(const object_key& key, bytes encoded, instant now) {
+  waiting_.erased[key] = std::move(encoded);
   schedule_flush(now);
 }
 

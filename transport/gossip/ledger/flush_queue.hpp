@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 
 #include <hearsay/gossip/detail/object/untyped_object.hpp>
 
@@ -20,13 +19,15 @@ class flush_queue {
   /// What a flush has to put into batches.
   struct work {
     std::map<std::shared_ptr<object>, std::uint64_t> touched;  ///< with the number of the call of `touched`
-    std::set<object_key> erased;                               ///< the names, with their new eras
+    std::map<object_key, bytes> erased;  ///< the names, with their new eras; see `erasure`
   };
 
   /// Schedules the flush of an updated object, within `flush_delay`.
   void touched(std::shared_ptr<object> object, instant now);
   /// Schedules the flush of an erasure.
-  void erased(const object_key& key, instant now);
+  void erased(const object_key& key, bytes encoded, instant now);
+  /// True if the erasure that has begun the era of this key waits.
+  bool has_erasure(const object_key& key) const { return waiting_.erased.contains(key); }
   /// Removes and returns all that waits.
   work take(instant now);
   /// Takes back an object that the flush could not lock.

@@ -30,11 +30,19 @@ std::string_view to_string(gap_cause cause) noexcept {
              "them";
     case gap_cause::expired_early:
       return "entries may be missing because a wrong clock has ended them, and peers are asked for them";
+    case gap_cause::early:
+      return "another node has erased or restored it, and that update has not arrived yet. Peers are asked "
+             "for it";
     case gap_cause::inherited:
       return "updates are missing because the peer or the disk from which the object came lacked them, and "
              "peers are asked for them";
   }
   return {};
+}
+
+std::uint64_t gap::awaited_era() const {
+  const std::uint64_t era = batches.max(doubt_mark.by);
+  return era_start(era) != 0 ? era : 0;
 }
 
 const gap& gaps::of(const object_key& key) const {
@@ -54,7 +62,7 @@ std::uint64_t gaps::complete_up_to(replica_id origin, std::uint64_t known) const
 
 gap& gaps::open(const object_key& key, gap_cause why, instant now) {
   const auto [at, fresh] = gaps_.try_emplace(key, gap{.since = now});
-  if (fresh) {
+  if (fresh && why != gap_cause::early) {  // which usually ends within a round
     events_.add(key == unlisted() ? event_kind::no_room : event_kind::incomplete, {}, key.name,
                 std::string(to_string(why)));
   }
@@ -79,6 +87,23 @@ void gaps::add(const object_key& key, dot batch, gap_cause why, instant now) {
   causal_context added;
   added.insert(batch.by, {widens ? std::min(last, batch.counter) : batch.counter, batch.counter});
   add(key, added, why, now);
+}
+
+void gaps::await(const object_key& key, std::uint64_t era, instant now) {
+  if (era > of(key).awaited_era()) open(key, gap_cause::early, now).batches.insert({doubt_mark.by, era});
+  if (era != 0 || of(key).awaited_era() == 0) return;
+  causal_context marks;
+  marks.insert(doubt_mark.by, {1, of(key).awaited_era()});
+  gaps_.at(key).batches = of(key).batches.minus(marks);
+  shrunk(key, {});
+}
+
+std::optional<instant> gaps::awaits_erasure() const {
+  std::optional<instant> since;
+  for (const auto& [key, each] : gaps_) {
+    if (each.awaited_era() != 0) since = std::min(each.since, since.value_or(each.since));
+  }
+  return since;
 }
 
 void gaps::close(const object_key& key, const causal_context& batches) {
@@ -128,7 +153,8 @@ void gaps::shrunk(const object_key& key, const causal_context& closed) {
   in_any_.reset();
   changed_(key, closed);
   if (!of(key).batches.empty() || of(key).doubt) return;
-  events_.add(event_kind::repaired, {}, key.name, "peers have sent the missing updates");
+  if (of(key).cause != gap_cause::early)
+    events_.add(event_kind::repaired, {}, key.name, "peers have sent the missing updates");
   gaps_.erase(key);
 }
 

@@ -59,13 +59,13 @@ struct ledger {
   // The way of its own updates into batches.
   flush_queue flushes{options};
   ticket_pool tickets{{origins, flushes}};
-  own_writes written;
-  write_notes notes{{log, objects, recorder, flushes, written}};
+  own_writes written{{log, objects, recorder, flushes}};
+  gossip::discards discards{{events, recorder, written}};
   own_batches own{{options, stats, events, identity, log, origins, versions, objects, recorder, ttls, flushes,
-                   written, notes}};
+                   written, discards}};
   log_reader logged{{options, log, own}};
   surviving_writes survivors{
-      {options, events, identity, log, objects, recorder, written, notes, own, logged, tickets}};
+      {options, identity, log, origins, objects, recorder, flushes, written, discards, own, logged, tickets}};
 
   // The way of a delta into an object.
   stamp_check stamps{{options, identity}};
@@ -73,23 +73,25 @@ struct ledger {
   gossip::merger merger{{options, stats, events, identity, origins, objects, gaps, unbatched, ttls, flushes,
                          stamps, postponed}};
   unused_objects unused{{options, objects, postponed}};
-  erased_names erased{{options, events, identity, objects, flushes, survivors, postponed, unused}};
+  erased_names erased{
+      {options, events, identity, origins, objects, flushes, written, survivors, postponed, unused}};
   gossip::opener opener{
       {options, identity, origins, objects, gaps, ttls, stamps, postponed, merger, unused, erased}};
-  delta_intake deltas{{stats, events, objects, gaps, unbatched, postponed, merger, unused, erased, opener}};
+  delta_intake deltas{
+      {options, stats, events, objects, gaps, unbatched, postponed, merger, unused, erased, opener}};
 
   // The three sources of such deltas.
-  direct_writes direct{{identity, objects, recorder, unbatched, flushes, written, notes, own, survivors,
+  direct_writes direct{{options, identity, objects, recorder, unbatched, flushes, written, own, survivors,
                         erased, opener, deltas}};
-  batch_intake batches{{options, stats, events, identity, trains, origins, objects, recorder, notes, flushes,
-                        own, postponed, merger, deltas, direct}};
-  copy_intake copied{{origins, objects, gaps, recorder, unbatched, notes, logged, deltas}};
+  copy_intake copied{{origins, objects, gaps, recorder, unbatched, written, logged, deltas}};
+  batch_intake batches{{options, stats, events, identity, trains, origins, objects, recorder, written,
+                        flushes, own, postponed, merger, deltas, direct}};
 
   // These parts remove expired data, and save the rest.
   gossip::retention retention{
       {options, events, identity, origins, objects, gaps, recorder, unbatched, ttls, flushes, tickets}};
   gossip::durability durability{
-      {options, events, identity, origins, versions, objects, gaps, recorder, written, notes, own, stamps}};
+      {options, events, identity, origins, versions, objects, gaps, recorder, written, own, stamps}};
 };
 
 }  // namespace hearsay::gossip

@@ -25,17 +25,19 @@ void restore_object(ledger& into, const records::saved_object& object,
       waiting.add(std::move(delta));
       continue;
     }
-    do {  // the parts of a train have the same batch
+    do {  // the parts of a train have the same batch, and those of a copy have none
       delta.parts.encoded.push_back(std::move(each->body));
-    } while (++each != parts.end() && each->batch == delta.batch && delta.batch.counter != 0);
+    } while (++each != parts.end() && each->batch == delta.batch &&
+             (delta.batch.counter != 0 || (!delta.merged_before && each->receipts.empty())));
     waiting.add(std::move(delta));
   }
   into.objects.name_type(object.key.type, object.type_name);
-  if (object.key.type == 0) into.erased.restore(object.key, now);
   object_table::row* const row =
       into.objects.insert(object.key, {.since = now,
                                        .expired = std::move(found.expired[object.key]),
                                        .ages = std::move(found.ages[object.key])});
+  if (object.key.type == 0)
+    into.erased.restore(object.key, std::move(found.histories[object.key].erasure), now);
   for (set_aside_delta& each : waiting.take()) {
     into.objects.note_delta(*row, each.parts.size_bytes(), false, now);
     into.postponed.set_aside(row, std::move(each), {}, now);
@@ -63,23 +65,36 @@ void restore_checkpoint(ledger& into, records::content& found, instant now) {
   restore_gap(into, gaps::unlisted(), found.unlisted, now);
 }
 
+using earlier_writes = std::map<object_key, own_writes::to_object>;
+
 // Also removes the batches that a checkpoint has kept only for this.
-offline_writes read_offline(const ledger& into, records::content& found) {
-  offline_writes all;
-  const std::uint64_t wall = into.identity.wall();
-  auto incomplete = found.offline;
+earlier_writes read_own_writes(ledger& into, records::content& found) {
+  std::map<replica_id, std::size_t> ranks;
+  for (const replica_id each : into.written.origins) ranks.emplace(each, ranks.size() + 1);
+  earlier_writes all;
+  for (auto& [key, past] : found.histories) {
+    // The node no longer knows whether these were delivered.
+    std::erase_if(past.runs, [&](const records::run& each) { return !ranks.contains(each.origin); });
+    if (!past.runs.empty()) all[key].runs = std::move(past.runs);
+  }
+  dot train_start;
   for (const auto& [name, body] : found.batches) {
-    const auto by = found.offline.find(name.by);
-    if (by == found.offline.end() || name.counter < by->second.first) continue;
-    if (name.counter == by->second.first) incomplete.erase(name.by);
+    const bool offline = found.offline.contains(name.by);
+    if (!offline && !ranks.contains(name.by)) continue;
+    if (offline) into.logged.keep(name, body);
     try {
-      for (const object_delta& each : decode_batch(body, name, wire::limits::none()).deltas)
-        all.add(each, std::min(by->second.started, wall));
-    } catch (const decode_error&) {
-      incomplete.insert(*by);
+      const batch contents = decode_batch(body, name, wire::limits::none());
+      if ((contents.train & batch::continues) == 0 || train_start.by != name.by) train_start = name;
+      for (const object_delta& each : contents.deltas) {
+        if (!each.object.name.starts_with(reserved_names) &&
+            !found.tidyings.contains({train_start, each.object}))
+          all[each.object].add(train_start, 0, false);
+      }
+    } catch (const decode_error&) {  // `restore_batches` reports it
     }
   }
-  for (const auto& [origin, each] : incomplete) all.add_loss(std::min(each.started, wall));
+  for (auto& [key, each] : all)
+    std::ranges::stable_sort(each.runs, {}, [&](const records::run& some) { return ranks[some.origin]; });
   std::erase_if(found.batches, [&](const auto& each) {
     return found.offline.contains(each.first.by) && each.first.counter <= into.origins.reached(each.first.by);
   });
@@ -105,6 +120,9 @@ std::vector<object_delta> restore_train(ledger& into, train saved, const records
     const bool accepted =
         orphan || refused == found.refused.end() || std::ranges::count(refused->second, each.object) == 0;
     into.opener.note_stored(saved.first);
+    // A delta that has overtaken its erasure has to wait again, although the old object may be loaded later.
+    if (!accepted && each.object.era > into.objects.era(each.object.name))
+      into.opener.list(in_current_era(into.objects, each.object), now);
     into.deltas.apply(std::move(each), saved.first,
                       accepted ? delta_intake::source::storage : delta_intake::source::peer, now);
   }
@@ -141,21 +159,18 @@ void restore_batches(ledger& into, records::content& found, instant now) {
 }
 
 // Restores what decides whether the writes of this node outlive an erasure.
-void restore_writes(ledger& into, const records::content& found, offline_writes offline, instant now) {
-  for (const auto& [key, time] : found.own_since) {
-    if (into.objects.find(key) == nullptr) continue;
-    into.objects.at(key).own_since = time;
-    into.written.objects[key];
-  }
+void restore_writes(ledger& into, const records::content& found, earlier_writes written, instant now) {
+  for (const auto& [origin, sequence] : found.delivered) into.written.delivered.raise(origin, sequence);
+  into.discards.restore(found.discards);
   if (into.identity.is_continued()) {
     into.unbatched.continue_from(into.identity.time().now());
     // New updates contain the writer's earlier sums. So they cannot outlive an erasure that this node has
     // missed.
     for (const auto& each : into.objects.all()) into.objects.at(each.first).opened = 1;
   } else {
-    into.notes.set_offline_since(into.identity.wall());
+    into.written.started = into.identity.wall();
   }
-  into.survivors.restore(std::move(offline));
+  into.survivors.restore(found, std::move(written));
   into.direct.repeat_writes(now);
 }
 
@@ -185,10 +200,10 @@ loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id
   if (!into.identity.time().is_future(found.last)) into.identity.time().witness(found.last);
   into.written.origins = std::move(found.own_origins);
   restore_checkpoint(into, found, now);
-  offline_writes offline = read_offline(into, found);
+  earlier_writes written = read_own_writes(into, found);
   restore_batches(into, found, now);
   const std::uint64_t deltas = into.postponed.last_number();
-  restore_writes(into, found, std::move(offline), now);
+  restore_writes(into, found, std::move(written), now);
 
   into.events.take();  // the program learns nothing new from its own storage
   if (into.identity.time().is_future(found.last))

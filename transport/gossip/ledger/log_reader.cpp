@@ -12,13 +12,14 @@ causal_context log_reader::recall(const object_key& key, const causal_context& b
                                   const std::function<bool(delta_parts&, dot)>& take) const {
   causal_context recalled;
   batches.for_each_interval([&](replica_id origin, interval range) {
-    for (auto sequence = std::max(range.lo, with_.log.floor(origin) + 1); most > 0 && sequence <= range.hi;
-         --most) {
+    const std::uint64_t floor = kept_.contains({origin, range.lo}) ? 0 : with_.log.floor(origin);
+    for (auto sequence = std::max(range.lo, floor + 1); most > 0 && sequence <= range.hi; --most) {
       const std::uint64_t first = sequence;
       delta_parts parts;
       bool whole = true;
       for (bool more = true; more; ++sequence) {
-        const bytes* const body = with_.own.find({origin, sequence});
+        const auto kept = kept_.find({origin, sequence});
+        const bytes* const body = kept != kept_.end() ? &kept->second : with_.own.find({origin, sequence});
         if (!body) return;
         try {
           batch contents = decode_batch(*body, {origin, sequence}, with_.options.wire);

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -13,7 +14,7 @@
 
 namespace hearsay::gossip {
 
-/// Reads the deltas of one object out of the batches that this node still has. It keeps no state.
+/// Reads the deltas of one object out of the batches that this node still has.
 ///
 /// > A reader gets all parts of a train, or none.
 class log_reader {
@@ -32,9 +33,12 @@ class log_reader {
                         const std::function<bool(delta_parts&, dot)>& take) const;
   /// The parts of an object in these batches. Nothing if the log lacks one.
   std::optional<std::vector<bytes>> parts_of(const object_key& key, const causal_context& batches) const;
+  /// Keeps a batch of a `records::offline_process`, which the log may drop.
+  void keep(dot batch, bytes body) { kept_.emplace(batch, std::move(body)); }
 
  private:
   const needs with_;
+  std::map<dot, bytes> kept_;
 };
 
 }  // namespace hearsay::gossip

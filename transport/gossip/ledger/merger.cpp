@@ -10,6 +10,8 @@
 #include <string>
 #include <utility>
 
+#include "transport/gossip/ledger/erasure.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -55,7 +57,8 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
 }
 
 void merger::prepare(whole_delta& delta, instant now) {
-  const object_table::entry* const slot = with_.objects.find(delta.object);
+  const object_key key = in_current_era(with_.objects, delta.object);  // a restore has a later one
+  const object_table::entry* const slot = with_.objects.find(key);
   if (!slot || !slot->state) return;
   std::size_t size = 0;
   try {
@@ -64,7 +67,7 @@ void merger::prepare(whole_delta& delta, instant now) {
   } catch (...) {  // `merge` meets the same error, and reports it
   }
   // The object merges as much as arrives for it, so that trains cannot pile up.
-  if (slot->merging) resume(delta.object, size, now);
+  if (slot->merging) resume(key, size, now);
 }
 
 void merger::retry(instant now) {

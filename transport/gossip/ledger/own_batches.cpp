@@ -42,9 +42,9 @@ void own_batches::flush(instant now) {
     small_bytes += size;
     std::ranges::move(update, std::back_inserter(small));
   };
-  for (const object_key& key : due.erased) {
+  for (const auto& [key, erasure] : due.erased) {
     if (object_table::row* const erased = with_.objects.locate(key)) erased->second.usage.changed = now;
-    add({{key, {}, {}}}, false);
+    add({{key, {}, erasure}}, false);
   }
   std::set<object_key> blocked;
   for (const auto& [key, each] : ordered) {
@@ -61,6 +61,7 @@ void own_batches::flush(instant now) {
   if (blocked.empty()) blocked_since_ = instant::max();
   seal(std::move(small), now);
   for (auto& update : large) seal(std::move(update), now);
+  by_program_.clear();
 }
 
 object::turn own_batches::sealed_turn(const std::shared_ptr<object>& state, instant now) {
@@ -74,6 +75,7 @@ object::turn own_batches::sealed_turn(const std::shared_ptr<object>& state, inst
 void own_batches::seal(std::vector<object_delta> parts, instant now) {
   if (parts.empty()) return;
   const dot first{with_.identity.id(), sealed_ + 1};
+  const std::uint64_t wall = std::max<std::uint64_t>(with_.identity.wall(), 1);
   std::vector<bytes> bodies;
   std::size_t trains = 0;
   std::uint64_t train_start = 0;
@@ -87,8 +89,11 @@ void own_batches::seal(std::vector<object_delta> parts, instant now) {
                       with_.options.update_bytes));
     }
     if ((contents.train & batch::continues) == 0) train_start = sealed_ + 1;
-    for (const object_delta& each : contents.deltas)
-      with_.notes.note_write(each.object, {first.by, train_start});
+    for (const object_delta& each : contents.deltas) {
+      const auto flushed = by_program_.find(each.object);
+      with_.written.note_write(each.object, {first.by, train_start},
+                               flushed == by_program_.end() || flushed->second ? wall : 0);
+    }
     bodies.push_back(encode_batch(contents, {first.by, ++sealed_}));
     ++with_.stats.flushed;
     with_.stats.flushed_bytes += bodies.back().size();
@@ -181,6 +186,9 @@ std::optional<std::vector<std::vector<object_delta>>> own_batches::take_updates(
   std::vector<std::vector<object_delta>> updates;
   for (auto& [key, each] : group) {
     with_.ttls.note(each.state);
+    by_program_[key] |= each.taken.updates != 0;
+    if (each.taken.discarded)
+      with_.discards.add(key.name, each.taken.discarded_pending ? UINT64_MAX : with_.written.number);
     each.taken.encode(with_.options.flush_bytes, with_.options.update_bytes, with_.options.wire);
     if (std::string& failure = each.taken.failure; !failure.empty()) {
       with_.events.add(event_kind::too_large, {}, key.name, "an update stays on this node: " + failure);

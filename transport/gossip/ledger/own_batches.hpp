@@ -18,19 +18,19 @@
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/ledger/discards.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/recorder.hpp"
 #include "transport/gossip/ledger/ttl_timer.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 
 namespace hearsay::gossip {
 
 /// Puts the updates of this node into numbered batches. It owns these until the storage has confirmed them.
 ///
-/// > An update is in one batch or train, unless it exceeds `options::update_bytes`. No peer sees a batch
-/// > before the storage has it, so no restart can use its number again.
+/// > An update is in one batch or train, unless it exceeds `options::update_bytes` and is no restore. No peer
+/// sees a batch > before the storage has it, so no restart can use its number again.
 class own_batches {
  public:
   struct needs {
@@ -46,7 +46,7 @@ class own_batches {
     ttl_timer& ttls;
     flush_queue& flushes;
     own_writes& written;
-    write_notes& notes;
+    gossip::discards& discards;
   };
 
   explicit own_batches(const needs& with) : with_(with) {}
@@ -119,6 +119,7 @@ class own_batches {
   bool has_split_ = false;
   std::list<unconfirmed_batch> unconfirmed_;
   std::map<object_key, std::string> unsent_;
+  std::map<object_key, bool> by_program_;   // during a flush; false if hearsay has made all deltas by itself
   instant blocked_since_ = instant::max();  // since then, each flush has met a running update
 };
 

@@ -1,56 +1,92 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
+#include <list>
 #include <map>
+#include <optional>
+#include <span>
+#include <string>
 #include <vector>
 
-#include <hearsay/crdt/causal_context.hpp>
-#include <hearsay/gossip/object_key.hpp>
+#include <hearsay/gossip/detail/ledger/batch_log.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
+
+#include "transport/gossip/ledger/flush_queue.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
 
 namespace hearsay::gossip {
 
-/// Which objects the program has written to, and in which batches. A peer that knows a later era of such an
-/// object drops these writes. So the node asks for the eras before it counts a copy, and sends the writes
-/// again if they were made after the erasure.
-struct own_writes {
-  /// A node remembers this many of its ids.
-  static constexpr std::size_t most_origins = 256;
-
-  /// The writes to one object.
-  struct to_object {
-    std::uint64_t last = 1;    ///< the `number` after the latest one
-    causal_context batches{};  ///< from the first one to the latest one; empty for those of earlier processes
-    causal_context imports{};  ///< those of them that have `own_updates::imports`
-    bool imported = false;     ///< see `own_updates`
-    bool has_inherited = false;  ///< true if they contain the events of the earlier holders of a ticket
+/// Knows which objects the program has written to, and in which batches, also in earlier processes. A peer
+/// that knows a later era of such an object drops these writes. So the node asks for the eras before it
+/// counts a copy, and `surviving_writes` decides about them.
+///
+/// > With each batch, the storage gets what the next process needs for that decision.
+class own_writes {
+ public:
+  struct needs {
+    batch_log& log;
+    object_table& objects;
+    std::optional<gossip::recorder>& recorder;
+    const flush_queue& flushes;
   };
+
+  static constexpr std::size_t most_origins = 256;    ///< ids of its own that a node remembers
+  static constexpr std::size_t most_erasures = 1024;  ///< likewise
+  static constexpr std::size_t most_runs = 16;        ///< that a checkpoint saves for one object
+
+  /// The writes to one object, or the erasure of one name.
+  struct to_object {
+    std::uint64_t last = 1;            ///< the `number` after the latest one
+    std::vector<records::run> runs{};  ///< the latest one last
+    bool imported = false;             ///< see `own_updates`
+    bool resent = false;               ///< true if the batches contain whole states
+
+    /// Notes a write in a batch, or in the train that begins with it.
+    void add(dot batch, std::uint64_t wall, bool by_this_process);
+  };
+
+  explicit own_writes(const needs& with) : with_(with) {}
+
+  /// Notes a delta in a new batch. `wall` is 0 if hearsay has made it by itself, so nobody would miss it.
+  void note_write(const object_key& key, dot batch, std::uint64_t wall);
+  /// Notes origins as those of earlier processes.
+  void adopt(const std::vector<replica_id>& earlier);
+  /// Notes that writes are sent again, with the next flush.
+  void note_repeat();
+  /// Notes that a peer has taken these batches, and knew no later era of their objects.
+  void note_delivered(const version_vector::entry& batches);
+  /// Saves `delivered`, if it has changed.
+  void save_delivered();
+  /// The runs of an object, for a checkpoint.
+  std::vector<records::run> runs_of(const object_key& key) const;
+
+  /// Notes that this process has got data from a peer.
+  void on_peer_data();
+  bool has_peer_data() const { return has_peer_data_; }
+  /// Notes that a peer has told the eras of all writes so far. `of_all` is true if it has told all eras.
+  void eras_known(bool of_all);
+  bool knows_all_eras() const { return knows_all_eras_; }
 
   std::map<object_key, to_object> objects;  ///< in their current eras
   std::vector<replica_id>
       origins;                ///< under which this process and earlier ones have written, the latest last
+  version_vector delivered;   ///< see `note_delivered`
   std::uint64_t number = 1;   ///< rises with each write; 1 stands for those of earlier processes
   dot last_batch{};           ///< the last one of the latest write
   std::uint64_t repeats = 0;  ///< counts the times that writes had to be sent again
+  /// The start of this process by the wall clock. With 0, no later process sends its writes again.
+  std::uint64_t started = 0;
 
-  /// Notes a write or an erasure in a new batch, or in the train that begins with it.
-  void add(const object_key& key, dot batch) {
-    ++number;
-    last_batch = batch;
-    if (key.type == 0) return;
-    to_object& known = objects[key];
-    const std::uint64_t before = known.batches.max(batch.by);
-    known.batches.insert(batch.by, {before == 0 ? batch.counter : before, batch.counter});
-    known.last = number;
-  }
-  /// Notes that this id writes. Returns false if that is known.
-  bool add_origin(replica_id id) {
-    if (!origins.empty() && origins.back() == id) return false;
-    if (origins.size() >= most_origins) origins.erase(origins.begin());
-    origins.push_back(id);
-    return true;
-  }
+ private:
+  void add_origin(replica_id id);
+
+  const needs with_;
+  std::list<object_key> erasures_;    // among the `objects`, the latest last
+  std::uint64_t repeat_touches_ = 0;  // `touches` when writes last had to be sent again
+  bool delivered_more_ = false;       // than the storage says
+  bool knows_all_eras_ = false;
+  bool has_peer_data_ = false;
 };
 
 }  // namespace hearsay::gossip

@@ -20,7 +20,8 @@ records::content recorder::load() {
   contacts_ = found.contacts;
   has_own_since_ = !found.own_since.empty();
   offline_ = found.offline;
-  for (const auto& [batch, objects] : found.refused) refused_.insert(batch.by);
+  for (const auto& [batch, objects] : found.refused) annotated_.insert(batch.by);
+  for (const auto& [batch, key] : found.tidyings) annotated_.insert(batch.by);
   for (const auto& [name, body] : found.batches)
     offline_bytes_ += offline_.contains(name.by) ? body.size() : 0;
   if (found.damaged != 0) {
@@ -72,11 +73,18 @@ void recorder::unfolded(replica_id origin) {
 void recorder::note_refused(dot batch, const std::vector<object_key>& objects) {
   noted_.records.push_back(
       {records::key(records::kind::refused, batch.by.value, batch.counter), wire::encode(objects)});
-  refused_.insert(batch.by);
+  annotated_.insert(batch.by);
 }
 
-void recorder::note_own_origins(const std::vector<replica_id>& origins) {
-  noted_.records.push_back({records::key(records::kind::own_origins), wire::encode(origins)});
+void recorder::note_tidying(dot batch, const object_key& key) {
+  noted_.records.push_back(
+      {records::key(records::kind::tidying, batch.by.value, batch.counter) + key.name, wire::encode(key)});
+  annotated_.insert(batch.by);
+}
+
+void recorder::note(records::kind which, bytes value) {
+  std::erase_if(noted_.records, [&](const auto& each) { return each.key == records::key(which); });
+  noted_.records.push_back({records::key(which), std::move(value)});
 }
 
 void recorder::note_own_since(const object_key& key, std::uint64_t time) {
@@ -89,7 +97,7 @@ void recorder::forget_own_since() {
     noted_.erased.push_back({records::key(records::kind::own_since), records::key(records::kind::refused)});
 }
 
-void recorder::note_offline(replica_id origin, offline_writes::process since) {
+void recorder::note_offline(replica_id origin, records::offline_process since) {
   if (offline_.try_emplace(origin, since).second)
     noted_.records.push_back({records::key(records::kind::offline, origin.value), wire::encode(since)});
 }
@@ -101,22 +109,6 @@ void recorder::forget_offline() {
   for (const auto& [origin, each] : std::exchange(offline_, {}))
     changes.erased.push_back(records::only(records::key(records::kind::offline, origin.value)));
   write(std::move(changes));
-}
-
-// Of the processes whose batches a checkpoint replaces, only the latest one is needed, to report a loss.
-void recorder::prune_offline(const std::vector<records::saved_version>& replaced, storage_write& changes) {
-  offline_bytes_ = 0;
-  std::uint64_t latest = 0;
-  for (const records::saved_version& each : replaced) {
-    const auto found = offline_.find(each.origin);
-    if (found != offline_.end() && found->second.first <= each.sequence)
-      latest = std::max(latest, found->second.started);
-  }
-  std::erase_if(offline_, [&](const auto& each) {
-    if (each.second.started >= latest) return false;
-    changes.erased.push_back(records::only(records::key(records::kind::offline, each.first.value)));
-    return true;
-  });
 }
 
 void recorder::save(const saved_contacts& all) {
@@ -154,7 +146,7 @@ bool recorder::proceed(const checkpoint::locker& lock) {
   return run_->objects.done();
 }
 
-void recorder::finish(timestamp last, timestamp accepted, bool expects_peers) {
+void recorder::finish(timestamp last, timestamp accepted, bool expects_peers, const run_source& runs) {
   assert(run_ && run_->objects.done() && "batches are erased only when all their objects are saved");
   checkpoint_run run = std::move(*run_);
   run_.reset();
@@ -178,6 +170,10 @@ void recorder::finish(timestamp last, timestamp accepted, bool expects_peers) {
     if (at.number == 0) layout_.places.erase(which);
     if (at.number == 0 && has_own_since_)
       changes.erased.push_back(records::only(records::own_since_key(which)));
+    const object_table::entry* const entry = at.number != 0 ? objects_.find(which) : nullptr;
+    if (entry == nullptr) continue;
+    if (const records::history past{entry->erasure, runs(which)}; !past.erasure.empty() || !past.runs.empty())
+      changes.records.push_back({records::key(records::kind::history, at.number), wire::encode(past)});
   }
   changes.records.push_back(
       {records::key(records::kind::head),
@@ -187,16 +183,16 @@ void recorder::finish(timestamp last, timestamp accepted, bool expects_peers) {
       accepted > last || !unlisted.empty())
     changes.records.push_back(
         {records::key(records::kind::more_head), wire::encode(std::pair(accepted, unlisted))});
-  const bool keeps_offline = expects_peers && offline_bytes_ <= limits_.log_bytes / 2;
-  if (!keeps_offline) prune_offline(run.replaced, changes);
+  if (!expects_peers || offline_bytes_ > limits_.log_bytes / 2) forget_offline();
   if (run.folds != 0)
     changes.erased.push_back(
         {records::key(records::kind::fold), records::key(records::kind::fold, run.folds)});
   for (const records::saved_version& each : run.replaced) {
-    if (keeps_offline && offline_.contains(each.origin)) continue;
-    if (refused_.contains(each.origin)) {
-      changes.erased.push_back({records::key(records::kind::refused, each.origin.value),
-                                records::key(records::kind::refused, each.origin.value, each.sequence + 1)});
+    if (offline_.contains(each.origin)) continue;
+    for (const records::kind notes : {records::kind::refused, records::kind::tidying}) {
+      if (annotated_.contains(each.origin))
+        changes.erased.push_back({records::key(notes, each.origin.value),
+                                  records::key(notes, each.origin.value, each.sequence + 1)});
     }
     changes.erased.push_back({records::key(records::kind::batch, each.origin.value, std::uint64_t{0}),
                               records::key(records::kind::batch, each.origin.value, each.sequence + 1)});

@@ -60,16 +60,20 @@ class recorder {
   /// The deltas of these objects in a batch found no room. The next process may refuse them, too, while it
   /// has to keep all others.
   void note_refused(dot batch, const std::vector<object_key>& objects);
-  /// See `own_writes::origins`.
-  void note_own_origins(const std::vector<replica_id>& origins);
+  /// The delta of an object in an own batch is no update of the program, but a sweep, a repair or a receipt.
+  void note_tidying(dot batch, const object_key& key);
+  /// Replaces the only record of a kind.
+  void note(records::kind which, bytes value);
   /// See `object_table::entry::own_since`.
   void note_own_since(const object_key& key, std::uint64_t time);
   /// Removes these times, because the objects are about to get writes of other nodes.
   void forget_own_since();
-  /// This origin writes without knowing the eras; see `offline_writes`. Only its first call counts.
-  void note_offline(replica_id origin, offline_writes::process since);
+  /// This origin writes without knowing the eras. Only its first call counts.
+  void note_offline(replica_id origin, records::offline_process since);
   /// @}
 
+  /// Saves these facts without waiting for another write.
+  void write_notes() { write({}); }
   /// Removes all records of `note_offline`.
   void forget_offline();
 
@@ -96,9 +100,11 @@ class recorder {
   /// Writes the next parts, unless the storage is still busy with the last ones. Returns true when only
   /// `finish` is left to do.
   bool proceed(const checkpoint::locker& lock);
-  /// Ends a checkpoint. A node that `expects_peers` keeps its `offline_writes`, up to half of `log_bytes`.
-  /// See `stamp_check` for `accepted`.
-  void finish(timestamp last, timestamp accepted, bool expects_peers);
+  /// See `own_writes::runs_of`.
+  using run_source = std::function<std::vector<records::run>(const object_key&)>;
+  /// Ends a checkpoint. A node that `expects_peers` keeps the batches of `note_offline`, up to half of
+  /// `log_bytes`. See `stamp_check` for `accepted`.
+  void finish(timestamp last, timestamp accepted, bool expects_peers, const run_source& runs);
 
   /// Notes that the disk lacks the batches of `origin` after the first `before`, until the next checkpoint
   /// ends. The objects contain them.
@@ -130,7 +136,6 @@ class recorder {
     std::uint64_t last_write = 0;
   };
 
-  void prune_offline(const std::vector<records::saved_version>& replaced, storage_write& changes);
   std::uint64_t write(storage_write changes, urgency how = urgency::awaited);
 
   const options& limits_;
@@ -147,11 +152,11 @@ class recorder {
   std::vector<records::saved_version> forgotten_;  // since the last checkpoint began
   std::optional<checkpoint_run> run_;
   saved_contacts contacts_;
-  storage_write noted_;           // for the next write
-  std::set<replica_id> refused_;  // the origins that have records of `note_refused`
+  storage_write noted_;             // for the next write
+  std::set<replica_id> annotated_;  // the origins that have records of `note_refused` or `note_tidying`
   bool has_own_since_ = false;
-  std::map<replica_id, offline_writes::process> offline_;  // the records of `note_offline`
-  std::size_t offline_bytes_ = 0;                          // in the batches of these origins
+  std::map<replica_id, records::offline_process> offline_;  // the records of `note_offline`
+  std::size_t offline_bytes_ = 0;                           // in the batches of these origins
 };
 
 }  // namespace hearsay::gossip

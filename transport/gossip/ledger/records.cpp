@@ -21,7 +21,7 @@ namespace hearsay::gossip::records {
 namespace {
 
 // These records belong to the object whose number is first in their key.
-constexpr std::array of_objects{kind::part, kind::ended, kind::receipts, kind::ages};
+constexpr std::array of_objects{kind::part, kind::ended, kind::receipts, kind::ages, kind::history};
 
 std::uint64_t number_in(std::string_view key, std::size_t index) {
   std::uint64_t number = 0;
@@ -123,12 +123,24 @@ content read(storage& from) {
           found.refused[{replica_id{number}, number_in(key, 1)}] = decoded<std::vector<object_key>>(*value);
           break;
         case kind::offline:
-          found.offline[{number}] = decoded<offline_writes::process>(*value);
+          found.offline[{number}] = decoded<offline_process>(*value);
           break;
         case kind::fold:
           found.folds.push_back(decoded<std::vector<version_vector::entry>>(*value));
           found.layout.next_fold = number + 1;
           found.layout.batch_bytes += value->size();
+          break;
+        case kind::history:
+          found.histories[found.objects[of->second].first.key] = decoded<history>(*value);
+          break;
+        case kind::delivered:
+          found.delivered = decoded<std::vector<version_vector::entry>>(*value);
+          break;
+        case kind::tidying:
+          found.tidyings.emplace(dot{{number}, number_in(key, 1)}, decoded<object_key>(*value));
+          break;
+        case kind::discards:
+          found.discards = decoded<std::vector<std::string>>(*value);
           break;
         default:  // of a later version, which may be back soon
           break;

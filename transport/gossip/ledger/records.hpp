@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,8 +12,6 @@
 #include <hearsay/gossip/detail/object/expired_entries.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/storage.hpp>
-
-#include "transport/gossip/ledger/offline_writes.hpp"
 
 namespace hearsay::gossip {
 
@@ -61,7 +60,11 @@ enum class kind : char {
   own_since = 'b',
   refused = 'c',
   offline = 'd',
-  fold = 'e'
+  fold = 'e',
+  history = 'f',
+  delivered = 'g',
+  discards = 'h',
+  tidying = 'i'
 };
 
 /// The parts of a state are numbered from 0. Then come its receipts, and then the deltas that are set aside.
@@ -154,6 +157,43 @@ struct logged_batch {
   }
 };
 
+/// A process that has written before any peer could tell it of erasures. Its batches stay in the storage, so
+/// that a later process can send its writes again.
+struct offline_process {
+  std::uint64_t started = 0;  ///< by the wall clock, in milliseconds
+  std::uint64_t first = 0;    ///< the batch of its first such write
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(started, first);
+  }
+};
+
+/// The batches in which one process of this node has written to one object.
+struct run {
+  replica_id origin;
+  std::uint64_t first = 0, last = 0;
+  std::uint64_t wall = 0;  ///< at the last write, or earlier
+  bool repeated = false;   ///< true if they belong to an earlier era, and the writes were sent again
+  bool current = false;    ///< true if this process has made or repeated them
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(origin, first, last, wall, repeated);
+  }
+};
+
+/// How an object or an erased name has come about.
+struct history {
+  bytes erasure;  ///< see `object_table::entry`
+  std::vector<run> runs;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(erasure, runs);
+  }
+};
+
 /// Where an object is.
 struct place {
   std::uint64_t number = 0;  ///< in the keys of its records; 0 if it is not there
@@ -171,17 +211,21 @@ struct layout {
 
 /// What a storage contains.
 struct content {
-  std::vector<saved_version> vector;                      ///< of the last checkpoint
-  timestamp last;                                         ///< no later stamp was in use
-  timestamp accepted;                                     ///< see `stamp_check::accept`
-  causal_context unlisted;                                ///< see `gaps::unlisted` and `gaps::encode`
-  std::vector<replica_id> own_origins;                    ///< see `own_writes::origins`
-  std::map<object_key, std::uint64_t> own_since;          ///< see `object_table::entry`
-  std::map<dot, std::vector<object_key>> refused;         ///< see `recorder::note_refused`
-  std::map<replica_id, offline_writes::process> offline;  ///< see `recorder::note_offline`
+  std::vector<saved_version> vector;               ///< of the last checkpoint
+  timestamp last;                                  ///< no later stamp was in use
+  timestamp accepted;                              ///< see `stamp_check::accept`
+  causal_context unlisted;                         ///< see `gaps::unlisted` and `gaps::encode`
+  std::vector<replica_id> own_origins;             ///< see `own_writes::origins`
+  std::map<object_key, std::uint64_t> own_since;   ///< see `object_table::entry`
+  std::map<dot, std::vector<object_key>> refused;  ///< see `recorder::note_refused`
+  std::map<replica_id, offline_process> offline;   ///< see `recorder::note_offline`
   std::vector<std::pair<saved_object, std::vector<saved_part>>> objects;  ///< of the last checkpoint
   std::map<object_key, std::vector<expiry_note>> expired;  ///< entries that the parts of these objects lack
   std::map<object_key, bytes> ages;                        ///< of their tombstones; see `sweeper::saved`
+  std::set<std::pair<dot, object_key>> tidyings;           ///< see `recorder::note_tidying`
+  std::map<object_key, history> histories;                 ///< of these objects
+  std::vector<version_vector::entry> delivered;            ///< see `own_writes`
+  std::vector<std::string> discards;                       ///< see `discards::restore`
   saved_contacts contacts;                                 ///< see `recorder::save`
   std::vector<std::pair<dot, bytes>> batches;              ///< in ascending order
   std::vector<std::vector<version_vector::entry>> folds;   ///< their lists, the oldest first

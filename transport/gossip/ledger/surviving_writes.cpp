@@ -6,94 +6,171 @@
 
 namespace hearsay::gossip {
 
-// Writes outlive an erasure if this node had opened the object after it, and has only learned of it now.
-std::optional<own_updates> surviving_writes::outliving(const object_key& key, const object_table::entry& of,
-                                                       std::uint64_t era) {
-  const auto written = with_.written.objects.extract(key);
-  const object_key next{key.name, key.type, era};
-  own_updates own{.deltas = {},
-                  .whole_state = of.own_since > era_start(era),
-                  .imported = written && written.mapped().imported};
-  // This process may have removed some writes of earlier ones.
-  if (!own.whole_state && repeat_offline(key, era)) own.imported = true;
-  if (!own.whole_state && of.opened <= era_start(era)) return std::nullopt;
-  // The next holder may have continued the sums, and would send other totals under the same author.
-  if (written && with_.tickets.has_handed_on_own()) {
-    report_lost(key, era, "the node had already handed its writer id on");
-    return std::nullopt;
+surviving_writes::sight surviving_writes::sight_of(const records::run& writes, const erasure& cause) const {
+  const auto up_to = [&](std::uint64_t seen) { return sight{writes.first <= seen, writes.last <= seen}; };
+  // Where the erasure does not tell, it may have seen what any peer had, but hardly what is later by the
+  // clocks.
+  sight guess = up_to(with_.written.delivered.at(writes.origin));
+  guess.all &= writes.wall <= cause.made;
+  if (!cause.seen) return guess;
+  const auto listed = std::ranges::find(*cause.seen, writes.origin, &version_vector::entry::origin);
+  const sight told = up_to(listed != cause.seen->end() ? listed->sequence : 0);
+  // A job that only erases must not make the next `sync` of all earlier writers fail.
+  if (!cause.caught_up) return {told.some || guess.some, told.all || guess.all};
+  const bool folded =
+      with_.origins.resumed(writes.origin) != 0 || with_.origins.versions().at(writes.origin) == 0;
+  const auto may_hide_it = [&](const version_vector::entry& each) {
+    return each.is_fold() && (folded || with_.origins.reached(each.origin) == 0);
+  };
+  if (listed != cause.seen->end() || std::ranges::none_of(*cause.seen, may_hide_it)) return told;
+  // Others fold a running process only while it is cut off, so the peer that had its writes proves nothing.
+  return {guess.some, guess.all && (folded || !writes.current)};
+}
+
+// Whether a time of this node is after the erasure. 0 and 1 stand for times before all erasures.
+bool surviving_writes::is_later(std::uint64_t time, const erasure& cause) const {
+  // An erasure from the future proves a wrong clock. It must not discard the writes of all new processes.
+  const bool wrong_clock = cause.made > with_.identity.wall() && !with_.written.knows_all_eras();
+  return time > (wrong_clock ? 1 : cause.made);
+}
+
+bool surviving_writes::overrules(const std::string& name, std::uint64_t era, const erasure& cause) const {
+  const auto unseen = [&](const records::run& each) { return !sight_of(each, cause).all; };
+  const object_key own{name, 0, with_.objects.era(name)};
+  return !cause.adopts && (cause.restores || era_start(era) > with_.identity.wall()) &&
+         (with_.flushes.has_erasure(own) || std::ranges::any_of(with_.written.runs_of(own), unseen));
+}
+
+bool surviving_writes::has_erased_after(const object_key& key, const erasure& cause) const {
+  const auto is_future = [this](std::uint64_t time) {
+    return time > with_.identity.wall() +
+                      static_cast<std::uint64_t>(with_.options.max_clock_lead / std::chrono::milliseconds(1));
+  };
+  if (with_.written.knows_all_eras() || !is_future(era_start(key.era))) return false;
+  const erasure own = erasure::decode(erasure_of(with_.objects, key.name), 0);
+  return own.made >= started_ && !own.restores && (cause.made < own.made || is_future(cause.made)) &&
+         overrules(key.name, key.era, cause);
+}
+
+// Collects the deltas that outlive the erasure. Returns false if it discards some that it has not seen.
+bool surviving_writes::collect(const object_key& key, own_writes::to_object& mine, const erasure& cause,
+                               own_updates& into) const {
+  bool complete = true;
+  std::vector<records::run> repeated;
+  for (records::run each : mine.runs) {
+    if (std::exchange(each.repeated, true)) {
+      if (each.current) repeated.push_back(each);
+      continue;
+    }
+    const sight seen = sight_of(each, cause);
+    const auto process = offline_.find(each.origin);
+    const bool outlives = each.current
+                              ? into.outlive
+                              : !seen.some && process != offline_.end() && is_later(process->second, cause);
+    causal_context batches;
+    batches.insert(each.origin, {each.first, each.last});
+    auto parts = outlives ? with_.logged.parts_of(key, batches) : std::nullopt;
+    if (!parts) {
+      complete &= seen.all;
+      into.outlive &= !each.current;  // a pending total would include the discarded counts
+      continue;
+    }
+    std::ranges::move(*parts, std::back_inserter(each.current ? into.deltas : into.earlier));
+    into.imported |= !each.current;
+    into.delivered |= with_.written.delivered.at(each.origin) >= each.first;
+    each.current = true;
+    repeated.push_back(each);
   }
-  const own_writes::to_object mine = written ? written.mapped() : own_writes::to_object();
-  if (mine.has_inherited) {
-    report_lost(key, era, "the node has sent it again with the writes of earlier holders of its writer id");
-    return std::nullopt;
+  mine.runs = std::move(repeated);
+  return complete;
+}
+
+own_updates surviving_writes::outliving(const object_key& key, const object_table::entry& of,
+                                        std::uint64_t era, const erasure& cause, bool overruled) {
+  auto found = with_.written.objects.extract(key);
+  own_writes::to_object mine = found ? std::move(found.mapped()) : own_writes::to_object();
+  if (key.type == 0 || overruled) {
+    if (overruled && (found || key.type == 0)) with_.discards.add(key.name, found ? mine.last : UINT64_MAX);
+    return {};
   }
+  // Later writes of a process build on its earlier ones, so one that was seen takes all with it.
+  const auto is_seen = [&](const records::run& each) { return sight_of(each, cause).some; };
+  const auto is_own_and_seen = [&](const auto& each) { return each.current && is_seen(each); };
+  // The next holder of a ticket may have continued the sums, and would send other totals under one author.
+  const bool handed_on = !mine.runs.empty() && with_.tickets.has_handed_on_own();
+  own_updates own{.imported = mine.imported, .reused_dots = reused_dots_};
+  own.whole_state = (cause.adopts && is_in_cluster_of(cause)) ||
+                    (is_later(of.own_since, cause) && !handed_on && std::ranges::none_of(mine.runs, is_seen));
+  own.outlive = own.whole_state || (is_later(of.opened, cause) && !handed_on && !mine.resent &&
+                                    std::ranges::none_of(mine.runs, is_own_and_seen));
   if (own.whole_state) {
     for (const set_aside_delta& each : of.waiting.all())
       std::ranges::copy(each.parts.encoded, std::back_inserter(own.deltas));
-  } else if (auto updates = with_.logged.parts_of(key, mine.batches.minus(mine.imports)),
-             imports = with_.logged.parts_of(key, mine.imports);
-             updates && imports) {
-    own.deltas = std::move(*updates);
-    own.imports = std::move(*imports);
-  } else {
-    report_lost(key, era, "it had left the log by then (option log_bytes)");
+    for (records::run& each : mine.runs) each.repeated = each.current = true;
+  } else if (!collect(key, mine, cause, own)) {
+    with_.discards.add(key.name, mine.last);
   }
-  if (own.imported) with_.written.objects[next].imported = true;
-  if (of.state) {
-    repeat(next, {});  // an open object sends its writes itself
-    return own;
-  }
-  std::ranges::move(own.imports, std::back_inserter(own.deltas));
-  repeat(next, std::move(own.deltas));
-  return std::nullopt;
+  if (!own.outlive) own.deltas.clear();
+  if (!own.outlive && own.earlier.empty()) return own;
+  const object_key next{key.name, key.type, era};
+  // A further erasure may have seen these writes in their first batches.
+  if (!mine.runs.empty())
+    with_.written.objects[next] = {.runs = std::move(mine.runs), .imported = own.imported};
+  // An open object sends its writes itself, but it may be busy until after a crash.
+  if (!of.state) std::ranges::move(own.deltas, std::back_inserter(own.earlier));
+  repeat(next, own.earlier);
+  return own;
 }
 
-void surviving_writes::report_lost(const object_key& key, std::uint64_t era, const std::string& reason) {
-  const std::string why = "it was made before this node learned of an earlier erasure, and " + reason;
-  with_.events.add(event_kind::updates_lost, {}, key.name, "an update of this node is lost: " + why);
-  with_.own.note_unsent({key.name, 0, era}, why);
+// False for a machine of the old cluster, which has missed the erasure that an import has adopted.
+bool surviving_writes::is_in_cluster_of(const erasure& adoption) const {
+  const auto is_shared = [this](const version_vector::entry& each) {
+    return each.origin == with_.identity.id() || stored_origins_.contains(each.origin);
+  };
+  return (stored_origins_.empty() && started_ > adoption.made) || !adoption.seen ||
+         std::ranges::any_of(*adoption.seen, is_shared);
 }
 
 bool surviving_writes::needs_eras(instant now) {
   // The batches of peers could push the writes out of a log that is small, or almost full.
   const bool roomy = with_.log.floor(with_.identity.id()) == 0 &&
                      with_.log.size_bytes() + with_.options.wire.frame_bytes < with_.options.log_bytes / 2;
-  if ((with_.notes.has_peer_data() || !with_.recorder) && roomy) return false;
-  if (with_.written.objects.empty()) with_.own.flush(now);
-  return !with_.written.objects.empty();
+  if ((with_.written.has_peer_data() || !with_.recorder) && roomy) return false;
+  if (with_.written.number == 1) with_.own.flush(now);
+  return with_.written.number != 1 || has_own_objects_;
 }
 
-void surviving_writes::restore(offline_writes saved) {
-  offline_ = std::move(saved);
-  std::vector<object_key> erased;
-  for (const auto& [key, parts] : offline_.objects()) {
-    if (key.era < with_.objects.era(key.name)) {
-      erased.push_back(key);
-    } else if (key.type != 0) {
-      with_.written.objects[key].last = ++with_.written.number;  // `stop` owes them
+void surviving_writes::restore(const records::content& found,
+                               std::map<object_key, own_writes::to_object> written) {
+  for (const auto& [origin, sequence] : with_.origins.versions().entries()) stored_origins_.insert(origin);
+  for (const auto& [origin, process] : found.offline)
+    offline_[origin] = std::min(process.started, with_.identity.wall());
+  for (const auto& [key, time] : found.own_since) {
+    if (with_.objects.find(key) == nullptr) continue;
+    with_.objects.at(key).own_since = time;
+    written[key];
+    has_own_objects_ = true;
+  }
+  for (auto& [key, mine] : written) {
+    const std::uint64_t era = with_.objects.era(key.name);
+    const auto is_offline = [this](const records::run& each) { return offline_.contains(each.origin); };
+    if (with_.objects.find(key) != nullptr) {
+      if (std::ranges::any_of(mine.runs, is_offline)) mine.last = ++with_.written.number;  // `stop` owes them
+      own_writes::to_object& known = with_.written.objects[key];
+      known.last = std::max(known.last, mine.last);
+      known.runs.insert(known.runs.begin(), mine.runs.begin(), mine.runs.end());
+    } else if (key.type != 0 && key.era < era && !written.contains({key.name, 0, era})) {
+      // The last process has learned of this erasure, but may have crashed before it had repeated everything.
+      own_updates own;
+      collect(key, mine, erasure::decode(erasure_of(with_.objects, key.name), era), own);
+      if (!own.earlier.empty()) repeat({key.name, key.type, era}, std::move(own.earlier));
     }
   }
-  // The last process has learned of these erasures, but may have crashed before it had repeated everything.
-  for (const object_key& key : erased) repeat_offline(key, with_.objects.era(key.name));
 }
 
 void surviving_writes::repeat(const object_key& key, std::vector<bytes> deltas) {
   std::vector<object_delta>& parts = to_repeat_.emplace_back();
   for (bytes& each : deltas) parts.push_back({key, with_.objects.type_name(key.type), std::move(each)});
-}
-
-// Returns true if some writes of earlier processes outlive the erasure.
-bool surviving_writes::repeat_offline(const object_key& key, std::uint64_t era) {
-  if (key.type != 0 && offline_.lost_since(era)) {
-    with_.events.add(
-        event_kind::updates_lost, {}, key.name,
-        "earlier processes of this node did not know that the object was erased. Any updates that "
-        "they made to it may be lost, because they wrote too much while offline (option log_bytes)");
-  }
-  std::vector<bytes> deltas = offline_.take(key, era);
-  if (deltas.empty()) return false;
-  repeat({key.name, key.type, era}, std::move(deltas));
-  return true;
 }
 
 }  // namespace hearsay::gossip

@@ -27,10 +27,11 @@ std::vector<batch> make_batches(std::vector<object_delta> parts, const options& 
   std::vector<batch> made;
   std::size_t in_batch = 0, in_train = 0;
   bool split = false;
+  const bool restores = !parts.empty() && parts.front().object.type == 0;
   for (object_delta& each : parts) {
     const std::size_t size = size_in_batch(each);
     if (made.empty() || in_batch + size > limits.flush_bytes) {
-      const bool same_train = !made.empty() && in_train + size <= train_bytes(limits);
+      const bool same_train = !made.empty() && (restores || in_train + size <= train_bytes(limits));
       split |= !made.empty() && !same_train;
       if (same_train) made.back().train |= batch::more_follows;
       made.emplace_back().train = same_train ? batch::continues : 0;

@@ -65,6 +65,7 @@ bool object_state::update_itself(hearsay::detail::function_ref<void(any_value&)>
   });
   if (delta->is_bottom()) return false;
   ++version_;
+  wrote_itself_ = true;
   pending_.add(*delta);
   return true;
 }
@@ -94,6 +95,7 @@ void object_state::allow_repairs(bool allowed) {
 }
 
 void object_state::answer_with(const any_value& delta) {
+  wrote_itself_ = true;
   answers_ ? answers_->merge(delta) : void(answers_ = delta.copy());
 }
 
@@ -144,7 +146,11 @@ void object_state::merge_arriving(std::size_t budget) {
     const arriving_part next = std::move(arriving_.front());
     arriving_.pop_front();
     try {
-      if (next.part) {
+      if (replaced_) {
+        spent_ += next.part->size;
+        ++version_;
+        state_.merge(*next.part);
+      } else if (next.part) {
         if (repairs_ && next.is_first) rescued_ = find_rescue(next), unresolved_ = {};
         if (cursor all; repairs_) next.part->add_events(all, unresolved_);
         spent_ += next.part->size;
@@ -159,6 +165,7 @@ void object_state::merge_arriving(std::size_t budget) {
       outcome_.error = describe(std::current_exception());
       arriving_.clear();
     }
+    if (replaced_ && (next.is_last || arriving_.empty())) end_restart();
   }
   spent_ = arriving_.empty() ? 0 : spent_ - budget;
   if (arriving_.empty()) expire_entries(wall_);
@@ -192,17 +199,26 @@ bool object_state::knows(const any_value& delta) const {
 bool object_state::empty() const { return state_.is_bottom(); }
 bool object_state::has_pending() const { return has_recent() || !noted_.empty() || !pending_.empty(); }
 
-void object_state::restart(any_value& fresh) {
+void object_state::restart(any_value& fresh, const decoded_parts& content) {
   assert(arriving_.empty() && "nobody may see half a delta");
-  const value_ptr before = state_.blank();
-  before->move_from(state_);
+  replaced_ = state_.blank();
+  replaced_->move_from(state_);
   state_.move_from(fresh);
   ++version_;
   expired_ = {};
   receipts_.clear();
   sweeper_ = {};
   answers_.reset();
+  wrote_itself_ = false;
   outcome_.changed = true;
+  add_all_to_pending();
+  // An object that was empty may stay so until the engine merges the content as a delta.
+  if (content.empty() || replaced_->is_bottom()) return end_restart();
+  for (const auto& each : content) arriving_.push_back({.part = each, .is_last = &each == &content.back()});
+}
+
+void object_state::end_restart() {
+  const value_ptr before = std::move(replaced_);
   if (!before->is_bottom() || !state_.is_bottom()) listeners_.restart(state_.address(), before->address());
 }
 

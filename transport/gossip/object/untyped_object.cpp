@@ -9,21 +9,58 @@
 namespace hearsay::gossip {
 namespace {
 
-void add_derived_writers(const any_value& of, bool rescuing, std::vector<replica_id>& to) {
-  using hearsay::detail::derivation;
+causal_context events_of(const any_value& value) {
   causal_context events;
-  for (cursor at; (of.type().sums || of.type().repairs) && !at.end;) of.add_events(at, events);
-  events.for_each_replica([&](replica_id by) {
+  for (cursor at; !at.end;) value.add_events(at, events);
+  return events;
+}
+
+// The rescues that merges have caused are left out, since they concern content that is erased.
+void add_derived_writers(const any_value& of, std::vector<replica_id>& to) {
+  using hearsay::detail::derivation;
+  if (!of.type().sums && !of.type().repairs) return;
+  events_of(of).for_each_replica([&](replica_id by) {
     const derivation found = hearsay::detail::derivation_of(by);
-    if (found != derivation::none && (found == derivation::rescue) == rescuing) to.push_back(by);
+    if (found != derivation::none && found != derivation::rescue) to.push_back(by);
   });
 }
 
-void keep_written_by(any_value& value, const std::vector<replica_id>& writers) {
-  const value_ptr all = value.blank(), events = value.blank();
-  all->move_from(value);
-  value.assign(*events);
-  for (const replica_id each : writers) all->written_by(each, *events), value.merge(*events);
+value_ptr written_by(const any_value& all, const std::vector<replica_id>& writers) {
+  value_ptr found = all.blank();
+  const value_ptr events = all.blank();
+  for (const replica_id each : writers) {
+    all.written_by(each, *events);
+    found->merge(*events);
+  }
+  return found;
+}
+
+value_ptr joined(const any_value& first, const decoded_parts& more) {
+  value_ptr all = first.copy();
+  for (const auto& each : more) all->merge(*each);
+  return all;
+}
+
+bool has_totals(any_value& of, const std::vector<replica_id>& writers) {
+  bool found = false;
+  for (const replica_id each : writers)
+    of.for_each_total(each, [&](std::uint64_t, const std::uint64_t& amount) { found |= amount != 0; });
+  return found;
+}
+
+// Other nodes may have removed or replaced some of the writes before a late erasure has arrived.
+void add_changes_from(const any_value& state, any_value& writes) {
+  const value_ptr current = state.blank();
+  state.overlap(writes, *current);
+  writes.merge(*current);
+  const causal_context events = events_of(writes);
+  // A part would also contain all content that has no dots.
+  if (events.empty() || !written_by(state, {replica_id{}})->is_bottom()) return;
+  const causal_context others = events_of(state).minus(events);
+  for (cursor at; !at.end;) {
+    state.part(at, 1 << 20, others, *current);
+    writes.merge(*current);
+  }
 }
 
 }  // namespace
@@ -55,7 +92,7 @@ object::turn object::try_turn(purpose wanted) {
   const bool used = holders_++ != 0;  // by this thread, further up the stack
   turn mine(this);
   if (used) return nullptr;
-  if (ordered_) catch_up();
+  carry_out_orders();
   return wanted == purpose::merge || arriving_.empty() ? std::move(mine) : nullptr;
 }
 
@@ -121,41 +158,56 @@ pending_updates object::take_pending() {
   return std::exchange(pending_, {});
 }
 
-void object::erase(std::uint64_t era, std::optional<own_updates> own) {
+void object::erase(std::uint64_t era, std::optional<own_updates> own, decoded_parts content) {
   key_.era = era;
-  order([this, era, own = std::move(own)] {
+  order([this, era, own = std::move(own), content = std::move(content)] {
     gather();
-    const value_ptr kept = state_.blank();
-    if (own) {
-      if (own->whole_state) add_all_to_pending();
-      for (const bytes& each : own->deltas) kept->merge(*state_.parse(each, most_));
-      pending_.merge_into(*kept);
-    }
-    if (own && !own->whole_state) {
-      const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*kept) : nullptr;
-      std::vector<replica_id> writers = authors_.used();
-      std::ranges::copy(authors_.continued(), std::back_inserter(writers));
-      // The rescues that merges have caused concern the content that is erased now.
-      add_derived_writers(*kept, false, writers);
-      inherited_.subtract_from(*kept);
-      if (rescued) add_derived_writers(*rescued, true, writers), kept->merge(*rescued);
-      // An import can bring back the events of other writers, and nodes before version 0.4 use their dots
-      // again. Removals of their old events would hit those.
-      if (!own->imported) keep_written_by(*kept, writers);
-    }
-    if (own) {
-      for (const bytes& each : own->imports) kept->merge(*state_.parse(each, most_));
-    }
+    const bool updated = pending_.updates != 0 && !pending_.empty();
+    const bool has_writes =
+        own && own->outlive && (updated || own->whole_state || !own->deltas.empty() || !own->earlier.empty());
+    const value_ptr kept = has_writes ? outliving(*own, content) : nullptr;
+    // No erasure has seen an update that is in no batch yet.
+    const bool discarded = pending_.discarded || (!kept && (has_writes || (updated && own)));
+    const bool in_no_batch = pending_.discarded_pending || (discarded && updated);
     pending_ = {};
-    inherited_ = {};
-    authors_.begin_era(era, own.has_value());
-    restart(*kept);
-    add_all_to_pending();
+    pending_.discarded = discarded;
+    pending_.discarded_pending = in_no_batch;
+    authors_.begin_era(era, kept != nullptr);
+    restart(kept ? *kept : *state_.blank(), content);
+    pending_.updates = pending_.empty() ? 0 : 1;
   });
 }
 
+// Returns the writes that outlive an erasure, or null if they cannot be separated from what is erased.
+value_ptr object::outliving(const own_updates& own, const decoded_parts& content) {
+  value_ptr kept = state_.blank();
+  if (own.whole_state) add_all_to_pending();
+  for (const bytes& each : own.deltas) kept->merge(*state_.parse(each, most_));
+  pending_.merge_into(*kept);
+  if (own.whole_state) return kept;
+  // A total under the id of a ticket includes what the earlier holders have counted.
+  if (has_totals(*kept, authors_.continued())) return nullptr;
+  for (const bytes& each : own.earlier) kept->merge(*state_.parse(each, most_));
+  if (own.delivered) add_changes_from(state_, *kept);
+  const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;
+  // The removals of a sweep or a repair would hit what a restore or an import brings back.
+  if ((wrote_itself_ || own.reused_dots) && !own.imported) {
+    std::vector<replica_id> writers = authors_.used();
+    std::ranges::copy(authors_.continued(), std::back_inserter(writers));
+    add_derived_writers(*kept, writers);
+    const value_ptr all = std::exchange(kept, written_by(*kept, writers));
+    // The program's removals are gone with them, which matters only if there is something to remove.
+    if (!content.empty()) pending_.discarded |= joined(*kept, content)->merge_news(*all);
+  }
+  if (rescued) kept->merge(*rescued);
+  return kept;
+}
+
 void object::resend() {
-  order([this] { add_all_to_pending(); });
+  order([this] {
+    wrote_itself_ = true;
+    add_all_to_pending();
+  });
 }
 
 bool object::retire(replica_id writer, replica_id heir) {
@@ -182,12 +234,6 @@ bool object::retire_ticket(replica_id ticket) {
   return true;
 }
 
-void object::note_inherited(replica_id author) {
-  // An outer update may have lent a value of the state to the program.
-  const value_ptr copy = updating_ != 0 ? state_.copy() : nullptr;
-  inherited_.note(copy ? *copy : state_, author);
-}
-
 void object::add_last_receipt(const causal_context& receipt) {
   if (receipt.empty()) return;
   pending_.receipt.merge(receipt);
@@ -202,10 +248,14 @@ void object::order(std::function<void()> work) {
   static_cast<void>(try_turn());  // carries it out, unless the program uses the object
 }
 
-// Finishes the merge that is under way, and carries out the orders.
 void object::catch_up() {
+  carry_out_orders();
   merge_arriving(all_at_once);
+}
+
+void object::carry_out_orders() {
   while (ordered_) {
+    merge_arriving(all_at_once);
     std::function<void()> next;
     with_orders([&] { next = orders_.front(); });
     try {

@@ -54,7 +54,11 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
 }
 
 std::uint64_t catching_up::show(const version_vector::entry& batches, replica_id via) {
-  if (done_) return visible(with_.origins, with_.postponed.waiting_for_program(), batches.origin);
+  if (done_) {
+    const std::uint64_t merged =
+        visible(with_.origins, with_.postponed.waiting_for_program(), batches.origin);
+    return with_.gaps.awaits_erasure() ? with_.gaps.complete_up_to(batches.origin, merged) : merged;
+  }
   const auto listed = std::ranges::find(goal_, batches.origin, &version_vector::entry::origin);
   version_vector::entry& wanted = listed != goal_.end() ? *listed : goal_.emplace_back(batches);
   wanted.sequence = std::max(wanted.sequence, batches.sequence);
@@ -70,13 +74,14 @@ void catching_up::check() {
   const auto refused = [this](const auto& each) {
     // An object may not fit until the program opens it.
     const object_table::entry* const entry = with_.objects.find(each.first);
-    if (role_rules(with_.options).opens_after_catching_up && (entry == nullptr || !entry->state))
+    if (role_rules(with_.options).opens_after_catching_up && (entry == nullptr || !entry->state) &&
+        each.second.cause != gap_cause::early)
       return false;
     return !each.second.shared_by_peer &&
            (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
   };
   done_ = goal_.empty() && std::ranges::none_of(with_.gaps.all(), refused);
-  if (done_) with_.notes.eras_known(true), promised_.clear();
+  if (done_) with_.written.eras_known(true), promised_.clear();
 }
 
 }  // namespace hearsay::gossip

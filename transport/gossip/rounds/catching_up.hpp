@@ -11,8 +11,8 @@
 #include <hearsay/gossip/options.hpp>
 
 #include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
-#include "transport/gossip/ledger/write_notes.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -26,13 +26,13 @@ class catching_up {
     const gossip::origins& origins;
     const object_table& objects;
     const gossip::gaps& gaps;
-    write_notes& notes;
+    own_writes& written;
     const postponed_deltas& postponed;
     peer_table& peers;
   };
 
   explicit catching_up(const needs& with) : with_(with), done_(role_rules(with.options).starts_caught_up) {
-    if (done_) with_.notes.eras_known(true);
+    if (done_) with_.written.eras_known(true);
   }
 
   /// Notes the entries in which the version vector of a peer may differ from this node's.

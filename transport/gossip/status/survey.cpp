@@ -65,6 +65,14 @@ bool survey::awaits_answers() const {
   });
 }
 
+const char* survey::doubt() const {
+  if (awaits_answers()) return "a peer does not answer";
+  const auto is_older = [this](replica_id who) {
+    return with_.peers.find(who) != nullptr && of(who).release < 5'000;
+  };
+  return std::ranges::any_of(last_asked_, is_older) ? "a peer is older than version 0.5" : nullptr;
+}
+
 hello survey::on_hello(const peer& from, const hello& body, instant now) {
   hello answer{.endpoint = with_.options.endpoint, .answer = true};
   const std::uint64_t wall = with_.identity.wall();

@@ -67,6 +67,8 @@ class survey {
   void ask(instant now);
   /// True while a peer that `ask` has just chosen has not answered.
   bool awaits_answers() const;
+  /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
+  const char* doubt() const;
   /// Takes a hello. Returns the one that answers it.
   hello on_hello(const peer& from, const hello& body, instant now);
   /// Takes the entries in which the version vector of a peer may differ from this node's.

@@ -22,6 +22,7 @@ enum class gap_cause : std::uint8_t {
   locked,            ///< a program kept the object locked during a comparison
   expired_early,     ///< a wrong clock has ended entries
   inherited,         ///< the peer or the storage from which the object came lacked them
+  early,             ///< they belong to a later era, whose erasure has not arrived
 };
 /// Describes the cause and the remedy.
 std::string_view to_string(gap_cause) noexcept;
@@ -37,6 +38,9 @@ struct gap {
   gap_cause cause = gap_cause::inherited;  ///< the latest one
   instant since{0};                        ///< when the gap or its doubt began
   bool shared_by_peer = false;             ///< true if a peer has lacked all these batches, too
+
+  /// The later era for whose erasure the object waits, or 0. A reserved batch stands for it.
+  std::uint64_t awaited_era() const;
 };
 
 /// Knows what each object lacks. Acknowledgements, repairs, exports, events and `engine::health` follow from
@@ -63,6 +67,10 @@ class gaps {
   void add(const object_key& key, const causal_context& batches, gap_cause why, instant now);
   /// The same for one batch.
   void add(const object_key& key, dot batch, gap_cause why, instant now);
+  /// Notes that an object waits for the erasure that begins an era. With 0, it waits no longer.
+  void await(const object_key& key, std::uint64_t era, instant now);
+  /// Since when some object has waited for an erasure. O(gaps).
+  std::optional<instant> awaits_erasure() const;
   /// Notes that an object has these batches.
   void close(const object_key& key, const causal_context& batches);
   /// Makes each object that lacks some of the batches `from` lack all of `to`.

@@ -46,6 +46,7 @@ class object_table {
     bytes ages{};                        ///< likewise; see `sweeper::saved`
     std::size_t wasted = 0;              ///< see `object_state::swept`
     std::uint64_t generation = 0;        ///< of an erased name: see `authors::unused`
+    bytes erasure{};                     ///< of an erased name: the encoded `gossip::erasure`, if it is known
     bool merging = false;                ///< true while the object has parts that it has not merged yet
     usage_record usage{};                ///< for the status
 

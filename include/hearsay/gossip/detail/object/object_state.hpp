@@ -177,8 +177,9 @@ class object_state {
   void merge_arriving(std::size_t budget);
   /// Takes over `options::keep_removals`.
   void keep_removals_for(duration time);
-  /// Begins a new era with another state.
-  void restart(any_value& fresh);
+  /// Begins a new era with another state, which the next flush sends. Listeners hear of it once `content` is
+  /// merged, too.
+  void restart(any_value& fresh, const decoded_parts& content);
   /// Schedules the whole state for the next flush.
   void add_all_to_pending();
 
@@ -197,8 +198,9 @@ class object_state {
   inboxes listeners_;
   receipts receipts_;
   gossip::authors authors_;
-  bool rescues_ = false;  // see `options::repair_merges`
-  bool repairs_ = false;  // see `allow_repairs`
+  bool rescues_ = false;       // see `options::repair_merges`
+  bool repairs_ = false;       // see `allow_repairs`
+  bool wrote_itself_ = false;  // some deltas of this era are no updates of the program
 
  private:
   // Calls `make(changes)`, which changes the state for another node or for a deadline.
@@ -206,6 +208,7 @@ class object_state {
   void merge_part(any_value& part, bool with_receipt);
   value_ptr find_rescue(const arriving_part& first) const;
   void repair();
+  void end_restart();
   void answer_with(const any_value& delta);
   void expire_entries(std::uint64_t wall);
   merged take_outcome();
@@ -219,6 +222,7 @@ class object_state {
   duration keep_removals_{0};
   std::size_t wasted_ = 0;     // see `swept`
   value_ptr answers_;          // what merges have made this node write, until it is pending; or null
+  value_ptr replaced_;         // the state before a restart whose content is still being merged, or null
   value_ptr rescued_;          // the answer to the delta that is being merged, or null
   causal_context unresolved_;  // the events of its parts so far
 };

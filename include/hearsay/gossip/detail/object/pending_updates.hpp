@@ -21,12 +21,14 @@ struct pending_updates {
   std::vector<encoded> deltas;  ///< the encoded deltas
   /// Why an element could not be encoded. It is left out, and stays on this node.
   std::string failure;
-  value_ptr joined;           ///< the join of the deltas that are not encoded yet, or null
-  causal_context receipt;     ///< for `joined`
-  std::size_t written = 0;    ///< about how many bytes the mutators have written since the last `encode`
-  std::size_t next_look = 0;  ///< the value of `written` at which to check whether they fill a batch
-  std::size_t updates = 0;    ///< how many updates there were
-  bool whole_state = false;   ///< true if `joined` has more than these updates have written
+  value_ptr joined;                ///< the join of the deltas that are not encoded yet, or null
+  causal_context receipt;          ///< for `joined`
+  std::size_t written = 0;         ///< about how many bytes the mutators have written since the last `encode`
+  std::size_t next_look = 0;       ///< the value of `written` at which to check whether they fill a batch
+  std::size_t updates = 0;         ///< how many updates there were
+  bool whole_state = false;        ///< true if `joined` has more than these updates have written
+  bool discarded = false;          ///< true if an erasure has discarded an update, wholly or in part
+  bool discarded_pending = false;  ///< true if that update was in no batch yet
 
   /// True if there is nothing to flush.
   bool empty() const { return !joined && deltas.empty() && failure.empty(); }

@@ -16,19 +16,21 @@
 
 #include <hearsay/crdt/detail/sendable.hpp>
 #include <hearsay/crdt/replica.hpp>
-#include <hearsay/gossip/detail/object/inherited_totals.hpp>
 #include <hearsay/gossip/detail/object/object_state.hpp>
 #include <hearsay/gossip/object_key.hpp>
 #include <hearsay/gossip/options.hpp>
 
 namespace hearsay::gossip {
 
-/// What a node has written to an object that it opened after an erasure, before it learned of the erasure.
+/// What a node has written to an object before it learned that another node has erased it.
 struct own_updates {
-  std::vector<bytes> deltas;     ///< the encoded deltas that it has flushed
-  std::vector<bytes> imports{};  ///< those that it has taken over from an export or an earlier process
-  bool whole_state = false;      ///< true if the state contains nothing else, so that `deltas` are not needed
+  bool outlive = false;          ///< false if the updates of this process are discarded
+  std::vector<bytes> deltas{};   ///< the encoded deltas that this process has flushed
+  std::vector<bytes> earlier{};  ///< those of earlier processes, which the engine sends again
+  bool whole_state = false;      ///< true if the whole state remains
   bool imported = false;         ///< true if events of other writers outlive the erasure, too
+  bool delivered = false;        ///< true if other nodes may have changed what the deltas have written
+  bool reused_dots = false;      ///< true if some node may use its dots again in the new era
 };
 
 /// A replicated object, without its type and its mutex, which `replicated` adds. It decides whose turn
@@ -122,9 +124,10 @@ class object : protected object_state {
   /// The next thread that locks the object first carries out all orders, whether it belongs to the engine or
   /// to the program.
   /// @{
-  /// Removes the content and begins a new era. With `own`, these deltas and the updates that wait for
-  /// a flush remain, and the next flush sends all of them.
-  void erase(std::uint64_t era, std::optional<own_updates> own = {});
+  /// Removes the content and begins a new era. `own` is nothing for an erasure on this node. The next flush
+  /// sends the updates that outlive it, or reports that pending ones are discarded. After a restore, readers
+  /// and listeners see the object only with its new `content`.
+  void erase(std::uint64_t era, std::optional<own_updates> own = {}, decoded_parts content = {});
   /// Schedules the whole state for the next flush.
   void resend();
   /// Transfers the rights of a writer to `heir`, unless that is 0, and issues the writer's last receipt. The
@@ -187,13 +190,6 @@ class object : protected object_state {
   }
   /// True if the next thread that locks the object will change it.
   bool has_orders() const { return ordered_; }
-  /// Returns the author for an update of a node's replica; see `authors::use`.
-  replica_id use_author(const replica& writer) {
-    const std::size_t before = authors_.continued().size();
-    const replica_id author = authors_.use(writer);
-    if (authors_.continued().size() != before) note_inherited(author);
-    return author;
-  }
   /// Begins the receipts of another writer, before its first update.
   void begin_writer(replica& writer);
   /// Encodes the delta if it is `full`, and wakes the listeners. Sets `failure` if it is null and a listener
@@ -212,7 +208,8 @@ class object : protected object_state {
   pending_updates take_pending();
 
   void catch_up();
-  void note_inherited(replica_id author);
+  void carry_out_orders();
+  value_ptr outliving(const own_updates& own, const decoded_parts& content);
   void add_last_receipt(const causal_context& receipt);
   void order(std::function<void()> work);
   void with_orders(hearsay::detail::function_ref<void()> use);
@@ -220,7 +217,6 @@ class object : protected object_state {
   std::string type_name_;
   bool has_ttls_;
   wire::limits wire_ = wire::limits::none();  // see `options::wire`
-  inherited_totals inherited_;
   tied_objects ties_;
   std::atomic<bool> tied_ = false;  // `ties_` is not empty
   std::atomic<bool> flush_waits_ = false;
