@@ -74,7 +74,7 @@ void cluster::put_back(process& at, const backup& copied) {
 }
 
 deployment::confirmation cluster::wait_for_copies(process& at, std::size_t wanted) {
-  return [this, &at, wanted, count = at.node->sync(wanted, now())]() -> std::optional<promise> {
+  return [this, &at, wanted, count = at.node->count_copies(wanted, now())]() -> std::optional<promise> {
     if (!count->enough) return std::nullopt;
     for (const process& each : processes) {
       if (each.node != nullptr) keepers_[each.node->self().id()] = each.keeper();  // it may have a new id
@@ -147,7 +147,7 @@ void cluster::stop(process& at) {
   at.node->stop(timeout, now(), at.disk == 0);
   await(at, "stop", [this, &at, call] {
     if (!at.node->stopped()) return false;
-    const bool silent = at.node->close(now()).empty() && at.node->can_save();
+    const bool silent = at.node->close(now()).empty();
     note(at.name, silent ? "has stopped" : "logs a loss");
     // A peer may have shown the updates at any time, and before it had saved them.
     if (silent)
@@ -171,6 +171,7 @@ void cluster::recover(const backup& file) {
   for (process& each : processes) replace(each, each.lasting && each.disk != 0);
   heal();
   process& at = console();
+  await_health();
   for (const subject& each : subjects) import(at, each, file, false);
   await_health();
   await_silence();
@@ -242,8 +243,6 @@ std::string cluster::trouble() {
       std::ranges::count_if(processes, [](const process& each) { return each.node != nullptr; });
   for (process& each : processes) {
     if (each.node == nullptr) continue;
-    // It has told its user that an update is lost, and says so until its end.
-    if (!each.node->can_save()) start(each);
     if (running > 1 && !each.node->caught_up()) return each.name + " has not caught up";
     std::vector<std::string> members;
     for (const auto& [id, member] : each.node->members())

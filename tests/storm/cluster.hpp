@@ -90,7 +90,6 @@ class cluster : public deployment {
   copies disks_;                                      // likewise
   std::map<std::size_t, moment> departures_;          // the last `leave` of each lasting node
   std::optional<backup> old_disk_, export_;
-  bool erased_before_export_ = false;
 };
 
 }  // namespace storm

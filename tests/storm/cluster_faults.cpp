@@ -81,7 +81,7 @@ void cluster::disturb() {
       note("the network", "loses frames");
       return lose_frames(0.1);
     case 6:
-      if (at.disk != 0 && !(has_open_erasure && avoids("late_erasure"))) old_disk_ = copy_disk(at);
+      if (at.disk != 0) old_disk_ = copy_disk(at);
       return;
     case 7:
       note("the nodes", "get the time to forget folded origins");
@@ -185,7 +185,6 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (destroys && (!export_ || draw.one_in(2))) {
     export_ = export_from(processes.front());
     require(export_.has_value(), "an export fails in a healthy cluster");
-    erased_before_export_ = has_erased;
   }
   if (draw.one_in(8)) export_at_new_node();
   process& one = any_lasting();
@@ -224,12 +223,10 @@ void cluster::operate(const std::function<void()>& meanwhile) {
       return start(one);
     default: {
       const backup old_machine = copy_disk(processes.front());
-      const bool had_imported = counts.contains("imports");
       old_disk_.reset();
       recover(*export_);
       meanwhile();
-      const bool meets_other_era = erased_before_export_ || counts.contains("restores") || had_imported;
-      if (lasting_ == 1 || (meets_other_era && avoids("old_machine_after_erasure"))) return;
+      if (lasting_ == 1) return;
       note("an old machine", "returns");
       put_back(processes.at(lasting_ - 1), old_machine);
       settle();

@@ -83,14 +83,12 @@ std::vector<subject*> deployment::to_check(const std::string& space) {
 void deployment::on_start(process& at, gossip::engine& node) {
   at.node = &node;
   at.memory = judge.new_copy();
-  at.started = node.self().time().wall();
   note(at.name, "starts",
        fmt::format("as {}, memory {}, disk {}{}", node.self().id(), at.memory, at.disk,
                    at.opens ? "" : ", without users"));
 }
 
 void deployment::on_end(process& at) {
-  if (!at.node->can_save()) judge.refuse(at.memory, at.disk);
   judge.lose(std::exchange(at.memory, 0));
   at.handles.clear();
   at.node = nullptr;
@@ -140,7 +138,6 @@ moment deployment::drop(process& at, const subject& which) {
   const view seen = read(at, which);
   note(at.name, "drops", fmt::format("{} with {}", which.name, seen));
   at.node->erase(which.name, now());
-  has_erased = has_open_erasure = true;
   return judge.did(at.memory, at.disk, which.label(),
                    {.removes = {seen.begin(), seen.end()}, .erases = true});
 }
@@ -158,22 +155,37 @@ moment deployment::import(process& at, const subject& which, const backup& from,
     std::ranges::set_difference(read(at, which), content, std::inserter(made.removes, made.removes.end()));
   if (!import_at(*at.node, which, from.content, restores, now())) return 0;
   note(at.name, restores ? "restores" : "imports", fmt::format("{} with {}", which.name, content));
-  if (restores) has_erased = has_open_erasure = true;
   return judge.did(at.memory, at.disk, which.label(), std::move(made));
+}
+
+// The call of a program throws then. Only the objects that the error names may lack earlier changes.
+bool deployment::has_discarded(process& at, const gossip::wait_start& since) {
+  const std::string error = at.node->take_discarded(since);
+  for (const subject* each : subjects_of(at.space)) {
+    if (error.find("'" + each->name + "'") == std::string::npos) continue;
+    note(at.name, "reports discarded updates", each->name);
+    judge.refuse(at.memory, at.disk, each->label());
+  }
+  return !error.empty();
 }
 
 std::shared_ptr<std::optional<promise>> deployment::begin_sync(process& at, std::size_t wanted) {
   note(at.name, "calls sync", wanted == majority ? "for a majority" : fmt::format("for {}", wanted));
   auto result = std::make_shared<std::optional<promise>>();
-  await(at, "sync", [this, &at, result, call = judge.now(), look = wait_for_copies(at, wanted)] {
-    *result = look();
-    // The call of a program throws then.
-    if (!*result) return !at.node->can_save();
-    note(at.name, "has copies", fmt::format("{}", (*result)->of));
-    judge.confirm(at.memory, at.disk, call, **result);
-    on_synced(at);
-    return true;
-  });
+  await(at, "sync",
+        [this, &at, result, call = judge.now(), start = at.node->start_wait(now()),
+         look = wait_for_copies(at, wanted)] {
+          *result = look();
+          if (!*result) return false;
+          if (has_discarded(at, start)) {
+            result->reset();
+            return true;
+          }
+          note(at.name, "has copies", fmt::format("{}", (*result)->of));
+          judge.confirm(at.memory, at.disk, call, **result);
+          on_synced(at);
+          return true;
+        });
   return result;
 }
 
@@ -251,6 +263,7 @@ void deployment::settle() {
   }
   await_health();
   for (process* each : active()) {
+    has_discarded(*each, each->node->start_wait(now()));  // so that the next waits succeed
     if (const std::size_t most = most_copies(*each); most != 0) {
       begin_sync(*each, most);
       begin_sync(*each, majority);
@@ -277,7 +290,7 @@ void deployment::settle() {
                  lasting_copies(object.space));
   }
   check_disks();
-  has_empty_node = has_open_erasure = false;
+  has_empty_node = false;
 }
 
 }  // namespace storm

@@ -45,7 +45,6 @@ struct process {
 
   gossip::engine* node = nullptr;  ///< null between two processes
   copy memory = 0;                 ///< also the moment of its start
-  std::uint64_t started = 0;       ///< by its own clock
   bool ending = false;
   std::map<std::string, handle> handles{};
 
@@ -139,8 +138,6 @@ class deployment {
   bool avoids_known_faults = false;  ///< true in a storm, false in a scene
   bool destroys = true;              ///< false if no disk is ever lost, and no object is erased
   bool has_empty_node = false;       ///< a node has begun empty or with an old disk since the last `settle`
-  bool has_erased = false;
-  bool has_open_erasure = false;  ///< one since the last `settle`, which may still be lost
   std::vector<std::string> story;
   tally counts;
 
@@ -178,6 +175,7 @@ class deployment {
   virtual bool must_agree(process&) { return true; }
 
  private:
+  bool has_discarded(process& at, const gossip::wait_start& since);
   struct wait {
     process* of;
     copy memory;

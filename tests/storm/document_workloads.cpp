@@ -155,8 +155,6 @@ class records_workload final : public workload {
       require_whole(read(each).size() == 3 && each.value("votes", 0) == votes, each);
   }
 
-  bool counts() const override { return true; }
-
  private:
   static constexpr int votes = 10;
   struct step {
@@ -232,7 +230,6 @@ class saved_state_workload final : public workload {
   void check_whole(const json& value) const override {
     for (const json& item : value.value("items", json::array())) require_whole(item.size() == 3, item);
   }
-  bool counts() const override { return true; }
 
  private:
   change save(const turn& at, const std::function<void(json&, change&)>& edit) {
@@ -240,8 +237,7 @@ class saved_state_workload final : public workload {
     at.apply(R"({"do": "set_default", "path": "/note", "value": "", "as": {"": "text"}})"_json);
     at.apply(R"({"do": "set_default", "path": "/saves", "value": 0, "as": {"": "counter"}})"_json);
     const bool from_old_copy = at.draw.one_in(3);
-    const bool sets =
-        !from_old_copy && at.draw.one_in(2) && (at.can_repair || !leaves_out("set_after_missed_restore"));
+    const bool sets = !from_old_copy && at.draw.one_in(2);
     json& before = copies_[{at.process, at.era}];
     if (!from_old_copy || before.is_null()) before = at.object.value();
     json after = before;

@@ -45,17 +45,17 @@ void judge::confirm(copy memory, copy disk, moment call, const promise& said) {
   for (auto& [name, of] : objects_) {
     for (act& each : of.acts) {
       const bool own = each.memory == memory || (each.disk == disk && each.known_to.contains(disk));
-      if (own && each.begun < call && each.settled == 0) give(each, said);
+      if (own && !each.refused && each.begun < call && each.settled == 0) give(each, said);
     }
   }
 }
 
-void judge::refuse(copy memory, copy disk) {
-  for (auto& [name, of] : objects_) {
-    for (act& each : of.acts) {
-      if (each.memory == memory || each.disk == disk) each.disk = 0;
-    }
-  }
+void judge::refuse(copy memory, copy disk, const std::string& object) {
+  std::vector<act>& acts = objects_[object].acts;
+  if (std::ranges::none_of(acts, &act::erases))
+    throw hearsay::sim::violation(
+        fmt::format("updates of '{}' are discarded, but nobody has erased it", object));
+  for (act& each : acts) each.refused |= each.memory == memory || (disk != 0 && each.disk == disk);
 }
 
 void judge::hand_over(copy from, moment call, const copies& heirs) {
@@ -70,13 +70,6 @@ void judge::hand_over(copy from, moment call, const copies& heirs) {
         give(each, {.how = promise::held_by::some, .of = heirs, .to_writer = false});
     }
   }
-}
-
-bool judge::is_confirmed(moment change) const {
-  return std::ranges::any_of(objects_, [&](const auto& object) {
-    const auto found = std::ranges::find(object.second.acts, change, &act::begun);
-    return found != object.second.acts.end() && !found->known_to.empty();
-  });
 }
 
 void judge::bring_back(copy from, moment taken, const copies& to) {

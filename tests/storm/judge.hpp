@@ -64,11 +64,10 @@ class judge {
   moment did(copy memory, copy disk, const std::string& object, change what);
   /// Confirms the changes that this process has made before `call`, or that earlier ones saved on its disk.
   void confirm(copy memory, copy disk, moment call, const promise& said);
-  /// Notes that a node has reported the loss of its changes, so that no later success covers them.
-  void refuse(copy memory, copy disk);
+  /// Notes that a node has reported the loss of changes to an object, so that no later success covers them.
+  void refuse(copy memory, copy disk, const std::string& object);
   /// Notes that the node of a copy has handed on all that it had before `call`.
   void hand_over(copy from, moment call, const copies& heirs);
-  bool is_confirmed(moment change) const;
 
   /// Notes that `to` have got a copy of the disk `from`, as it was at the moment `taken`.
   void bring_back(copy from, moment taken, const copies& to);
@@ -93,6 +92,7 @@ class judge {
     copy memory = 0;  // 0 for the view of `settle`
     copy disk = 0;
     moment settled = 0;  // by the next such view
+    bool refused = false;
     std::vector<given_promise> promises{};
     std::map<copy, moment> known_to{};
 

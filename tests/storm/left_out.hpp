@@ -14,24 +14,6 @@ namespace storm {
 /// has a scene in test_known_faults.cpp. When you mend one, remove it here and from the storm; its scene then
 /// has to pass. HEARSAY_STORM_WITH=NAME lets the storm try one of them, and `all` stands for all.
 inline constexpr auto left_out = std::to_array<std::string_view>({
-    // A running process misses an erasure, and changes the object after that erasure was confirmed.
-    "write_after_missed_erasure",
-    // A process counts before it has heard of a restore.
-    "count_after_missed_restore",
-    // A process removes something before it has heard of a restore.
-    "removal_after_missed_restore",
-    // A process writes a whole document with `set` before it has heard of a restore.
-    "set_after_missed_restore",
-    // An object is erased while a clock says that it was opened or erased later.
-    "erasure_behind_a_clock",
-    // An old disk brings an erasure that all others had lost. Later writes outlive it, but not their
-    // removals.
-    "late_erasure",
-    // Anything else happens while a restore spreads.
-    "disturbed_restore",
-    // An old machine joins a recovered cluster, and an object was erased before the backup, or put back
-    // since.
-    "old_machine_after_erasure",
     // A client has heard that its space was deleted, and meets a server that was restored from before that.
     "client_of_undeleted_space",
     // A server follows one that has deleted a space after moving it there.

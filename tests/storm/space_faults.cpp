@@ -75,7 +75,7 @@ void spaces::disturb() {
     case 1:
       return stop(at);
     case 2:
-      if (moved_.empty() && !(has_open_erasure && avoids("late_erasure"))) backup_ = back_up(at);
+      if (moved_.empty()) backup_ = back_up(at);
       return;
     case 3:
       machine.disk_hangs = draw.one_in(3);

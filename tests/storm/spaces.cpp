@@ -172,7 +172,7 @@ void spaces::move(const std::string& space, bool trusts_status) {
 }
 
 deployment::confirmation spaces::wait_for_copies(process& at, std::size_t wanted) {
-  return [this, &at, wanted, count = at.node->sync(wanted, now())]() -> std::optional<promise> {
+  return [this, &at, wanted, count = at.node->count_copies(wanted, now())]() -> std::optional<promise> {
     if (!count->enough) return std::nullopt;
     if (wanted == 1) return promise{promise::held_by::each, {at.disk}};
     return promise{promise::held_by::each, {at.disk, connected_.at(at.number)}};
@@ -221,8 +221,6 @@ bool spaces::must_agree(process& at) {
 
 std::string spaces::trouble() {
   for (process& each : processes) {
-    // It has told its user that an update is lost, and says so until its end.
-    if (!each.node->can_save()) start(each);
     const spaces_test::device& its = device_of(each);
     if (!its.link->is_admitted()) return each.name + " has no server: " + its.problem();
     const auto is_connected = [&](const server& to) {

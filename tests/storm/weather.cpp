@@ -3,22 +3,7 @@
 
 #include <algorithm>
 
-#include "tests/storm/left_out.hpp"
-
 namespace storm {
-namespace {
-
-std::uint64_t clock_of(const process& at) { return at.node->self().time().wall(); }
-
-// When a process has opened an object, by its own clock.
-std::uint64_t opened(const process& at, const subject& which) {
-  for (const auto& [key, entry] : at.node->objects().all()) {
-    if (key.name == which.name && entry.state) return entry.opened;
-  }
-  return clock_of(at);
-}
-
-}  // namespace
 
 weather::weather(deployment& of) : all_(of), erases_(all_.destroys && draw_.one_in(2)) {}
 
@@ -29,7 +14,7 @@ void weather::run() {
       pause();
     }
     test_a_promise();
-    settle();
+    all_.settle();
     if (erases_ && (!backup_ || draw_.one_in(2))) {
       backup_ = all_.export_from(all_.processes.front());
       require(backup_.has_value(), "an export fails in a healthy deployment");
@@ -41,20 +26,10 @@ void weather::run() {
       }
     });
   }
-  settle();
+  all_.settle();
 }
 
 void weather::pause() { all_.run(draw_.up_to(draw_.one_in(15) ? 5s : draw_.one_in(3) ? 5ms : 200ms)); }
-
-void weather::settle() {
-  all_.settle();
-  for (process* each : all_.active()) {
-    for (const subject* object : all_.subjects_of(each->space)) {
-      const std::uint64_t era = each->node->objects().era(object->name);
-      std::erase_if(erasures_[object], [&](const erasure& lost) { return lost.era > era; });
-    }
-  }
-}
 
 process* weather::any_user() {
   std::vector<process*> users = all_.active();
@@ -81,58 +56,39 @@ void weather::work() {
 }
 
 void weather::change_object(process& at, subject& which) {
-  const bool edits = draw_.one_in(3);
-  if (is_left_out(at, which, edits)) return;
-  edits ? all_.edit(at, which) : all_.write(at, which);
-  last_write_[&which] = std::max(last_write_[&which], clock_of(at));
-}
-
-bool weather::is_left_out(process& at, const subject& which, bool removes) {
-  all_.open(at, which);
-  return std::ranges::any_of(erasures_[&which], [&](const erasure& missed) {
-    if (missed.era <= at.node->objects().era(which.name)) return false;
-    // The next process on a disk repeats a write only if this one has started after the erasure, and has met
-    // no peer that had missed it.
-    const auto may_miss_it = [&](const process& other) {
-      if (&other == &at || other.space != at.space) return false;
-      return other.node != nullptr ? other.node->objects().era(which.name) < missed.era : other.lasting;
-    };
-    const std::uint64_t erased_at = gossip::era_start(missed.era);
-    const bool may_be_lost = at.disk == 0 ? opened(at, which) <= erased_at
-                                          : at.started <= erased_at || at.memory < missed.made ||
-                                                std::ranges::any_of(all_.processes, may_miss_it);
-    if (may_be_lost && all_.judge.is_confirmed(missed.made) && leaves_out("write_after_missed_erasure"))
-      return true;
-    if (missed.restores && which.load->counts() && leaves_out("count_after_missed_restore")) return true;
-    return missed.restores && removes && leaves_out("removal_after_missed_restore");
-  });
+  draw_.one_in(3) ? all_.edit(at, which) : all_.write(at, which);
 }
 
 void weather::erase_object() {
   const bool restores = backup_ && draw_.one_in(2);
-  const bool undisturbed = restores && leaves_out("disturbed_restore");
-  if (undisturbed) settle();
   process* const at = any_user();
   if (at == nullptr || (restores && at->space != backup_->space)) return;
   subject& which = *draw_.any_of(all_.subjects_of(at->space));
-  if (clock_of(*at) <= last_write_[&which] && leaves_out("erasure_behind_a_clock")) return;
   if (draw_.one_in(2)) all_.come_or_go();
   if (at->node == nullptr || !at->opens || at->ending) return;
   const moment made = restores ? all_.import(*at, which, *backup_, true) : all_.drop(*at, which);
   if (made == 0) return;
-  const std::uint64_t era = at->node->objects().era(which.name);
+  if (restores && draw_.one_in(3)) return interrupt(*at, which);
   // The manual says that an import brings a dropped object back.
   const bool imports = !restores && backup_ && at->space == backup_->space && draw_.one_in(3);
-  erasures_[&which].push_back({era, made, restores || imports});
-  last_write_[&which] = std::max(last_write_[&which], gossip::era_start(era));
   process& other = *any_user();
   const bool misses_it = &other != at && !other.lasting && other.space == at->space;
   if (misses_it) draw_.one_in(3) ? all_.isolate(other) : all_.kill(other);
-  if (undisturbed) all_.run(30s);
   if (const std::size_t most = all_.most_copies(*at); most != 0 && !draw_.one_in(4))
     all_.sync(*at, draw_.one_in(2) ? most : deployment::majority, 2s);
   if (misses_it) write_unaware(other, which);
   if (imports && at->node != nullptr) all_.import(*at, which, *backup_, false);
+}
+
+// Others write and wait while a restore spreads, and then its node may be gone for good.
+void weather::interrupt(process& restorer, subject& restored) {
+  process& other = *any_user();
+  if (other.space == restorer.space) change_object(other, restored);
+  if (const std::size_t most = all_.most_copies(other); most != 0) all_.begin_sync(other, most);
+  all_.run(draw_.up_to(draw_.one_in(2) ? 20ms : 300ms));
+  if (restorer.node == nullptr) return;
+  all_.isolate(restorer);
+  draw_.one_in(2) ? all_.retire(restorer) : all_.kill(restorer);
 }
 
 // A process writes before it has heard of an erasure, and may leave the delivery to the next one.
@@ -148,7 +104,7 @@ void weather::write_unaware(process& late, subject& erased) {
   } else if (all_.most_copies(late) > 1 && all_.sync(late, 2, 2s)) {
     all_.kill(late);
   }
-  if (draw_.one_in(2)) settle();  // before another erasure hides a loss
+  if (draw_.one_in(2)) all_.settle();  // before another erasure hides a loss
 }
 
 void weather::test_a_promise() {

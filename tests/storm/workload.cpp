@@ -78,7 +78,6 @@ class counter_workload final : public workload {
   }
   change edit(const turn& at) override { return write(at); }
   view read(const json& value) const override { return bits_of(value, 0); }
-  bool counts() const override { return true; }
 };
 
 // Each key is the first mark of its bits.
@@ -106,7 +105,6 @@ class counters_workload final : public workload {
       found.merge(bits_of(value.value(std::to_string(first), json(0)), first));
     return found;
   }
-  bool counts() const override { return true; }
 
  private:
   std::array<mark, 3> used_{};

@@ -40,8 +40,6 @@ class workload {
   virtual view read(const json& value) const;
   /// Throws `sim::violation` if a value, on which all nodes agree, has half of a record.
   virtual void check_whole(const json&) const {}
-  /// Whether a write adds to a sum.
-  virtual bool counts() const { return false; }
 
   const kind type;
 
