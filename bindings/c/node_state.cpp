@@ -21,7 +21,7 @@ constexpr std::array event_names{
     "member_suspected", "member_cleared",    "member_changed",  "member_died",  "member_left",
     "member_refused",   "other_version",     "clock_corrected", "clock_behind", "update_split",
     "partial_copy",     "nearly_full",       "server_joined",   "server_lost",  "server_refuses",
-    "space_deleted"};
+    "space_deleted",    "rolled_back"};
 
 }  // namespace
 

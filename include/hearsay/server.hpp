@@ -93,7 +93,7 @@ class sync_server {
   /// The objects of a space as they are on the disk: an array of `{"name", "type", "kind", "value"}`. The
   /// last two are null for a type that is no `kind`. Nothing if the space was never written, or is deleted.
   std::optional<nlohmann::json> contents(const std::string& space) const;
-  /// Deletes a space on all servers and clients, and refuses its name for ever. Returns when that is on the
+  /// Deletes a space on its servers and clients, and refuses its name for ever. Returns when that is on the
   /// disk. Throws `std::invalid_argument` for a wrong name, and `storage_error` if the disk takes over 30 s.
   void erase(const std::string& space);
   /// Ends the channels of a user on all servers, and refuses the tokens that were issued until now. Returns

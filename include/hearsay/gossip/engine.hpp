@@ -296,6 +296,8 @@ class engine {
   void call_roll(const std::shared_ptr<roll_call>& call, instant now);
   /// False while a seed may still tell this node of other members.
   bool knows_members() const;
+  /// Lets `sync` count only those nodes that answer a new inquiry.
+  void forget_confirmations();
   /// The failure detector, or null without `options::members`.
   const membership::detector* detector() const;
   /// @}
@@ -328,6 +330,9 @@ class engine {
   replica_id copies_from() const;
   /// Lets a checkpoint replace the stored batches soon.
   void compact_storage();
+  /// For a client whose space was deleted: empties all objects and the storage without making an update. The
+  /// engine then has `write_ban::deleted`, and saves and exchanges nothing more.
+  void drop_copy(instant now);
   /// Lets `sync` also wait for the updates that were made on the storage of another engine. This one must
   /// have them.
   void adopt_writes_of(const engine& other);

@@ -110,6 +110,9 @@ enum class event_kind : std::uint8_t {
   server_refuses,
   /// The space was deleted on the server. This client has erased its copy, and connects no more.
   space_deleted,
+  /// An erasure or a restore of `object` has arrived late, and has removed much newer writes. `text` names
+  /// the file in the `data_dir` that has them, or says why the node could not write it.
+  rolled_back,
   object_heard [[deprecated("it is called unopened_object")]] = unopened_object,  ///< an earlier name
   identity_taken [[deprecated("it is called id_in_use")]] = id_in_use,            ///< an earlier name
 };

@@ -36,9 +36,10 @@ enum class problem_kind : std::uint8_t {
   tombstones,         ///< the tombstones of an object outweigh its live data
   server_silent,      ///< the client of a space reaches no server
   server_refuses,     ///< the server refuses its token, or its updates
+  rolled_back,        ///< a late erasure has removed much newer writes; see `event_kind::rolled_back`
 };
 /// The number of these kinds.
-inline constexpr std::size_t problem_kinds = static_cast<std::size_t>(problem_kind::server_refuses) + 1;
+inline constexpr std::size_t problem_kinds = static_cast<std::size_t>(problem_kind::rolled_back) + 1;
 
 /// What all problems of one kind have in common. None of the texts contains a name.
 struct explanation {

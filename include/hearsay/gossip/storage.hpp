@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
+#include <hearsay/gossip/object_key.hpp>
 
 namespace hearsay::gossip {
 
@@ -35,6 +36,9 @@ struct storage_write {
   std::uint64_t losses = 0;
   /// True if the storage has everything with this write, even if it has lost all earlier ones.
   bool complete = false;
+  /// Objects that a late erasure has ended, although they had much newer writes. The storage of a `data_dir`
+  /// exports them before it makes this write or a later one. Other storages can ignore them.
+  std::vector<object_key> rollbacks{};
 };
 
 /// An update cannot be saved, for example because the disk is full.

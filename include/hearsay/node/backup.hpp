@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
+
+#include <hearsay/gossip/storage.hpp>
 
 namespace hearsay {
 
@@ -50,7 +54,8 @@ using backup_source = std::function<void(const backup_sink&)>;
 
 /// Passes on all that can be read of a backup. Throws `std::runtime_error` if the file is no export.
 void read_backup(const std::string& file, const backup_sink& to);
-/// Writes a file that is new or empty, and returns when it is on the disk. Leaves nothing if it throws.
+/// Writes a file that is new or empty, and returns when it is on the disk. Only its owner can read it.
+/// A new file appears only when it is whole.
 void write_backup(const std::string& file, const backup_source& from);
 /// See `hearsay::verify_backup`.
 backup_report verify_backup(const backup_source& from);
@@ -60,6 +65,17 @@ struct import_plan {
   std::vector<std::string> names{};  ///< empty for all
   bool restores = false;             ///< see `node::restore_from`
   bool keeps_files = true;           ///< false only checks their bytes
+  /// If set, a restore begins only if a majority answers within this time. It then waits until a majority
+  /// has it, or has made no progress for this time.
+  std::optional<std::chrono::milliseconds> majority_patience{};
+  std::function<bool()> is_abandoned{};            ///< true if the caller has gone; no change begins then
+  std::function<void(const std::string&)> warn{};  ///< takes each warning in place of the node's log
+};
+
+/// An import or a restore has begun, but is not confirmed. It may still take effect.
+class open_outcome : public gossip::storage_error {
+ public:
+  using storage_error::storage_error;
 };
 
 /// The backups of a node as streams.
@@ -68,6 +84,8 @@ struct backup_access {
   static std::vector<std::string> export_to(const node& from, const backup_sink& to);
   /// Returns the objects that were merged, and the flaws. Merges nothing if `from` throws.
   static backup_report import_from(const node& to, const backup_source& from, const import_plan& plan);
+  /// Asks the members, or the server. True if no majority has answered within `patience`.
+  static bool is_cut_off(const node& which, std::chrono::milliseconds patience);
 };
 
 }  // namespace detail

@@ -72,6 +72,7 @@ class files {
   bool get_local(const std::string& name, std::ostream& to) const;
 
   /// Erases a file on all nodes, which then delete its bytes. Returns whether this node has known the name.
+  /// For a known name, this also works on a full disk.
   bool erase(const std::string& name) const;
 
   /// The file with a name, or nothing.

@@ -28,6 +28,11 @@ namespace hearsay {
 namespace transport {
 class node_role;
 }
+namespace detail {
+/// A number that changes when an erasure discards updates that a node has made under this name. A program
+/// with many callers needs it to tell which of them a `gossip::discarded_error` concerns.
+std::uint64_t discard_mark(const node& of, const std::string& name);
+}  // namespace detail
 
 /// A node of a cluster. It holds replicated objects and gossips with the other nodes until all copies are
 /// equal.
@@ -214,6 +219,7 @@ class node {
   /// reads the file again and verifies it. The node continues to work. Throws `gossip::storage_error` if that
   /// fails, and `std::logic_error` without `node_options::data_dir`. If an object is incomplete, or the bytes
   /// of a file are missing or damaged here, it writes all the rest, and then throws `gossip::storage_error`.
+  /// So it does if the node's disk is full. Only the owner of the file can read it.
   void export_to(const std::string& file) const;
   /// Merges the objects in such a file. They keep what they have, and elements that were removed since the
   /// export stay removed. Leaves out the objects of hearsay itself, whose names begin with "hearsay.", such
@@ -227,6 +233,8 @@ class node {
   /// Puts the objects with these names, or all in the file, back as they were. For each name, an
   /// `erase` and an import form one update. Other objects stay as they are, and so does one that is damaged
   /// in the file. Throws like `import_from`.
+  /// If the disk fails or lacks room, throws `gossip::storage_error` and changes nothing. If it fails only
+  /// after the restore has begun, the error says that the outcome is open.
   void restore_from(const std::string& file, const std::vector<std::string>& names = {}) const;
   /// @}
 
@@ -303,6 +311,7 @@ class node {
  private:
   friend struct detail::backup_access;
   friend detail::role_traits detail::traits_of(const node& of);
+  friend std::uint64_t detail::discard_mark(const node& of, const std::string& name);
 
   void require_own(const detail::core_ptr& of_handle, const std::string& name) const;
   bool exists(const std::string& name, std::uint32_t type) const;

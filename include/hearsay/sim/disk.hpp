@@ -38,6 +38,8 @@ class disk final : public gossip::storage {
   bool stuck = false;
   /// While it is set, the disk says that it is full. Set `stuck`, too, so that it confirms nothing.
   bool filled = false;
+  /// Optional. Receives each of `storage_write::rollbacks` before that write changes `records()`.
+  std::function<void(const gossip::object_key&)> on_rollback;
 
   /// All records.
   const std::map<std::string, bytes>& records() const { return records_; }

@@ -113,7 +113,7 @@ class server {
   /// Reports a connection that a client or a server has made.
   void on_open(connection from, instant now);
   /// Reports a connection that this server has made to another one. Both then share the spaces whose names
-  /// begin with `prefix`.
+  /// begin with `prefix`, the deletions of these spaces, and all revocations.
   void on_dialled(connection to, const std::string& prefix, const std::string& token, instant now);
   /// Processes a message.
   void on_message(connection from, std::span<const std::byte> data, instant now);
@@ -130,7 +130,7 @@ class server {
 
   /// Throws `refusal` if a token has expired, or its user was revoked since it was issued.
   void check(const grant& allowed) const;
-  /// Deletes a space on all servers and clients, and refuses its name for ever. Returns the number of the
+  /// Deletes a space on its servers and clients, and refuses its name for ever. Returns the number of the
   /// write after which that survives a crash.
   std::uint64_t erase(const std::string& space, instant now);
   /// Whether that has happened.

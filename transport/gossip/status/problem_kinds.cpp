@@ -53,6 +53,9 @@ const explanation& explain(problem_kind kind) noexcept {
       {"server_refuses", "The server refuses this client or its updates",
        "Give it a valid token with the access 'write'. If the space is full, erase something, or raise the "
        "claim 'bytes' of the token."},
+      {"rolled_back", "A late erasure or restore has removed newer writes",
+       "If you need these writes, import the rollback file: hearsay import FILE. Then delete the file. If "
+       "this node could not write one, look at the status of the other members."},
   }};
   static_assert(!all.back().code.empty(), "each kind needs a row");
   return all[static_cast<std::size_t>(kind)];

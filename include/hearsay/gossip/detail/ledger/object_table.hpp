@@ -22,6 +22,22 @@
 
 namespace hearsay::gossip {
 
+/// When an object was written, by the wall clock in milliseconds; see `late_erasures`. *Offline* writes are
+/// those that this node has made before it caught up.
+struct write_times {
+  std::uint64_t until = 0;          ///< no write is later, except offline ones
+  std::uint64_t offline_until = 0;  ///< no offline write is later
+  /// The start of the first process that has made offline writes long after its start, or 0.
+  std::uint64_t offline_since = 0;
+
+  bool operator==(const write_times&) const = default;
+  /// For cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(until, offline_until, offline_since);
+  }
+};
+
 /// Owns all objects of a node, by name and type, with the deltas that are set aside for them and their
 /// `gaps`. This includes objects that the program has not opened, and erased names.
 ///
@@ -49,6 +65,7 @@ class object_table {
     bytes erasure{};                     ///< of an erased name: the encoded `gossip::erasure`, if it is known
     bool merging = false;                ///< true while the object has parts that it has not merged yet
     usage_record usage{};                ///< for the status
+    write_times times{};                 ///< only with a storage
 
     /// Destroys the object unless somebody else has it. Returns true if there is none afterwards. A look at
     /// the count of references would not do, because another thread can make one from a weak pointer.
