@@ -60,8 +60,8 @@ struct engine_parts {
                                  review}};
 
   // rounds/
-  gossip::catching_up catching_up{
-      {options, ledger.origins, ledger.objects, ledger.gaps, ledger.written, ledger.postponed, peers}};
+  gossip::catching_up catching_up{{options, ledger.origins, ledger.objects, ledger.gaps, ledger.written,
+                                   ledger.postponed, peers, ledger.late}};
   auditor audit;
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};

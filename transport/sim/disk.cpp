@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <algorithm>
 #include <utility>
 
 #include <hearsay/sim/disk.hpp>
@@ -49,6 +50,7 @@ void disk::confirm() {
   gossip::storage_write next = std::move(waiting_.front());
   waiting_.pop_front();
   if (next.losses == losses_) {
+    if (on_rollback) std::ranges::for_each(next.rollbacks, on_rollback);
     for (const auto& [first, end] : next.erased)
       records_.erase(records_.lower_bound(first), records_.lower_bound(end));
     for (auto& [key, value] : next.records) records_[key] = std::move(value);

@@ -45,6 +45,10 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
       kept = with_.postponed.postpone(key, {std::move(parts), batch}, std::move(*waits), now, limited);
   }
   news |= with_.postponed.additions() != additions;
+  // A large delta shows its news only when its merge ends.
+  if (const object_table::entry* const to = with_.objects.find(key);
+      limited && (news || (to != nullptr && to->merging)))
+    with_.late.on_peer_write(key, batch, now);
   if (unbatched && !open && news)
     with_.unbatched.add(key);  // a peer that is reading the deltas has to begin again
   return kept ? taken{.news = news} : refuse(key, gap_cause::no_room);

@@ -9,6 +9,7 @@
 #include <hearsay/gossip/event.hpp>
 
 #include "transport/gossip/ledger/erased_names.hpp"
+#include "transport/gossip/ledger/late_erasures.hpp"
 #include "transport/gossip/ledger/merger.hpp"
 #include "transport/gossip/ledger/opener.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
@@ -33,6 +34,7 @@ class delta_intake {
     unused_objects& unused;
     erased_names& erased;
     gossip::opener& opener;
+    late_erasures& late;
   };
 
   explicit delta_intake(const needs& with) : with_(with) {}

@@ -35,6 +35,8 @@ class discards {
   /// Takes over the names that no wait of an earlier process has reported.
   void restore(const std::vector<std::string>& names);
 
+  /// Rises with each `add`.
+  std::uint64_t count() const { return count_; }
   wait_start start_wait() const { return {with_.written.number, count_, reported_}; }
   /// True if this wait has to fail.
   bool concern(const wait_start& wait) const { return count_ > wait.reported; }

@@ -76,7 +76,10 @@ void durability::save_again() {
   if (!with_.written.origins.empty())
     with_.recorder->note(records::kind::own_origins, wire::encode(with_.written.origins));
   if (contacts != saved_contacts()) with_.recorder->save(contacts);
-  for (const auto& [key, entry] : with_.objects.all()) with_.objects.changed(key);
+  for (const auto& [key, entry] : with_.objects.all()) {
+    with_.objects.changed(key);
+    with_.recorder->note_times(key);
+  }
   for (const auto& [origin, sequence] : with_.versions.entries()) with_.recorder->skipped(origin, 0);
   with_.recorder->copied();
   with_.own.save_again();

@@ -137,7 +137,9 @@ void erased_names::begin_era(const object_key& key, const std::optional<erasure>
     object_table::entry& slot = at->second;
     std::optional<own_updates> own;
     if (by_peer) {
+      const std::uint64_t discards = with_.discards.count();
       own = with_.survivors.outliving(at->first, slot, key.era, *by_peer, overruled);
+      if (!own->whole_state) with_.late.before_erasure(*at, *by_peer, with_.discards.count() != discards);
       if (const gap& lacks = with_.objects.gaps().of(at->first); lacks.awaited_era() != 0)
         early[at->first.type] = lacks;
     } else {  // an erasure on this node comes after all its writes, whatever its clock says

@@ -13,6 +13,7 @@
 #include <hearsay/gossip/options.hpp>
 
 #include "transport/gossip/ledger/flush_queue.hpp"
+#include "transport/gossip/ledger/late_erasures.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/ledger/surviving_writes.hpp"
 #include "transport/gossip/ledger/unused_objects.hpp"
@@ -36,6 +37,8 @@ class erased_names {
     surviving_writes& survivors;
     postponed_deltas& postponed;
     unused_objects& unused;
+    const gossip::discards& discards;
+    late_erasures& late;
   };
 
   /// A node remembers this much of what the latest erasures have seen.

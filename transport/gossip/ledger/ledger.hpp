@@ -55,6 +55,7 @@ struct ledger {
   unbatched_changes unbatched;
   gossip::folds folds{{stats, origins, versions, gaps, recorder}};
   ttl_timer ttls{stats, events};
+  late_erasures late{{options, identity, objects, recorder}};
 
   // The way of its own updates into batches.
   flush_queue flushes{options};
@@ -62,7 +63,7 @@ struct ledger {
   own_writes written{{log, objects, recorder, flushes}};
   gossip::discards discards{{events, recorder, written}};
   own_batches own{{options, stats, events, identity, log, origins, versions, objects, recorder, ttls, flushes,
-                   written, discards}};
+                   written, discards, late}};
   log_reader logged{{options, log, own}};
   surviving_writes survivors{
       {options, identity, log, origins, objects, recorder, flushes, written, discards, own, logged, tickets}};
@@ -73,12 +74,12 @@ struct ledger {
   gossip::merger merger{{options, stats, events, identity, origins, objects, gaps, unbatched, ttls, flushes,
                          stamps, postponed}};
   unused_objects unused{{options, objects, postponed}};
-  erased_names erased{
-      {options, events, identity, origins, objects, flushes, written, survivors, postponed, unused}};
+  erased_names erased{{options, events, identity, origins, objects, flushes, written, survivors, postponed,
+                       unused, discards, late}};
   gossip::opener opener{
       {options, identity, origins, objects, gaps, ttls, stamps, postponed, merger, unused, erased}};
   delta_intake deltas{
-      {options, stats, events, objects, gaps, unbatched, postponed, merger, unused, erased, opener}};
+      {options, stats, events, objects, gaps, unbatched, postponed, merger, unused, erased, opener, late}};
 
   // The three sources of such deltas.
   direct_writes direct{{options, identity, objects, recorder, unbatched, flushes, written, own, survivors,

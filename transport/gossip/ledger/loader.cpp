@@ -138,6 +138,17 @@ std::vector<object_delta> restore_train(ledger& into, train saved, const records
   return again;
 }
 
+// After the batches, so that a saved erasure causes no second export.
+void restore_times(ledger& into, const records::content& found) {
+  for (const auto& [key, times] : found.times) {
+    if (object_table::row* const written = into.objects.locate(key)) {
+      written->second.times = times;
+    } else {
+      into.recorder->note_times(key);
+    }
+  }
+}
+
 void restore_batches(ledger& into, records::content& found, instant now) {
   train saved;
   std::vector<std::vector<object_delta>> orphans;
@@ -153,6 +164,7 @@ void restore_batches(ledger& into, records::content& found, instant now) {
   }
   orphans.push_back(restore_train(into, std::move(saved), found, now));
   for (folds::list& each : found.folds) into.folds.restore(std::move(each), now);
+  restore_times(into, found);
   // New batches come last: a continued id knows only now which numbers it has used.
   into.own.continue_after(into.identity.is_continued() ? into.origins.reached(into.identity.id()) : 0);
   for (std::vector<object_delta>& each : orphans) into.own.seal(std::move(each), now);

@@ -74,6 +74,7 @@ object::turn own_batches::sealed_turn(const std::shared_ptr<object>& state, inst
 
 void own_batches::seal(std::vector<object_delta> parts, instant now) {
   if (parts.empty()) return;
+  for (const object_delta& each : parts) with_.late.on_own_write(each.object);
   const dot first{with_.identity.id(), sealed_ + 1};
   const std::uint64_t wall = std::max<std::uint64_t>(with_.identity.wall(), 1);
   std::vector<bytes> bodies;

@@ -20,6 +20,7 @@
 
 #include "transport/gossip/ledger/discards.hpp"
 #include "transport/gossip/ledger/flush_queue.hpp"
+#include "transport/gossip/ledger/late_erasures.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/recorder.hpp"
@@ -47,6 +48,7 @@ class own_batches {
     flush_queue& flushes;
     own_writes& written;
     gossip::discards& discards;
+    late_erasures& late;
   };
 
   explicit own_batches(const needs& with) : with_(with) {}

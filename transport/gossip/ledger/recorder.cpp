@@ -37,6 +37,13 @@ std::uint64_t recorder::write(storage_write changes, urgency how) {
   std::ranges::move(noted_.erased, std::back_inserter(changes.erased));
   std::ranges::move(noted_.records, std::back_inserter(changes.records));
   noted_ = {};
+  for (const object_key& key : std::exchange(changed_times_, {})) {
+    if (const object_table::entry* const entry = objects_.find(key); entry == nullptr) {
+      changes.erased.push_back(records::only(records::times_key(key)));
+    } else if (entry->times != write_times()) {
+      changes.records.push_back({records::times_key(key), wire::encode(std::pair(key, entry->times))});
+    }
+  }
   how == urgency::awaited ? storage_.write(std::move(changes)) : storage_.write_later(std::move(changes));
   return ++writes_;
 }
@@ -167,6 +174,7 @@ void recorder::finish(timestamp last, timestamp accepted, bool expects_peers, co
     records::erase_object(before.number, changes);
     layout_.object_bytes += at.bytes - before.bytes;
     before = at;
+    if (at.number == 0) note_times(which);
     if (at.number == 0) layout_.places.erase(which);
     if (at.number == 0 && has_own_since_)
       changes.erased.push_back(records::only(records::own_since_key(which)));

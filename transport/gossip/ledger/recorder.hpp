@@ -64,6 +64,8 @@ class recorder {
   void note_tidying(dot batch, const object_key& key);
   /// Replaces the only record of a kind.
   void note(records::kind which, bytes value);
+  /// The `write_times` of an object have changed, or the object is gone.
+  void note_times(const object_key& key) { changed_times_.insert(key); }
   /// See `object_table::entry::own_since`.
   void note_own_since(const object_key& key, std::uint64_t time);
   /// Removes these times, because the objects are about to get writes of other nodes.
@@ -76,6 +78,9 @@ class recorder {
   void write_notes() { write({}); }
   /// Removes all records of `note_offline`.
   void forget_offline();
+
+  /// See `storage_write::rollbacks`.
+  void roll_back(const object_key& key) { write({.erased = {}, .records = {}, .rollbacks = {key}}); }
 
   /// Replaces the contacts of this node.
   void save(const saved_contacts& all);
@@ -152,6 +157,7 @@ class recorder {
   std::vector<records::saved_version> forgotten_;  // since the last checkpoint began
   std::optional<checkpoint_run> run_;
   saved_contacts contacts_;
+  std::set<object_key> changed_times_;
   storage_write noted_;             // for the next write
   std::set<replica_id> annotated_;  // the origins that have records of `note_refused` or `note_tidying`
   bool has_own_since_ = false;

@@ -41,6 +41,10 @@ std::string own_since_key(const object_key& object) {
   return key(kind::own_since, std::uint64_t{object.type}, object.era) + object.name;
 }
 
+std::string times_key(const object_key& object) {
+  return key(kind::times, std::uint64_t{object.type}, object.era) + object.name;
+}
+
 storage_write::range only(const std::string& key) { return {key, key + '\0'}; }
 
 void erase_object(std::uint64_t number, storage_write& changes) {
@@ -141,6 +145,9 @@ content read(storage& from) {
           break;
         case kind::discards:
           found.discards = decoded<std::vector<std::string>>(*value);
+          break;
+        case kind::times:
+          found.times.insert(decoded<std::pair<object_key, write_times>>(*value));
           break;
         default:  // of a later version, which may be back soon
           break;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/detail/object/expired_entries.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/storage.hpp>
@@ -64,7 +65,8 @@ enum class kind : char {
   history = 'f',
   delivered = 'g',
   discards = 'h',
-  tidying = 'i'
+  tidying = 'i',
+  times = 't'
 };
 
 /// The parts of a state are numbered from 0. Then come its receipts, and then the deltas that are set aside.
@@ -82,6 +84,8 @@ std::string key(kind which, Numbers... numbers) {
 }
 /// The key of the record `own_since` of an object.
 std::string own_since_key(const object_key& object);
+/// The key of the record with the `write_times` of an object.
+std::string times_key(const object_key& object);
 /// The range with just this key.
 storage_write::range only(const std::string& key);
 /// Adds to a write the removal of all records of the object with this number.
@@ -226,6 +230,7 @@ struct content {
   std::map<object_key, history> histories;                 ///< of these objects
   std::vector<version_vector::entry> delivered;            ///< see `own_writes`
   std::vector<std::string> discards;                       ///< see `discards::restore`
+  std::map<object_key, write_times> times;                 ///< see `late_erasures`
   saved_contacts contacts;                                 ///< see `recorder::save`
   std::vector<std::pair<dot, bytes>> batches;              ///< in ascending order
   std::vector<std::vector<version_vector::entry>> folds;   ///< their lists, the oldest first

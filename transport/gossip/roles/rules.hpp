@@ -33,6 +33,8 @@ class role_rules {
   /// A server sends the batches of all origins without a request, so an update costs one frame for each
   /// client.
   bool relays_unasked = in_space_;
+  /// No operator looks after the folder of a client, and what a user deletes must not stay on a server.
+  bool keeps_rollback_files = !in_space_;
 
   /// A server has the data of its space on its disk, and waits for no peer.
   bool starts_caught_up = server_;

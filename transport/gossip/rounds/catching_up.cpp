@@ -81,6 +81,7 @@ void catching_up::check() {
            (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
   };
   done_ = goal_.empty() && std::ranges::none_of(with_.gaps.all(), refused);
+  if (done_) with_.late.on_caught_up();
   if (done_) with_.written.eras_known(true), promised_.clear();
 }
 

@@ -10,6 +10,7 @@
 #include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/ledger/late_erasures.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
@@ -29,6 +30,7 @@ class catching_up {
     own_writes& written;
     const postponed_deltas& postponed;
     peer_table& peers;
+    late_erasures& late;
   };
 
   explicit catching_up(const needs& with) : with_(with), done_(role_rules(with.options).starts_caught_up) {
