@@ -114,6 +114,42 @@ def test_a_frozen_member_that_is_then_forgotten():
         until(lambda: (kinds(each), len(status(each)["members"])), ([], 1))
 
 
+def test_a_drop_that_arrives_an_hour_late():
+    skip_unless(FAKETIME, "libfaketime")
+    alpha, beta, gamma = site("alpha", "beta", "gamma")
+    start(gamma, LD_PRELOAD=FAKETIME[0], FAKETIME="-3600", FAKETIME_DONT_FAKE_MONOTONIC="1")
+    until(lambda: gamma.attempt("add", "orders", "test").returncode, 0)
+    assert gamma("drop", "orders", "--wait", "disk") is not None
+    gamma.stop(signal.SIGKILL)
+    small_disk(beta.folder / "data", 24)
+    start(alpha), start(beta)
+    together(alpha, beta)
+    before = healthy(alpha)
+    assert beta("add", "orders", "new", "--wait", "majority") is not None
+    (beta.folder / "data/filler").write_bytes(bytes(17 << 20))
+    for each in (alpha, beta):
+        each.stop(signal.SIGKILL)
+        start(each)
+    start(gamma)
+    for each in (alpha, beta):
+        until(lambda: kinds(each), ["rolled_back"])
+        assert each.attempt("has", "orders", "new").returncode == 1
+    assert "could not export them: the disk is nearly full" in status(beta)["problems"][0]["text"]
+    file = status(alpha)["problems"][0]["name"]
+    until(lambda: logged(alpha, "warning", file))
+    alpha.stop(signal.SIGKILL)
+    start(alpha)
+    together(alpha, beta, gamma)
+    until(lambda: (kinds(alpha), status(alpha)["safe_to_stop"]), (["rolled_back"], True))
+    assert file in alpha.attempt("status").stdout
+    expect_alerts(before, metrics(alpha), "OtherProblem")
+    assert alpha("import", file) is not None
+    until(lambda: gamma.attempt("has", "orders", "new").returncode, 0)
+    for each in status(alpha)["problems"]:  # two, if the agent was killed before it had saved the drop
+        os.remove(each["name"])
+    healthy(alpha)
+
+
 def test_a_wrong_clock():
     skip_unless(FAKETIME, "libfaketime")
     alpha, beta, gamma = site("alpha", "beta", "gamma")

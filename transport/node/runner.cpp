@@ -29,9 +29,11 @@ std::shared_ptr<runner> runner::start(node_options options, bool for_folder) {
 runner::runner(node_options options, bool for_folder)
     : options_(std::move(options)),
       keys_(options_.key ? std::make_unique<security>(*options_.key, options_.trusted) : nullptr),
-      disk_(options_.data_dir.empty() ? nullptr
-                                      : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
-                                                                   options_.key && !for_folder)),
+      disk_(options_.data_dir.empty()
+                ? nullptr
+                : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
+                                             options_.key && !for_folder,
+                                             std::bind_front(&rollback_files::before_writes, &rollbacks_))),
       engine_(engine_options(), replica(first_.id(), clock(options_.time, steady_milliseconds)),
               replica_id::random().value, steady_now(),
               first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),

@@ -15,6 +15,7 @@
 #include <hearsay/node/options.hpp>
 #include <hearsay/node/stats.hpp>
 
+#include "transport/files/rollback_files.hpp"
 #include "transport/node/admission.hpp"
 #include "transport/node/connectivity.hpp"
 #include "transport/node/file_service.hpp"
@@ -29,6 +30,7 @@
 #include "transport/node/uplink.hpp"
 #include "transport/node/waits.hpp"
 #include "transport/sqlite/database.hpp"
+#include "transport/system/system.hpp"
 
 namespace hearsay::transport {
 
@@ -64,6 +66,7 @@ class runner {
   database* disk() const noexcept { return disk_.get(); }
   /// Null without `node_options::data_dir`.
   file_service* files() const noexcept { return files_.get(); }
+  const rollback_files& rollbacks() const noexcept { return rollbacks_; }
 
   /// See `guarded_engine::run`.
   void run(const mailbox::work& what) { guarded_.run(what); }
@@ -121,6 +124,8 @@ class runner {
   const std::string data_dir_ =
       options_.data_dir.empty() ? std::string() : std::filesystem::absolute(options_.data_dir).string();
   transport_counters counters_;
+  rollback_files rollbacks_{data_dir_,
+                            [this](const gossip::event& each) { out_->publish(each, steady_now()); }};
   const std::unique_ptr<security> keys_;  // null without `node_options::key`
   const std::shared_ptr<database> disk_;  // null without `node_options::data_dir`
   connectivity net_{options_, keys_.get(), counters_, *out_, waker()};

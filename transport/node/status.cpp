@@ -109,6 +109,8 @@ node_status node::status(time_limit patience) const {
     add_file_bytes(all, here.files()->sizes());
     add_storage_problems(all);
   }
+  here.rollbacks().add_failure(all);
+  if (role_->stores()) transport::rollback_files::add_files(role_->folder(), all);
   if (const std::exception_ptr failure = error())
     all.add({{gossip::problem::subject::storage, {}, gossip::describe(failure)},
              gossip::problem_kind::node_failed});

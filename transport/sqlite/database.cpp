@@ -32,8 +32,11 @@ std::size_t size_of(const gossip::storage_write& write) {
 
 }  // namespace
 
-database::database(const std::string& folder, std::size_t most_waiting, bool closed)
-    : folder_(folder, closed), path_(fs::path(folder_.path()) / file_name), most_waiting_(most_waiting) {
+database::database(const std::string& folder, std::size_t most_waiting, bool closed, preparation prepare)
+    : folder_(folder, closed),
+      path_(fs::path(folder_.path()) / file_name),
+      most_waiting_(most_waiting),
+      prepare_(std::move(prepare)) {
   try {
     open();
   } catch (const sqlite_error& error) {
@@ -196,12 +199,14 @@ void database::write_waiting(std::unique_lock<std::mutex>& lock) {
   lock.lock();
 }
 
-void database::save(const std::deque<gossip::storage_write>& writes) {
+void database::save(std::deque<gossip::storage_write>& writes) {
   if (!file_ || !file_->untouched()) return begin_anew();
   std::vector<const gossip::storage_write*> current;  // the others belong to a file that was lost
   for (const auto& each : writes) {
     if (each.losses == losses_) current.push_back(&each);
   }
+  if (prepare_) prepare_(*file_, current);
+  for (auto& each : writes) each.rollbacks.clear();  // a transaction that fails is repeated
   if (current.empty()) return;
   try {
     file_->write(current);

@@ -44,10 +44,15 @@ class database final : public gossip::storage {
   static constexpr std::chrono::milliseconds collect_time{200};
   static constexpr std::size_t most_collected = 256 * 1024;  ///< bytes
 
+  /// Runs before each transaction with its writes, and twice a second without any. It gets each of their
+  /// `rollbacks` only once.
+  using preparation = std::function<void(const record_file&, std::span<const gossip::storage_write* const>)>;
+
   /// Opens or creates the database. Throws `std::runtime_error` if that fails, if another process uses the
   /// folder, or if a later version of hearsay wrote it. More than `most_waiting` bytes of writes make it
   /// `full`. See `data_folder` for `closed`.
-  database(const std::string& folder, std::size_t most_waiting, bool closed = false);
+  database(const std::string& folder, std::size_t most_waiting, bool closed = false,
+           preparation prepare = {});
   ~database() override;
 
   /// From now on, `changed` is called on another thread when writes are confirmed, when they begin or cease
@@ -96,7 +101,7 @@ class database final : public gossip::storage {
   void run();
   void wait_for_work(std::unique_lock<std::mutex>& lock);
   void write_waiting(std::unique_lock<std::mutex>& lock);
-  void save(const std::deque<gossip::storage_write>& writes);
+  void save(std::deque<gossip::storage_write>& writes);
   void begin_anew();
   void open();
   std::string problem() const;  // requires `mutex_`
@@ -106,6 +111,7 @@ class database final : public gossip::storage {
   data_folder folder_;
   const std::string path_;
   const std::size_t most_waiting_;
+  const preparation prepare_;
   const found_ticket ticket_ = take_ticket(path_);
   std::optional<record_file> file_;  // nothing while there is none that can be used
 

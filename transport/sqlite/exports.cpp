@@ -10,20 +10,20 @@
 namespace hearsay::transport {
 namespace {
 
-/// A file as a storage that nobody can write.
+/// Records as a storage that nobody can write.
 class saved_records final : public gossip::storage {
  public:
-  explicit saved_records(std::string file) : file_(std::move(file)) {}
-  void load(const reader& take) override { record_file::read_only(file_, take); }
+  explicit saved_records(std::function<void(const reader&)> read) : read_(std::move(read)) {}
+  void load(const reader& take) override { read_(take); }
   void write(gossip::storage_write) override {}
   std::uint64_t confirmed() const override { return 0; }
 
  private:
-  const std::string file_;
+  const std::function<void(const reader&)> read_;
 };
 
 gossip::records::content load(const std::string& file) {
-  saved_records source(file);
+  saved_records source([&](const auto& take) { record_file::read_only(file, take); });
   return gossip::records::read(source);
 }
 
@@ -36,6 +36,20 @@ std::vector<gossip::object_delta> read_rest(const std::string& file) {
     record_file::rebuild(file);
     return gossip::deltas_of(load(file));
   }
+}
+
+std::vector<gossip::object_delta> read_deltas(const record_file& saved,
+                                              std::span<const gossip::storage_write* const> waiting) {
+  saved_records source([&](const gossip::storage::reader& take) {
+    std::string first;
+    saved.read(first, take);
+    for (const gossip::storage_write* const each : waiting) {
+      for (const auto& [key, value] : each->records) {
+        if (key.starts_with(static_cast<char>(gossip::records::kind::batch))) take(key, value);
+      }
+    }
+  });
+  return gossip::deltas_of(gossip::records::read(source));
 }
 
 }  // namespace hearsay::transport

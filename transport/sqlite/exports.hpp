@@ -6,10 +6,15 @@
 
 #include <hearsay/gossip/message.hpp>
 
+#include "transport/sqlite/record_file.hpp"
+
 namespace hearsay::transport {
 
 /// Reads the deltas of all objects in the data of a node, as far as the file can be read. If it is damaged,
 /// it stays under another name; see `record_file::rebuild`.
 std::vector<gossip::object_delta> read_rest(const std::string& file);
+/// Reads the deltas of all objects in an open file, and those in the batches that are `waiting` for it.
+std::vector<gossip::object_delta> read_deltas(const record_file& saved,
+                                              std::span<const gossip::storage_write* const> waiting);
 
 }  // namespace hearsay::transport

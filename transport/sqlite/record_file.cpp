@@ -147,9 +147,7 @@ void record_file::write(std::span<const gossip::storage_write* const> changes) {
         erased = true;
       }
       for (const auto& [key, content] : each->records) {
-        value.clear();
-        append_checksum(value, std::as_bytes(std::span(key)), content);
-        value.insert(value.end(), content.begin(), content.end());
+        value = stored(std::as_bytes(std::span(key)), content);
         put.bind(1, key);
         put.bind(2, value);
         put.next();
@@ -174,6 +172,13 @@ void record_file::create_table(sqlite3* db) {
 std::optional<std::span<const std::byte>> record_file::content(std::span<const std::byte> key,
                                                                std::span<const std::byte> value) {
   return valid(key, value) ? std::optional(value.subspan(checksum_size)) : std::nullopt;
+}
+
+bytes record_file::stored(std::span<const std::byte> key, std::span<const std::byte> content) {
+  bytes value;
+  append_checksum(value, key, content);
+  value.insert(value.end(), content.begin(), content.end());
+  return value;
 }
 
 void record_file::read_stored(const stored_reader& take) const { read_all(db_.get(), take); }

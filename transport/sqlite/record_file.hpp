@@ -44,6 +44,8 @@ class record_file {
   /// A stored value without its checksum. Nothing if that is wrong.
   static std::optional<std::span<const std::byte>> content(std::span<const std::byte> key,
                                                            std::span<const std::byte> value);
+  /// The reverse: a value with its checksum.
+  static bytes stored(std::span<const std::byte> key, std::span<const std::byte> content);
   /// Gives a new database its table and its version, within a transaction.
   static void create_table(sqlite3* db);
   /// Keeps a damaged file under another name, `damaged1` at its end, and puts a new one with all records that

@@ -35,6 +35,7 @@ class folder_process final : public node_role {
   }
 
   bool stores() const override { return true; }
+  std::string folder() const override { return folder_->path(); }
   std::unique_ptr<condition> saved() override { return std::make_unique<folder_synced>(*folder_); }
   void save() override { core->waiting().wait(saved(), steady_now() + gossip::for_ever); }
   std::unique_ptr<condition> copied(std::size_t copies, sync_scope) override {

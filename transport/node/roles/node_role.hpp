@@ -34,6 +34,8 @@ class node_role {
 
   /// True if the updates go to a folder. `saved` and `save` require that.
   virtual bool stores() const { return core->disk() != nullptr; }
+  /// The path of that folder.
+  virtual std::string folder() const { return core->data_dir(); }
   /// What `node::sync()` waits for.
   virtual std::unique_ptr<condition> saved() { return std::make_unique<on_disk>(core->disk(), core->mail()); }
   /// Waits for that.
