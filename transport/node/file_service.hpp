@@ -38,7 +38,8 @@ std::vector<replica_id> other_members(const gossip::engine& engine, bool with_le
 /// Keeps the bytes in a node's folder equal to the names in its open objects, and sends bytes to peers.
 ///
 /// The node's thread only passes messages, so a disk that hangs stops no gossip. One callback serves peers,
-/// and another one fetches and deletes. Bytes are deleted only after the change of their name is saved.
+/// and another one fetches and deletes. Bytes are deleted only after the change of their name is saved,
+/// except those of erased files on a full disk.
 class file_service : public std::enable_shared_from_this<file_service> {
  public:
   using instant = gossip::instant;
@@ -125,6 +126,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   void look_at_objects();
   std::vector<name_hash> unopened_folders();
   bool is_open(const name_hash& of);
+  bool save_names();
   void remove_dropped(const std::string& name);
   std::map<replica_id, file_fetcher::source> sources();
   void sweep_soon(const name_hash& of);

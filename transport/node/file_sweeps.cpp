@@ -61,10 +61,20 @@ void file_service::look_at_objects() try {
                    steady_now());
 }
 
+// After a crash, the names must not be older than the bytes. But a full disk can save an erasure only after
+// its bytes are gone, so this returns false then. It throws for any other failure.
+bool file_service::save_names() try {
+  saver_.save();
+  return true;
+} catch (const gossip::storage_error&) {
+  if (!saver_.is_failing() || folder_.has_room(saver_.unsaved_bytes())) throw;
+  return false;
+}
+
 void file_service::remove_dropped(const std::string& name) {
   const std::vector<file_folder::stored> listed = folder_.list(hash_of_name(name));
   if (listed.empty()) return;
-  saver_.save();  // after a crash, the names must not be older than the bytes
+  save_names();
   const std::lock_guard deleting(deleting_);
   // An import or a put may be bringing files of this name back.
   bool needed = !kept_.empty();
@@ -122,20 +132,23 @@ void file_service::sweep(const name_hash& of, instant now) {
   if (!unchecked_.empty()) worker_->post();
   lock.unlock();
 
-  // After a crash, the names must not be older than the bytes. But saving needs room, so what nobody has
-  // been promised goes first.
+  // Saving the names needs room, so what nobody has been promised goes first.
   const auto was_whole = [](const file_folder::stored& each) {
     return each.is == state::whole || each.is == state::damaged;
   };
   std::stable_partition(garbage.begin(), garbage.end(), std::not_fn(was_whole));
-  bool finished = complete, saved = false;
+  bool finished = complete;
+  std::optional<bool> saved;
   for (const file_folder::stored& each : garbage) {
-    if (was_whole(each) && !std::exchange(saved, true)) saver_.save();
+    if (was_whole(each) && !saved.has_value()) saved = save_names();
     const std::lock_guard deleting(deleting_);
     lock.lock();
     const bool still = !stopped_ && is_garbage(each);
+    const bool is_erased = erased.contains(each.id.key.name) && !entries_.contains(each.id.key);
     lock.unlock();
-    const bool kept = kept_.contains(std::nullopt) || kept_.contains(each.id.key);
+    // A file that was only replaced has to survive a crash that loses the name of its successor.
+    const bool kept =
+        (saved == false && !is_erased) || kept_.contains(std::nullopt) || kept_.contains(each.id.key);
     finished = finished && !kept;
     if (still && !kept) folder_.remove(each);
   }

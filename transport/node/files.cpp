@@ -157,11 +157,19 @@ bool files::get_local(const std::string& name, std::ostream& to) const {
 }
 
 bool files::erase(const std::string& name) const {
-  return state_->names.update([&](transport::file_names& all, replica& me) {
+  const auto erase_name = [&](transport::file_names& all, replica& me) {
     const bool known = all.contains(name);
     all.erase(me, name);
     return known;
-  });
+  };
+  try {
+    return state_->names.update(erase_name);
+  } catch (const gossip::storage_error&) {
+    // Erasing a file is the way out of a full disk. The existing names limit how many such updates can wait.
+    if (!state_->names.contains(name)) throw;
+    const detail::lock_count nested;  // a nested update does not wait for the disk
+    return state_->names.update(erase_name);
+  }
 }
 
 std::optional<file_info> files::find(const std::string& name) const { return state_->names.get(name); }

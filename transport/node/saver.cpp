@@ -71,7 +71,12 @@ std::string saver::prepare_export() {
   const instant begun = steady_now();
   std::optional<gossip::export_wait> wait;
   for (bool ready = false;; std::this_thread::sleep_for(10ms)) {
-    save();
+    try {
+      save();
+    } catch (const gossip::storage_error& error) {
+      if (!is_failing()) throw;
+      return fmt::format("the backup has only what was saved earlier, because {}", error.what());
+    }
     const instant now = steady_now();
     engine_.run([&](gossip::engine& engine) {
       if (!wait) wait.emplace(engine.prepare_export(now));

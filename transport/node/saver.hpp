@@ -39,8 +39,12 @@ class saver {
 
   /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
   void save();
-  /// Waits until the disk has all that the objects show. Returns `gossip::export_wait::flaw`.
+  /// Waits until the disk has all that the objects show. Returns `gossip::export_wait::flaw`, or the failure
+  /// of the disk.
   std::string prepare_export();
+  /// See `database::failing` and `database::waiting_bytes`. Both require a disk.
+  bool is_failing() const { return disk_->failing(); }
+  std::size_t unsaved_bytes() const { return disk_->waiting_bytes(); }
 
  private:
   void flush_and_write();
