@@ -76,10 +76,14 @@ void require_readable(const std::string& file) {
 }
 
 // An agent before version 0.4 sends and takes a backup as a whole file.
-void export_from_older_agent(const client_options& options, const descriptor& file, const fs::path& path) {
+void export_from_older_agent(const client_options& options, const fs::path& partial, const fs::path& path) {
+  const descriptor file = new_file(partial);
   const channel agent = send_request(options, {.command = operation::send_export});
-  receive_file(agent, file, path, accepted(receive_reply(agent)).found.counter.value_or(0));
-  sync_file(file, path);
+  receive_file(agent, file, partial, accepted(receive_reply(agent)).found.counter.value_or(0));
+  sync_file(file, partial);
+  require_new(path);
+  fs::rename(partial, path);
+  sync_file(descriptor(open(path.parent_path().c_str(), O_RDONLY | O_CLOEXEC)), path);
 }
 
 reply import_at_older_agent(const client_options& options, const std::string& file) {
@@ -92,31 +96,27 @@ reply import_at_older_agent(const client_options& options, const std::string& fi
   return answer;
 }
 
-// The path exists only when the backup is on the disk, and has been read again.
+// The path exists only when the whole backup is on the disk.
 reply write_export(const client_options& options, const request& wanted) {
   const fs::path path = wanted.name, partial = fmt::format("{}.{}.part", wanted.name, getpid());
   require_new(path);
-  const temporary_name removed(partial);
-  const descriptor file = new_file(partial);
+  const temporary_name removed(partial);  // `write_backup` uses this name, too, if it needs one
   const channel agent = send_request(options, wanted);
   reply answer = receive_reply(agent);
   nlohmann::json flaws = nlohmann::json::array();
   if (answer.version < with_status) {
-    export_from_older_agent(options, file, partial);
+    export_from_older_agent(options, partial, path);
   } else {
     accepted(answer);
     agent.set_timeout({});
-    hearsay::detail::write_backup(partial, [&](const backup_sink& to) {
+    hearsay::detail::write_backup(path, [&](const backup_sink& to) {
       progress_bar bar;
       receive_pieces(agent, with_progress(bar, "exporting", 0, to));
       flaws = nlohmann::json::parse(accepted(receive_reply(agent)).text).at("flaws");
     });
   }
-  nlohmann::json outcome = report_json(verify_with_progress(partial));
+  nlohmann::json outcome = report_json(verify_with_progress(path));
   outcome["flaws"].insert(outcome["flaws"].begin(), flaws.begin(), flaws.end());
-  require_new(path);
-  fs::rename(partial, path);
-  sync_file(descriptor(open(path.parent_path().c_str(), O_RDONLY | O_CLOEXEC)), path);
   answer.result = result::done;
   answer.text = outcome.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   return answer;

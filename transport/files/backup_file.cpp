@@ -13,8 +13,9 @@
 #include <hearsay/gossip/storage.hpp>
 #include <hearsay/node/backup.hpp>
 
+#include "transport/sqlite/descriptor_database.hpp"
 #include "transport/sqlite/record_file.hpp"
-#include "transport/system/file.hpp"
+#include "transport/system/draft_file.hpp"
 
 namespace hearsay::detail {
 namespace {
@@ -93,10 +94,9 @@ void read_backup_blocks(const std::string& file, const backup_sink& to) {
   }
 }
 
-void write_pieces(const std::string& file, const backup_source& from) {
-  const auto db = transport::open_database(file, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
-  // A journal would need room, and has nothing to protect.
-  execute(db.get(), "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = OFF; BEGIN");
+void write_pieces(int file, const backup_source& from) {
+  const transport::descriptor_database db(file);
+  execute(db.get(), "PRAGMA auto_vacuum = INCREMENTAL; BEGIN");
   transport::record_file::create_table(db.get());
   sql_statement records(db.get(), "INSERT INTO records VALUES (?, ?)");
   std::optional<sql_statement> blocks;
@@ -124,26 +124,16 @@ void read_backup(const std::string& file, const backup_sink& to) {
   read_backup_blocks(file, to);
 }
 
-void write_backup(const std::string& file, const backup_source& from) {
-  namespace fs = std::filesystem;
-  const fs::path path = fs::absolute(file);
-  std::error_code unknown;
-  const bool existed = fs::exists(path, unknown);
-  if (existed && fs::file_size(path, unknown) != 0)
-    throw gossip::storage_error(fmt::format("cannot write {}: it exists. Name a new file", file));
-  const auto clean_up = [&] {
-    existed ? fs::resize_file(path, 0, unknown) : void(fs::remove(path, unknown));
-  };
-  try {
-    write_pieces(path, from);
-    transport::sync_names(path.parent_path());
-  } catch (const sqlite_error& error) {
-    clean_up();
-    throw gossip::storage_error(fmt::format("cannot write {}: {}", file, error.what()));
-  } catch (...) {
-    clean_up();
-    throw;
-  }
+void write_backup(const std::string& file, const backup_source& from) try {
+  transport::draft_file draft(std::filesystem::absolute(file));
+  write_pieces(draft.get(), from);
+  draft.publish();
+} catch (const sqlite_error& error) {
+  throw gossip::storage_error(fmt::format("cannot write {}: {}", file, error.what()));
+} catch (const std::filesystem::filesystem_error& error) {
+  const bool exists = error.code() == std::errc::file_exists;
+  throw gossip::storage_error(fmt::format("cannot write {}: {}", file,
+                                          exists ? "it exists. Name a new file" : error.code().message()));
 }
 
 }  // namespace hearsay::detail

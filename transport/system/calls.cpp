@@ -63,6 +63,19 @@ std::optional<file_facts> facts_of(const std::string& path) {
                     static_cast<std::uint64_t>(found.st_size), nanoseconds(written), nanoseconds(changed)};
 }
 
+int open_nameless([[maybe_unused]] const std::string& folder) {
+#if defined(O_TMPFILE) && !defined(HEARSAY_PLAIN_POSIX)
+  if (::access("/proc/self/fd", X_OK) == 0)  // `give_name` needs it
+    return ::open(folder.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, S_IRUSR | S_IWUSR);
+#endif
+  return -1;
+}
+
+bool give_name(int file, const std::string& path) {
+  const std::string nameless = "/proc/self/fd/" + std::to_string(file);
+  return ::linkat(AT_FDCWD, nameless.c_str(), AT_FDCWD, path.c_str(), AT_SYMLINK_FOLLOW) == 0;
+}
+
 traffic traffic_of([[maybe_unused]] int socket) {
 #if defined(__linux__)
   tcp_info info{};

@@ -29,6 +29,12 @@ std::optional<file_facts> facts_of(const std::string& path);
 /// does not report that again.
 bool begin_writing(int file);
 
+/// Opens a new file without a name in a folder, for its owner alone. Returns -1 on systems other than Linux,
+/// and on file systems that cannot do that.
+int open_nameless(const std::string& folder);
+/// Gives such a file a name that does not exist yet. Returns false, with `errno`, if that fails.
+bool give_name(int file, const std::string& path);
+
 /// Bytes since a TCP socket was opened. 0 if the socket is closed.
 struct traffic {
   std::uint64_t received = 0;
