@@ -39,7 +39,8 @@ json entries_of(hearsay::node& node, const std::string& name, const std::string&
   if (known == kind::document) {
     const json leaves = value.flatten();  // has null for an empty list or map
     for (const auto& each : leaves.items()) {
-      if (!value.at(json::json_pointer(each.key())).is_structured()) all[each.key()] = each.value();
+      const json& leaf = value.at(json::json_pointer(each.key()));
+      if (!each.key().empty() || leaf != json::object()) all[each.key()] = leaf;  // `{}` is no document
     }
     return all;
   }
