@@ -29,7 +29,8 @@ if(HEARSAY_WITH_NODE)
   hearsay_unit(hearsay_node node node/*.cpp node/*/*.cpp sqlite/*.cpp system/*.cpp zmq/*.cpp)
   hearsay_unit(hearsay_node types HOT PART_OF node node/new_object.cpp)
   hearsay_unit(hearsay_node services COLD discovery/*.cpp files/*.cpp keys/*.cpp node/admission.cpp node/backups.cpp node/checked_options.cpp
-               node/file*.cpp node/folder/folder_options.cpp node/invitation.cpp node/status.cpp sqlite/exports.cpp sqlite/find_records.cpp)
+               node/file*.cpp node/folder/folder_options.cpp node/import_run.cpp node/invitation.cpp node/majority_waits.cpp
+               node/status.cpp sqlite/descriptor_database.cpp sqlite/exports.cpp sqlite/find_records.cpp)
 
   if(TARGET hearsay_uses::nlohmann_json)
     hearsay_glob(sources dynamic/*.cpp)

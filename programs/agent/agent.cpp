@@ -220,6 +220,10 @@ class agent {
         for (const auto& each : outcome.at("objects")) data_.dropped(each.at("name"));
       }
       last.text = json_text(outcome);
+    } catch (const hearsay::detail::open_outcome& error) {
+      last = refusal(error_text(error));
+      // An import has always had the code of a refusal.
+      if (wanted.command == operation::restore) last.result = result::late;
     } catch (const std::exception& error) {
       last = refusal(error_text(error));
     }

@@ -35,7 +35,8 @@ reply receive_reply(const channel& agent) {
 }
 
 reply accepted(reply answer) {
-  if (answer.result != result::done) throw command_failed(answer.text, exit_refused);
+  if (answer.result != result::done)
+    throw command_failed(answer.text, answer.result == result::late ? exit_timeout : exit_refused);
   return answer;
 }
 
@@ -103,7 +104,7 @@ reply write_export(const client_options& options, const request& wanted) {
   const temporary_name removed(partial);  // `write_backup` uses this name, too, if it needs one
   const channel agent = send_request(options, wanted);
   reply answer = receive_reply(agent);
-  nlohmann::json flaws = nlohmann::json::array();
+  nlohmann::json outcome = report_json({});
   if (answer.version < with_status) {
     export_from_older_agent(options, partial, path);
   } else {
@@ -112,30 +113,44 @@ reply write_export(const client_options& options, const request& wanted) {
     hearsay::detail::write_backup(path, [&](const backup_sink& to) {
       progress_bar bar;
       receive_pieces(agent, with_progress(bar, "exporting", 0, to));
-      flaws = nlohmann::json::parse(accepted(receive_reply(agent)).text).at("flaws");
+      outcome = nlohmann::json::parse(accepted(receive_reply(agent)).text);
     });
   }
-  nlohmann::json outcome = report_json(verify_with_progress(path));
-  outcome["flaws"].insert(outcome["flaws"].begin(), flaws.begin(), flaws.end());
+  const nlohmann::json verified = report_json(verify_with_progress(path));
+  for (const nlohmann::json& each : verified.at("flaws")) outcome["flaws"].push_back(each);
+  outcome["objects"] = verified.at("objects");
+  outcome["bytes"] = fs::file_size(path);
   answer.result = result::done;
   answer.text = outcome.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   return answer;
 }
 
-reply send_backup(const client_options& options, const request& wanted) {
+reply send_backup(const client_options& options, request wanted) {
   require_readable(wanted.name);
+  wanted.lifetime = options.timeout.count();
   const channel agent = send_request(options, wanted);
   const reply first = receive_reply(agent);
   if (first.version < with_status && wanted.command == operation::stream_import && wanted.tags.empty())
     return import_at_older_agent(options, wanted.name);
   accepted(first);
   agent.set_timeout({});
+  bool sent = false;  // the agent begins only when it has the whole backup
   try {
     read_with_progress(wanted.name, "reading", [&](const backup_piece& piece) { send_piece(agent, piece); });
-    agent.send({});
+    sent = agent.send({});
   } catch (const no_agent&) {  // its reply may say why
   }
-  return accepted(receive_reply(agent));
+  try {
+    return accepted(receive_reply(agent));
+  } catch (const no_agent&) {
+    if (wanted.command != operation::restore) throw;
+    if (!sent)
+      throw command_failed("the agent has ended before the restore, and nothing was changed", exit_no_agent);
+    throw command_failed(
+        "the agent has ended during the restore, so its outcome is open. It can still take effect and erase "
+        "later writes, so pause the writers of these objects. Start the agent, and run the restore again",
+        exit_no_agent);
+  }
 }
 
 std::string kind_or_type(const nlohmann::json& object) {
@@ -167,6 +182,19 @@ void require_no_flaws(const nlohmann::json& outcome, const std::string& conseque
   if (!flaws.empty()) throw command_failed(consequence, exit_refused);
 }
 
+void print_export(const std::string& file, const nlohmann::json& outcome, bool json) {
+  const nlohmann::json& objects = outcome.at("objects");
+  std::size_t files = 0;
+  for (const nlohmann::json& each : objects) files += each.at("files").get<std::size_t>();
+  if (!json) {
+    print_note(fmt::format("wrote {} object{} and {} file{} to {} ({})", objects.size(),
+                           objects.size() == 1 ? "" : "s", files, files == 1 ? "" : "s", file,
+                           size_text(outcome.at("bytes"))));
+  }
+  require_no_flaws(outcome, file + " is written, but incomplete: it has everything else", json);
+  if (json) print_json({{"done", true}, {"objects", objects}, {"bytes", outcome.at("bytes")}});
+}
+
 }  // namespace
 
 reply run_backup_command(const client_options& options, const request& wanted) {
@@ -176,12 +204,13 @@ reply run_backup_command(const client_options& options, const request& wanted) {
 
 void print_backup(const request& wanted, const reply& answer, bool json) {
   const nlohmann::json outcome = nlohmann::json::parse(answer.text);
-  if (wanted.command == operation::stream_export || wanted.command == operation::stream_import) {
-    require_no_flaws(outcome,
-                     wanted.command == operation::stream_export
-                         ? wanted.name + " is written, but incomplete: it has everything else"
-                         : "the import is incomplete: everything else was merged",
-                     json);
+  for (const nlohmann::json& each : outcome.value("warnings", nlohmann::json::array()))
+    print_warning(each, json);
+  if (wanted.command == operation::restore && !wanted.all && !outcome.contains("warnings"))
+    print_warning("the agent is of version 0.4, and has not waited for a majority", json);
+  if (wanted.command == operation::stream_export) return print_export(wanted.name, outcome, json);
+  if (wanted.command == operation::stream_import) {
+    require_no_flaws(outcome, "the import is incomplete: everything else was merged", json);
     return print_done(json);
   }
   const bool preview = wanted.command == operation::preview;

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <stdexcept>
 #include <string>
@@ -29,7 +31,11 @@ nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
     throw;
   }
   client.send({});
-  return report_json(report);
+  nlohmann::json outcome = report_json(report);
+  if (backup_access::is_cut_off(node, std::chrono::seconds(2)))
+    outcome["warnings"] = {
+        "this node reaches no majority, so the backup may lack writes that other nodes have confirmed"};
+  return outcome;
 }
 
 // Restores the backup into a node that no other one knows of, and compares the two.
@@ -68,7 +74,17 @@ nlohmann::json serve_backup(hearsay::node& node, const hearsay::node_options& op
   for (const auto& each : wanted.tags) plan.names.push_back(each.first);
   const auto source = [&](const hearsay::detail::backup_sink& take) { receive_pieces(client, take); };
   if (wanted.command == operation::preview) return preview(node, options, source, std::move(plan));
-  return report_json(backup_access::import_from(node, source, plan));
+  if (plan.restores && !wanted.all) {
+    constexpr std::int64_t usual = 10'000;  // for commands of version 0.4
+    constexpr std::int64_t longest = 1'000'000'000;
+    plan.majority_patience.emplace(std::clamp<std::int64_t>(wanted.lifetime.value_or(usual), 0, longest));
+  }
+  auto warnings = nlohmann::json::array();
+  plan.warn = [&](const std::string& each) { warnings.push_back(each); };
+  plan.is_abandoned = [&] { return client.has_ended(); };
+  nlohmann::json outcome = report_json(backup_access::import_from(node, source, plan));
+  outcome["warnings"] = std::move(warnings);
+  return outcome;
 }
 
 bool send_export(const hearsay::node& node, const channel& client, const std::function<bool(reply)>& answer) {

@@ -89,6 +89,12 @@ std::optional<hearsay::bytes> channel::receive(std::size_t limit) const {
   return body;
 }
 
+bool channel::has_ended() const {
+  char next = 0;
+  const auto got = recv(get(), &next, 1, MSG_PEEK | MSG_DONTWAIT);
+  return got == 0 || (got < 0 && errno == ECONNRESET);
+}
+
 bool channel::send_all(const void* from, std::size_t size) const {
   for (const char* at = static_cast<const char*>(from); size != 0;) {
     const auto sent = ::send(get(), at, size, MSG_NOSIGNAL);

@@ -37,6 +37,8 @@ class channel {
   /// Returns nothing if the other process has closed the connection. Throws `timed_out`, and
   /// `hearsay::decode_error` for a message of more than `limit` bytes, which is not read.
   std::optional<hearsay::bytes> receive(std::size_t limit) const;
+  /// True if the other process has closed the connection, and all its messages were received. Does not wait.
+  bool has_ended() const;
 
   int get() const { return socket_.get(); }
 

@@ -176,6 +176,7 @@ void add_backups(CLI::App& app, arguments& given) {
     command->add_option_function<std::vector<std::string>>("NAME", set_names,
                                                            "Only these objects; default: all in the file");
   const CLI::Option* const dry = restore.add_flag("--dry-run")->description("Only show what would change");
+  restore.add_flag("--force", wanted.all, "Neither require a majority nor wait for one");
   restore.callback(
       [&wanted, dry] { wanted.command = dry->as<bool>() ? operation::preview : operation::restore; });
 }

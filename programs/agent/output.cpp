@@ -350,8 +350,15 @@ void print_error(const std::string& what, int code, bool json) {
   if (json) {
     print({{"error", what}, {"code", code}}, stderr);
   } else {
-    print(stderr, fmt::format("hearsay: {}\n", visible(what)));
+    print_note(what);
   }
 }
+
+void print_warning(const std::string& what, bool json) {
+  if (json) return print({{"warning", what}}, stderr);
+  print_note("warning: " + what);
+}
+
+void print_note(const std::string& what) { print(stderr, fmt::format("hearsay: {}\n", visible(what))); }
 
 }  // namespace program

@@ -55,6 +55,9 @@ void print_done(bool json);
 void print_rotated(bool json);
 /// To standard error.
 void print_error(const std::string& what, int code, bool json);
+void print_warning(const std::string& what, bool json);
+/// To standard error, for people. Scripts read standard output.
+void print_note(const std::string& what);
 /// @}
 
 }  // namespace program

@@ -85,7 +85,7 @@ enum class operation : std::uint8_t {
   forget,
   stream_export,  ///< see backup_stream.hpp
   stream_import,  ///< the keys of `tags` are the names of the objects
-  restore,        ///< likewise
+  restore,        ///< likewise. `all` is --force, and `lifetime` is the patience with a majority.
   preview,        ///< of a `restore`
 };
 constexpr bool is_for_backups(operation command) { return command >= operation::stream_export; }

@@ -17,7 +17,7 @@ set_tests_properties(netns PROPERTIES PROCESSORS 2 COST 3)
 # The programs on hosts with names, NATs and changing addresses, and in containers.
 if(TARGET hearsay AND TARGET hearsay-pages AND TARGET hearsay_redis AND TARGET board)
   add_dependencies(library_tests hearsay hearsay-pages hearsay_redis board 02_shared_counter)
-  foreach(part IN ITEMS names nats large programs containers monitoring operating)
+  foreach(part IN ITEMS names nats large programs containers monitoring operating backups)
     hearsay_test(netns.${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR}/examples ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
     set_tests_properties(netns.${part} PROPERTIES PROCESSORS 2 COST 3)
   endforeach()

@@ -39,8 +39,9 @@ struct backup_objects {
   backup_report report;
   std::vector<gossip::object_delta> deltas;  ///< see `gossip::to_import`
   std::map<file_id, named_file> files;       ///< those that have bytes
-  std::set<std::string> damaged;             ///< the names of the objects that lack a part or a file
-  bool any_may_be_damaged = false;           ///< true if nobody can tell which objects a lost record had
+  std::vector<file_id> added;       ///< the files whose bytes `read_pieces` has brought into the folder
+  std::set<std::string> damaged;    ///< the names of the objects that lack a part or a file
+  bool any_may_be_damaged = false;  ///< true if nobody can tell which objects a lost record had
 
  private:
   void list(const std::vector<std::string>& names);

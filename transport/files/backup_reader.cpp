@@ -89,6 +89,7 @@ class piece_reader {
     if (!id || !objects().files.contains(*id)) return;
     if (!current_ || current_->id != *id) {
       end_file();
+      if (to_ != nullptr && !to_->size(*id)) objects().added.push_back(*id);
       current_.emplace(*id, to_ != nullptr && !has_intact(*to_, *id) ? to_ : nullptr);
     }
     current_->add(piece.value);

@@ -358,6 +358,8 @@ void engine::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
 
 bool engine::knows_members() const { return parts_->delivery.knows_members(); }
 
+void engine::forget_confirmations() { parts_->holders.forget_plans(); }
+
 const membership::detector* engine::detector() const {
   return parts_->group ? &parts_->group->detector() : nullptr;
 }

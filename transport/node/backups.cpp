@@ -4,17 +4,16 @@
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <set>
 #include <stdexcept>
-#include <thread>
 #include <utility>
 
 #include <hearsay/node/node.hpp>
 
 #include "transport/files/backup_reader.hpp"
-#include "transport/gossip/backup_import.hpp"
 #include "transport/node/folder/shared_folder.hpp"
+#include "transport/node/import_run.hpp"
+#include "transport/node/majority_waits.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
@@ -105,38 +104,6 @@ void require_export(transport::runner& here) {
   transport::require_no_lock();
 }
 
-// A restore erases what is there, so it needs something whole for its place.
-void leave_out_damaged(transport::backup_objects& found) {
-  if (found.any_may_be_damaged) {
-    throw std::runtime_error(
-        "some records of the backup are damaged, so any object can lack updates. Nothing was changed: use "
-        "another backup, or import this one, which merges what is intact");
-  }
-  for (const std::string& name : found.damaged) {
-    found.remove(name);
-    found.add_flaw(
-        fmt::format("'{}' stays as it is. To replace it by what is intact, drop it and import it", name));
-  }
-}
-
-// A large or locked object merges later. Until then, a `leave` would not know of its files.
-void await_names(transport::runner& here, const backup_report& imported) {
-  const auto is_merging = [](const gossip::object_table& all, const backup_report::object& each) {
-    const auto* const entry =
-        each.files == 0 ? nullptr : all.find({each.name, gossip::type_tag(each.type), all.era(each.name)});
-    return entry != nullptr &&
-           (entry->merging || std::ranges::count(entry->waiting.all(), gossip::obstacle::busy,
-                                                 &gossip::set_aside_delta::reason) != 0);
-  };
-  for (bool merging = true; merging && !here.mail().closed();) {
-    here.run([&](const gossip::engine& engine) {
-      merging =
-          std::ranges::any_of(imported.objects, std::bind_front(is_merging, std::cref(engine.objects())));
-    });
-    if (merging) std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  }
-}
-
 // Only the keeper of a shared folder can read its database, so a temporary node copies the data.
 void export_copy(const node_options& options, const std::string& file) {
   const std::shared_ptr<void> removed(nullptr, [&](void*) {
@@ -190,32 +157,13 @@ std::vector<std::string> detail::backup_access::export_to(const node& from, cons
 
 backup_report detail::backup_access::import_from(const node& to, const backup_source& from,
                                                  const import_plan& plan) {
-  transport::runner& here = *to.core_;  // throws in a child process
-  transport::file_service* const service = plan.keeps_files ? here.files() : nullptr;
-  const auto kept = service != nullptr ? service->keep_bytes() : nullptr;
-  transport::backup_objects found =
-      transport::read_pieces(from, plan, service != nullptr ? &service->folder() : nullptr);
-  if (plan.keeps_files && service == nullptr && !found.files.empty()) {
-    for (const auto& each : found.files) found.damaged.insert(each.second.object);
-    found.add_flaw(
-        fmt::format("this node has no data folder for the bytes of files ({} in all), so import the backup "
-                    "at a node that has one",
-                    found.files.size()));
-  }
-  if (plan.restores) leave_out_damaged(found);
-  const auto in_turn = [&](const auto& step) {
-    here.run([&](gossip::engine& engine) { step(engine, transport::steady_now()); });
-  };
-  gossip::import_backup(std::move(found.deltas), plan.restores, here.options().update_bytes, in_turn);
-  if (service != nullptr) {
-    if (lock_count::held == 0) await_names(here, found.report);
-    for (const auto& each : found.files)
-      service->check(each.first.key);  // the names may have been here already
-  }
-  if (to.role_->stores() && lock_count::held == 0) to.sync();
-  if (here.mail().closed())
-    throw gossip::storage_error("the objects of the backup are not sent: the node has stopped");
-  return std::move(found.report);
+  return transport::run_import(*to.role_, from, plan);
+}
+
+bool detail::backup_access::is_cut_off(const node& which, std::chrono::milliseconds patience) try {
+  return !transport::reach_majority(*which.core_, patience).enough;
+} catch (const gossip::storage_error&) {  // a node that cannot save asks nobody, and its export has a flaw
+  return false;
 }
 
 backup_report detail::verify_backup(const backup_source& from) {

@@ -67,6 +67,8 @@ class file_service : public std::enable_shared_from_this<file_service> {
   /// No bytes are deleted while the result exists. Hold it from before bytes are written until a name has
   /// them.
   std::shared_ptr<void> keep_bytes(std::optional<file_key> of = {});
+  /// Deletes bytes that the caller has written, and will give no names. The caller holds `keep_bytes`.
+  void take_back(const std::vector<file_id>& added);
   /// Notes that this process has put a file; see `own`.
   void note_put(const file_id& id);
   /// Waits until `here()` returns true, and fetches the bytes of a name first. Returns its last result.

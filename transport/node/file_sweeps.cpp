@@ -31,6 +31,15 @@ std::shared_ptr<void> file_service::keep_bytes(std::optional<file_key> of) {
           }};
 }
 
+void file_service::take_back(const std::vector<file_id>& added) {
+  const std::lock_guard deleting(deleting_);
+  if (kept_.count(std::nullopt) > 1) return;  // another import may rely on the same bytes
+  for (const file_id& id : added) {
+    if (!kept_.contains(id.key) && (!is_open(id.key.object) || has_lost_name(id)))
+      folder_.remove({id, file_folder::state::whole});
+  }
+}
+
 // Opens the objects that this node has to keep, and deletes the bytes of erased ones that are not open.
 void file_service::look_at_objects() try {
   const std::uint32_t type = gossip::type_tag(files::type());

@@ -5,9 +5,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <functional>
+#include <random>
+#include <string>
 #include <system_error>
 #include <tuple>
+#include <vector>
 
 #include "transport/system/calls.hpp"
 
@@ -99,6 +104,22 @@ void open_file::begin_sync() const {
 void open_file::sync() const {
   if (detail::sync_to_disk(file_.get()) != 0 && errno != EINVAL)
     refuse_file("cannot save", path_);  // some folders have no fsync
+}
+
+void prove_room(const std::filesystem::path& folder, std::uint64_t size) {
+  // A hopeless attempt would fill the disk, and let other writes fail meanwhile.
+  const std::filesystem::space_info disk = std::filesystem::space(folder);
+  errno = ENOSPC;
+  if (disk.capacity != 0 && disk.free < size) refuse_file("cannot write", folder);
+  std::mt19937_64 random(std::random_device{}());
+  const open_file trial = open_file::for_appending(folder / ("room-" + std::to_string(random())));
+  std::filesystem::remove(trial.path());
+  std::vector<std::uint64_t> block(8192);
+  while (trial.size() < size) {
+    std::ranges::generate(block, std::ref(random));  // the file system may compress
+    trial.append(std::as_bytes(std::span(block)));
+  }
+  trial.sync();
 }
 
 void sync_names(const std::filesystem::path& folder) {

@@ -47,6 +47,10 @@ class open_file {
   detail::descriptor file_;
 };
 
+/// Proves that a folder can take so many bytes, by writing them to a temporary file. The free space that the
+/// system reports says nothing about quotas or a failing disk. Throws as `refuse_file` does.
+void prove_room(const std::filesystem::path& folder, std::uint64_t size);
+
 /// Waits until the names in a folder are on the disk.
 void sync_names(const std::filesystem::path& folder);
 

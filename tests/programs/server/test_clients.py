@@ -108,6 +108,10 @@ def test_the_agent_is_a_client(site):
     output_of(*hearsay_command, "set", "todo", "/milk", "true", "--wait", "majority")
     assert server.value("list/1", "todo") == {"milk": True}
     output_of(*hearsay_command, "status")
+    output_of(*hearsay_command, "export", site.folder / "backup")
+    output_of(*hearsay_command, "set", "todo", "/milk", "false", "--wait", "majority")
+    output_of(*hearsay_command, "restore", site.folder / "backup")
+    assert server.value("list/1", "todo") == {"milk": True}
     server.kill()
     output_of(*hearsay_command, "incr", "hits", "1")
     agent.send_signal(signal.SIGTERM)

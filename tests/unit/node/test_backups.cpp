@@ -95,6 +95,54 @@ TEST_CASE_METHOD(backups, "a restore puts one object back on all nodes, while an
   CHECK(read(admin, "dropped") == word_set{"word"});
 }
 
+TEST_CASE_METHOD(backups, "only its owner can read a backup") {
+  node here(options("here"));
+  if (GENERATE(false, true)) {
+    std::ofstream(backup).close();
+    fs::permissions(backup, fs::perms::all);
+  }
+  here.export_to(backup);
+  CHECK(fs::status(backup).permissions() == (fs::perms::owner_read | fs::perms::owner_write));
+  CHECK_THROWS_WITH(here.export_to(backup), Contains("it exists"));
+  CHECK(hearsay::verify_backup(backup).flaws.empty());
+}
+
+TEST_CASE_METHOD(backups, "a program restores an empty object as empty, also offline") {
+  node here(options("here"));
+  node other(options("other", {here.endpoint()}));
+  add(here, "orders", "old");
+  here.open<words>("orders").update([](auto& all, auto& me) { all.remove(me, "old"); });
+  here.export_to(backup);
+  add(here, "orders", "mistake");
+  REQUIRE(here.sync(2, deadline).enough);
+  here.set_online(false);
+  here.restore_from(backup);
+  CHECK(read(here, "orders").empty());
+  here.set_online(true);
+  CHECK(other.wait_for(deadline, [&] { return read(other, "orders").empty(); }));
+}
+
+TEST_CASE_METHOD(backups, "an import at a new node catches up first, and logs its warnings") {
+  node old(options("old"));
+  for (const char* const name : {"orders", "prices"}) {
+    old.erase(name);
+    add(old, name, "old");
+  }
+  old.export_to(backup);
+  node first(options("first"));
+  add(first, "orders", "new");
+  first.sync();
+  std::string log;
+  {
+    auto logging = options("second", {first.endpoint()});
+    logging.log = [&](std::string_view line) { log += line; };
+    node second(logging);
+    second.import_from(backup);
+    CHECK(read(second, "orders") == word_set{"new", "old"});
+  }
+  CHECK_THAT(log, Contains("'orders'") && !Contains("'prices'"));
+}
+
 TEST_CASE_METHOD(backups, "a restore brings erased and replaced files back") {
   node here(options("here"));
   put(here, "cat", "a cat"), put(here, "dog", "a dog");
