@@ -3,7 +3,7 @@
 import signal
 import sys
 
-from hosts import SECRET, Host, behind, main, names, nat, slow, until
+from hosts import SECRET, Host, behind, main, names, nat, slow, small_disk, until
 
 BEGIN = """import os, signal, time
 import hearsay
@@ -51,6 +51,34 @@ def test_leave_fails_if_the_seed_lan_has_found_nobody_for_the_updates():
     alpha, _ = hosts()
     program = BEGIN.replace("tcp://peers:7400", "lan") + "    print('left:', node.leave())"
     assert "left: False" in run(alpha, program)
+
+
+def test_a_full_folder_exports_and_refuses_a_restore():
+    alpha = Host("alpha")
+    for option in ("data_dir", "shared_dir"):
+        small_disk(alpha.folder / option, 8)
+        output = run(alpha, f"""import os, hearsay
+def attempt(call, *arguments):
+    try:
+        call(*arguments)
+    except Exception as error:
+        print(error)
+
+with hearsay.Node({option}="alpha/{option}/data") as node, hearsay.Node() as reader:
+    orders = node.map("orders")
+    orders["first"] = "paid"
+    node.export_to("early.{option}")
+    orders["second"] = "paid"
+    node.sync()
+    os.system("cat /dev/zero >alpha/{option}/filler 2>/dev/null")
+    attempt(node.restore_from, "early.{option}")
+    attempt(node.map("log").update, dict(line=os.urandom(20_000).hex()))
+    attempt(node.export_to, "late.{option}")
+    os.remove("alpha/{option}/filler")
+    reader.import_from("late.{option}")
+    print("orders:", len(orders), len(reader.map("orders")))
+""")
+        assert all(each in output for each in ("nothing was changed", "is written, but", "orders: 2 2")), output
 
 
 def test_the_announced_endpoint_is_no_warning():

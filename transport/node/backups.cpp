@@ -105,17 +105,27 @@ void require_export(transport::runner& here) {
 }
 
 // Only the keeper of a shared folder can read its database, so a temporary node copies the data.
-void export_copy(const node_options& options, const std::string& file) {
+void export_copy(transport::node_role& role, const node_options& options, const std::string& file) {
   const std::shared_ptr<void> removed(nullptr, [&](void*) {
     std::error_code ignored;
     std::filesystem::remove_all(options.data_dir, ignored);
   });
+  transport::require_no_lock();
+  std::string flaw;
+  try {
+    role.save();
+  } catch (const gossip::storage_error& error) {
+    if (role.core->mail().closed()) throw;
+    flaw = error.what();
+  }
   node copy(options);
   if (!copy.catch_up(transport::shared_folder::patience, std::chrono::hours(24)))
     throw gossip::storage_error(
         "cannot export: the process that keeps the folder has not sent its data. Try again");
   copy.export_to(file);
   copy.leave();
+  if (!flaw.empty())
+    throw gossip::storage_error(fmt::format("{} is written, but may be incomplete: {}", file, flaw));
 }
 
 void import_whole(const node& to, const std::string& file, const detail::import_plan& plan) {
@@ -173,7 +183,7 @@ backup_report detail::verify_backup(const backup_source& from) {
 backup_report verify_backup(const std::string& file) { return detail::verify_backup(source_of(file)); }
 
 void node::export_to(const std::string& file) const {
-  if (const auto copy = role_->begin_export()) return export_copy(*copy, file);
+  if (const auto copy = role_->exporter(file)) return export_copy(*role_, *copy, file);
   require_export(*core_);
   std::vector<std::string> flaws;
   detail::write_backup(

@@ -13,6 +13,7 @@
 
 #include "transport/keys/secret.hpp"
 #include "transport/node/folder/folder_conditions.hpp"
+#include "transport/system/calls.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -191,12 +192,18 @@ std::string shared_folder::about_keeper() const {
       note->process, options_.path(), note->endpoint.substr(0, note->endpoint.rfind('/')));
 }
 
-node_options shared_folder::options_for_copy() const {
+node_options shared_folder::options_for_copy(const std::string& backup) const {
   const std::string name = fmt::format("{:016x}", replica_id::random().value);
   node_options made = options_.for_mirror(roster_.name() + ':' + name, {});
-  made.data_dir = roster_.scratch() / name;
-  create_folder(roster_.scratch());  // so that the owner can remove it after a SIGKILL of root
-  create_folder(made.data_dir);
+  // The copy has a log, batches and a checkpoint at the same time.
+  const auto data = facts_of(path() + '/' + database::file_name);
+  if (data && failure().empty() && file_folder(path()).has_room(3 * data->size)) {
+    made.data_dir = roster_.scratch() / name;
+    create_folder(roster_.scratch());  // so that the owner can remove it after a SIGKILL of root
+    create_folder(made.data_dir);
+  } else {
+    made.data_dir = fmt::format("{}.{}.copy", backup, name);
+  }
   made.gossip.set_aside_bytes = std::numeric_limits<std::size_t>::max() / 4;
   made.log = [](std::string_view) {};
   if (const auto note = keeper_note::read(options_.path())) made.seeds = {note->endpoint};

@@ -47,7 +47,8 @@ class shared_folder {
   /// Why updates cannot be saved at the moment, or empty.
   std::string problem() const;
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
-  node_options options_for_copy() const;
+  /// That lies beside the `backup` if the folder lacks room.
+  node_options options_for_copy(const std::string& backup) const;
   /// Saves the last updates, and stops the program's node and the keeper. Returns whether they are saved.
   bool stop() noexcept;
 

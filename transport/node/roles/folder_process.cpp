@@ -41,10 +41,8 @@ class folder_process final : public node_role {
   std::unique_ptr<condition> copied(std::size_t copies, sync_scope) override {
     return std::make_unique<folder_copies>(*folder_, copies);
   }
-  std::optional<node_options> begin_export() override {
-    require_no_lock();
-    save();
-    return folder_->options_for_copy();
+  std::optional<node_options> exporter(const std::string& file) const override {
+    return folder_->options_for_copy(file);
   }
 
   // The folder stays a member in both cases, and the process never returns.

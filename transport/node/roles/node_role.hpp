@@ -42,8 +42,8 @@ class node_role {
   virtual void save() { core->saving().save(); }
   /// What `node::sync(copies, timeout)` waits for. Throws `std::logic_error` if the role cannot count them.
   virtual std::unique_ptr<condition> copied(std::size_t copies, sync_scope scope) = 0;
-  /// Prepares an export. If a temporary node has to make it, returns the options of that node.
-  virtual std::optional<node_options> begin_export() { return std::nullopt; }
+  /// If a temporary node has to make the export to this file, returns the options of that node.
+  virtual std::optional<node_options> exporter(const std::string&) const { return std::nullopt; }
 
   virtual bool leave() = 0;
   /// See `runner::stop`.
