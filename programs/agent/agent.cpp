@@ -162,7 +162,8 @@ class agent {
       if (wanted.command == operation::take_import) return answer(take_import(node_, client, wanted));
       if (is_for_backups(wanted.command)) return serve_backups(client, wanted, answer);
       if (is_for_files(wanted.command)) return serve_files(client, wanted, answer);
-      if (wanted.command != operation::watch) return answer(with_copies(wanted, reply_to(wanted)));
+      if (wanted.command != operation::watch)
+        return answer(with_copies(wanted, [&] { return reply_to(wanted); }));
       watch(client, wanted, answer);
       return false;
     } catch (const timed_out&) {
@@ -194,11 +195,12 @@ class agent {
     const std::stop_callback ending(stopping_.get_token(), [&] { shutdown(client.get(), SHUT_RDWR); });
     std::optional<reply> last;
     try {
-      if (wanted.command == operation::put_file) last = files_.put(wanted, client, answer);
+      if (wanted.command == operation::put_file)
+        last = with_copies(wanted, [&] { return files_.put(wanted, client, answer); });
       if (wanted.command == operation::get_file) last = files_.get(wanted, client, answer);
-      if (wanted.command == operation::erase_file) last = files_.erase(wanted);
+      if (wanted.command == operation::erase_file)
+        last = with_copies(wanted, [&] { return files_.erase(wanted); });
       if (wanted.command == operation::list_files) last = files_.list(wanted, client, answer);
-      if (last) last = with_copies(wanted, std::move(*last));
     } catch (const std::exception& error) {
       last = refusal(error_text(error));
     }
@@ -275,26 +277,42 @@ class agent {
     return std::chrono::milliseconds(std::strtoll(told->second->c_str(), nullptr, 10));
   }
 
-  /// Waits until what was written is where `wanted` asks for it.
-  reply with_copies(const request& wanted, reply made) const {
-    if (wanted.wait == copies::none || made.result != result::done) return made;
+  /// Calls `write`, and waits until what it has written is where `wanted` asks for it.
+  reply with_copies(const request& wanted, const std::function<reply()>& write) const {
+    if (wanted.wait == copies::none) return write();
+    const std::uint64_t mark = hearsay::detail::discard_mark(node_, wanted.name);
+    reply made = write();
+    if (made.result != result::done) return made;
+    const std::string failure = wait_for_copies(wanted);
+    // The node reports a discard once, and the wait of another client may have got that report.
+    if (hearsay::detail::discard_mark(node_, wanted.name) != mark) {
+      return refusal(
+          fmt::format("updates of '{}' are discarded, because another node has erased or restored it "
+                      "meanwhile. Read it, and repeat this command if its update is missing",
+                      wanted.name));
+    }
+    if (failure.empty()) return made;
+    made.result = result::late;
+    made.text = "the command is carried out, but " + failure;
+    return made;
+  }
+
+  /// Returns why the wait has failed, or nothing.
+  std::string wait_for_copies(const request& wanted) const try {
     // A file that few members have must not fail the commands of other clients.
     const bool has_files = wanted.command == operation::put_file;
     const auto scope = has_files ? hearsay::sync_scope::everything : hearsay::sync_scope::without_files;
     if (wanted.wait == copies::disk) {
-      try {
-        node_.sync();
-      } catch (const hearsay::gossip::storage_error& error) {
-        made.result = result::late;
-        made.text = fmt::format("the command is carried out, but {}", error.what());
-      }
-    } else if (const auto found = node_.sync(hearsay::node::majority, patience_for(wanted), scope);
-               !found.enough) {
-      made.result = result::late;
-      made.text = fmt::format("the command is carried out, but so far only {} members have it on their disks",
-                              found.members);
+      node_.sync();
+      return {};
     }
-    return made;
+    const auto found = node_.sync(hearsay::node::majority, patience_for(wanted), scope);
+    return found.enough ? "" : fmt::format("so far only {} members have it on their disks", found.members);
+  } catch (const hearsay::gossip::discarded_error& error) {
+    return fmt::format("other {}", error.what());
+  } catch (const hearsay::gossip::storage_error& error) {
+    if (wanted.wait != copies::disk) throw;
+    return error.what();
   }
 
   reply reply_to(const request& wanted) {

@@ -165,12 +165,23 @@ void admin::sync(api::context* client, const words& given) {
   require_usage(number(0) > 0 && number(1) > 0 && number(1) <= 3'600'000,
                 "HEARSAY.SYNC SERVERS MILLISECONDS, with 1 to 3600000 milliseconds");
   if ((api::GetContextFlags(client) & api::cannot_block) == 0) shared_.end_window();
-  answer_later(client, [this, copies = static_cast<std::size_t>(number(0)),
-                        most = std::chrono::milliseconds(number(1))](api::context* to,
-                                                                     const std::stop_token& left) {
-    shared_.flush();
-    api::ReplyWithLongLong(to, static_cast<long long>(wait_for_copies(shared_.node(), copies, most, left)));
-  });
+  answer_later(client,
+               [this, id = api::GetClientId(client), copies = static_cast<std::size_t>(number(0)),
+                most = std::chrono::milliseconds(number(1))](api::context* to, const std::stop_token& left) {
+                 shared_.flush();
+                 std::size_t saved = 0;
+                 bool discarded = false;
+                 try {
+                   saved = wait_for_copies(shared_.node(), copies, most, left);
+                 } catch (const hearsay::gossip::discarded_error&) {
+                   discarded = true;
+                 }
+                 if (discards_.report(id, shared_.discard_mark()) || discarded)
+                   throw std::runtime_error(
+                       "writes of this server are discarded, because another node has erased or restored "
+                       "'redis': repeat those that are missing");
+                 api::ReplyWithLongLong(to, static_cast<long long>(saved));
+               });
 }
 
 void admin::keys(api::context* client, const words& given) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bridge.hpp"
+#include "discard_reports.hpp"
 #include "transport/settings/cluster_keys.hpp"
 
 namespace redis {
@@ -34,6 +35,7 @@ class admin {
   void info(api::info* to);
   /// Saves the endpoints of the members of a closed cluster, for the next start.
   void save();
+  discard_reports& discards() { return discards_; }
 
  private:
   using answer = std::function<void(api::context*, const std::stop_token& left)>;
@@ -41,6 +43,7 @@ class admin {
   static void answer_later(api::context* client, answer later);
 
   bridge& shared_;
+  discard_reports discards_;
   const std::unique_ptr<hearsay::settings::cluster_keys> keys_;
 };
 

@@ -32,7 +32,12 @@ inline constexpr int expirations = 1 << 8, evictions = 1 << 9, not_own_calls = 1
 inline constexpr int string_key = 1, hash_key = 3, set_key = 4, scores_key = 5;
 inline constexpr int string_reply = 0, error_reply = 1, integer_reply = 2, array_reply = 3, null_reply = 4,
                      set_reply = 6;
-inline constexpr event loading{3, 1}, shutdown{5, 1}, cron{8, 1}, event_loop{15, 1};
+/// The beginning of the data of the event `client_change`.
+struct changed_client {
+  std::uint64_t version, flags, id;
+};
+inline constexpr std::uint64_t client_connected = 0;
+inline constexpr event loading{3, 1}, client_change{4, 1}, shutdown{5, 1}, cron{8, 1}, event_loop{15, 1};
 inline constexpr std::uint64_t loading_ended = 3, before_sleep = 0;
 
 struct symbol {

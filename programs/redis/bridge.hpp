@@ -29,14 +29,15 @@ namespace redis {
 ///     commands -> window -> worker -> state -> node -> peers
 ///     Redis <- tick <- unshown <- state <- node <- peers
 ///
-/// The serving thread calls all functions but `node`, `cluster` and `flush`. A window ends between two
-/// commands, never within a transaction or a script, and becomes one update.
+/// The serving thread calls all functions but `node`, `cluster`, `discard_mark` and `flush`. A window ends
+/// between two commands, never within a transaction or a script, and becomes one update.
 class bridge {
  public:
   /// Starts the node. Any thread calls `schedule` when `tick` has work; the serving thread then calls `tick`.
   bridge(const settings& given, std::function<void()> schedule);
 
   hearsay::node& node() { return node_; }
+  std::uint64_t discard_mark() const { return hearsay::detail::discard_mark(node_, state_.name()); }
   servers& cluster() { return servers_; }
   /// The keys in the state, also those that Redis has evicted or that have just expired.
   std::size_t stored_keys() const;

@@ -68,7 +68,12 @@ void schedule_tick() {
       nullptr);
 }
 
-void on_event(api::context* context, api::event event, std::uint64_t step, void*) {
+void on_event(api::context* context, api::event event, std::uint64_t step, void* data) {
+  if (event.id == api::client_change.id) {
+    const std::uint64_t id = static_cast<const api::changed_client*>(data)->id;
+    discard_reports& reports = loaded->commands.discards();
+    step == api::client_connected ? reports.connected(id) : reports.disconnected(id);
+  }
   if (event.id == api::event_loop.id && step == api::before_sleep && !loaded->shared.started() &&
       api::AvoidReplicaTraffic() == 0)
     start(context);
@@ -150,7 +155,7 @@ void load(api::context* context, const std::vector<std::string>& arguments) {
   });
   api::SubscribeToKeyspaceEvents(context, api::evictions, on_evicted);
   api::SubscribeToKeyspaceEvents(context, api::expirations, on_expired);
-  for (const api::event each : {api::event_loop, api::cron, api::loading, api::shutdown})
+  for (const api::event each : {api::event_loop, api::cron, api::loading, api::client_change, api::shutdown})
     api::SubscribeToServerEvent(context, each, on_event);
   api::Log(context, "notice", "sharing keys as %s at %s", given.node.name.c_str(),
            loaded->shared.node().endpoint().c_str());

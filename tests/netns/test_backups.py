@@ -198,5 +198,35 @@ def test_an_import_warns_if_it_cannot_keep_the_era():
     until(lambda: orders(beta), 2)
 
 
+def test_each_wait_for_a_discarded_write_fails():
+    alpha, beta, _ = cluster("alpha", "beta", "gamma")
+    alpha("put", "orders", "old", "paid", "--wait", "majority")
+    until(lambda: orders(beta), 1)
+    alpha.sh("ip", "link", "set", "wan", "down")
+    waits = [begin(alpha, "put", "orders", key, "paid", "--wait", "majority", "--timeout", "60") for key in "abc"]
+    until(lambda: orders(alpha), 4)
+    assert beta("drop", "orders", "--wait", "majority") is not None
+    alpha.sh("ip", "link", "set", "wan", "up")
+    for each in waits:
+        assert each.wait(PATIENCE) == 1 and "'orders' are discarded" in each.stderr.read()
+    assert alpha("put", "orders", "new", "paid", "--wait", "majority") is not None
+
+
+def test_backups_neither_fail_for_a_discarded_write_nor_hide_it():
+    alpha, beta = cluster("alpha", "beta")
+    alpha("put", "orders", "old", "paid", "--wait", "majority")
+    alpha.sh("ip", "link", "set", "wan", "down")
+    alpha("put", "orders", "lost", "paid")
+    beta("drop", "orders")
+    alpha.sh("ip", "link", "set", "wan", "up")
+    until(lambda: orders(alpha), 0)
+    together(alpha, beta)
+    for command in ("export", "import", "restore"):
+        done = alpha.attempt(command, "backup")
+        assert done.returncode == 0, done
+    done = alpha.attempt("incr", "visits", "--wait", "disk")
+    assert done.returncode == 4 and "carried out, but other updates of 'orders'" in done.stderr, done
+
+
 if __name__ == "__main__":
     main(globals())

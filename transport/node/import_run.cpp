@@ -6,12 +6,14 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <stdexcept>
 #include <thread>
 #include <utility>
 
 #include "transport/files/backup_reader.hpp"
 #include "transport/gossip/backup_import.hpp"
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/majority_waits.hpp"
 #include "transport/system/system.hpp"
 
@@ -80,6 +82,7 @@ class import_run {
       take_back(found);
       throw;
     }
+    const auto marks = discard_marks(found);
     try {
       apply(found);
       confirm(found);
@@ -95,6 +98,12 @@ class import_run {
           "run the {0} again",
           action(), error.what(),
           plan_.restores ? " and erase later writes, so pause the writers of these objects" : ""));
+    }
+    for (const auto& [name, mark] : discard_marks(found)) {
+      if (mark != marks.at(name))
+        found.add_flaw(fmt::format(
+            "another node has erased or restored '{}' at the same time: check it, and run the {} again", name,
+            action()));
     }
     return std::move(found.report);
   }
@@ -112,6 +121,16 @@ class import_run {
                       found.files.size()));
     }
     return found;
+  }
+
+  // A `sync` would also report the discards of other objects, and hide them from their writers.
+  std::map<std::string, std::uint64_t> discard_marks(const backup_objects& found) const {
+    std::map<std::string, std::uint64_t> marks;
+    here_.run([&](const gossip::engine& engine) {
+      for (const auto& each : found.report.objects)
+        marks[each.name] = engine.written().discard_mark(each.name);
+    });
+    return marks;
   }
 
   void take_back(const backup_objects& found) const {

@@ -5,6 +5,7 @@
 
 #include <hearsay/node/node.hpp>
 
+#include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
@@ -93,6 +94,11 @@ void node::require_own(const detail::core_ptr& of_handle, const std::string& nam
 
 void node::erase(const std::string& name) {
   core_->run([&](gossip::engine& engine) { engine.erase(name, steady_now()); });
+}
+
+std::uint64_t detail::discard_mark(const node& of, const std::string& name) {
+  const auto lock = of.core_->engine().lock();
+  return of.core_->engine().get(lock).written().discard_mark(name);
 }
 
 detail::role_traits detail::traits_of(const node& of) { return of.role_->traits(); }

@@ -138,6 +138,25 @@ class Operating(Case):
         (a.folder / "moved").rename(a.folder / "hearsay")
         until(lambda: a("SET k 2"), "OK")
 
+    def test_each_connection_hears_of_discarded_writes_once(self):
+        a = self.server()
+        command = [os.environ["HEARSAY"], "--ipc", a.folder / "ipc/agent", "--keys", a.folder / "keys"]
+        agent = self.enterContext(subprocess.Popen([*command, "agent", "--seed", a.endpoint], stdout=subprocess.DEVNULL))
+        self.addCleanup(agent.kill)
+        a("SET old 1")
+        until(lambda: a("HEARSAY.SYNC 2 1000"), 2)
+        a("HEARSAY.ONLINE no")
+        a("SET first 1"), a.client.set("second", 1)
+        self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
+        subprocess.run([*command, "drop", "redis"], check=True, capture_output=True)
+        a("HEARSAY.ONLINE yes")
+        self.assertIn("discarded", a("HEARSAY.SYNC 2 60000"))
+        self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+        with self.assertRaisesRegex(redis.ResponseError, "discarded"):
+            a.client.execute_command("HEARSAY.SYNC", 2, 60000)
+        a.raw.connection_pool.disconnect()
+        self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+
     def test_a_closed_cluster(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
         subprocess.run([os.environ["HEARSAY"], "--keys", folder, "keys", "init"], check=True, capture_output=True)

@@ -14,6 +14,7 @@ void discards::add(const std::string& name, std::uint64_t last) {
       "updates of this node are discarded, because another node has erased or restored the object "
       "without having seen them");
   note(name);
+  with_.written.note_discard(name);
   last_write_ = std::max(last_write_, last);
   // The storage gets this no later than the erasure.
   if (with_.recorder) with_.recorder->note(records::kind::discards, wire::encode(names_after(reported_)));

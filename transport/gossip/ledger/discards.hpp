@@ -23,7 +23,7 @@ class discards {
   struct needs {
     event_list& events;
     std::optional<gossip::recorder>& recorder;
-    const own_writes& written;
+    own_writes& written;
   };
 
   static constexpr std::size_t most_names = 16;  ///< in a message

@@ -61,6 +61,14 @@ class own_writes {
   /// The runs of an object, for a checkpoint.
   std::vector<records::run> runs_of(const object_key& key) const;
 
+  /// Notes that an erasure has discarded writes under this name.
+  void note_discard(const std::string& name) { ++discards_[slot_of(name)]; }
+  /// See `detail::discard_mark`.
+  std::uint64_t discard_mark(const std::string& name) const {
+    const auto found = discards_.find(slot_of(name));
+    return found == discards_.end() ? 0 : found->second;
+  }
+
   /// Notes that this process has got data from a peer.
   void on_peer_data();
   bool has_peer_data() const { return has_peer_data_; }
@@ -80,8 +88,12 @@ class own_writes {
 
  private:
   void add_origin(replica_id id);
+  // Names share slots, which bounds the memory. At worst, a caller checks a write that has stayed.
+  static std::size_t slot_of(const std::string& name) { return std::hash<std::string>()(name) % 4096; }
 
   const needs with_;
+  std::map<std::size_t, std::uint64_t> discards_;
+
   std::list<object_key> erasures_;    // among the `objects`, the latest last
   std::uint64_t repeat_touches_ = 0;  // `touches` when writes last had to be sent again
   bool delivered_more_ = false;       // than the storage says
