@@ -86,6 +86,15 @@ def test_erased_files_free_a_full_disk():
     until(lambda: [each["name"] for each in beta("files", "list", "photos")], ["fox"])
 
 
+def test_a_checkpoint_does_not_use_up_the_room_of_erased_files():
+    (alpha,) = cluster("alpha", megabytes=12)
+    put_file(alpha, "videos", "one", 5 << 20)
+    assert not all(alpha("put", "notes", key, os.urandom(20_000).hex(), "--wait", "disk") for key in range(200))
+    alpha("drop", "videos")
+    for _ in range(50):  # the checkpoint takes one step after each write
+        until(lambda: alpha("incr", "visits", "--wait", "disk") is not None)
+
+
 def test_an_export_says_what_it_has_written_and_warns_if_it_is_cut_off():
     alpha, _ = cluster("alpha", "beta")
     put_file(alpha, "photos", "cat", 1000)

@@ -100,6 +100,7 @@ record_file::record_file(std::string path)
   execute(db, "BEGIN IMMEDIATE");      // from now on, the file is locked
   if (version == 0) create_table(db);  // a full disk can still be read
   execute(db, "COMMIT");
+  overwrites_ = number(db, "PRAGMA secure_delete") != 0;
   prepared_ = std::make_unique<statements>(db);
   last_ = seen();
 }
@@ -132,10 +133,25 @@ void record_file::read(std::string& from, const gossip::storage::reader& take) c
   read_from(db_.get(), from, take);
 }
 
+// After the disk was full, the log must not take the room that somebody frees. SQLite could then never move
+// it into the file. So each transaction begins with an empty log, until there is plenty of room again.
+void record_file::save_room() {
+  constexpr std::uint64_t usual_log = 8 << 20;
+  std::error_code unknown;
+  cramped_ = fs::space(path_, unknown).available < 2 * last_.front().size + usual_log;
+  // Overwriting free pages would put all of them into the log.
+  execute(db_.get(), fmt::format("PRAGMA secure_delete = {}", cramped_      ? "FAST"
+                                                              : overwrites_ ? "ON"
+                                                                            : "OFF"));
+  // If this fails, the transaction may still fit.
+  sqlite3_wal_checkpoint_v2(db_.get(), nullptr, SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
+}
+
 void record_file::write(std::span<const gossip::storage_write* const> changes) {
   sqlite3* const db = db_.get();
-  execute(db, "BEGIN IMMEDIATE");
   try {
+    if (cramped_) save_room();
+    execute(db, "BEGIN IMMEDIATE");
     auto& [erase, put] = *prepared_;
     bytes value;
     bool erased = false;
@@ -153,9 +169,12 @@ void record_file::write(std::span<const gossip::storage_write* const> changes) {
         put.next();
       }
     }
-    if (erased) execute(db, "PRAGMA incremental_vacuum");
+    // Each page that moves passes through the log.
+    if (erased || cramped_)
+      execute(db, cramped_ ? "PRAGMA incremental_vacuum(32)" : "PRAGMA incremental_vacuum");
     execute(db, "COMMIT");
   } catch (...) {
+    cramped_ |= sqlite3_errcode(db) == SQLITE_FULL;
     sqlite3_exec(db, "ROLLBACK", nullptr, nullptr, nullptr);
     remember();
     throw;

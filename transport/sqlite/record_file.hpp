@@ -64,6 +64,7 @@ class record_file {
   /// Of the file and its log. All 0 for a program with a file system of its own for SQLite.
   std::array<trace, 2> seen() const;
   void remember();
+  void save_room();
 
   struct statements;
 
@@ -72,6 +73,8 @@ class record_file {
   sqlite_connection db_;
   std::array<trace, 2> last_;  // after the last write
   std::unique_ptr<statements> prepared_;
+  bool cramped_ = false;     // see `save_room`
+  bool overwrites_ = false;  // whether this build of SQLite overwrites what it deletes
 };
 
 /// Finds all records in a damaged file, page by page, whatever else is damaged.
