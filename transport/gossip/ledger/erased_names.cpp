@@ -147,7 +147,9 @@ void erased_names::begin_era(const object_key& key, const std::optional<erasure>
       slot.opened = std::min(slot.opened, era_start(key.era));
     }
     if (slot.state) generation = std::max(generation, slot.state->authors().unused());
-    if (own && own->outlive ? slot.state != nullptr : !slot.give_up_state()) {
+    // An unopened object may have no room for the content of a restore.
+    const bool stays_open = (own && own->outlive) || !content.empty();
+    if (stays_open ? slot.state != nullptr : !slot.give_up_state()) {
       const std::uint64_t since = own && own->whole_state ? slot.own_since : slot.opened;
       held.emplace_back(
           object_table::entry{
