@@ -36,6 +36,8 @@ std::size_t left_out(const wire::frame& frame) {
     const auto body = wire::decode<gossip::chunk>(frame.body);
     return any_has_receipts(body.pieces) ? 1 : body.calm != 0 ? 2 : 3;
   }
+  if (frame.kind == static_cast<std::uint8_t>(kind::confirmation))
+    return wire::decode<gossip::confirmation>(frame.body).erasures.empty() ? 1 : 0;
   if (frame.kind != static_cast<std::uint8_t>(kind::fetch)) return 0;
   const auto body = wire::decode<gossip::fetch>(frame.body);
   return any_has_receipts(body.questions) ? 0
