@@ -109,4 +109,64 @@ TEST_CASE_METHOD(
   CHECK(all.run(revoked ? 1s : 16s, [&] { return partner.closed; }));
 }
 
+bool is_revoked(const server_machine& at, const std::string& user, std::uint64_t issued) try {
+  const std::chrono::system_clock::time_point time{std::chrono::milliseconds(issued)};
+  at.core->check({user, right::write, time, time + 24h});
+  return false;
+} catch (const spaces::refusal&) {
+  return true;
+}
+
+TEST_CASE_METHOD(one_server, "partners share all revocations, but only the deletions within their prefix") {
+  server_machine& second = all.add_server();
+  all.run(2s);  // an empty engine makes no round in the first seconds of its clock
+  const bool follower_deletes = GENERATE(false, true);
+  server_machine& from = follower_deletes ? second : server;
+  server_machine& to = follower_deletes ? server : second;
+  const std::uint64_t issued = all.wall();
+  for (const std::string when : {"before", "meanwhile"}) {
+    CAPTURE(follower_deletes, when);
+    from.core->erase("other/" + when, all.now);
+    from.core->erase("here/" + when, all.now);
+    from.core->revoke(when, all.now);
+    from.serve();
+    if (when == "before") second.follow(server, "h");  // the name of the registry has this prefix, too
+    REQUIRE(all.run(10s, [&] { return stats().partners == 1; }));
+    CHECK(all.run(1s, [&] { return to.core->is_erased("here/" + when) && is_revoked(to, when, issued); }));
+    all.run(1min);
+    CHECK_FALSE(to.core->is_erased("other/" + when));
+  }
+}
+
+TEST_CASE_METHOD(one_server,
+                 "a ring of partners keeps the later revocation, and a new connection writes nothing") {
+  server_machine& second = all.add_server();
+  server_machine& third = all.add_server();
+  server.core->revoke("eve", all.now);
+  server.core->erase("a/1", all.now);
+  server.serve();
+  all.run(10s);
+  const std::uint64_t issued = all.wall();
+  second.core->revoke("eve", all.now);
+  second.serve();
+  second.follow(server, "a/");
+  third.follow(second);
+  server.follow(third, "b/");
+  all.run(1min);
+  for (server_machine& each : all.servers) {
+    CHECK(each.core->is_erased("a/1"));
+    CHECK(is_revoked(each, "eve", issued));
+  }
+  const auto batches = [&] {
+    auto records = server.disk.all.at("hearsay.server").records;
+    std::erase_if(records, [](const auto& each) { return !each.first.starts_with('4'); });
+    return records.size();
+  };
+  const std::size_t before = batches();
+  for (const std::uint64_t each : all.connections_of(server)) all.cut(each);
+  all.run(1min);
+  CHECK(stats().partners == 2);
+  CHECK(batches() == before);
+}
+
 }  // namespace spaces_test::partners_test

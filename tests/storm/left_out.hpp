@@ -16,8 +16,6 @@ namespace storm {
 inline constexpr auto left_out = std::to_array<std::string_view>({
     // A client has heard that its space was deleted, and meets a server that was restored from before that.
     "client_of_undeleted_space",
-    // A server follows one that has deleted a space after moving it there.
-    "second_move",
     // A process catches up beside an empty node, a node with an old disk, or a job that lags.
     "catch_up_beside_empty_node",
     // A process catches up by a comparison, and has a key of a map that was erased more than a day ago.

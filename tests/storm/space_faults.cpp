@@ -135,9 +135,12 @@ void spaces::operate(const std::function<void()>& meanwhile) {
       for (process& each : processes) kill(each);
       return heal();
     case 2:
-      if (moved_.contains(space) || (!moved_.empty() && avoids("second_move"))) return;
       backup_.reset();  // it would bring the space back at its old server
-      return move(space, !avoids("move_by_status"));
+      for (const std::string each : names) {
+        if (!moved_.contains(each) && (each == space || draw.one_in(2)))
+          move(each, !avoids("move_by_status"));
+      }
+      return;
     case 3:
     case 4:
       note("the operator", "replaces a node");

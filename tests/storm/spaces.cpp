@@ -150,7 +150,7 @@ void spaces::delete_and_restore(const std::string& space) {
 }
 
 void spaces::move(const std::string& space, bool trusts_status) {
-  note("the operator", "moves a space", space);
+  note("the operator", moved_.empty() ? "moves a space" : "moves a second space", space);
   spaces_test::server_machine& from = servers.front().machine;
   spaces_test::server_machine& to = servers.back().machine;
   to.follow(from, space);

@@ -25,6 +25,8 @@ struct link {
   std::string endpoint() const;
   /// The reverse.
   static link at(std::string_view endpoint);
+  /// Stands for a peer that has sent no frame yet. Its first one replaces this id.
+  replica_id placeholder() const { return {wire::hash(endpoint()) | 1}; }
 
   auto operator<=>(const link&) const = default;
 };

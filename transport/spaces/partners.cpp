@@ -27,7 +27,7 @@ void partners::on(server::connection from, follow body, instant now) {
   const auto [at, fresh] = all_.try_emplace(from, partner{std::move(body.prefix)});
   if (at->second.dialled && !at->second.admitted) return admit(from, at->second, now);
   if (!fresh) return;
-  // A partner can delete any space and revoke any user, whatever the prefix is.
+  // A partner can revoke any user, whatever the prefix is.
   with_.tokens.check(std::move(body.token), "*",
                      [this, from](const token_checks::verdict& found, instant then) {
                        const auto still = all_.find(from);
@@ -48,6 +48,9 @@ void partners::admit(server::connection which, partner& at, instant now) {
   ++with_.stats.partners;
   with_.host.trust(which);
   with_.table.add_partner(which, at.prefix, now);
+  if (at.prefix.empty()) return;
+  const registry_filter::needs parts{with_.options, with_.out, with_.registry};
+  at.filter = std::make_unique<registry_filter>(parts, link{which}, at.prefix, with_.random(), now);
 }
 
 void partners::refuse(server::connection which, const refusal& why) {
@@ -92,7 +95,9 @@ void partners::on(server::connection from, const listed& body, instant now) {
 }
 
 void partners::on(server::connection from, relayed body, instant now) {
-  if (body.space == registry::space_name ? has(from) : shares(from, body.space))
+  const bool for_registry = body.space == registry::space_name && has(from);
+  if (for_registry && all_.at(from).filter) return all_.at(from).filter->receive(body.frame, now);
+  if (for_registry || shares(from, body.space))
     with_.table.receive(body.space, {from}, std::move(body.frame), now);
 }
 
@@ -117,8 +122,15 @@ void partners::check_user(const std::string& user) {
   }
 }
 
+void partners::pass_on(const registry_entries& added, instant now) {
+  for (const auto& [which, each] : all_) {
+    if (each.filter) each.filter->pass_on(added, now);
+  }
+}
+
 void partners::tick(instant now) {
   for (auto& [which, each] : all_) {
+    if (each.filter) each.filter->tick(now);
     if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));
     if (each.next_page && with_.stats.comparing < most_compared)
       with_.out.send({which}, list{*std::exchange(each.next_page, std::nullopt)});
@@ -127,9 +139,11 @@ void partners::tick(instant now) {
 
 instant partners::next() const {
   instant first = instant::max();
-  for (const auto& [which, each] : all_)
+  for (const auto& [which, each] : all_) {
+    if (each.filter) first = std::min(first, each.filter->next());
     first =
         std::min(first, each.next_page && with_.stats.comparing < most_compared ? instant{0} : each.expires);
+  }
   return first;
 }
 

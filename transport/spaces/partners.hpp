@@ -2,9 +2,12 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
+#include <random>
 #include <string>
 
+#include "transport/spaces/registry_filter.hpp"
 #include "transport/spaces/token_checks.hpp"
 
 namespace hearsay::spaces {
@@ -18,13 +21,15 @@ namespace hearsay::spaces {
 class partners {
  public:
   struct needs {
+    const server_options& options;
     store& disk;
     server::host& host;
     post& out;
     server_stats& stats;
     space_table& table;
-    const spaces::registry& registry;
+    spaces::registry& registry;
     token_checks& tokens;
+    std::mt19937_64& random;
   };
 
   /// The next page is requested when fewer spaces than this wait to be compared.
@@ -44,10 +49,12 @@ class partners {
   void drop(server::connection which, instant now);
   /// Ends the connections of a user whose tokens no longer count.
   void check_user(const std::string& user);
+  /// Passes new entries of the registry on to the partners with a prefix.
+  void pass_on(const registry_entries& added, instant now);
   /// True if a connection belongs to a partner that has been admitted.
   bool has(server::connection which) const;
 
-  /// Requests pages, and ends the connections whose tokens have expired.
+  /// Requests pages, runs the filters, and ends the connections whose tokens have expired.
   void tick(instant now);
   instant next() const;
 
@@ -57,8 +64,9 @@ class partners {
     bool dialled = false, admitted = false;
     std::optional<grant> allowed{};  // of a partner that has dialled this server
     instant expires = instant::max();
-    std::optional<std::string> next_page{};  // to request
-    bool listing = false;                    // while this server reads a page for it
+    std::optional<std::string> next_page{};     // to request
+    bool listing = false;                       // while this server reads a page for it
+    std::unique_ptr<registry_filter> filter{};  // of an admitted partner with a prefix
   };
 
   void admit(server::connection which, partner& at, instant now);

@@ -2,18 +2,17 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include <hearsay/crdt/lww_map.hpp>
-#include <hearsay/crdt/or_set.hpp>
-
+#include "transport/spaces/registry_lists.hpp"
 #include "transport/spaces/space_table.hpp"
 
 namespace hearsay::spaces {
 
-/// The deleted spaces and the revoked users. They are objects of a reserved space, which all servers share.
+/// The deleted spaces and the revoked users. They are objects of a reserved space. Partners without a prefix
+/// share that space, and the others talk to a `registry_filter`.
 ///
 /// > The store erases a space before it saves its name here. So no crash leaves the records of a deleted
 /// space.
@@ -29,29 +28,25 @@ class registry {
   /// See the functions of `server` with the same names.
   void check(const grant& allowed) const;
   std::uint64_t erase(const std::string& space, instant now);
-  bool is_erased(const std::string& space) const;
+  bool is_erased(const std::string& space) const { return lists_.is_deleted(space); }
   std::uint64_t revoke(const std::string& user, instant now);
 
-  /// The users that have been revoked here or elsewhere. The caller has to check their channels.
-  std::vector<std::string> revoked;
+  /// See `registry_lists`. `add` returns the same as `erase`.
+  registry_entries all() const { return lists_.all(); }
+  std::uint64_t add(const registry_entries& some, std::string_view prefix, instant now);
+
+  /// What was added here or elsewhere. The caller has to check the channels of these users, and to inform the
+  /// filters.
+  std::vector<registry_entries> added;
 
  private:
-  using names = or_set<std::string>;
-  using times = lww_map<std::string, std::uint64_t>;  // in milliseconds
-
-  static std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
-                                                     const wire::limits& most);
-  std::optional<std::uint64_t> revoked_since(const std::string& user) const;
-  std::uint64_t commit(instant now);
+  void after_step(instant now);
 
   space_table& table_;
   const server_options& options_;
-  std::vector<std::string> to_erase_;
   // How far the clock of the backend is ahead, as its tokens have shown. A revocation has to use that clock.
   mutable std::uint64_t lead_ = 0, lead_until_ = 0;
-  gossip::engine& engine_;
-  const std::shared_ptr<gossip::replicated<names>> deleted_;
-  const std::shared_ptr<gossip::replicated<times>> revoked_at_;
+  registry_lists lists_;
 };
 
 /// A time in milliseconds since 1970. Earlier ones count as 0.

@@ -84,7 +84,7 @@ struct server::parts {
   }
 
   bool has_loose_ends() const {
-    return !table.dismissed.empty() || !registry.revoked.empty() || !out.stuck.empty();
+    return !table.dismissed.empty() || !registry.added.empty() || !out.stuck.empty();
   }
 
   // The parts cannot call those that stand after them.
@@ -92,8 +92,13 @@ struct server::parts {
     while (has_loose_ends()) {
       for (auto& [client, cause, text] : std::exchange(table.dismissed, {}))
         channels.close(client, cause, std::move(text), now);
-      for (const std::string& user : std::exchange(registry.revoked, {}))
-        channels.check_user(user, now), partners.check_user(user);
+      for (const registry_entries& added : std::exchange(registry.added, {})) {
+        for (const auto& [user, time] : added.revoked) {
+          channels.check_user(user, now);
+          partners.check_user(user);
+        }
+        partners.pass_on(added, now);
+      }
       for (const connection each : std::exchange(out.stuck, {})) close(each, now);
     }
   }
@@ -123,7 +128,7 @@ struct server::parts {
   spaces::registry registry;
   token_checks tokens{{options, disk, around, registry, stats}};
   spaces::channels channels{{options, around, out, stats, table, registry, tokens}};
-  spaces::partners partners{{disk, around, out, stats, table, registry, tokens}};
+  spaces::partners partners{{options, disk, around, out, stats, table, registry, tokens, random}};
   std::map<connection, caller> callers;
   std::set<std::pair<instant, connection>> checks;
   bool stopping = false;

@@ -8,9 +8,6 @@
 namespace hearsay::spaces {
 namespace {
 
-// Stands for a peer that has sent no frame yet. Its first one replaces this id.
-replica_id placeholder(link at) { return {wire::hash(at.endpoint()) | 1}; }
-
 const gossip::peer* peer_at(const gossip::engine& engine, const std::string& endpoint) {
   const auto found = engine.peers().all().find(endpoint);
   return found == engine.peers().all().end() ? nullptr : &found->second;
@@ -28,7 +25,7 @@ void space::attach(link at, client& which, instant now) {
   if (!live_) return;
   const bool writes =
       which.may_write && (which.has == client::room::enough || which.has == client::room::tried);
-  live_->engine().attach(at.endpoint(), which.id == replica_id{} ? placeholder(at) : which.id,
+  live_->engine().attach(at.endpoint(), which.id == replica_id{} ? at.placeholder() : which.id,
                          writes ? gossip::role::writer : gossip::role::reader, now);
 }
 
@@ -41,7 +38,7 @@ void space::admit(link at, terms allowed, instant now) {
 }
 
 void space::admit_partner(link partner, instant now) {
-  if (live_) live_->engine().attach(partner.endpoint(), placeholder(partner), gossip::role::server, now);
+  if (live_) live_->engine().attach(partner.endpoint(), partner.placeholder(), gossip::role::server, now);
 }
 
 void space::remove(link which, instant now) {

@@ -101,7 +101,7 @@ void space_table::take_waiting(entry& of, instant now) {
 }
 
 bool space_table::shares(const std::string& prefix, const entry& of) const {
-  return &of == pinned_ || of.name().starts_with(prefix);
+  return &of == pinned_ ? prefix.empty() : of.name().starts_with(prefix);
 }
 
 void space_table::add_partner(server::connection partner, const std::string& prefix, instant now) {

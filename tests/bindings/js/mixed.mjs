@@ -92,6 +92,31 @@ for (const [one, other] of [[old, today], [today, old]]) {
     await until(() => ends.map((each) => each.length), [1, 1, 1]);
   });
 
+  test(`the ${other.name} server shares revocations with the ${one.name} one, and only the deletions within its prefix`, async () => {
+    const [first, data] = [await server_with(one), folder()];
+    const tokens = Object.fromEntries(["u1", "u2", "u3", "u4"].map((user) => [user, token(user, "*", "admin")]));
+    const remove = async (remote, name) => {
+      for (const prefix of ["out", "in"]) await remote.ask("DELETE", `/spaces/${prefix}/${name}`);
+      await remote.ask("POST", `/revoke/${name}`);
+    };
+    const has_learned = async (remote, name) => {
+      await until(async () => /revoked/.test((await remote.ask("GET", "/spaces", tokens[name])).error));
+      await until(async () => /deleted/.test((await remote.ask("GET", `/spaces/in/${name}`)).error));
+      assert.doesNotMatch((await remote.ask("GET", `/spaces/out/${name}`)).error, /deleted/);
+    };
+    const alone = await server_with({ ...other, data });
+    await remove(first, "u1");
+    await remove(alone, "u2");
+    await alone.kill();
+    const second = await first.follower({ ...other, data }, "--follow-prefix", "in/");
+    await has_learned(second, "u1");
+    await has_learned(first, "u2");
+    await remove(first, "u3");
+    await remove(second, "u4");
+    await has_learned(second, "u3");
+    await has_learned(first, "u4");
+  });
+
   test(`the ${other.name} tab works offline beside the ${one.name} one, and sends its writes after it has closed`, async (t) => {
     const [remote, home, new_tab] = [await server_with(one), await site(t, "."), await device(t)], words = [];
     const tab = async ({ module }) => {

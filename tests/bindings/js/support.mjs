@@ -53,9 +53,9 @@ export async function server_with({ program = process.env.SERVER, data = folder(
       return await until(() => listens(port)), this;
     },
     kill() { return kill(this.process); },
-    follower(setup = {}) { return server_with(setup, "--follow", this.url, "--token-file", `${home}/admin.jwt`); },
-    async ask(method, path) {
-      const headers = { authorization: `Bearer ${token("backend", "*", "admin")}` };
+    follower(setup = {}, ...more) { return server_with(setup, "--follow", this.url, "--token-file", `${home}/admin.jwt`, ...more); },
+    async ask(method, path, bearer = token("backend", "*", "admin")) {
+      const headers = { authorization: `Bearer ${bearer}` };
       return (await fetch(`http://127.0.0.1:${port}${path}`, { method, headers })).json();
     },
     /** As the disk has it. */

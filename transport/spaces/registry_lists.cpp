@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/spaces/registry_lists.hpp"
+
+namespace hearsay::spaces {
+
+// The program may serve the same types with a mutex, and the engine opens an object only in one form.
+std::shared_ptr<gossip::object> registry_lists::make_object(const std::string& name, std::uint32_t type,
+                                                            const wire::limits& most) {
+  if (type == gossip::type_tag(type_name<names>()))
+    return std::make_shared<gossip::replicated<names>>(name, most);
+  if (type == gossip::type_tag(type_name<times>()))
+    return std::make_shared<gossip::replicated<times>>(name, most);
+  return nullptr;
+}
+
+registry_lists::registry_lists(gossip::engine& engine, gossip::instant now)
+    : engine_(engine),
+      deleted_(engine.open<names>("deleted", now)),
+      revoked_(engine.open<times>("revoked", now)) {
+  deleted_->on_change([this](const names& some) { added_.deleted.insert(some.begin(), some.end()); },
+                      {.local = true});
+  revoked_->on_change(
+      [this](const times& some) {
+        for (const auto& [user, time] : some) added_.revoked[user] = time;
+      },
+      {.local = true});
+}
+
+std::optional<std::uint64_t> registry_lists::revoked_since(const std::string& user) const {
+  return revoked_->read([&](const times& all) {
+    const std::uint64_t* const found = all.get(user);
+    return found == nullptr ? std::nullopt : std::optional(*found);
+  });
+}
+
+bool registry_lists::is_deleted(const std::string& space) const {
+  return deleted_->read([&](const names& all) { return all.contains(space); });
+}
+
+registry_entries registry_lists::all() const {
+  registry_entries found;
+  deleted_->read([&](const names& spaces) { found.deleted.insert(spaces.begin(), spaces.end()); });
+  revoked_->read([&](const times& users) {
+    for (const auto& [user, time] : users) found.revoked[user] = time;
+  });
+  return found;
+}
+
+void registry_lists::add(const registry_entries& some, std::string_view prefix, gossip::instant now) {
+  for (const std::string& space : some.deleted) {
+    const auto add_space = [&](names& spaces, replica& me) { return spaces.add(me, space); };
+    if (space.starts_with(prefix) && !is_deleted(space)) engine_.update(deleted_, add_space, now);
+  }
+  for (const auto& each : some.revoked) {
+    const auto put_time = [&](times& users, replica& me) { return users.put(me, each.first, each.second); };
+    if (revoked_since(each.first) < each.second) engine_.update(revoked_, put_time, now);
+  }
+  engine_.flush(now);
+}
+
+}  // namespace hearsay::spaces
