@@ -14,8 +14,6 @@ namespace storm {
 /// has a scene in test_known_faults.cpp. When you mend one, remove it here and from the storm; its scene then
 /// has to pass. HEARSAY_STORM_WITH=NAME lets the storm try one of them, and `all` stands for all.
 inline constexpr auto left_out = std::to_array<std::string_view>({
-    // A client has heard that its space was deleted, and meets a server that was restored from before that.
-    "client_of_undeleted_space",
     // A process catches up beside an empty node, a node with an old disk, or a job that lags.
     "catch_up_beside_empty_node",
     // A process catches up by a comparison, and has a key of a map that was erased more than a day ago.

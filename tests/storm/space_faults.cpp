@@ -157,9 +157,6 @@ void spaces::operate(const std::function<void()>& meanwhile) {
     }
     default:
       delete_and_restore(space);
-      for (process& each : processes) {
-        if (each.space == space && avoids("client_of_undeleted_space")) wipe(each);
-      }
       settle();
   }
 }

@@ -368,6 +368,7 @@ void engine::attach(const std::string& endpoint, replica_id id, role as, instant
   assert(role_rules(options_).has_only_attached_peers &&
          "only the nodes of a space drop the frames of a reader");
   if (id == replica_id{} || id == self().id()) return;
+  if (ban() == write_ban::deleted) return;  // see `drop_copy`
   const bool known = parts_->peers.at(endpoint) != nullptr;
   const peer& remote = parts_->dispatcher.attach(endpoint, id, as, now);
   if (known || as == role::server) return;
@@ -398,6 +399,16 @@ replica_id engine::copies_from() const { return parts_->comparison.partner(); }
 void engine::compact_storage() {
   parts_->ledger.written.eras_known(true);  // or the batches of offline writes would stay
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();
+}
+
+// Only a new era empties an object that the program holds. Neither a peer nor the storage may learn of these
+// eras, because they would erase the objects on a restored server.
+void engine::drop_copy(instant now) {
+  assert(role_rules(options_).may_drop_copy);
+  set_ban(write_ban::deleted);
+  while (!peers().all().empty()) detach(std::string(peers().all().begin()->first), now);
+  if (parts_->ledger.recorder) parts_->ledger.recorder->drop();
+  for (const object_info& each : objects().list()) parts_->ledger.erased.erase(each.name, now);
 }
 
 void engine::adopt_writes_of(const engine& other) {

@@ -21,9 +21,10 @@ first_writer::first_writer(found_ticket found, security* keys, const gossip::opt
 
 std::string first_writer::why_not_continued(replica_id current) const {
   if (!found_.ticket || found_.ticket->id == current) return found_.fault;
-  return fmt::format("{} since it had the id {}",
-                     continues() ? "its clock went back or its data were damaged" : "its key has changed",
-                     found_.ticket->id);
+  return fmt::format(
+      "{} since it had the id {}",
+      continues() ? "its clock went back or its data were damaged or dropped" : "its key has changed",
+      found_.ticket->id);
 }
 
 }  // namespace hearsay::transport

@@ -75,7 +75,7 @@ class client::parts {
   void set_online(bool wanted, instant now) {
     online_ = wanted;
     if (!online_ && dialled_) host_.hang_up(), disconnect(now);
-    engine_.resolving_seeds(online_ && !channel_ && !deleted_);
+    engine_.resolving_seeds(online_ && !channel_ && !is_deleted());
     dial_at_ = now;
     failures_ = 0;
   }
@@ -123,7 +123,8 @@ class client::parts {
 
  private:
   const std::string& server() const { return options_.servers[server_]; }
-  bool wants_to_dial() const { return online_ && !deleted_ && !dialled_ && !fetching_; }
+  bool is_deleted() const { return engine_.ban() == write_ban::deleted; }
+  bool wants_to_dial() const { return online_ && !is_deleted() && !dialled_ && !fetching_; }
 
   // A machine that loses its power closes no connection. The pings of the server show that only late, and a
   // browser hides them.
@@ -220,19 +221,8 @@ class client::parts {
   void on_deleted(instant now) {
     host_.hang_up();
     disconnect(now);
-    deleted_ = true;
     engine_.resolving_seeds(false);
-    engine_.set_ban(write_ban::none);
-    for (const gossip::object_info& each : engine_.objects().list()) {
-      try {
-        engine_.erase(each.name, now);
-      } catch (const std::invalid_argument&) {  // a writer has forged a name that no program can open
-        continue;
-      }
-    }
-    engine_.flush(now);
-    engine_.compact_storage();
-    engine_.set_ban(write_ban::deleted);
+    engine_.drop_copy(now);
     std::string text = fmt::format("the space '{}' was deleted", options_.space);
     try {
       host_.admit(options_.user, false);  // or the next process would take writes until it meets a server
@@ -290,7 +280,7 @@ class client::parts {
   std::minstd_rand random_;
   gossip::event_list events_;
   std::optional<gossip::diagnosis> problem_;
-  bool online_ = true, deleted_ = false;
+  bool online_ = true;
 
   std::string token_;
   bool fetching_ = false, was_expired_ = false;

@@ -102,6 +102,7 @@ void record_log::apply(change what) {
 void record_log::write(gossip::storage_write changes) {
   change made;
   for (auto& [first, end] : changes.erased) {
+    if (first.empty()) noted.complete = false;  // the engine drops all records
     list_bytes_ += first.size() + end.size();
     made.erased.emplace_back(std::move(first), std::move(end));
   }

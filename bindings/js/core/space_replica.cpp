@@ -69,7 +69,8 @@ void space_replica::count_changes() {
   log().noted.unsaved = saved_ != changes_;
   // The next visit relies on this note. Objects that a peer has sent as a whole reach the log only with a
   // checkpoint.
-  if (!log().noted.complete) log().noted.complete = engine().caught_up() && engine().is_written();
+  if (!log().noted.complete && engine().ban() != gossip::write_ban::deleted)
+    log().noted.complete = engine().caught_up() && engine().is_written();
 }
 
 // A wait of the engine has a timer of 25 ms. So there is one only while the server can answer it.

@@ -49,6 +49,30 @@ def test_a_deleted_space_is_gone_from_servers_and_clients(site):
         assert not any(b"a secret" in each.read_bytes() for each in server.folder.iterdir() if each.is_file())
 
 
+@pytest.mark.parametrize("removes_file", [False, True])
+def test_a_restore_brings_a_deleted_space_back_to_its_client(site, removes_file):
+    server = site.server()
+    backup, home = site.folder / "backup", site.folder / "ann"
+    with site.client(server, data_dir=home, keep_writer=True) as node:
+        node.counter("visits").add(5)
+        node.sync(2, PATIENCE)
+        assert server.command("backup", backup).returncode == 0
+        assert server.ask("DELETE", "/spaces/list/1")[0] == 200
+        until(lambda: node.counter("visits").value, 0)
+        if removes_file:  # the node then saves everything again
+            (home / "state.sqlite").unlink()
+            until((home / "state.sqlite").exists, True)
+        node.sync()
+    server.kill()
+    shutil.rmtree(server.folder)
+    assert server.command("restore", backup).returncode == 0
+    with site.client(server.start(), data_dir=home, keep_writer=True) as node:
+        until(lambda: node.counter("visits").value, 5)
+        node.counter("visits").add(1)
+        node.sync(2, PATIENCE)
+    assert server.value("list/1", "visits") == 6
+
+
 def test_a_restored_server_gets_the_rest_from_its_partner_and_its_clients(site):
     first = site.server()
     second = site.follower(first.url)

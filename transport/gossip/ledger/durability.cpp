@@ -73,6 +73,7 @@ void durability::save_again() {
       "the data in this node's storage were removed or damaged. The node saves everything again");
   const saved_contacts contacts = with_.recorder->contacts();
   with_.recorder.emplace(with_.options, *with_.options.storage, with_.objects, with_.recorder->writes());
+  if (with_.identity.ban() == write_ban::deleted) with_.recorder->drop();
   if (!with_.written.origins.empty())
     with_.recorder->note(records::kind::own_origins, wire::encode(with_.written.origins));
   if (contacts != saved_contacts()) with_.recorder->save(contacts);

@@ -203,7 +203,8 @@ loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id
   if (!into.recorder) return {};
   records::content found = into.recorder->load();
   // An id can go on only with all its batches, and with a clock that is above all its stamps.
-  if (new_id && (found.damaged != 0 || into.identity.time().is_future(found.last))) {
+  if (new_id &&
+      (found.damaged != 0 || found.dropped.value_or(false) || into.identity.time().is_future(found.last))) {
     into.identity.replace(replica(new_id(), into.identity.time().successor()));
   } else if (new_id) {
     into.identity.set_continued();

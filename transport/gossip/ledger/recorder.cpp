@@ -12,7 +12,15 @@
 #include <hearsay/gossip/churn.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
+
+recorder::recorder(const options& limits, storage& to, object_table& objects, std::uint64_t writes)
+    : limits_(limits), storage_(to), objects_(objects), losses_(to.losses()), writes_(writes) {
+  if (role_rules(limits_).may_drop_copy)
+    noted_.records.push_back({records::key(records::kind::dropped), wire::encode(false)});
+}
 
 records::content recorder::load() {
   records::content found = records::read(storage_);
@@ -32,6 +40,19 @@ records::content recorder::load() {
   return found;
 }
 
+void recorder::drop() {
+  erase_all();
+  dropped_ = true;
+}
+
+// Unlike `write`, this takes none of the noted facts along.
+void recorder::erase_all() {
+  storage_.write({.erased = {{"", "\x7f"}},
+                  .records = {{records::key(records::kind::dropped), wire::encode(true)}},
+                  .losses = losses_});
+  ++writes_;
+}
+
 std::uint64_t recorder::write(storage_write changes, urgency how) {
   changes.losses = losses_;
   std::ranges::move(noted_.erased, std::back_inserter(changes.erased));
@@ -44,6 +65,7 @@ std::uint64_t recorder::write(storage_write changes, urgency how) {
       changes.records.push_back({records::times_key(key), wire::encode(std::pair(key, entry->times))});
     }
   }
+  if (dropped_) changes.records.clear();  // the caller still waits for the confirmation
   how == urgency::awaited ? storage_.write(std::move(changes)) : storage_.write_later(std::move(changes));
   return ++writes_;
 }

@@ -31,11 +31,12 @@ namespace hearsay::gossip {
 class recorder {
  public:
   /// Writes to `to`, and reads the objects of a ledger. `writes` is how often the ledger has written to it.
-  recorder(const options& limits, storage& to, object_table& objects, std::uint64_t writes = 0)
-      : limits_(limits), storage_(to), objects_(objects), losses_(to.losses()), writes_(writes) {}
+  recorder(const options& limits, storage& to, object_table& objects, std::uint64_t writes = 0);
 
   /// Reads everything.
   records::content load();
+  /// Replaces all records by a note that they were dropped. Later writes add no records.
+  void drop();
 
   /// True if the storage has no room for the batches of other nodes.
   bool full() const { return storage_.full(); }
@@ -141,6 +142,7 @@ class recorder {
     std::uint64_t last_write = 0;
   };
 
+  void erase_all();
   std::uint64_t write(storage_write changes, urgency how = urgency::awaited);
 
   const options& limits_;
@@ -157,6 +159,7 @@ class recorder {
   std::vector<records::saved_version> forgotten_;  // since the last checkpoint began
   std::optional<checkpoint_run> run_;
   saved_contacts contacts_;
+  bool dropped_ = false;
   std::set<object_key> changed_times_;
   storage_write noted_;             // for the next write
   std::set<replica_id> annotated_;  // the origins that have records of `note_refused` or `note_tidying`

@@ -149,6 +149,9 @@ content read(storage& from) {
         case kind::times:
           found.times.insert(decoded<std::pair<object_key, write_times>>(*value));
           break;
+        case kind::dropped:
+          found.dropped = decoded<bool>(*value);
+          break;
         default:  // of a later version, which may be back soon
           break;
       }

@@ -51,6 +51,8 @@ class role_rules {
   bool sends_to_all_peers = client_;
   /// Each load of a page has an id of its own, so a client may forget some that its server has never seen.
   bool may_forget_unsent_origins = client_;
+  /// A client keeps nothing of a space that was deleted.
+  bool may_drop_copy = client_;
   /// The server would drop the batches of a reader, so their vectors would differ for ever.
   bool starts_banned = reader_;
 

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A space is deleted by mistake, and its server is restored.
+
+#include "tests/spaces/one_server.hpp"
+#include "transport/gossip/ledger/records.hpp"
+#include "transport/spaces/siblings.hpp"
+
+namespace spaces_test::deletion_test {
+
+struct backed_up : one_server {
+  backed_up() {
+    ann.add("milk");
+    REQUIRE(ann.sync());
+    backup = server.disk.all;
+  }
+  void delete_space() {
+    server.core->erase("list", all.now);
+    server.serve();
+    REQUIRE(all.run(1s, [&] { return ann.had(event_kind::space_deleted); }));
+  }
+  void restore_server() {
+    server.crash();
+    server.disk.all = backup;
+    server.start();
+  }
+  /// Starts Ann's program again, and checks that she and the server end with these items.
+  void check_next_start(const strings& items) {
+    ann.crash();
+    ann.start();
+    all.run(1min);
+    CHECK(server.stored_items("list") == items);
+    CHECK(ann.items() == items);
+  }
+
+  device& ann = joined();
+  decltype(memory_store::all) backup;
+};
+
+TEST_CASE_METHOD(backed_up,
+                 "a client gets a restored space again, whenever it has ended after the deletion") {
+  delete_space();
+  CHECK(ann.items().empty());
+  ann.engine->compact_storage();
+  ann.serve();
+  all.run(GENERATE(0ms, 1ms, 2ms, 4ms, 120'000ms));
+  restore_server();
+  check_next_start({"milk"});
+  ann.add("tea");
+  REQUIRE(ann.sync());
+  check_next_start({"milk", "tea"});
+}
+
+TEST_CASE_METHOD(backed_up, "a tab that has dropped its copy exchanges nothing with another tab") {
+  device& tab = joined();
+  tab.link->set_online(false, all.now);
+  const auto pass_to = [&](device& to) {
+    return [&](const gossip::outgoing& sent) {
+      if (sent.endpoint != "tab") return;
+      all.at(all.now + 1ms, [&, sent] {
+        spaces::receive_from_sibling(*to.engine, "tab", sent.frame, all.now);
+        to.serve();
+      });
+    };
+  };
+  ann.on_passed = pass_to(tab);
+  tab.on_passed = pass_to(ann);
+  spaces::greet_sibling(*tab.engine, "tab", {7}, all.now);
+  tab.add("tea");
+  REQUIRE(shows(ann, {"milk", "tea"}));
+  delete_space();
+  tab.count(1);
+  all.run(10min);
+  CHECK(tab.items() == strings{"milk", "tea"});
+  CHECK(ann.hits() == 0);
+}
+
+TEST_CASE_METHOD(backed_up, "no process continues the writer of a dropped copy") {
+  const bool dropped = GENERATE(false, true);
+  if (dropped) delete_space();
+  all.run(1s);
+  const gossip::options options = ann.engine->options();
+  const replica_id id = ann.engine->self().id();
+  ann.crash();
+  hearsay::clock time([&] { return all.wall(); });
+  const gossip::engine next(options, hearsay::replica(id, std::move(time)), 1, all.now,
+                            gossip::start::same_writer);
+  CHECK((next.self().id() != id) == dropped);
+}
+
+}  // namespace spaces_test::deletion_test
