@@ -88,4 +88,54 @@ TEST_CASE_METHOD(backed_up, "no process continues the writer of a dropped copy")
   CHECK((next.self().id() != id) == dropped);
 }
 
+struct upgraded : backed_up {
+  /// Erases without a server, as version 0.4 does after a deletion.
+  void erase_items() {
+    ann.link->set_online(false, all.now);
+    ann.engine->erase("items", all.now);
+    ann.serve();
+    all.run(1s);
+  }
+  void end_as_version_0_4() {
+    ann.serve();
+    all.run(1s);
+    ann.crash();
+    auto records = ann.disk->records();
+    REQUIRE(records.erase(gossip::records::key(gossip::records::kind::dropped)) == 1);
+    ann.disk->restore(records);
+  }
+};
+
+TEST_CASE_METHOD(upgraded, "the erasures that version 0.4 has left of a deleted space reach no server") {
+  using set = hearsay::or_set<std::string>;
+  const auto held = ann.engine->open<set>("items", all.now);
+  if (GENERATE(false, true)) held->on_change([](const set&) {});
+  erase_items();
+  if (GENERATE(false, true)) ann.engine->compact_storage();
+  end_as_version_0_4();
+  check_next_start({"milk"});
+  CHECK(ann.had(event_kind::updates_lost));
+  ann.link->set_online(false, all.now);
+  ann.add("tea");
+  all.run(1s);
+  check_next_start({"milk", "tea"});
+}
+
+TEST_CASE_METHOD(upgraded, "the erasure of a user arrives after a restart") {
+  SECTION("of this version") { erase_items(); }
+  SECTION("of version 0.4, beside an object with content") {
+    ann.count(1);
+    erase_items();
+    end_as_version_0_4();
+  }
+  SECTION("of version 0.4, by a process that has met no server") {
+    ann.crash();
+    ann.start();
+    erase_items();
+    end_as_version_0_4();
+  }
+  check_next_start({});
+  CHECK_FALSE(ann.had(event_kind::updates_lost));
+}
+
 }  // namespace spaces_test::deletion_test

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { device, open_in, site } from "./browser.mjs";
@@ -23,13 +23,14 @@ async function version(name, build) {
 const old = await version("old", process.argv[2]), today = await version("new", process.env.BUILD);
 
 /** Starts the agent as a client, with the code that C++, C and Python use, too. Returns a function that runs a command. */
-async function agent(t, of, remote) {
-  const home = folder(), common = ["--json", "--timeout", "60", "--ipc", `${home}/agent`, "--keys", `${home}/no-keys`];
+async function agent(t, of, remote, home = folder()) {
+  const common = ["--json", "--timeout", "60", "--ipc", `${home}/agent`, "--keys", `${home}/no-keys`];
   writeFileSync(`${home}/token`, token(`agent-${of.name}`, "list"));
   const running = start(of.agent, [...common, "agent", "--server", remote.url, "--space", "list", "--token-file", `${home}/token`, "--data-dir", `${home}/data`]);
   t.after(() => kill(running));
   await once(running.stdout, "data", { signal: AbortSignal.timeout(60_000) });
-  return async (...words) => JSON.parse((await run(of.agent, [...common, ...words])).stdout || "{}");
+  const command = async (...words) => JSON.parse((await run(of.agent, [...common, ...words])).stdout || "{}");
+  return Object.assign(command, { running });
 }
 
 async function all_show(places, words) {
@@ -115,6 +116,37 @@ for (const [one, other] of [[old, today], [today, old]]) {
     await remove(second, "u4");
     await has_learned(second, "u3");
     await has_learned(first, "u4");
+  });
+
+  test(`what the ${one.name} agent and tab leave of a deleted space does not erase the restored one`, async (t) => {
+    const [data, backup, disk, words] = [folder(), folder(), folder(), []];
+    const [remote, home, new_tab] = [await server_with({ data }), await site(t, "."), await device(t)];
+    const before = await new_tab(`${home.address}/blank`);
+    await open_in(before, [remote], { module: one.module });
+    await take_turns([before], words, sync);
+    await remote.kill();
+    cpSync(data, backup, { recursive: true, filter: (path) => path === data || path.includes("spaces.sqlite") });
+    await remote.start();
+    const command = await agent(t, one, remote, disk);
+    // `get` fails until the object has arrived.
+    const has_visits = (of) => until(async () => (await of("get", "visits").catch(() => ({}))).counter, values_after(words).visits);
+    await has_visits(command);
+    await at(before, () => { globalThis.indexedDB.deleteDatabase = () => ({}); });  // as if the page were closed before that
+    await remote.ask("DELETE", "/spaces/list");
+    await until(() => at(before, (space) => space.status.problem), "the space was deleted");
+    await until(() => readFileSync(`${disk}/data/space`, "utf8").includes("read"));
+    command.running.kill("SIGTERM");
+    await once(command.running, "exit");
+
+    const [restored, after] = [await server_with({ data: backup }), await new_tab(`${home.address}/blank`)];
+    await open_in(after, [restored], { module: today.module });
+    await at(after, (space) => space.ready());
+    assert.deepEqual(await at(after, values_of), values_after(words));
+    await take_turns([after], words, sync);
+    const again = await agent(t, { ...today, name: one.name }, restored, disk);  // as the same user
+    await has_visits(again);
+    await again("incr", "visits", "1", "--wait", "majority");
+    assert.equal(await restored.value("list", "visits"), values_after(words).visits + 1);
   });
 
   test(`the ${other.name} tab works offline beside the ${one.name} one, and sends its writes after it has closed`, async (t) => {

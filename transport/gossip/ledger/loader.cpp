@@ -222,6 +222,12 @@ loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id
   if (into.identity.time().is_future(found.last))
     report_corrected_clock(into.events, found.last, into.identity.wall());
   if (found.damaged != 0) report_damage(into.events, found);
+  if (found.was_erased_copy) {
+    into.events.add(
+        event_kind::updates_lost, {}, {},
+        "this client has dropped its copy from version 0.4, because all objects in it were erased, as after "
+        "the deletion of a space. If objects return that you have erased on purpose, erase them again");
+  }
   // Members announce themselves again and again, so their last stamp stands in for a missing record.
   if (found.contacts.last == 0 && into.options.members) found.contacts.last = found.last.milliseconds();
   return {std::move(found.contacts), deltas};

@@ -12,6 +12,7 @@
 #include <hearsay/gossip/churn.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/gossip/ledger/erased_copy.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -24,6 +25,12 @@ recorder::recorder(const options& limits, storage& to, object_table& objects, st
 
 records::content recorder::load() {
   records::content found = records::read(storage_);
+  if (role_rules(limits_).may_drop_copy && is_erased_copy(found)) {
+    erase_all();
+    found = {};
+    found.dropped = true;
+    found.was_erased_copy = true;
+  }
   layout_ = std::move(found.layout);
   contacts_ = found.contacts;
   has_own_since_ = !found.own_since.empty();

@@ -33,7 +33,7 @@ class recorder {
   /// Writes to `to`, and reads the objects of a ledger. `writes` is how often the ledger has written to it.
   recorder(const options& limits, storage& to, object_table& objects, std::uint64_t writes = 0);
 
-  /// Reads everything.
+  /// Reads everything. A client begins empty instead if `is_erased_copy` is true.
   records::content load();
   /// Replaces all records by a note that they were dropped. Later writes add no records.
   void drop();

@@ -236,12 +236,13 @@ struct content {
   saved_contacts contacts;                                 ///< see `recorder::save`
   std::vector<std::pair<dot, bytes>> batches;              ///< in ascending order
   std::vector<std::vector<version_vector::entry>> folds;   ///< their lists, the oldest first
-  std::size_t damaged = 0;      ///< the number of damaged records; if it is not 0, `vector` is empty
-  std::uint64_t missing = 0;    ///< the number of objects that are gone or lack a part
-  bool unknown = false;         ///< true if nobody knows how many records are damaged
-  std::optional<bool> dropped;  ///< see `recorder::drop`; only clients after version 0.4 save it
-  records::layout layout;       ///< of all this
-  storage_write useless;        ///< removes damaged records, and the parts of a checkpoint that did not end
+  std::size_t damaged = 0;       ///< the number of damaged records; if it is not 0, `vector` is empty
+  std::uint64_t missing = 0;     ///< the number of objects that are gone or lack a part
+  bool unknown = false;          ///< true if nobody knows how many records are damaged
+  std::optional<bool> dropped;   ///< see `recorder::drop`; only clients after version 0.4 save it
+  bool was_erased_copy = false;  ///< see `recorder::load`
+  records::layout layout;        ///< of all this
+  storage_write useless;         ///< removes damaged records, and the parts of a checkpoint that did not end
 };
 
 /// Reads all records, and changes none.
