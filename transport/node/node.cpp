@@ -6,6 +6,7 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/node/internal_sync.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
@@ -41,6 +42,12 @@ std::unique_ptr<transport::condition> of_program(std::unique_ptr<transport::cond
   return sync;
 }
 
+std::unique_ptr<transport::condition> copied(transport::node_role& role, std::size_t copies,
+                                             sync_scope scope) {
+  if (scope == transport::internal_sync) return role.copied(copies, sync_scope::everything);
+  return of_program(role.copied(copies, scope));
+}
+
 // The caller's thread does these steps itself, as in `saver::save`.
 gossip::wait_start begin_sync(transport::runner& here) {
   const auto lock = here.engine().lock();
@@ -55,7 +62,7 @@ void require_kept(transport::runner& here, const gossip::wait_start& since) {
 
 // `leave` has no other way than the log to name the objects.
 bool has_kept(transport::runner& here, const gossip::wait_start& since) try {
-  require_kept(here, since);
+  here.run([&](gossip::engine& engine) { here.waiting().require_kept(engine, since); });
   return true;
 } catch (const gossip::discarded_error& error) {
   here.out().log().write(error.what());
@@ -177,7 +184,7 @@ saved_copies node::sync(std::size_t copies, time_limit timeout) const {
 
 saved_copies node::sync(std::size_t copies, time_limit timeout, sync_scope scope) const {
   require_no_lock();
-  return core_->waiting().wait(of_program(role_->copied(copies, scope)), steady_now() + timeout.value());
+  return core_->waiting().wait(copied(*role_, copies, scope), steady_now() + timeout.value());
 }
 
 void node::sync(std::size_t copies, time_limit timeout,
@@ -188,15 +195,17 @@ void node::sync(std::size_t copies, time_limit timeout,
 void node::sync(std::size_t copies, time_limit timeout, sync_scope scope,
                 completion<std::exception_ptr, saved_copies> done) const {
   require_no_lock();
-  start_wait(core_, of_program(role_->copied(copies, scope)), timeout,
+  start_wait(core_, copied(*role_, copies, scope), timeout,
              [call = std::move(done.call_)](const auto& result) { call(result.error, result.found); });
 }
 
 bool node::leave() {
   const auto kept = role_;  // as in `stop`
-  const gossip::wait_start start = begin_sync(*kept->core);
-  const bool complete = has_kept(*kept->core, start);  // while the disk can still note that it is reported
-  const bool left = kept->leave();
+  // The caller may be within an update, so only the node's thread may flush.
+  gossip::wait_start start;
+  kept->core->run([&](gossip::engine& engine) { start = engine.start_wait(steady_now()); });
+  bool complete = true;
+  const bool left = kept->leave([&] { complete = has_kept(*kept->core, start); });
   return complete && has_kept(*kept->core, start) && left;
 }
 

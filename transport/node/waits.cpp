@@ -15,7 +15,8 @@ saved_copies waits::wait(std::unique_ptr<condition> what, instant end) {
     const auto is_over = [&] { return mine->result.has_value(); };
     // Once there is a count, this thread does not wait for a node that is busy with something long.
     const std::chrono::steady_clock::time_point latest(end + std::chrono::milliseconds(50));
-    if (!mine->ended.wait_until(lock, latest, is_over) && joined->so_far) return *joined->so_far;
+    if (!mine->ended.wait_until(lock, latest, is_over) && joined->so_far && !mine->decided.exchange(true))
+      return *joined->so_far;
     mine->ended.wait(lock, is_over);
     result = *std::exchange(mine->result, std::nullopt);
   } else {
@@ -135,7 +136,8 @@ gossip::instant waits::look_at(group_list& groups, gossip::engine& engine, insta
         seen = each->what->look(engine, now, stopped);
         if (!seen.found.enough && end <= now) each->what->check_failure(engine);
         over = seen.found.enough || seen.gives_up || stopped || end <= now;
-        if (over && each->start) require_kept(engine, *each->start);
+        // A caller that has returned without this result must leave the report to the next wait.
+        if (over && each->start && !who->decided.exchange(true)) require_kept(engine, *each->start);
       } catch (...) {
         error = std::current_exception();
       }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <map>
 #include <memory>
@@ -53,6 +54,7 @@ class waits {
     std::unique_ptr<completions::callback> done;  // null for a thread that blocks
     std::optional<wait_result> result;            // for that thread; guarded by `mutex_`
     std::condition_variable ended;
+    std::atomic<bool> decided = false;  // set by the thread that chooses the result
   };
   // Equal waits that begin in the same turn share one condition.
   struct group {

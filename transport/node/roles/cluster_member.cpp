@@ -35,7 +35,7 @@ class cluster_member final : public node_role {
     return std::make_unique<enough_copies>(*core, copies, scope);
   }
 
-  bool leave() override {
+  bool leave(detail::function_ref<void()> before_stop) override {
     member_leave facts{.files_held = hand_over_files(*core)};
     core->run([&](gossip::engine& engine) {
       if (engine.options().members) core->retire(steady_now());  // `leave` throws without members
@@ -49,6 +49,7 @@ class cluster_member final : public node_role {
       });
       return over;
     });
+    before_stop();
     core->stop();  // this also delivers to peers that are no members
     core->run([&](const gossip::engine& engine) {
       const auto& list = engine.known_members();

@@ -46,7 +46,10 @@ class folder_process final : public node_role {
   }
 
   // The folder stays a member in both cases, and the process never returns.
-  bool leave() override { return folder_->stop(); }
+  bool leave(detail::function_ref<void()> before_stop) override {
+    before_stop();
+    return folder_->stop();
+  }
   void stop(bool) noexcept override { folder_->stop(); }
 
  private:

@@ -45,7 +45,8 @@ class node_role {
   /// If a temporary node has to make the export to this file, returns the options of that node.
   virtual std::optional<node_options> exporter(const std::string&) const { return std::nullopt; }
 
-  virtual bool leave() = 0;
+  /// Calls `before_stop` as late as possible while the log and the disk still work.
+  virtual bool leave(detail::function_ref<void()> before_stop) = 0;
   /// See `runner::stop`.
   virtual void stop(bool for_good) noexcept { core->stop(for_good); }
 

@@ -45,7 +45,7 @@ class space_client final : public node_role {
     return std::make_unique<enough_copies>(*core, copies, scope);
   }
 
-  bool leave() override {
+  bool leave(detail::function_ref<void()> before_stop) override {
     client_leave facts{.has_storage = core->options().storage != nullptr};
     core->run([&](const gossip::engine& engine) {
       facts.confirmed = engine.is_confirmed();
@@ -56,6 +56,7 @@ class space_client final : public node_role {
       const gossip::instant end = steady_now() + std::chrono::seconds(10);
       facts.synced = core->waiting().wait(copied(with_server, sync_scope::everything), end).enough;
     }
+    before_stop();
     core->stop();  // it goes on while a slow link makes progress
     core->run([&](const gossip::engine& engine) { facts.confirmed |= engine.is_confirmed(); });
     return has_succeeded(facts);
