@@ -20,10 +20,12 @@ namespace {
 thread_local const char* last_error = "";
 
 // Copies the message without an allocation.
-hearsay_status failed_with(hearsay_status status, const std::exception& error) noexcept {
+hearsay_status failed_with(hearsay_status status, const std::exception& error,
+                           std::string_view prefix = {}) noexcept {
   const std::string_view why = detail::message_for(&detail::wording::c, error);
   thread_local std::array<char, 2048> text;
-  text[why.copy(text.data(), text.size() - 1)] = '\0';
+  const std::size_t start = prefix.copy(text.data(), text.size() - 1);
+  text[start + why.copy(text.data() + start, text.size() - 1 - start)] = '\0';
   return failed(status, text.data());
 }
 
@@ -41,6 +43,8 @@ hearsay_status failed_by_exception() noexcept {
     return failed_with(error.status, error);
   } catch (const std::bad_alloc&) {
     return failed(HEARSAY_NO_MEMORY, "there is no memory left");
+  } catch (const gossip::discarded_error& error) {
+    return failed_with(HEARSAY_STORAGE, error, "erased: ");  // programs tell it from a broken disk by this
   } catch (const gossip::storage_error& error) {
     return failed_with(HEARSAY_STORAGE, error);
   } catch (const gossip::access_error& error) {

@@ -15,6 +15,7 @@
 #include "border.hpp"
 #include "handles.hpp"
 #include "options.hpp"
+#include "transport/node/internal_sync.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -44,6 +45,22 @@ void release_keys(hearsay_node& handle) {
 [[noreturn]] void give_up(hearsay_node* handle, const std::string& why) {
   running(handle);
   throw failure(HEARSAY_TIMEOUT, why);
+}
+
+void wait_for_copies(hearsay_node* node, std::size_t copies, std::int64_t timeout_ms, sync_scope scope) {
+  const auto saved = running(node).sync(copies, timeout_of(timeout_ms), scope);
+  if (saved.enough) return;
+  if (copies != HEARSAY_MAJORITY && saved.members >= copies)
+    give_up(node, "the updates are saved, but another process of the folder does not show them yet");
+  std::string why =
+      fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
+                  copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies));
+  const bool names_server = detail::traits_of(*node->node).source == "server";
+  for (const auto& each : node->node->health()) {
+    const bool of_server = names_server && each.about == gossip::problem::subject::peer;
+    if (of_server || each.about == gossip::problem::subject::storage) why += "; " + each.text;
+  }
+  give_up(node, why);
 }
 
 json members_json(const node& of) {
@@ -98,7 +115,13 @@ json role_json(const node& of) {
           {"interchangeable", role.interchangeable}};
 }
 
-json info_json(const hearsay_node& handle, std::string_view topic) {
+// Likewise. The arguments are the copies and the timeout.
+json sync_internally(hearsay_node& handle, const json& arguments) {
+  wait_for_copies(&handle, arguments.at(0), arguments.at(1), transport::internal_sync);
+  return {};
+}
+
+json info_json(hearsay_node& handle, std::string_view topic) {
   if (topic == "worker") return handle.worker;  // it never changes, so a child process can read it
   handle.state->require_own_process();
   const node& of = *handle.node;
@@ -113,6 +136,7 @@ json info_json(const hearsay_node& handle, std::string_view topic) {
   if (topic == "status") return status_json(of.status());
   if (topic == "stats") return stats_json(of);
   if (topic == "_role") return role_json(of);
+  if (topic.starts_with("_sync ")) return sync_internally(handle, json::parse(topic.substr(topic.find(' '))));
   throw std::invalid_argument(fmt::format(
       "there is no topic '{:.60}'; the topics are: self members objects health status stats worker", topic));
 }
@@ -155,7 +179,9 @@ hearsay_status hearsay_node_leave(hearsay_node* node) {
     node->state->end_writes();
     const std::unique_ptr<hearsay_node, void (*)(hearsay_node*)> stops(node, hearsay_node_stop);
     if (leaving.leave()) return hearsay_status{HEARSAY_OK};
-    return hearsay::c::failed(HEARSAY_TIMEOUT, "no other member has confirmed the last updates of this node");
+    return hearsay::c::failed(HEARSAY_TIMEOUT,
+                              "no other member has confirmed the last updates of this node, or an erasure "
+                              "has discarded some, which the log names");
   });
 }
 
@@ -215,22 +241,8 @@ hearsay_status hearsay_node_erase(hearsay_node* node, const char* name) {
 }
 
 hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t timeout_ms) {
-  return guarded([&] {
-    const auto saved = running(node).sync(copies, timeout_of(timeout_ms));
-    if (saved.enough) return;
-    if (copies != HEARSAY_MAJORITY && saved.members >= copies)
-      hearsay::c::give_up(node,
-                          "the updates are saved, but another process of the folder does not show them yet");
-    std::string why =
-        fmt::format("the updates have only {} of {} copies; the node keeps sending them", saved.members,
-                    copies == HEARSAY_MAJORITY ? "a majority of" : std::to_string(copies));
-    const bool names_server = hearsay::detail::traits_of(*node->node).source == "server";
-    for (const auto& each : node->node->health()) {
-      const bool of_server = names_server && each.about == hearsay::gossip::problem::subject::peer;
-      if (of_server || each.about == hearsay::gossip::problem::subject::storage) why += "; " + each.text;
-    }
-    hearsay::c::give_up(node, why);
-  });
+  return guarded(
+      [&] { hearsay::c::wait_for_copies(node, copies, timeout_ms, hearsay::sync_scope::everything); });
 }
 
 hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64_t timeout_ms) {

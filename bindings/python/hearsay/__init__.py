@@ -11,7 +11,7 @@ Each process reads and writes its own copy, and the copies become equal by gossi
 from . import _native, laws
 from ._counters import Counter, Counters
 from ._document import Document, Tree, TreeItem
-from ._errors import ClosedError, Error, ForkError, StorageError
+from ._errors import ClosedError, DiscardedError, Error, ForkError, StorageError
 from ._json_values import as_atom, as_counter, as_text
 from ._keyed import Change
 from ._maps import BytesMap, ExpiringMap, Map
@@ -25,7 +25,7 @@ from ._streams import Listener, Stream
 from ._text import Text
 
 __version__ = _native.version()
-__all__ = ["BytesMap", "Change", "ClosedError", "Counter", "Counters", "Document", "DocumentCounter", "DocumentList", "DocumentMap",
-           "DocumentText", "Error", "Event", "ExpiringMap", "ForkError", "Listener", "Map", "Member", "Merged", "Node", "ObjectInfo",
-           "Problem", "Set", "SetChange", "StorageError", "Stream", "Text", "Tree", "TreeItem", "as_atom", "as_counter", "as_text", "laws",
-           "new_secret"]
+__all__ = ["BytesMap", "Change", "ClosedError", "Counter", "Counters", "DiscardedError", "Document", "DocumentCounter", "DocumentList",
+           "DocumentMap", "DocumentText", "Error", "Event", "ExpiringMap", "ForkError", "Listener", "Map", "Member", "Merged", "Node",
+           "ObjectInfo", "Problem", "Set", "SetChange", "StorageError", "Stream", "Text", "Tree", "TreeItem", "as_atom", "as_counter",
+           "as_text", "laws", "new_secret"]

@@ -14,7 +14,7 @@ from . import _native, _uwsgi
 from ._cache_number import LASTING, MARK, NOTE, Number, age_of, new_counter
 from ._keyed import Change
 from ._node import Node
-from ._waiting import Turns, ttl_ms
+from ._waiting import Turns, cooperatively, timeout_ms, ttl_ms
 
 SYNC_TIMEOUT = 30
 COUNTER_OUTLIVES = 5  # seconds after its entry, whose deadline differs a little between concurrent writes
@@ -166,7 +166,7 @@ class Store:
     def _settle_counted(self, counted: Change[int]) -> None:
         keys = {name.partition(" ")[2] for name in counted.updated}
         while keys := {key for key in keys if self._write_note(key)}:
-            self._sync()
+            cooperatively(lambda: self.node._link.running().sync_internally(1, timeout_ms(SYNC_TIMEOUT)))
 
     def _sweep(self) -> None:
         """Removes the counters that no entry names."""

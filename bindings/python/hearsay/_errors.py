@@ -26,6 +26,12 @@ class StorageError(Error, OSError):
     __module__ = "hearsay"
 
 
+class DiscardedError(StorageError):
+    """An erasure or a restore has discarded updates that it had not seen. The node and its folder go on working."""
+
+    __module__ = "hearsay"
+
+
 # By the statuses of hearsay.h.
 _CLASSES: dict[int, type[Exception]] = {1: LookupError, 2: TimeoutError, 3: ValueError, 4: TypeError, 5: ValueError, 6: OverflowError,
                                         8: StorageError, 9: OSError, 10: ClosedError, 11: ForkError, 12: MemoryError,
@@ -33,4 +39,7 @@ _CLASSES: dict[int, type[Exception]] = {1: LookupError, 2: TimeoutError, 3: Valu
 
 
 def error_for(status: int, message: str) -> Exception:
-    return _CLASSES.get(status, RuntimeError)(message)
+    kind = _CLASSES.get(status, RuntimeError)
+    if kind is StorageError and message.startswith("erased: "):
+        return DiscardedError(message.removeprefix("erased: "))
+    return kind(message)

@@ -223,12 +223,14 @@ class Node:
 
         By default, the updates then survive this process: they are on its disk, or without `data_dir`, at one other member. With
         `shared_dir`, they are in that folder, and all its processes show them.
+
+        Raises DiscardedError once if another node has erased or restored an object without having seen some of the updates.
         """
         if copies is None:
             copies = self._link.running().role["copies_to_survive"]
         if copies != "majority" and (not isinstance(copies, int) or copies < 1):
             raise ValueError(f"copies has to be a number from 1 on or 'majority', not {copies!r}")
-        self._call(_native.node_sync, 0 if copies == "majority" else copies, timeout_ms(timeout))
+        self._link.running().sync(copies if isinstance(copies, int) else 0, timeout_ms(timeout))
 
     def catch_up(self, quiet: Seconds = 2, timeout: Seconds | None = None) -> bool:
         """Waits until this node has all that its first peer had. Returns False if nothing has arrived for the time `quiet`."""

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from . import _native, _uwsgi
-from ._errors import ClosedError
+from ._errors import ClosedError, DiscardedError
 from ._streams import Listener, ListenerThread, Stream, log
 from ._waiting import cooperatively, has_greenlets, interruptibly, start_thread
 
@@ -52,6 +52,7 @@ class Running:
         self._closer = threading.Lock()
         self._closed = threading.Event()
         self._handed_over = False
+        self._unheard: dict[object, DiscardedError] = {}  # by the call of `sync`, until a caller gets them
 
     def info(self, topic: str) -> Any:
         return json.loads(_native.node_info(self.handle, topic))
@@ -70,11 +71,34 @@ class Running:
             self._listeners.add(made)
         return made
 
+    def sync(self, copies: int, timeout_ms: int) -> None:
+        """After Ctrl-C or a timeout of gevent, the wait goes on without its caller. The next call then raises its DiscardedError."""
+        call = object()
+
+        def wait() -> None:
+            try:
+                _native.node_sync(self.handle, copies, timeout_ms)
+            except DiscardedError as error:
+                self._unheard[call] = error
+                raise
+
+        try:
+            interruptibly(wait)
+        except DiscardedError:
+            self._unheard.pop(call, None)
+            raise
+        if lost := self._take_unheard():
+            raise DiscardedError(lost)
+
+    def sync_internally(self, copies: int, timeout_ms: int) -> None:
+        """A wait that the program has not asked for. It leaves a DiscardedError to the next one."""
+        self.info(f"_sync [{copies}, {timeout_ms}]")
+
     def flush(self) -> None:
         """Makes the last updates part of what a new peer asks for."""
         try:
             copies = self.info("_role")["copies_for_child"]
-            _native.node_sync(self.handle, max(copies, 1), DELIVERY_MS if copies else 0)
+            self.sync_internally(max(copies, 1), DELIVERY_MS if copies else 0)
         except (OSError, ClosedError, RuntimeError):
             pass  # a slow or broken disk does not matter for that
 
@@ -82,7 +106,7 @@ class Running:
         """Waits briefly until the last updates would survive this process."""
         try:
             if not self.info("_role")["standalone"]:
-                _native.node_sync(self.handle, self.role["copies_to_survive"], DELIVERY_MS)
+                self.sync_internally(self.role["copies_to_survive"], DELIVERY_MS)
         except ClosedError:
             pass
         except OSError as error:
@@ -117,6 +141,9 @@ class Running:
         for each in list(self._streams):
             each._abandon()
 
+    def _take_unheard(self) -> str:
+        return "; ".join({str(error) for call in list(self._unheard) if (error := self._unheard.pop(call, None))})
+
     def _pass_token(self, fetch: TokenSource) -> None:
         token = ""
         try:
@@ -144,7 +171,10 @@ class Running:
             if leaving:
                 self._handed_over = cooperatively(lambda: _native.node_leave(self.handle))
                 if not self._handed_over:
-                    log.warning("no other member has confirmed the last updates of this node")
+                    log.warning("no other member has confirmed the last updates of this node, or an erasure has discarded some")
+            if lost := self._take_unheard():
+                self._handed_over = False
+                log.warning("%s", lost)
         except ClosedError:
             pass  # stopped after Ctrl-C
         finally:

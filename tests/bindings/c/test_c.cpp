@@ -266,6 +266,19 @@ TEST_CASE("a document takes any JSON at a path, and refuses all else") {
   CHECK(hearsay_document_set(open(node, HEARSAY_TREE).get(), "", 0, "1") == HEARSAY_WRONG_KIND);
 }
 
+TEST_CASE("sync reports a discarded update once, and not as a broken disk") {
+  const auto eraser = start(), writer = start({{"seeds", {info(eraser, "self")["endpoint"]}}});
+  const auto hits = open(writer, HEARSAY_COUNTER, "hits");
+  REQUIRE(hearsay_node_catch_up(writer.get(), patience, patience) == HEARSAY_OK);
+  hearsay_node_set_online(writer.get(), 0);
+  hearsay_counter_add(hits.get(), 1, nullptr);
+  hearsay_node_erase(eraser.get(), "hits");
+  hearsay_node_set_online(writer.get(), 1);
+  CHECK(hearsay_node_sync(writer.get(), 2, patience) == HEARSAY_STORAGE);
+  CHECK_THAT(hearsay_error(), Catch::StartsWith("erased: ") && Catch::Contains("'hits'"));
+  CHECK(hearsay_node_sync(writer.get(), 2, patience) == HEARSAY_OK);
+}
+
 TEST_CASE("the example shows what another node writes, and hands its lines over") {
   const auto node = start();
   const auto said = open(node, HEARSAY_MAP, "said"), lines = open(node, HEARSAY_COUNTER, "lines");
