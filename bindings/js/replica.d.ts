@@ -99,7 +99,10 @@ export interface Space extends Emits<{
 
   /** Waits until `status.ready` is true. */
   ready(options?: Wait): Promise<void>;
-  /** Waits until the disk of a server has the changes so far. */
+  /**
+   * Waits until the disk of a server has the changes so far. If another replica has erased an object without having seen some of them, the calls
+   * of `sync` and `keep` that are waiting, or else the next one, fail with an error named "Erased". Its message names the object.
+   */
   sync(options?: Wait): Promise<void>;
   /** Waits until the storage of this device has them. */
   keep(options?: Wait): Promise<void>;

@@ -128,9 +128,14 @@ class Space extends EventTarget {
   /** @type {(where: "saved" | "kept", what: string, timeout?: number) => Promise<void>} */
   async #reach(where, what, timeout) {
     await undefined;  // for the turn after the last writes
-    const { counts, ended } = this.#driver, wanted = counts.changes;
+    const { core, counts, ended } = this.#driver, wanted = counts.changes;
     if (ended && !this.status[where]) throw ended;
-    return this.#wait(what, where === "saved" ? this.#driver.saving() : () => counts.kept >= wanted, timeout);
+    const start = JSON.stringify(core.call("start_wait"));
+    await this.#wait(what, where === "saved" ? this.#driver.saving() : () => counts.kept >= wanted, timeout);
+    const lost = core.call("take_discarded", 0, start);
+    if (!lost) return;
+    this.#driver.turn();  // stores that it is reported
+    throw Object.assign(new Error(lost), { name: "Erased" });
   }
 
   /** @param {{ timeout?: number }} [options] */

@@ -412,7 +412,8 @@ void engine::drop_copy(instant now) {
 }
 
 void engine::adopt_writes_of(const engine& other) {
-  parts_->ledger.written.adopt(other.written().origins);
+  parts_->ledger.written.adopt(other.written(), self().id());
+  parts_->ledger.discards.adopt(other.parts_->ledger.discards);
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();  // so that a write takes the note along
 }
 

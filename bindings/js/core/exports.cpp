@@ -100,6 +100,20 @@ HEARSAY_EXPORT("turn") double run_turn() {
          std::max(std::chrono::duration<double, std::milli>(pause).count(), 0.0);
 }
 
+/// See `gossip::engine::take_discarded`. The second function takes the result of the first one.
+HEARSAY_EXPORT("start_wait") double start_wait() {
+  return guarded([] {
+    const auto [writes, discards, reported] = space->engine().start_wait(now());
+    tell_result(json::array({writes, discards, reported}));
+  });
+}
+HEARSAY_EXPORT("take_discarded") double take_discarded(std::uint32_t, std::size_t a) {
+  return guarded([&] {
+    const json start = json::parse(first(a));
+    tell_result(space->engine().take_discarded({start.at(0), start.at(1), start.at(2)}));
+  });
+}
+
 HEARSAY_EXPORT("changes") double changes() { return static_cast<double>(space->changes()); }
 HEARSAY_EXPORT("saved") double saved() { return static_cast<double>(space->saved()); }
 HEARSAY_EXPORT("logged") double logged() { return static_cast<double>(space->logged()); }

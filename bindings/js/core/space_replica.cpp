@@ -25,6 +25,9 @@ void space_replica::pass_on(gossip::outgoing next) {
   }
 }
 
+space_replica::guest::guest(std::uint32_t of, std::span<const std::byte> entries)
+    : slot(of), hash(wire::hash(entries)), copy(entries) {}
+
 void space_replica::merge(std::uint32_t slot, std::span<const std::byte> entries) {
   local_copy& copy = guests_.emplace_back(slot, entries).copy;
   copy.engine.set_ban(gossip::write_ban::reader);  // so that it sweeps nothing
@@ -42,7 +45,7 @@ bool space_replica::serve(guest& each, gossip::instant time) {
   if (!whole && time < each.until) return false;
   engine().detach(endpoint, time);
   if (whole) {
-    engine().adopt_writes_of(other);
+    adopt_writes(each, time);
     own_.time.learn(each.copy.time);
     const record_log::notes& theirs = each.copy.log->noted;
     if (!theirs.unsaved && saved_ == changes_) ++saved_;
@@ -60,6 +63,16 @@ bool space_replica::serve(guest& each, gossip::instant time) {
                                                        : ""),
        each.slot);
   return true;
+}
+
+void space_replica::adopt_writes(guest& each, gossip::instant time) {
+  gossip::engine& other = each.copy.engine;
+  // A new tab merges a free slot twice, and has been responsible for its writes since the first time.
+  if (std::exchange(adopted_[each.slot], each.hash) == each.hash)
+    other.take_discarded(other.start_wait(time));
+  const std::uint64_t before = engine().written().number;
+  engine().adopt_writes_of(other);
+  writes_ += engine().written().number - before;  // the notes of the slot say whether these are saved
 }
 
 void space_replica::count_changes() {

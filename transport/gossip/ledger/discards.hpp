@@ -34,6 +34,10 @@ class discards {
   void add(const std::string& name, std::uint64_t last);
   /// Takes over the names that no wait of an earlier process has reported.
   void restore(const std::vector<std::string>& names);
+  /// Takes over those that no wait of another engine has reported.
+  void adopt(const discards& other) {
+    for (const std::string& each : other.names_after(other.reported_)) add(each, 1);
+  }
 
   /// Rises with each `add`.
   std::uint64_t count() const { return count_; }

@@ -51,9 +51,27 @@ void own_writes::add_origin(replica_id id) {
   if (with_.recorder) with_.recorder->note(records::kind::own_origins, wire::encode(origins));
 }
 
-void own_writes::adopt(const std::vector<replica_id>& earlier) {
-  for (const replica_id each : earlier) {
+void own_writes::adopt(const own_writes& other, replica_id self) {
+  for (const replica_id each : other.origins) {
     if (std::ranges::count(origins, each) == 0) add_origin(each);
+    note_delivered({each, other.delivered.at(each)});
+  }
+  const auto is_delivered = [this](const records::run& each) {
+    return delivered.at(each.origin) >= each.last;
+  };
+  for (const auto& [key, theirs] : other.objects) {
+    if (with_.objects.find(key) == nullptr) continue;
+    to_object& known = objects[key];
+    for (const records::run& each : theirs.runs) {
+      // A repeated run has a successor, and the other engine may have adopted the runs of this one.
+      if (each.repeated || each.origin == self) continue;
+      known.add({each.origin, each.first}, each.wall, false);
+      known.add({each.origin, each.last}, each.wall, false);
+      if (!is_delivered(each)) known.last = ++number;  // the next inquiry asks for the era
+    }
+    // A checkpoint keeps only the last runs.
+    std::stable_partition(known.runs.begin(), known.runs.end(), is_delivered);
+    with_.objects.changed(key);
   }
 }
 

@@ -50,8 +50,8 @@ class own_writes {
 
   /// Notes a delta in a new batch. `wall` is 0 if hearsay has made it by itself, so nobody would miss it.
   void note_write(const object_key& key, dot batch, std::uint64_t wall);
-  /// Notes origins as those of earlier processes.
-  void adopt(const std::vector<replica_id>& earlier);
+  /// Notes the writes of another engine as those of earlier processes. Both must have the same batches.
+  void adopt(const own_writes& other, replica_id self);
   /// Notes that writes are sent again, with the next flush.
   void note_repeat();
   /// Notes that a peer has taken these batches, and knew no later era of their objects.
