@@ -124,7 +124,12 @@ json pages::ask(std::string_view body, const credentials& by) {
   } catch (const std::overflow_error& error) {
     throw refused(400, error.what());
   }
-  if (most_.save) node_.sync();  // also for a repeated request, which may have failed here
+  try {
+    if (most_.save) node_.sync();  // also for a repeated request, which may have failed here
+  } catch (const hearsay::gossip::discarded_error&) {
+    // The disk has this request, and the discarded updates may be those of any page. All pages see the
+    // erasure, and the program has got the event `updates_lost`.
+  }
   return made;
 }
 

@@ -9,6 +9,7 @@
 #include <hearsay/node.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
 #include "web/pages.hpp"
 
 namespace pages_test {
@@ -55,6 +56,18 @@ TEST_CASE("a counter above 64 bits is shown as text, and can be shared") {
   const auto news = pages.next(stream, std::chrono::steady_clock::now() + std::chrono::seconds(20));
   REQUIRE(news);
   CHECK(json::parse(*news).at("likes").at("values").at("value") == "over 9223372036854775807");
+}
+
+TEST_CASE("a request that is saved does not fail for an earlier update that an erasure has discarded") {
+  const testing::folder here;
+  hearsay::node node({.data_dir = here.path("data")}), eraser;
+  web::pages pages(node, {.save = true});
+  auto likes = node.open<hearsay::pn_counter>("likes");
+  likes.update([](hearsay::pn_counter& all, hearsay::replica& me) { return all.increment(me, 1); });
+  eraser.erase("likes");
+  node.add_peer(eraser.endpoint());
+  REQUIRE(node.wait_for(std::chrono::seconds(30), [&] { return likes.value() == 0; }));
+  CHECK_NOTHROW(pages.ask(json{{"page", "page"}, {"id", "1"}, {"do", "here"}, {"name", "Ann"}}.dump()));
 }
 
 }  // namespace pages_test
