@@ -127,8 +127,9 @@ bool surviving_writes::is_in_cluster_of(const erasure& adoption) const {
   const auto is_shared = [this](const version_vector::entry& each) {
     return each.origin == with_.identity.id() || stored_origins_.contains(each.origin);
   };
-  return (stored_origins_.empty() && started_ > adoption.made) || !adoption.seen ||
-         std::ranges::any_of(*adoption.seen, is_shared);
+  // A node that still loads or catches up may be reading the batches of the old cluster.
+  const bool is_new = stored_origins_.empty() && started_ > adoption.made && with_.written.knows_all_eras();
+  return is_new || !adoption.seen || std::ranges::any_of(*adoption.seen, is_shared);
 }
 
 bool surviving_writes::needs_eras(instant now) {
