@@ -30,11 +30,18 @@ void folds::enter(list entries, bool replace, instant now) {
     with_.gaps.inherit(replaced, version_vector::batches({&name, 1}), now);
     with_.origins.skip_to(name.origin, name.sequence, now);
   }
-  if (replace) cover(entries, now);
+  if (replace) replace_entries(entries, now);
   lists_.insert_or_assign(name.origin, std::move(entries));
 }
 
 void folds::cover(std::span<const version_vector::entry> entries, instant now) {
+  const std::uint64_t before = with_.versions.hash();
+  replace_entries(entries, now);
+  // No record says this. A space would wake up with the old vector, and so differ from its clients again.
+  if (with_.recorder && with_.versions.hash() != before) with_.recorder->copied();
+}
+
+void folds::replace_entries(std::span<const version_vector::entry> entries, instant now) {
   list dropped;
   for (const version_vector::entry& each : entries) {
     if (with_.origins.fold(each, now)) dropped.push_back(each);

@@ -56,6 +56,7 @@ class folds {
   void forget_old(instant now);
 
  private:
+  void replace_entries(std::span<const version_vector::entry> entries, instant now);
   void enter(list entries, bool replace, instant now);
   causal_context all_folds() const { return version_vector::batches(with_.versions.folds()); }
 
