@@ -295,7 +295,7 @@ void delivery::proceed_stop(instant now) {
   }
   my.over = my.deadline() <= now || verdict.done;
   if (my.over) say_farewell();
-  if (my.over) with_.written.save_delivered();
+  if (my.over) with_.written.save_delivered(with_.identity.wall());
   next_ = std::min(next_, my.deadline());
   if (marked && !my.over) want(my, std::move(heirs), 1, {&*my.own, &my.relayed}, now);
 }

@@ -24,7 +24,10 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
   } else if (!at->second.state && at->second.waiting.all().empty()) {
     with_.opener.open_if_known(at, now);  // an erasure has left only its gap
   }
-  if (from != source::own) at->second.own_since = 0;
+  if (from != source::own) {
+    at->second.own_since = 0;
+    with_.written.on_peer_write(key);
+  }
   with_.objects.changed(key);
   with_.objects.note_delta(*at, parts.size_bytes(), from != source::storage, now);
   const std::uint64_t additions = with_.postponed.additions();

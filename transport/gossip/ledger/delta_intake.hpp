@@ -35,6 +35,7 @@ class delta_intake {
     erased_names& erased;
     gossip::opener& opener;
     late_erasures& late;
+    own_writes& written;
   };
 
   explicit delta_intake(const needs& with) : with_(with) {}

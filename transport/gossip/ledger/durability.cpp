@@ -18,7 +18,7 @@ void durability::checkpoint(bool expects_peers, instant now) {
   if (with_.written.knows_all_eras()) with_.written.eras_known(true);  // an object may have been busy then
   if (now >= next_delivered_) {
     next_delivered_ = now + std::chrono::seconds(10);  // a write for each confirmation would slow `sync` down
-    with_.written.save_delivered();
+    with_.written.save_delivered(with_.identity.wall());
   }
   if (!with_.recorder->running()) {
     if (!with_.recorder->due()) return;

@@ -88,7 +88,7 @@ earlier_writes read_own_writes(ledger& into, records::content& found) {
       for (const object_delta& each : contents.deltas) {
         if (!each.object.name.starts_with(reserved_names) &&
             !found.tidyings.contains({train_start, each.object}))
-          all[each.object].add(train_start, 0, false);
+          all[each.object].add(train_start, found.delivered_at, false);
       }
     } catch (const decode_error&) {  // `restore_batches` reports it
     }

@@ -85,10 +85,11 @@ void own_writes::note_delivered(const version_vector::entry& batches) {
     delivered_more_ |= delivered.raise(batches.origin, batches.sequence);
 }
 
-void own_writes::save_delivered() {
+void own_writes::save_delivered(std::uint64_t wall) {
   if (!with_.recorder || !std::exchange(delivered_more_, false)) return;
   const auto all = delivered.entries();
-  with_.recorder->note(records::kind::delivered, wire::encode(std::vector(all.begin(), all.end())));
+  with_.recorder->note(records::kind::delivered,
+                       wire::encode(std::pair(std::vector(all.begin(), all.end()), wall)));
   with_.recorder->write_notes();
 }
 
@@ -105,6 +106,12 @@ std::vector<records::run> own_writes::runs_of(const object_key& key) const {
   std::vector<records::run> kept(first, first == end ? end : first + 1);
   kept.insert(kept.end(), end, all.end());
   return kept;
+}
+
+void own_writes::on_peer_write(const object_key& key) {
+  const auto found = objects.find(key);
+  if (found == objects.end() || found->second.runs.empty()) return;
+  found->second.mixed |= found->second.runs.back().current;
 }
 
 // From now on, the next process cannot tell this node's writes from those of others.

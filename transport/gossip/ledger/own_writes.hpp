@@ -41,6 +41,7 @@ class own_writes {
     std::vector<records::run> runs{};  ///< the latest one last
     bool imported = false;             ///< see `own_updates`
     bool resent = false;               ///< true if the batches contain whole states
+    bool mixed = false;  ///< true if a delta of another node has come after the first write of this process
 
     /// Notes a write in a batch, or in the train that begins with it.
     void add(dot batch, std::uint64_t wall, bool by_this_process);
@@ -57,7 +58,7 @@ class own_writes {
   /// Notes that a peer has taken these batches, and knew no later era of their objects.
   void note_delivered(const version_vector::entry& batches);
   /// Saves `delivered`, if it has changed.
-  void save_delivered();
+  void save_delivered(std::uint64_t wall);
   /// The runs of an object, for a checkpoint.
   std::vector<records::run> runs_of(const object_key& key) const;
 
@@ -69,6 +70,8 @@ class own_writes {
     return found == discards_.end() ? 0 : found->second;
   }
 
+  /// Notes that an object gets a delta of another node.
+  void on_peer_write(const object_key& key);
   /// Notes that this process has got data from a peer.
   void on_peer_data();
   bool has_peer_data() const { return has_peer_data_; }

@@ -138,7 +138,8 @@ content read(storage& from) {
           found.histories[found.objects[of->second].first.key] = decoded<history>(*value);
           break;
         case kind::delivered:
-          found.delivered = decoded<std::vector<version_vector::entry>>(*value);
+          std::tie(found.delivered, found.delivered_at) =
+              decoded<std::pair<std::vector<version_vector::entry>, std::uint64_t>>(*value);
           break;
         case kind::tidying:
           found.tidyings.emplace(dot{{number}, number_in(key, 1)}, decoded<object_key>(*value));

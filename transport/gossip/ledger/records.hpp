@@ -179,7 +179,7 @@ struct offline_process {
 struct run {
   replica_id origin;
   std::uint64_t first = 0, last = 0;
-  std::uint64_t wall = 0;  ///< at the last write, or earlier
+  std::uint64_t wall = 0;  ///< at the last write that a peer has, or later
   bool repeated = false;   ///< true if they belong to an earlier era, and the writes were sent again
   bool current = false;    ///< true if this process has made or repeated them
 
@@ -231,6 +231,7 @@ struct content {
   std::set<std::pair<dot, object_key>> tidyings;           ///< see `recorder::note_tidying`
   std::map<object_key, history> histories;                 ///< of these objects
   std::vector<version_vector::entry> delivered;            ///< see `own_writes`
+  std::uint64_t delivered_at = 0;                          ///< none of these batches is later
   std::vector<std::string> discards;                       ///< see `discards::restore`
   std::map<object_key, write_times> times;                 ///< see `late_erasures`
   saved_contacts contacts;                                 ///< see `recorder::save`

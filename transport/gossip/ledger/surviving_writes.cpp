@@ -111,6 +111,10 @@ own_updates surviving_writes::outliving(const object_key& key, const object_tabl
     with_.discards.add(key.name, mine.last);
   }
   if (!own.outlive) own.deltas.clear();
+  // A `set` in a document also stands for the content that it has kept, which others can change at any time.
+  if (of.state && !own.whole_state && !own.deltas.empty() &&
+      of.state->decode(own.deltas.front(), wire::limits::none())->type().repairs)
+    own.delivered = mine.mixed;
   if (!own.outlive && own.earlier.empty()) return own;
   const object_key next{key.name, key.type, era};
   // A further erasure may have seen these writes in their first batches.

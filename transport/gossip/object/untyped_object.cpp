@@ -190,6 +190,8 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   for (const bytes& each : own.earlier) kept->merge(*state_.parse(each, most_));
   if (own.delivered) add_changes_from(state_, *kept);
   const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;
+  // It would also bring back content that has arrived after the `set`, and that the erasure may have seen.
+  if (rescued && own.delivered) return nullptr;
   // The removals of a sweep or a repair would hit what a restore or an import brings back.
   if ((wrote_itself_ || own.reused_dots) && !own.imported) {
     std::vector<replica_id> writers = authors_.used();
