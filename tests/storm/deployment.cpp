@@ -255,6 +255,14 @@ void deployment::await_health() {
   if (!within(1min, is_healthy)) require(false, "the faults have ended, but " + trouble());
 }
 
+std::set<json> deployment::values_of(const subject& which) {
+  std::set<json> values;
+  for (process* each : active()) {
+    if (each->space == which.space && must_agree(*each)) values.insert(open(*each, which).value());
+  }
+  return values;
+}
+
 void deployment::settle() {
   note("the operator", "ends all faults");
   heal();
@@ -275,18 +283,21 @@ void deployment::settle() {
   }
   finish_waits();
   await_silence();
+  // Only an audit finds what a node has copied from a peer that has died before the end, and audits draw
+  // their peers.
+  const auto differs = [this](const subject& object) { return values_of(object).size() > 1; };
+  if (has_empty_node && std::ranges::any_of(subjects, differs)) {
+    within(1h, [&] { return std::ranges::none_of(subjects, differs); });
+    await_silence();
+  }
   note("the judge", "reads all objects");
   for (subject& object : subjects) {
-    std::optional<json> value;
-    for (process* each : active()) {
-      if (each->space != object.space || !must_agree(*each)) continue;
-      const json its = open(*each, object).value();
-      if (!value) value = its;
-      require(its == *value, fmt::format("{} shows another '{}'", each->name, object.label()));
-    }
-    if (!value) continue;  // its space is deleted
-    object.load->check_whole(*value);
-    judge.settle(object.label(), object.load->read(*value), judge.copies_since(judge.now()),
+    const std::set<json> values = values_of(object);
+    if (values.empty()) continue;  // its space is deleted
+    if (values.size() > 1)
+      require(false, fmt::format("the nodes differ in '{}': {}", object.label(), json(values).dump()));
+    object.load->check_whole(*values.begin());
+    judge.settle(object.label(), object.load->read(*values.begin()), judge.copies_since(judge.now()),
                  lasting_copies(object.space));
   }
   check_disks();

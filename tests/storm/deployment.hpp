@@ -175,6 +175,7 @@ class deployment {
   virtual bool must_agree(process&) { return true; }
 
  private:
+  std::set<json> values_of(const subject& which);
   bool has_discarded(process& at, const gossip::wait_start& since);
   struct wait {
     process* of;

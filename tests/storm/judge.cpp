@@ -77,7 +77,8 @@ void judge::bring_back(copy from, moment taken, const copies& to) {
     std::vector<change> returning;
     for (act& each : of.acts) {
       // The disk may have a removal or an erasure that all others had lost.
-      if (each.begun < taken && each.settled > taken && !each.is_view()) returning.push_back(each);
+      if (each.begun < taken && (each.settled > taken || each.forgotten > taken) && !each.is_view())
+        returning.push_back(each);
       const auto known = each.known_to.find(from);
       if (known == each.known_to.end() || known->second > taken) continue;
       for (const copy holder : to) each.known_to.emplace(holder, now());
@@ -199,6 +200,9 @@ void judge::settle(const std::string& object, const view& shown, const copies& a
   change seen{.adds = {shown.begin(), shown.end()}};
   const moment settled = now();
   for (act& each : objects_[object].acts) {
+    const auto exists = [this](const auto& known) { return lost_.at(known.first) == 0; };
+    if (each.erases && each.settled != 0 && std::ranges::none_of(each.known_to, exists))
+      each.forgotten = settled;
     for (const copy holder : all) each.known_to.emplace(holder, settled);
     if (each.settled != 0) continue;
     each.settled = settled;

@@ -91,7 +91,8 @@ class judge {
     moment begun = 0;
     copy memory = 0;  // 0 for the view of `settle`
     copy disk = 0;
-    moment settled = 0;  // by the next such view
+    moment settled = 0;    // by the next such view
+    moment forgotten = 0;  // of an erasure: the last view before which all its copies were lost
     bool refused = false;
     std::vector<given_promise> promises{};
     std::map<copy, moment> known_to{};
