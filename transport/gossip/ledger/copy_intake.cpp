@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/ledger/copy_intake.hpp"
 
+#include <algorithm>
 #include <cstddef>
+#include <utility>
 
 namespace hearsay::gossip {
 namespace {
@@ -14,6 +16,7 @@ delta_intake::taken copy_intake::take_parts(const object_key& key, delta_parts& 
                                             const snapshot_source* snapshot) {
   using source = delta_intake::source;
   with_.written.on_peer_data();
+  has_taken_ |= !key.name.starts_with(reserved_names);
   const source from =
       !with_.origins.ahead().empty() || with_.gaps.all().contains(key) ? source::copy : source::check;
   const delta_intake::taken result = with_.deltas.take(key, parts, {}, from, now, snapshot);
@@ -40,6 +43,7 @@ void copy_intake::repair_from_log(const object_key& key, instant now) {
 }
 
 void copy_intake::join(instant now) {
+  has_taken_ = false;
   for (const auto& [origin, sequence] : with_.origins.end_look_ahead()) {
     if (with_.origins.reached(origin) >= sequence || !with_.origins.has_room(origin)) continue;
     if (with_.recorder) with_.recorder->skipped(origin, with_.origins.reached(origin));
@@ -48,8 +52,33 @@ void copy_intake::join(instant now) {
 }
 
 void copy_intake::abandon() {
-  if (!with_.origins.end_look_ahead().empty())
-    with_.unbatched.add();  // the claims no longer name these batches
+  const bool has_data = std::exchange(has_taken_, false) || !with_.origins.merged_ahead().empty();
+  const auto ahead = with_.origins.end_look_ahead();
+  if (ahead.empty()) return;
+  with_.unbatched.add();  // the claims no longer name these batches
+  if (!has_data) return;
+  if (abandoned_.entries().size() > ahead.size() + with_.origins.versions().entries().size()) abandoned_ = {};
+  for (const auto& [origin, sequence] : ahead) abandoned_.raise(origin, sequence);
+  folds_ = with_.origins.versions().folds();
+}
+
+void copy_intake::announce_leftovers(replica_id self, instant now) {
+  if (abandoned_.entries().empty() || !with_.origins.ahead().empty()) return;
+  const version_vector goal = std::exchange(abandoned_, {});
+  // A new fold can stand for origins that this node has never had.
+  const auto is_new = [&](const version_vector::entry& fold) {
+    return goal.at(fold.origin) == 0 && std::ranges::count(folds_, fold) == 0;
+  };
+  const bool folded = std::ranges::any_of(with_.origins.versions().folds(), is_new);
+  const auto is_here = [&](const version_vector::entry& each) {
+    return with_.origins.contains(each) || (folded && with_.origins.reached(each.origin) == 0);
+  };
+  const replica_id stand_in{(self.value ^ goal.hash()) | 1};
+  if (std::ranges::all_of(goal.entries(), is_here) || with_.origins.reached(stand_in) != 0 ||
+      !with_.origins.has_room(stand_in))
+    return;
+  if (with_.recorder) with_.recorder->skipped(stand_in, 0);
+  with_.origins.skip_to(stand_in, 1, now);
 }
 
 }  // namespace hearsay::gossip

@@ -16,7 +16,7 @@
 namespace hearsay::gossip {
 
 /// Takes what reaches the objects outside of the order of batches: the copies of a comparison, and repairs
-/// from the log. It keeps no state.
+/// from the log.
 ///
 /// > The storage has no batch for such a change, so the next checkpoint has to save it.
 class copy_intake {
@@ -44,9 +44,15 @@ class copy_intake {
   void join(instant now);
   /// Ends `origins::look_ahead` without raising the vector.
   void abandon();
+  /// Call it when a peer has the same version vector. If an abandoned copy has left data whose batches
+  /// neither has, adds an origin that is in no log, so that all nodes compare their objects.
+  void announce_leftovers(replica_id self, instant now);
 
  private:
   const needs with_;
+  bool has_taken_ = false;                    // something since the last `join` or `abandon`
+  version_vector abandoned_;                  // the batches for which such data stand
+  std::vector<version_vector::entry> folds_;  // of this node at that time
 };
 
 }  // namespace hearsay::gossip
