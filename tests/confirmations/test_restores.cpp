@@ -133,6 +133,50 @@ TEST_CASE("a job that writes once and ends delivers its write after a restore") 
   CHECK(all.read(0, map) == token_set{2});
 }
 
+TEST_CASE("a restore that a node has copied from a dying peer reaches the nodes that make no audits") {
+  with_backup all({.log_bytes = 0});
+  all.run_for(10s);
+  all.restart_with_data(2, all.options);  // it opens nothing
+  all.crash(3);
+  all.run_for(10s);
+  all.cut({0, 1});
+  all.restore();
+  const auto fill = [](auto& to, auto& me) { to.put(me, tokens::token{0}, std::string(60'000, 'x')); };
+  for (int i = 0; i < 10; ++i)
+    all[0].update(all[0].open<tokens::map>("z" + std::to_string(i)), fill, all.now());
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].objects().era("map") != 0; }));
+  all.crash(0);
+  all.run_for(1min);
+  const std::size_t origins = all[1].versions().entries().size();
+  all.heal();
+  all.run_for(2min);
+  CHECK(all[2].versions().entries().size() == origins + 1);
+  CHECK(all.keys_at(2) == keys);
+}
+
+TEST_CASE("a node that copies from a peer which waits for an erasure still gets the writes that wait there") {
+  with_backup all({.log_bytes = 100'000});
+  all.cut({2});
+  all.restore();
+  REQUIRE(all.sync(0, 3));
+  all.run_for(10s);
+  all.crash(3);
+  all.write(1, map, 2);
+  all.heal();
+  REQUIRE(
+      all.run_until(all.now() + 1min, [&] { return all[2].objects().gaps().awaits_erasure().has_value(); }));
+  all.cut({2, 3});
+  all[2].compact_storage();
+  all.run_for(1min);
+  // After the checkpoint, node 2 has the batch in no log.
+  for (const std::size_t i : {2U, 3U}) all.restart_with_data(i, all.options);
+  all.run_for(1min);
+  CHECK_FALSE(all[3].objects().incomplete().empty());
+  all.heal();
+  all.run_for(3min);
+  CHECK(all.read(3, map) == token_set{2});
+}
+
 TEST_CASE("a backup whose entries no node would show yet is not restored") {
   with_backup all;
   members ahead(1);

@@ -32,6 +32,8 @@ void comparison::offer_to(peer& to, instant now) {
   // This node catches up first. It waits for no offer, since the peer may be holding back, too.
   if (held && compared_with_ == replica_id{}) begin_all(to, true, now);
   if (held || now < to.next_offer) return;
+  // The peer would inherit a gap that is about to end here.
+  if (const auto since = with_.gaps.awaits_erasure(); since && now - *since < 3 * erasure_wait) return;
   to.next_offer = now + with_.peers.wait_for(to);  // until then, its requests may have crossed this offer
   const auto mine = with_.versions.entries();
   with_.out.send(to.endpoint, offer{{mine.begin(), mine.end()}});
@@ -368,6 +370,9 @@ bool comparison::follow_era(piece& found, replica_id from, instant now) {
 
 // Takes what the peer says of an object. `asked` is null if this node did not know the object.
 void comparison::take(piece& found, const question* asked, replica_id from, instant now) {
+  // The peer may have set deltas of a later era aside, so this gap counts even if the object is erased here.
+  if (found.object.type != 0 && gaps::decode(found.lacks).awaited_era() != 0)
+    with_.questions.notes_on(found.object).lacks.merge(found.lacks);
   if (!follow_era(found, from, now)) return with_.questions.drop(found.object);
   with_.objects.name_type(found.object.type, found.type_name);
   questions::notes& known = with_.questions.notes_on(found.object);

@@ -39,8 +39,12 @@ void gap_review::conclude(const result& done, instant now) {
       reported[here].cause = gap_cause::early;
       with_.gaps.await(here, object.era, now);
     }
-    if (object.era != with_.objects.era(object.name)) continue;
     gap theirs = gaps::decode(found.lacks);
+    if (const object_key here = in_current_era(with_.objects, object); here != object) {
+      if (object.era < here.era && here.era <= theirs.awaited_era())
+        reported[with_.opener.list(here, now)].batches.merge(theirs.batches);
+      continue;
+    }
     if (all && found.received == 0) theirs.batches.merge(gaps::decode(done.unlisted).batches);
     // A later batch that the object lacks may have replaced something that this node was still to read.
     const bool overtaken = !meanwhile.intersection(with_.gaps.of(object).batches).empty();
@@ -57,7 +61,7 @@ void gap_review::conclude(const result& done, instant now) {
     unknown.merge(with_.gaps.of(key).batches);
     const causal_context inherited = theirs.batches.intersection(unknown);
     // The batches that the peer lacks may belong to a later era, so the erasure must not clear this gap.
-    if (theirs.awaited_era() != 0 && inherited.replicas() != 0)
+    if (theirs.awaited_era() > key.era && inherited.replicas() != 0)
       with_.gaps.await(key, theirs.awaited_era(), now);
     with_.gaps.add(key, inherited, theirs.cause, now);
     // A peer in a later era says nothing about this object, and only a comparison of all objects shows that.

@@ -131,6 +131,10 @@ bool object_table::is_current(const object_key& key) const {
 
 causal_context object_table::missing(const object_key& key) const {
   const entry* const slot = find(key);
+  // What an object of a later era lacks is in the gap of the one that waits for its erasure.
+  if (const object_key here{key.name, key.type, era(key.name)};
+      here.era < key.era && gaps_.of(here).awaited_era() != 0)
+    return missing(here);
   const gap& lacks = gaps_.of(slot != nullptr ? key : gaps::unlisted());
   causal_context all = gaps::encode(lacks.batches, lacks.doubt.has_value());
   if (slot != nullptr && slot->state) {
