@@ -155,10 +155,28 @@ TEST_CASE("two erasures at once both succeed, but a restore overrules one") {
 
 TEST_CASE("a job that erases before it has caught up fails no sync of an earlier writer") {
   writers all;
+  all.run_for(1s);
   all.restart_without_disk(2, all.options);
-  all.erase(2);
+  all[2].erase("set", all.now());
+  all.run_for(1s);
   CHECK(all.discarded(0).empty());
   CHECK(all.read(0, set).empty());
+}
+
+TEST_CASE("a write after the erasure of a job is reported, although an unaware peer has taken it") {
+  writers all(4);
+  const bool wrong_clock = GENERATE(false, true);
+  all.cut({2, 3});
+  all.clock_of(1).offset = wrong_clock ? 50'000 : 0;
+  all.restart(1, all.options);
+  all[1].erase("set", all.now());
+  all.run_for(1s);
+  all.write(3, set, 1);
+  REQUIRE(all.sync(3, 2));
+  all.run_for(15s);
+  if (!wrong_clock) all.restart_with_data(3, all.options);
+  all.heal();
+  CHECK_THAT(all.discarded(3, 4), Contains("'set'"));
 }
 
 TEST_CASE("the last receipt of a process is no write that anybody misses") {

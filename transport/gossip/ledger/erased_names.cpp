@@ -70,7 +70,9 @@ bool erased_names::enter_era(const object_key& key, replica_id by, instant now, 
   begin_era({key.name, 0, key.era}, cause, cause.restores ? content : content.first(0), now);
   remember({key.name, 0, key.era}, told);
   if (had_object && !cause.adopts)
-    with_.events.add(event_kind::erased, by, key.name, "another node has erased the object");
+    with_.events.add(
+        event_kind::erased, by, key.name,
+        cause.restores ? "another node has restored the object" : "another node has erased the object");
   return true;
 }
 
@@ -150,7 +152,9 @@ void erased_names::begin_era(const object_key& key, const std::optional<erasure>
     // An unopened object may have no room for the content of a restore.
     const bool stays_open = (own && own->outlive) || !content.empty();
     if (stays_open ? slot.state != nullptr : !slot.give_up_state()) {
-      const std::uint64_t since = own && own->whole_state ? slot.own_since : slot.opened;
+      const std::uint64_t since = !content.empty()          ? 0
+                                  : own && own->whole_state ? slot.own_since
+                                                            : slot.opened;
       held.emplace_back(
           object_table::entry{
               .state = slot.state, .used = slot.used, .own_since = since, .opened = slot.opened},

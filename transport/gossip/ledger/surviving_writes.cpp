@@ -6,12 +6,25 @@
 
 namespace hearsay::gossip {
 
+namespace {
+
+constexpr std::uint64_t clock_jitter =
+    100;  // ms; an erasure that is further in the future proves a wrong clock
+
+}  // namespace
+
+std::uint64_t surviving_writes::clock_lead() const {
+  return std::min(with_.identity.wall(),
+                  static_cast<std::uint64_t>(with_.options.max_clock_lead / std::chrono::milliseconds(1)));
+}
+
 surviving_writes::sight surviving_writes::sight_of(const records::run& writes, const erasure& cause) const {
   const auto up_to = [&](std::uint64_t seen) { return sight{writes.first <= seen, writes.last <= seen}; };
   // Where the erasure does not tell, it may have seen what any peer had, but hardly what is later by the
   // clocks.
   sight guess = up_to(with_.written.delivered.at(writes.origin));
-  guess.all &= writes.wall <= cause.made;
+  const std::uint64_t wall = with_.identity.wall();
+  guess.all &= writes.wall <= (cause.made <= wall + clock_jitter ? cause.made : wall - clock_lead());
   if (!cause.seen) return guess;
   const auto listed = std::ranges::find(*cause.seen, writes.origin, &version_vector::entry::origin);
   const sight told = up_to(listed != cause.seen->end() ? listed->sequence : 0);
@@ -42,10 +55,7 @@ bool surviving_writes::overrules(const std::string& name, std::uint64_t era, con
 }
 
 bool surviving_writes::has_erased_after(const object_key& key, const erasure& cause) const {
-  const auto is_future = [this](std::uint64_t time) {
-    return time > with_.identity.wall() +
-                      static_cast<std::uint64_t>(with_.options.max_clock_lead / std::chrono::milliseconds(1));
-  };
+  const auto is_future = [this](std::uint64_t time) { return time > with_.identity.wall() + clock_lead(); };
   if (with_.written.knows_all_eras() || !is_future(era_start(key.era))) return false;
   const erasure own = erasure::decode(erasure_of(with_.objects, key.name), 0);
   return own.made >= started_ && !own.restores && (cause.made < own.made || is_future(cause.made)) &&
@@ -120,8 +130,10 @@ own_updates surviving_writes::outliving(const object_key& key, const object_tabl
   // A further erasure may have seen these writes in their first batches.
   if (!mine.runs.empty())
     with_.written.objects[next] = {.runs = std::move(mine.runs), .imported = own.imported};
-  // An open object sends its writes itself, but it may be busy until after a crash.
-  if (!of.state) std::ranges::move(own.deltas, std::back_inserter(own.earlier));
+  // An open object sends its writes itself. But it may be busy until a crash, and the next process takes any
+  // stored write in the new era for proof that all were repeated.
+  if (!of.state || (!own.earlier.empty() && !with_.written.knows_all_eras() && !of.state->try_turn()))
+    std::ranges::copy(own.deltas, std::back_inserter(own.earlier));
   repeat(next, own.earlier);
   return own;
 }
@@ -156,6 +168,10 @@ void surviving_writes::restore(const records::content& found,
     written[key];
     has_own_objects_ = true;
   }
+  const auto has_later_era = [&](const object_key& key) {
+    const auto next = written.upper_bound(key);
+    return next != written.end() && next->first.name == key.name && next->first.type == key.type;
+  };
   for (auto& [key, mine] : written) {
     const std::uint64_t era = with_.objects.era(key.name);
     const auto is_offline = [this](const records::run& each) { return offline_.contains(each.origin); };
@@ -164,8 +180,9 @@ void surviving_writes::restore(const records::content& found,
       own_writes::to_object& known = with_.written.objects[key];
       known.last = std::max(known.last, mine.last);
       known.runs.insert(known.runs.begin(), mine.runs.begin(), mine.runs.end());
-    } else if (key.type != 0 && key.era < era && !written.contains({key.name, 0, era})) {
-      // The last process has learned of this erasure, but may have crashed before it had repeated everything.
+    } else if (key.type != 0 && key.era < era && !written.contains({key.name, 0, era}) &&
+               !has_later_era(key)) {
+      // The last process has learned of this erasure, but may have crashed before it had repeated the writes.
       own_updates own;
       collect(key, mine, erasure::decode(erasure_of(with_.objects, key.name), era), own);
       if (!own.earlier.empty()) repeat({key.name, key.type, era}, std::move(own.earlier));

@@ -73,6 +73,7 @@ class surviving_writes {
     bool some, all;
   };
 
+  std::uint64_t clock_lead() const;
   sight sight_of(const records::run& writes, const erasure& cause) const;
   bool is_later(std::uint64_t time, const erasure& cause) const;
   bool is_in_cluster_of(const erasure& adoption) const;

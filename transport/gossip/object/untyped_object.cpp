@@ -49,18 +49,20 @@ bool has_totals(any_value& of, const std::vector<replica_id>& writers) {
 }
 
 // Other nodes may have removed or replaced some of the writes before a late erasure has arrived.
-void add_changes_from(const any_value& state, any_value& writes) {
+// Returns true if so.
+bool add_changes_from(const any_value& state, any_value& writes) {
   const value_ptr current = state.blank();
   state.overlap(writes, *current);
-  writes.merge(*current);
+  bool changed = writes.merge_news(*current);
   const causal_context events = events_of(writes);
   // A part would also contain all content that has no dots.
-  if (events.empty() || !written_by(state, {replica_id{}})->is_bottom()) return;
+  if (events.empty() || !written_by(state, {replica_id{}})->is_bottom()) return changed;
   const causal_context others = events_of(state).minus(events);
   for (cursor at; !at.end;) {
     state.part(at, 1 << 20, others, *current);
-    writes.merge(*current);
+    changed |= writes.merge_news(*current);
   }
+  return changed;
 }
 
 }  // namespace
@@ -188,7 +190,8 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   // A total under the id of a ticket includes what the earlier holders have counted.
   if (has_totals(*kept, authors_.continued())) return nullptr;
   for (const bytes& each : own.earlier) kept->merge(*state_.parse(each, most_));
-  if (own.delivered) add_changes_from(state_, *kept);
+  // A record of a document would lose a field whose new value is erased.
+  if (own.delivered && add_changes_from(state_, *kept) && state_.type().repairs) return nullptr;
   const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;
   // It would also bring back content that has arrived after the `set`, and that the erasure may have seen.
   if (rescued && own.delivered) return nullptr;
