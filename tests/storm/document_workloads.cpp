@@ -135,6 +135,8 @@ class records_workload final : public workload {
     const auto deed = at.draw.one_in(3)
                           ? at.draw.any_of(std::array{conflicts::erase_and_undo, conflicts::change_field})
                           : at.draw.any_of(std::array{conflicts::erase, conflicts::save});
+    // The rest of the record is still on its way, and would outlive an erase.
+    if (content.size() < 4 && leaves_out("edit_of_erased_record")) return {};
     if (!done_.allow(id, deed, at)) return {};
     if (deed != conflicts::erase_and_undo) old_titles_.insert(record.value("title", ""));
     if (deed == conflicts::erase || deed == conflicts::erase_and_undo) {
