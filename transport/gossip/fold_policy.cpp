@@ -67,7 +67,13 @@ void fold_policy::fold_due(bool alone, instant now) {
   } else if (!overdue && ended < enough() && (!is_crowded() || chosen.size() < enough())) {
     return;
   }
-  if (with_.spread.is_held(now)) return;
+  // Peers that copy a fold from here inherit the gaps in it, and then no node could repair them.
+  const auto ends_soon = [&](const auto& each) {
+    const gap& lacks = each.second;
+    return (lacks.cause == gap_cause::early || lacks.cause == gap_cause::inherited) &&
+           now - lacks.since < std::chrono::seconds(is_crowded() ? 5 : 30);
+  };
+  if (with_.spread.is_held(now) || std::ranges::any_of(with_.objects.incomplete(), ends_soon)) return;
   std::ranges::stable_sort(chosen, {}, [](const auto& each) { return each.first; });
   chosen.resize(std::min(chosen.size(), with_.spread.most_entries()));
   folds::list entries;
