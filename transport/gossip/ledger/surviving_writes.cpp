@@ -8,8 +8,14 @@ namespace hearsay::gossip {
 
 namespace {
 
-constexpr std::uint64_t clock_jitter =
-    100;  // ms; an erasure that is further in the future proves a wrong clock
+// An erasure that is more milliseconds in the future proves a wrong clock.
+constexpr std::uint64_t clock_jitter = 100;
+
+bool makes_repairs(const object& state, const bytes& delta) try {
+  return state.decode(delta, wire::limits::none())->type().repairs;
+} catch (...) {  // the object meets the same error, and reports it
+  return false;
+}
 
 }  // namespace
 
@@ -122,8 +128,7 @@ own_updates surviving_writes::outliving(const object_key& key, const object_tabl
   }
   if (!own.outlive) own.deltas.clear();
   // A `set` in a document also stands for the content that it has kept, which others can change at any time.
-  if (of.state && !own.whole_state && !own.deltas.empty() &&
-      of.state->decode(own.deltas.front(), wire::limits::none())->type().repairs)
+  if (of.state && !own.whole_state && !own.deltas.empty() && makes_repairs(*of.state, own.deltas.front()))
     own.delivered = mine.mixed;
   if (!own.outlive && own.earlier.empty()) return own;
   const object_key next{key.name, key.type, era};

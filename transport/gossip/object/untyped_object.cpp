@@ -181,7 +181,7 @@ void object::erase(std::uint64_t era, std::optional<own_updates> own, decoded_pa
 }
 
 // Returns the writes that outlive an erasure, or null if they cannot be separated from what is erased.
-value_ptr object::outliving(const own_updates& own, const decoded_parts& content) {
+value_ptr object::outliving(const own_updates& own, const decoded_parts& content) try {
   value_ptr kept = state_.blank();
   if (own.whole_state) add_all_to_pending();
   for (const bytes& each : own.deltas) kept->merge(*state_.parse(each, most_));
@@ -190,8 +190,10 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   // A total under the id of a ticket includes what the earlier holders have counted.
   if (has_totals(*kept, authors_.continued())) return nullptr;
   for (const bytes& each : own.earlier) kept->merge(*state_.parse(each, most_));
-  // A record of a document would lose a field whose new value is erased.
-  if (own.delivered && add_changes_from(state_, *kept) && state_.type().repairs) return nullptr;
+  // A record of a document would lose a field whose new value is erased, and a sum would bring back erased
+  // counts.
+  if (own.delivered && add_changes_from(state_, *kept) && (state_.type().repairs || state_.type().sums))
+    return nullptr;
   const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;
   // It would also bring back content that has arrived after the `set`, and that the erasure may have seen.
   if (rescued && own.delivered) return nullptr;
@@ -206,6 +208,8 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   }
   if (rescued) kept->merge(*rescued);
   return kept;
+} catch (...) {  // from the type; the erasure has to happen anyway
+  return nullptr;
 }
 
 void object::resend() {
