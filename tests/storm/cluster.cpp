@@ -175,7 +175,7 @@ void cluster::recover(const backup& file) {
   for (const subject& each : subjects) import(at, each, file, false);
   await_health();
   await_silence();
-  judge.bring_back(file.of, file.taken, lasting_copies({}));
+  judge.bring_back(file.of, file.taken, lasting_copies({}), true);
 }
 
 void cluster::isolate(process& which) {

@@ -142,6 +142,7 @@ class deployment {
   tally counts;
 
  protected:
+  bool has_discarded(process& at, const gossip::wait_start& since);
   bool avoids(std::string_view combination) const;
   /// The objects of which a single node has to show the right content.
   std::vector<subject*> to_check(const std::string& space);
@@ -176,7 +177,6 @@ class deployment {
 
  private:
   std::set<json> values_of(const subject& which);
-  bool has_discarded(process& at, const gossip::wait_start& since);
   struct wait {
     process* of;
     copy memory;

@@ -91,13 +91,16 @@ void folders::shut_down(process& at) {
   if (at.node == nullptr || at.ending) return;
   if (!at.opens) return stop(at);
   at.ending = true;
-  await(at, "the end", [this, &at, call = judge.now(), saved = call_roll(at, false), end = now() + 30s] {
-    const bool kept = saved();
-    if (!kept && now() < end) return false;
-    if (kept) judge.confirm(at.memory, 0, call, {promise::held_by::some, {keeper_of(at).disk}});
-    stop(at);
-    return true;
-  });
+  await(at, "the end",
+        [this, &at, call = judge.now(), start = at.node->start_wait(now()), saved = call_roll(at, false),
+         end = now() + 30s] {
+          const bool kept = saved();
+          if (!kept && now() < end) return false;
+          if (kept && !has_discarded(at, start))
+            judge.confirm(at.memory, 0, call, {promise::held_by::some, {keeper_of(at).disk}});
+          stop(at);
+          return true;
+        });
 }
 
 // Each write must reach the new worker, although the keeper may have answered it already. Behind a large

@@ -72,10 +72,15 @@ void judge::hand_over(copy from, moment call, const copies& heirs) {
   }
 }
 
-void judge::bring_back(copy from, moment taken, const copies& to) {
+void judge::bring_back(copy from, moment taken, const copies& to, bool imported) {
   for (auto& [name, of] : objects_) {
     std::vector<change> returning;
+    const bool erased_since =
+        std::ranges::any_of(of.acts, [&](const act& each) { return each.erases && each.begun > taken; });
     for (act& each : of.acts) {
+      // An import also brings the removals of its backup, which that erasure had undone.
+      if (imported && erased_since && each.begun < taken && !each.is_view() && !each.erases)
+        returning.push_back({.removes = each.removes});
       // The disk may have a removal or an erasure that all others had lost.
       if (each.begun < taken && (each.settled > taken || each.forgotten > taken) && !each.is_view())
         returning.push_back(each);

@@ -70,7 +70,7 @@ class judge {
   void hand_over(copy from, moment call, const copies& heirs);
 
   /// Notes that `to` have got a copy of the disk `from`, as it was at the moment `taken`.
-  void bring_back(copy from, moment taken, const copies& to);
+  void bring_back(copy from, moment taken, const copies& to, bool imported = false);
 
   /// Demands what a copy has confirmed.
   void check_copy(const std::string& object, const view& shown, copy which) const;

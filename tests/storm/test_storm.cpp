@@ -66,9 +66,10 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
   for (const std::string name : deployments) {
     for (const std::string_view load : workload_names)
       demand(name, {fmt::format("writes {}", load), fmt::format("edits {}", load)});
-    demand(name, {"has copies", "has caught up", "has a wrong clock", "drops", "restores", "exports",
-                  "restarts one node after the other", "stops and starts everything", "replaces a node",
-                  "recovers from the loss of all machines"});
+    demand(name,
+           {"has copies", "has caught up", "has a wrong clock", "drops", "restores", "exports",
+            "reports discarded updates", "restarts one node after the other", "stops and starts everything",
+            "replaces a node", "recovers from the loss of all machines"});
   }
   demand("cluster", {"has left", "fails to leave", "has stopped", "logs a loss", "may be switched off",
                      "returns", "imports", "folds", "continued writer ids", "refused deltas"});
