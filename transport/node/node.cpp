@@ -48,16 +48,14 @@ std::unique_ptr<transport::condition> copied(transport::node_role& role, std::si
   return of_program(role.copied(copies, scope));
 }
 
-// The caller's thread does these steps itself, as in `saver::save`.
-gossip::wait_start begin_sync(transport::runner& here) {
+// The threads of a program share one flush in `saver::save`, so this makes another one only for a failure.
+void require_kept(transport::runner& here, std::uint64_t reported) {
   const auto lock = here.engine().lock();
-  here.mail().take_updates(here.engine().get(lock));
-  return here.engine().get(lock).start_wait(steady_now());
-}
-
-void require_kept(transport::runner& here, const gossip::wait_start& since) {
-  const auto lock = here.engine().lock();
-  here.waiting().require_kept(here.engine().get(lock), since);
+  gossip::engine& engine = here.engine().get(lock);
+  if (engine.take_discarded({.reported = reported}).empty()) return;
+  gossip::wait_start since = engine.start_wait(steady_now());
+  since.reported = reported;
+  here.waiting().require_kept(engine, since);
 }
 
 // `leave` has no other way than the log to name the objects.
@@ -167,9 +165,9 @@ void node::set_tags(const membership::tag_map& tags) {
 
 void node::sync() const {
   check_sync(*role_);
-  const gossip::wait_start start = begin_sync(*core_);
+  const std::uint64_t reported = core_->waiting().reported();
   role_->save();
-  require_kept(*core_, start);
+  require_kept(*core_, reported);
 }
 
 void node::sync(completion<std::exception_ptr> done) const {

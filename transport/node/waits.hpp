@@ -48,6 +48,11 @@ class waits {
   /// Throws `gossip::discarded_error` as `gossip::engine::take_discarded` demands. Requires the engine's
   /// lock.
   void require_kept(gossip::engine& engine, const gossip::wait_start& since);
+  /// See `gossip::wait_start`. Needs no lock of the engine.
+  std::uint64_t reported() {
+    const std::lock_guard lock(mutex_);
+    return reported_;
+  }
 
  private:
   struct waiter {
