@@ -122,7 +122,10 @@ TEST_CASE_METHOD(upgraded, "the erasures that version 0.4 has left of a deleted 
 }
 
 TEST_CASE_METHOD(upgraded, "the erasure of a user arrives after a restart") {
-  SECTION("of this version") { erase_items(); }
+  SECTION("of this version") {
+    erase_items();
+    REQUIRE_FALSE(ann.engine->is_confirmed());
+  }
   SECTION("of version 0.4, beside an object with content") {
     ann.count(1);
     erase_items();

@@ -166,9 +166,9 @@ TEST_CASE("threads that wait at once do not lose the report of a discarded updat
 
 TEST_CASE("leave fails for a discarded update, and the next process does not") {
   const role as = GENERATE(role::member, role::folder, role::client);
-  const bool knows = GENERATE(true, false);
+  // The process of a folder does not wait for other machines.
+  const bool knows = as == role::folder || GENERATE(true, false);
   CAPTURE(as, knows);
-  if (as == role::folder && !knows) return;  // its process does not wait for other machines
   scene with(as);
   with.write_and_erase_apart();
   with.connect(true);
