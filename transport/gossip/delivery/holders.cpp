@@ -37,9 +37,9 @@ bool holders::is_folded(const version_vector::entry& batches) const {
   const replica_id origin = batches.origin;
   if (with_.versions.at(origin) != 0 || with_.versions.folds().empty()) return false;
   const std::uint64_t known = with_.origins.reached(origin);
-  return known != 0
-             ? known >= batches.sequence
-             : with_.origins.merged(origin) == 0 && with_.own.find({origin, batches.sequence}) == nullptr;
+  // A peer that was away can bring the first batches of a forgotten origin again.
+  return known >= batches.sequence ||
+         (with_.origins.merged(origin) == known && with_.own.find({origin, batches.sequence}) == nullptr);
 }
 
 bool holders::holds(replica_id who, const mark& updates) const {
