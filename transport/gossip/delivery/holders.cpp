@@ -215,7 +215,7 @@ void holders::note_delivered(std::span<const version_vector::entry> theirs) {
 
 void holders::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up) {
   note_shown(theirs, true);
-  note_delivered(theirs);
+  if (from.attached != role::sibling) note_delivered(theirs);  // another tab may be just as offline
   if (from.answers_inquiries != false || of(from.id).silent_since == instant::max()) return;
   record& known = records_.at(from.id);
   std::map<replica_id, std::uint64_t> all;
