@@ -49,7 +49,9 @@ surviving_writes::sight surviving_writes::sight_of(const records::run& writes, c
 // Whether a time of this node is after the erasure. 0 and 1 stand for times before all erasures.
 bool surviving_writes::is_later(std::uint64_t time, const erasure& cause) const {
   // An erasure from the future proves a wrong clock. It must not discard the writes of all new processes.
-  const bool wrong_clock = cause.made > with_.identity.wall() && !with_.written.knows_all_eras();
+  // Those of an earlier one need more proof, since a concurrent erasure has had the time to see them.
+  const std::uint64_t tolerance = time < started_ ? clock_lead() : 0;
+  const bool wrong_clock = cause.made > with_.identity.wall() + tolerance && !with_.written.knows_all_eras();
   return time > (wrong_clock ? 1 : cause.made);
 }
 
