@@ -192,6 +192,52 @@ TEST_CASE("the last receipt of a process is no write that anybody misses") {
   CHECK(all.discarded(2).empty());
 }
 
+TEST_CASE("the reset of a counter that outlives an erasure brings back no count that arrived after it") {
+  members all(3);
+  const auto change = [&](std::size_t i, int amount) {
+    const auto count = [&](auto& counts, auto& me) {
+      amount != 0 ? counts.increment(me, amount) : counts.reset(me);
+    };
+    all[i].update(all[i].open<hearsay::or_counter>("hits"), count, all.now());
+  };
+  change(0, 1);
+  REQUIRE(all.sync(0, 3));
+  all.cut({2});
+  change(0, 10);
+  REQUIRE(all.sync(0, 2));
+  all.cut({0});
+  all[0].erase("hits", all.now());
+  all.clock_of(2).offset = 10;
+  change(2, 0);
+  all.run_for(10s);
+  all.heal();
+  all.run_for(1min);
+  CHECK(all[0].open<hearsay::or_counter>("hits")->read([](const auto& hits) { return hits.value(); }) == 0);
+}
+
+TEST_CASE("the write of an earlier process stays erased if only the first of two erasures has seen it") {
+  writers all;
+  all.cut({1});
+  all.clock_of(1).offset = 50'000;
+  all.restart_with_data(1, all.options);
+  all.cut({2});
+  all.restart_with_data(2, all.options);
+  all.write(2, set, 1);
+  all.run_for(1s);
+  const auto offline = all.disk_of(2).records();
+  all.cut({1});
+  REQUIRE(all.sync(2, 2));
+  all.crash(2);
+  all.erase(0);
+  all.erase(1);
+  all.heal();
+  REQUIRE(all.sync(1, 2));
+  all.disk_of(2).restore(offline);
+  all.restart_with_data(2, all.options);
+  all.run_for(1min);
+  CHECK(all.read(0, set).empty());
+}
+
 TEST_CASE("a fold hides no discarded write, and invents none") {
   writers all(5, {.max_origins = 32});
   const bool seen = GENERATE(false, true);
