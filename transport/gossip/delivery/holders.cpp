@@ -119,7 +119,7 @@ confirmation holders::answer(const inquiry& asked) {
 }
 
 // Returns false if the node has to wait for the content of a restore.
-bool holders::follow_era(const object_key& key, const bytes& told, replica_id holder, instant now) {
+bool holders::follow_era(const object_key& key, const bytes& told, replica_id from, instant now) {
   const erasure cause = erasure::decode(told, key.era);
   const std::vector<object_key> mine = keys_named(with_.objects.all(), key.name);
   const auto has_others = [this](const object_key& each) { return with_.objects.at(each).own_since == 0; };
@@ -129,7 +129,7 @@ bool holders::follow_era(const object_key& key, const bytes& told, replica_id ho
   if (!cause.restores || key.era <= with_.objects.era(key.name) || !valid_era(key.name, key.era) ||
       (cause.spread && !recent && !with_.written.knows_all_eras() &&
        std::ranges::none_of(mine, has_others))) {
-    with_.direct.enter_era(key, holder, now, told);
+    with_.direct.enter_era(key, from, now, told);
     return true;
   }
   for (const object_key& each : mine) with_.objects.gaps().await(each, key.era, now);

@@ -115,7 +115,7 @@ class holders {
 
   inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
   bytes describe(const object_key& erased) const;
-  bool follow_era(const object_key& key, const bytes& told, replica_id holder, instant now);
+  bool follow_era(const object_key& key, const bytes& told, replica_id from, instant now);
   void note_delivered(std::span<const version_vector::entry> theirs);
   void note_shown(std::span<const version_vector::entry> theirs, bool others_equal);
 

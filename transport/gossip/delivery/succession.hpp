@@ -52,7 +52,6 @@ class succession {
   /// True once the process has a ticket, or knows that it gets none.
   bool has_chosen() const { return phase_ >= phase::running; }
 
-
   /// True while the process hands its tickets on.
   bool is_ending() const { return phase_ == phase::closing || phase_ == phase::bequeathing; }
 
