@@ -297,6 +297,21 @@ TEST_CASE("many erasures take bounded memory, and the error names some of their 
   CHECK_THAT(all.discarded(2), Contains("' and others"));
 }
 
+TEST_CASE("only one wait fails for a write that the node has adopted during that wait") {
+  writers all(4);
+  all.cut({2, 3});
+  all.erase();
+  all.write(3, set, 1);
+  // Like a tab, node 3 does not learn that the other one has the write.
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all.read(2, set).contains(1); }));
+  const gossip::wait_start first = all[2].start_wait(all.now());
+  all[2].adopt_writes_of(all[3]);
+  all.heal();
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all.read(2, set).empty(); }));
+  CHECK_THAT(all[2].take_discarded(first), Contains("'set'"));
+  CHECK(all.discarded(2).empty());
+}
+
 TEST_CASE("an erasure of an earlier version, or with nonsense in it, is judged by what peers had") {
   writers all;
   const bool seen = GENERATE(false, true);

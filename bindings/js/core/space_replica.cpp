@@ -25,8 +25,10 @@ void space_replica::pass_on(gossip::outgoing next) {
   }
 }
 
-space_replica::guest::guest(std::uint32_t of, std::span<const std::byte> entries)
-    : slot(of), hash(wire::hash(entries)), copy(entries) {}
+space_replica::guest::guest(std::uint32_t of, std::span<const std::byte> entries) : slot(of), copy(entries) {
+  for (const replica_id origin : copy.engine.written().origins)
+    written[origin] = copy.engine.versions().at(origin);
+}
 
 void space_replica::merge(std::uint32_t slot, std::span<const std::byte> entries) {
   local_copy& copy = guests_.emplace_back(slot, entries).copy;
@@ -45,7 +47,7 @@ bool space_replica::serve(guest& each, gossip::instant time) {
   if (!whole && time < each.until) return false;
   engine().detach(endpoint, time);
   if (whole) {
-    adopt_writes(each, time);
+    adopt_writes(each);
     own_.time.learn(each.copy.time);
     const record_log::notes& theirs = each.copy.log->noted;
     if (!theirs.unsaved && saved_ == changes_) ++saved_;
@@ -65,13 +67,11 @@ bool space_replica::serve(guest& each, gossip::instant time) {
   return true;
 }
 
-void space_replica::adopt_writes(guest& each, gossip::instant time) {
-  gossip::engine& other = each.copy.engine;
+void space_replica::adopt_writes(const guest& each) {
   // A new tab merges a free slot twice, and has been responsible for its writes since the first time.
-  if (std::exchange(adopted_[each.slot], each.hash) == each.hash)
-    other.take_discarded(other.start_wait(time));
+  if (std::exchange(adopted_[each.slot], each.written) == each.written) return;
   const std::uint64_t before = engine().written().number;
-  engine().adopt_writes_of(other);
+  engine().adopt_writes_of(each.copy.engine);
   writes_ += engine().written().number - before;  // the notes of the slot say whether these are saved
 }
 

@@ -51,18 +51,19 @@ class space_replica final : spaces::client::host {
   std::uint64_t logged() const { return logged_; }
 
  private:
+  using last_batches = std::map<replica_id, std::uint64_t>;
   struct guest {
     guest(std::uint32_t of, std::span<const std::byte> entries);
     const std::uint32_t slot;
-    const std::uint64_t hash;  // of the entries
     local_copy copy;
+    last_batches written;  // the batches that the slot was responsible for when it was read
     const gossip::instant until = now() + merging_time;
   };
   static constexpr char tab = 't', slot_copy = 's';
   static std::string endpoint_of(char sort, std::uint32_t slot) { return sort + std::to_string(slot); }
 
   bool serve(guest& each, gossip::instant time);
-  void adopt_writes(guest& each, gossip::instant time);
+  void adopt_writes(const guest& each);
   void count_changes();
   void confirm(gossip::instant time);
   void report();
@@ -80,8 +81,8 @@ class space_replica final : spaces::client::host {
   local_copy own_;
   std::optional<spaces::client> client_;
   std::list<guest> guests_;
-  std::map<std::uint32_t, std::uint64_t> adopted_;  // the last `guest::hash` of each slot
-  std::uint64_t writes_ = 0;                        // see `own_writes::number`
+  std::map<std::uint32_t, std::optional<last_batches>> adopted_;  // the last `guest::written` of each slot
+  std::uint64_t writes_ = 0;                                      // see `own_writes::number`
   std::uint64_t changes_ = 0, saved_ = 0, logged_ = 0;
   bool merged_ = false;                                // a slot, which only a checkpoint saves
   std::shared_ptr<const gossip::copy_count> inquiry_;  // for the first `asked_` changes

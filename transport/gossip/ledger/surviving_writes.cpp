@@ -107,8 +107,10 @@ own_updates surviving_writes::outliving(const object_key& key, const object_tabl
                                         std::uint64_t era, const erasure& cause, bool overruled) {
   auto found = with_.written.objects.extract(key);
   own_writes::to_object mine = found ? std::move(found.mapped()) : own_writes::to_object();
+  // Each wait covers the writes of earlier processes, even if this one has adopted them during that wait.
+  const std::uint64_t last = std::ranges::any_of(mine.runs, &records::run::current) ? mine.last : 1;
   if (key.type == 0 || overruled) {
-    if (overruled && (found || key.type == 0)) with_.discards.add(key.name, found ? mine.last : UINT64_MAX);
+    if (overruled && (found || key.type == 0)) with_.discards.add(key.name, found ? last : UINT64_MAX);
     return {};
   }
   // Later writes of a process build on its earlier ones, so one that was seen takes all with it.
@@ -126,7 +128,7 @@ own_updates surviving_writes::outliving(const object_key& key, const object_tabl
       std::ranges::copy(each.parts.encoded, std::back_inserter(own.deltas));
     for (records::run& each : mine.runs) each.repeated = each.current = true;
   } else if (!collect(key, mine, cause, own)) {
-    with_.discards.add(key.name, mine.last);
+    with_.discards.add(key.name, last);
   }
   if (!own.outlive) own.deltas.clear();
   // A `set` in a document also stands for the content that it has kept, which others can change at any time.
