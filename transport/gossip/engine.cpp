@@ -405,6 +405,10 @@ void engine::compact_storage() {
 // eras, because they would erase the objects on a restored server.
 void engine::drop_copy(instant now) {
   assert(role_rules(options_).may_drop_copy);
+  flush(now);
+  for (const auto& [key, each] : written().objects) {
+    if (key.type != 0 && !written().is_delivered(key)) parts_->ledger.discards.add(key.name, each.last);
+  }
   set_ban(write_ban::deleted);
   while (!peers().all().empty()) detach(std::string(peers().all().begin()->first), now);
   if (parts_->ledger.recorder) parts_->ledger.recorder->drop();

@@ -130,6 +130,18 @@ TEST_CASE("each form of sync reports a discarded update once, and an internal on
   CHECK(eventually([&] { return count(*with.eraser) == 1; }));
 }
 
+TEST_CASE("a client reports the unsent updates that it drops with a deleted space") {
+  scene with(role::client);
+  const bool unsent = GENERATE(false, true);
+  with.connect(false);
+  if (unsent) add(*with.writer, "unsent");
+  with.server->erase("list");
+  with.connect(true);
+  with.await_erasure();
+  const bool fails = GENERATE(false, true) ? !with.writer->leave() : reports([&] { with.writer->sync(); });
+  CHECK(fails == unsent);
+}
+
 TEST_CASE("all waiting callbacks learn of a discarded update") {
   const role as = GENERATE(role::member, role::folder, role::client);
   CAPTURE(as);

@@ -96,9 +96,7 @@ bytes holders::describe(const object_key& erased) const {
   const bytes stored = erasure_of(with_.objects, erased.name);
   if (stored.empty()) return {};
   erasure told = erasure::decode(stored, erased.era);
-  told.spread = std::ranges::all_of(with_.written.runs_of(erased), [this](const records::run& own) {
-    return with_.written.delivered.at(own.origin) >= own.last;
-  });
+  told.spread = with_.written.is_delivered(erased);
   return wire::encode(told);
 }
 

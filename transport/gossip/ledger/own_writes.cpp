@@ -56,9 +56,6 @@ void own_writes::adopt(const own_writes& other, replica_id self) {
     if (std::ranges::count(origins, each) == 0) add_origin(each);
     note_delivered({each, other.delivered.at(each)});
   }
-  const auto is_delivered = [this](const records::run& each) {
-    return delivered.at(each.origin) >= each.last;
-  };
   for (const auto& [key, theirs] : other.objects) {
     if (with_.objects.find(key) == nullptr) continue;
     to_object& known = objects[key];
@@ -67,10 +64,10 @@ void own_writes::adopt(const own_writes& other, replica_id self) {
       if (each.repeated || each.origin == self) continue;
       known.add({each.origin, each.first}, each.wall, false);
       known.add({each.origin, each.last}, each.wall, false);
-      if (!is_delivered(each)) known.last = ++number;  // the next inquiry asks for the era
+      if (delivered.at(each.origin) < each.last) known.last = ++number;  // the next inquiry asks for the era
     }
     // A checkpoint keeps only the last runs.
-    std::stable_partition(known.runs.begin(), known.runs.end(), is_delivered);
+    std::stable_partition(known.runs.begin(), known.runs.end(), delivered_runs());
     with_.objects.changed(key);
   }
 }
@@ -83,6 +80,10 @@ void own_writes::note_repeat() {
 void own_writes::note_delivered(const version_vector::entry& batches) {
   if (batches.sequence > delivered.at(batches.origin) && std::ranges::count(origins, batches.origin) != 0)
     delivered_more_ |= delivered.raise(batches.origin, batches.sequence);
+}
+
+bool own_writes::is_delivered(const object_key& key) const {
+  return std::ranges::all_of(runs_of(key), delivered_runs());
 }
 
 void own_writes::save_delivered(std::uint64_t wall) {
@@ -98,11 +99,8 @@ std::vector<records::run> own_writes::runs_of(const object_key& key) const {
   if (found == objects.end()) return {};
   const std::vector<records::run>& all = found->second.runs;
   // The first run that no peer has is the most likely to be discarded.
-  const auto is_delivered = [this](const records::run& each) {
-    return delivered.at(each.origin) >= each.last;
-  };
   const auto end = all.end() - static_cast<std::ptrdiff_t>(std::min(all.size(), most_runs));
-  const auto first = std::find_if_not(all.begin(), end, is_delivered);
+  const auto first = std::find_if_not(all.begin(), end, delivered_runs());
   std::vector<records::run> kept(first, first == end ? end : first + 1);
   kept.insert(kept.end(), end, all.end());
   return kept;

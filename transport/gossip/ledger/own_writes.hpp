@@ -57,6 +57,8 @@ class own_writes {
   void note_repeat();
   /// Notes that a peer has taken these batches, and knew no later era of their objects.
   void note_delivered(const version_vector::entry& batches);
+  /// True if peers have taken all writes to an object.
+  bool is_delivered(const object_key& key) const;
   /// Saves `delivered`, if it has changed.
   void save_delivered(std::uint64_t wall);
   /// The runs of an object, for a checkpoint.
@@ -91,6 +93,9 @@ class own_writes {
 
  private:
   void add_origin(replica_id id);
+  auto delivered_runs() const {
+    return [this](const records::run& each) { return delivered.at(each.origin) >= each.last; };
+  }
   // Names share slots, which bounds the memory. At worst, a caller checks a write that has stayed.
   static std::size_t slot_of(const std::string& name) { return std::hash<std::string>()(name) % 4096; }
 
