@@ -8,6 +8,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "transport/node/internal_sync.hpp"
+
 namespace web {
 namespace {
 
@@ -124,12 +126,8 @@ json pages::ask(std::string_view body, const credentials& by) {
   } catch (const std::overflow_error& error) {
     throw refused(400, error.what());
   }
-  try {
-    if (most_.save) node_.sync();  // also for a repeated request, which may have failed here
-  } catch (const hearsay::gossip::discarded_error&) {
-    // The disk has this request, and the discarded updates may be those of any page. All pages see the
-    // erasure, and the program has got the event `updates_lost`.
-  }
+  // Also for a repeated request, which may have failed here.
+  if (most_.save) node_.sync(1, hearsay::gossip::for_ever, hearsay::transport::internal_sync);
   return made;
 }
 

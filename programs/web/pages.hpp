@@ -37,8 +37,7 @@ struct pages_options {
   std::size_t name_bytes = 120;   ///< the most bytes in the name of a person
   std::size_t objects = 4096;     ///< the most objects that a page can follow at once
   std::size_t made = 4096;        ///< the most objects made on demand; unused ones make room, oldest first
-  /// Whether answers wait until the disk of the node has the changes. These waits call `node::sync`, so the
-  /// program should learn of discarded updates from the event `updates_lost`.
+  /// Whether answers wait until the disk of the node has the changes.
   bool save = false;
   std::size_t text = 100'000;  ///< the most characters in a text that a page can type
   /// The most objects that pages can open in the node, by a kind and a name. With 0, they reach only what the

@@ -44,8 +44,10 @@ std::unique_ptr<transport::condition> of_program(std::unique_ptr<transport::cond
 
 std::unique_ptr<transport::condition> copied(transport::node_role& role, std::size_t copies,
                                              sync_scope scope) {
-  if (scope == transport::internal_sync) return role.copied(copies, sync_scope::everything);
-  return of_program(role.copied(copies, scope));
+  if (scope != transport::internal_sync) return of_program(role.copied(copies, scope));
+  if (copies != 1) return role.copied(copies, sync_scope::everything);
+  check_sync(role);
+  return role.saved();
 }
 
 // The threads of a program share one flush in `saver::save`, so this makes another one only for a failure.

@@ -98,7 +98,7 @@ class Running:
         """Makes the last updates part of what a new peer asks for."""
         try:
             copies = self.info("_role")["copies_for_child"]
-            self.sync_internally(max(copies, 1), DELIVERY_MS if copies else 0)
+            self.sync_internally(copies or 2, DELIVERY_MS if copies else 0)  # even a wait that ends at once makes the batch
         except (OSError, ClosedError, RuntimeError):
             pass  # a slow or broken disk does not matter for that
 

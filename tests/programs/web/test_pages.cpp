@@ -58,7 +58,7 @@ TEST_CASE("a counter above 64 bits is shown as text, and can be shared") {
   CHECK(json::parse(*news).at("likes").at("values").at("value") == "over 9223372036854775807");
 }
 
-TEST_CASE("a request that is saved does not fail for an earlier update that an erasure has discarded") {
+TEST_CASE("a request that is saved leaves the report of a discarded update to the program") {
   const testing::folder here;
   hearsay::node node({.data_dir = here.path("data")}), eraser;
   web::pages pages(node, {.save = true});
@@ -68,6 +68,7 @@ TEST_CASE("a request that is saved does not fail for an earlier update that an e
   node.add_peer(eraser.endpoint());
   REQUIRE(node.wait_for(std::chrono::seconds(30), [&] { return likes.value() == 0; }));
   CHECK_NOTHROW(pages.ask(json{{"page", "page"}, {"id", "1"}, {"do", "here"}, {"name", "Ann"}}.dump()));
+  CHECK_THROWS_AS(node.sync(), hearsay::gossip::discarded_error);
 }
 
 }  // namespace pages_test
