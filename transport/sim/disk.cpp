@@ -32,9 +32,10 @@ void disk::collect(std::uint64_t turns) {
 }
 
 void disk::hurry() {
-  for (; collected_ > 0; --collected_) {
+  for (; collected_ > 0 && !stuck; --collected_) {
     soon([this] {
-      if (!stuck) confirm();
+      if (!stuck) return confirm();
+      ++collected_;  // the next `hurry` or `write` tries again
     });
   }
 }
