@@ -122,6 +122,16 @@ void set_after_missed_restore(bool trigger) {
   all.settle();
 }
 
+void set_of_new_job_after_erasure(bool trigger) {
+  three all("saved_state");
+  if (trigger) all.drop(all.a, all.object);
+  all.settle();
+  all.start(all.job(0));
+  all.write(all.job(0), all.object);
+  all.run(1s);  // the log of a peer still has the erased content
+  require(all.sync(all.job(0), 2).has_value(), "the write is discarded");
+}
+
 void erasure_behind_a_clock(bool trigger) {
   three all;
   all.network.clock_of(all.job(0).number).offset = trigger ? 10'000 : 0;
@@ -349,6 +359,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"count_after_missed_restore", count_after_missed_restore, "of 'counter' is lost"},
     {"removal_after_missed_restore", removal_after_missed_restore, "<1001> of 'set' is back"},
     {"set_after_missed_restore", set_after_missed_restore, R"(["<1003>","<1003>"])"},
+    {"set_of_new_job_after_erasure", set_of_new_job_after_erasure, "the write is discarded"},
     {"erasure_behind_a_clock", erasure_behind_a_clock, "<1002> of 'set' is back"},
     {"late_erasure", late_erasure, "<1002> of 'set' is back"},
     {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},

@@ -66,7 +66,7 @@ struct ledger {
                    written, discards, late}};
   log_reader logged{{options, log, own}};
   surviving_writes survivors{
-      {options, identity, log, origins, objects, recorder, flushes, written, discards, own, logged, tickets}};
+      {options, identity, origins, objects, flushes, written, discards, own, logged, tickets}};
 
   // The way of a delta into an object.
   stamp_check stamps{{options, identity}};

@@ -76,7 +76,6 @@ class own_writes {
   void on_peer_write(const object_key& key);
   /// Notes that this process has got data from a peer.
   void on_peer_data();
-  bool has_peer_data() const { return has_peer_data_; }
   /// Notes that a peer has told the eras of all writes so far. `of_all` is true if it has told all eras.
   void eras_known(bool of_all);
   bool knows_all_eras() const { return knows_all_eras_; }

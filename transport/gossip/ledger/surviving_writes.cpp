@@ -158,10 +158,6 @@ bool surviving_writes::is_in_cluster_of(const erasure& adoption) const {
 }
 
 bool surviving_writes::needs_eras(instant now) {
-  // The batches of peers could push the writes out of a log that is small, or almost full.
-  const bool roomy = with_.log.floor(with_.identity.id()) == 0 &&
-                     with_.log.size_bytes() + with_.options.wire.frame_bytes < with_.options.log_bytes / 2;
-  if ((with_.written.has_peer_data() || !with_.recorder) && roomy) return false;
   if (with_.written.number == 1) with_.own.flush(now);
   return with_.written.number != 1 || has_own_objects_;
 }

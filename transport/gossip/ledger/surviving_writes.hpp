@@ -33,10 +33,8 @@ class surviving_writes {
   struct needs {
     const gossip::options& options;
     const gossip::identity& identity;
-    const batch_log& log;
     const gossip::origins& origins;
     object_table& objects;
-    std::optional<gossip::recorder>& recorder;
     const flush_queue& flushes;
     own_writes& written;
     gossip::discards& discards;
@@ -59,8 +57,8 @@ class surviving_writes {
                         const erasure& cause, bool overruled);
   /// Removes and returns the writes that have to be sent again, object by object.
   std::vector<std::vector<object_delta>> take() { return std::exchange(to_repeat_, {}); }
-  /// True if writes may have to outlive an erasure without the log, which a restart or later writes empty.
-  /// The node then has to learn their eras before it merges a batch.
+  /// True if the node has writes whose eras it should learn before it merges a batch. Otherwise, erased
+  /// content would mix with them, and could push them out of the log.
   bool needs_eras(instant now);
 
   /// Takes over the writes of earlier processes. Some may wait for `take` then.
