@@ -297,6 +297,20 @@ TEST_CASE("many erasures take bounded memory, and the error names some of their 
   CHECK_THAT(all.discarded(2), Contains("' and others"));
 }
 
+TEST_CASE("a sync fails if an erased write has replaced one that outlives the erasure") {
+  writers all(4);
+  all.cut({2, 3});
+  all.erase();
+  all.restart_with_data(2, all.options);
+  all.write(2, set, 1);
+  REQUIRE(all.sync(2, 2));
+  all.write(3, set, 1);
+  REQUIRE(all.sync(3, 2));
+  all.crash(3);
+  all.heal();
+  CHECK_THAT(all.discarded(2, 3), Contains("'set'"));
+}
+
 TEST_CASE("only one wait fails for a write that the node has adopted during that wait") {
   writers all(4);
   all.cut({2, 3});
