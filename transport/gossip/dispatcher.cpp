@@ -134,8 +134,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::offer:
       return on_offer(*from, body(offer()), now);
     case kind::fetch:
-      with_.delivery.progressed(now);
-      return with_.answers.on_fetch(*from, body(fetch()), now);
+      return on_fetch(*from, body(fetch()), now);
     case kind::chunk:
       return with_.comparison.on_chunk(*from, body(chunk()), now);
     case kind::presence:
@@ -185,8 +184,7 @@ void dispatcher::serve_reader(peer& from, const wire::frame& frame, instant now)
       return on_exchange(from, std::move(request), now);
     }
     case kind::fetch:
-      with_.delivery.progressed(now);
-      return with_.answers.on_fetch(from, body(fetch()), now);
+      return on_fetch(from, body(fetch()), now);
     case kind::next:
       return on_next(from, body(next_fragment()), now);
     case kind::inquiry:
@@ -283,6 +281,12 @@ void dispatcher::on_digest(peer& from, const digest& body, instant now) {
   from.last_digest = now;
   if (body.time != 0) with_.clocks.on_time(from, body.time);
   with_.rounds.on_digest(from, body, now);
+}
+
+void dispatcher::on_fetch(peer& from, fetch body, instant now) {
+  with_.delivery.progressed(now);
+  with_.comparison.on_fetch(from, body, now);
+  with_.answers.on_fetch(from, std::move(body), now);
 }
 
 void dispatcher::on_offer(peer& from, const offer& body, instant now) {

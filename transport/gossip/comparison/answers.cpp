@@ -54,7 +54,9 @@ claims claims_of(const answers::needs& of) {
   std::map<replica_id, std::uint64_t> most = of.origins.merged_ahead();
   for (const version_vector::entry& each : of.versions.entries())
     most[each.origin] = std::max(most[each.origin], each.sequence);
-  if (of.own.sealed() != 0 && !of.own.is_folded()) most[of.identity.id()] = of.own.sealed();
+  // Stalled batches concern only the objects of hearsay itself here, such as the list of members.
+  if (of.own.sealed() != 0 && !of.own.is_folded() && !of.own.is_stalled())
+    most[of.identity.id()] = of.own.sealed();
   for (const auto& [origin, sequence] : of.versions.entries()) {
     const auto first = waiting.find(origin);
     const std::uint64_t claimed = first == waiting.end() ? sequence : std::min(sequence, first->second - 1);
@@ -351,6 +353,8 @@ void answers::on_fetch(peer& from, fetch body, instant now) {
   }
   if (!with_.peers.may_answer(from, now)) return;
   with_.own.flush(now);  // the claims have to name the batch of an erasure that the answer shows
+  // The asker gives up soon, and copies from another peer.
+  if (with_.own.has_stalled_writes()) return;
   work_on(drafts_.emplace(drafts_.end(), with_, from.id, std::move(body)), now);
 }
 

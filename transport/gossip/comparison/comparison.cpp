@@ -31,13 +31,21 @@ void comparison::offer_to(peer& to, instant now) {
   const bool held = now < held_until_ && to.id != compared_with_;
   // This node catches up first. It waits for no offer, since the peer may be holding back, too.
   if (held && compared_with_ == replica_id{}) begin_all(to, true, now);
-  if (held || now < to.next_offer) return;
+  if (held || now < to.next_offer || with_.own.has_stalled_writes()) return;
   // The peer would inherit a gap that is about to end here.
   if (const auto since = with_.gaps.awaits_erasure(); since && now - *since < 3 * erasure_wait) return;
   to.next_offer = now + with_.peers.wait_for(to);  // until then, its requests may have crossed this offer
   const auto mine = with_.versions.entries();
   with_.out.send(to.endpoint, offer{{mine.begin(), mine.end()}});
   ++with_.stats.offers;
+}
+
+// A check lists no erased names, and the batch of an erasure may be lost with its node.
+void comparison::on_fetch(peer& from, const fetch& body, instant now) {
+  const auto is_erased = [this](const question& each) {
+    return each.object.era < with_.objects.era(each.object.name);
+  };
+  if (body.checked != 0 && std::ranges::any_of(body.questions, is_erased)) offer_to(from, now);
 }
 
 void comparison::hold_back(instant now) {

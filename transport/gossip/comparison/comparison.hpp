@@ -26,6 +26,7 @@
 #include "transport/gossip/ledger/direct_writes.hpp"
 #include "transport/gossip/ledger/opener.hpp"
 #include "transport/gossip/ledger/origins.hpp"
+#include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/peers/fragments.hpp"
 #include "transport/gossip/peers/outbox.hpp"
@@ -52,6 +53,7 @@ class comparison {
     const version_vector& versions;
     object_table& objects;
     gossip::gaps& gaps;
+    const own_batches& own;
     const postponed_deltas& postponed;
     gossip::opener& opener;
     direct_writes& direct;
@@ -81,6 +83,8 @@ class comparison {
 
   /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
   void offer_to(peer& to, instant now);
+  /// Makes an offer to a peer whose check asks about an erased object.
+  void on_fetch(peer& from, const fetch& body, instant now);
   /// For up to ten seconds, this node makes no reverse checks, and makes offers only to the first peer that
   /// it has compared with. So a single peer fetches the entries that were erased while this node was away.
   void hold_back(instant now);

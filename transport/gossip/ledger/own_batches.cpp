@@ -125,6 +125,11 @@ void own_batches::confirm(instant now) {
   }
 }
 
+bool own_batches::has_stalled_writes() const {
+  return is_stalled() &&
+         std::ranges::count(unconfirmed_, with_.written.last_batch, &unconfirmed_batch::name) != 0;
+}
+
 bool own_batches::is_folded() const {
   const replica_id id = with_.identity.id();
   return sealed_ != 0 && with_.versions.at(id) == 0 && with_.origins.reached(id) >= sealed_;

@@ -79,6 +79,10 @@ class own_batches {
   std::vector<version_vector::entry> last_batches() const;
   /// True if the storage has confirmed all batches, so that peers may see them.
   bool published() const { return unconfirmed_.empty(); }
+  /// True if batches wait for a storage that fails or hangs, so that a peer would wait for them in vain.
+  bool is_stalled() const { return !published() && !with_.options.storage->failure().empty(); }
+  /// True if these batches contain updates of the program, which a copy of its objects would show in part.
+  bool has_stalled_writes() const;
   /// True if batches of this origin wait for the storage.
   bool withholds(replica_id origin) const {
     return !published() && (unconfirmed_.front().name.by == origin || unconfirmed_.back().name.by == origin);
