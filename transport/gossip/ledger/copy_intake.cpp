@@ -53,6 +53,14 @@ void copy_intake::join(instant now) {
 
 void copy_intake::abandon() {
   const bool has_data = std::exchange(has_taken_, false) || !with_.origins.merged_ahead().empty();
+  // The vector will not claim these batches, so no object lacks them. After a fold, no peer could say so.
+  causal_context unclaimed;
+  for (const auto& [origin, sequence] : with_.origins.merged_ahead()) {
+    if (const std::uint64_t known = with_.origins.reached(origin); known < sequence)
+      unclaimed.insert(origin, {known + 1, sequence});
+  }
+  for (auto each = with_.gaps.all().begin(); each != with_.gaps.all().end();)
+    with_.gaps.close(object_key(each++->first), unclaimed);
   const auto ahead = with_.origins.end_look_ahead();
   if (ahead.empty()) return;
   with_.unbatched.add();  // the claims no longer name these batches
