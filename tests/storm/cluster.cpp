@@ -188,9 +188,18 @@ void cluster::lose_frames(double part) {
   network.set(links_);
 }
 
+void cluster::fill_disk(process& at, bool full) {
+  if (at.disk == 0 || network.disk_of(at.number).filled == full) return;
+  note(at.name, full ? "has a full disk" : "has room again");
+  hearsay::sim::disk& disk = network.disk_of(at.number);
+  disk.filled = disk.stuck = full;
+  disk.hurry();
+}
+
 void cluster::heal() {
   network.heal();
   lose_frames(0);
+  for (process& each : processes) fill_disk(each, false);
   for (process& each : processes) await_end(each);
   for (process& each : processes) {
     if (each.node == nullptr && (each.lasting || each.disk != 0)) start(each);
@@ -223,11 +232,12 @@ void cluster::forget_dead_jobs(process& at) {
   }
 }
 
-// If the last copy of an update is destroyed, a node that had no room for it stays incomplete. The operator
-// can only drop such an object.
+// If the last copy of an update is destroyed, a node that had no room for it stays incomplete. So does one
+// that has only the writes after a destroyed erasure. The operator can only drop such an object.
 void cluster::mend() {
-  if (network.totals().dropped == 0) return;
   process& at = console();
+  if (network.totals().dropped == 0 && !(has_empty_node && at.node->objects().gaps().awaits_erasure()))
+    return;
   std::set<std::string> names;
   for (const auto& [key, gap] : at.node->objects().incomplete()) names.insert(key.name);
   for (const subject& each : subjects) {

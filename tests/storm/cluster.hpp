@@ -51,6 +51,8 @@ class cluster : public deployment {
   virtual void shut_down(process& at);
   /// Returns a running process at which the operator can give commands.
   virtual process& console() { return processes.front(); }
+  /// The numbers of all processes on the same machine, of which the lowest is the one with the disk.
+  virtual std::set<std::size_t> machine_of(const process& at) { return {at.number}; }
   /// Makes an update of which the judge knows nothing.
   void add_ballast(process& at, std::size_t bytes);
   void lose_frames(double part);
@@ -79,12 +81,15 @@ class cluster : public deployment {
   void overwrite(process& at);
   void flood(process& at);
   void forget_dead_jobs(process& at);
+  void fill_disk(process& at, bool full);
+  void erase_late();
+  void erase_with_wrong_clock(const std::function<void()>& meanwhile);
+  process& start_user(process& at);
 
   const subject ballast_{"", "ballast", make_workload("map")};
   hearsay::sim::link links_;
   duration disk_time_ = 1ms;
   bool named_ = true;
-  bool wrong_clocks_ = false;
   std::size_t store_objects_ = options_.max_objects;  // the limit of the nodes that open nothing
   std::map<hearsay::replica_id, copy> keepers_;       // of all processes so far
   copies disks_;                                      // likewise

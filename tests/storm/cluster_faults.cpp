@@ -14,7 +14,7 @@ void cluster::vary_limits() {
   links_.straggle = draw.one_in(4) ? 0.02 : 0;
   disk_time_ = draw.up_to(30ms);
   network.use_disks(disk_time_);
-  wrong_clocks_ = draw.one_in(3);
+  if (draw.one_in(3)) clock_spread = draw.one_in(2) ? 8s : 50s;  // within `max_clock_lead`
   options_.hello_max = 2s;
   if (draw.one_in(2)) options_.flush_bytes = 64 + draw.below(3'000);
   if (draw.one_in(2)) options_.chunk_bytes = 200 + draw.below(8'000);
@@ -42,8 +42,8 @@ void cluster::vary() {
 }
 
 void cluster::draw_clock(const process& at) {
-  const bool wrong = wrong_clocks_ && draw.one_in(2);
-  const std::int64_t offset = wrong ? static_cast<std::int64_t>(draw.below(8'000)) - 4'000 : 0;
+  const bool wrong = clock_spread != 0s && draw.one_in(2);
+  const std::int64_t offset = wrong ? (draw.up_to(clock_spread) - clock_spread / 2) / 1ms : 0;
   network.clock_of(at.number).offset = offset;
   if (wrong) note(at.name, "has a wrong clock", fmt::format("by {} ms", offset));
 }
@@ -64,7 +64,7 @@ void cluster::come_or_go() {
 void cluster::disturb() {
   process& at = any_lasting();
   if (at.node == nullptr) return start(at);
-  switch (draw.below(12)) {
+  switch (draw.below(13)) {
     case 0:
       return kill(at);
     case 1:
@@ -90,7 +90,10 @@ void cluster::disturb() {
     case 8:
       if (at.opens && !at.ending) overwrite(at);
       return;
+    case 9:
+      return fill_disk(at, true);
     default:
+      fill_disk(at, false);
       note("the network", "heals");
       return network.heal();
   }
@@ -135,6 +138,7 @@ void cluster::strike(const promise& said) {
   for (process& each : processes) {
     if (each.disk == spared) {
       check_disk(records_of(each), {}, spared);
+      fill_disk(each, false);
       if (each.node != nullptr && !each.ending && draw.one_in(4)) export_from(each);
     }
     if (all_others && each.keeper() != spared) replace(each, each.lasting && each.disk != 0);
@@ -188,7 +192,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   }
   if (draw.one_in(8)) export_at_new_node();
   process& one = any_lasting();
-  switch (draw.below(destroys ? 6 : 3)) {
+  switch (draw.below(destroys ? 8 : 3)) {
     case 0:
       note("the operator", "restarts one node after the other");
       for (std::size_t i = 0; i < lasting_; ++i) {
@@ -221,12 +225,16 @@ void cluster::operate(const std::function<void()>& meanwhile) {
     case 4:
       if (old_disk_) put_back(one, *old_disk_);
       return start(one);
+    case 5:
+      return erase_late();
+    case 6:
+      return erase_with_wrong_clock(meanwhile);
     default: {
       const backup old_machine = copy_disk(processes.front());
       old_disk_.reset();
       recover(*export_);
       meanwhile();
-      if (lasting_ == 1) return;
+      if (lasting_ == 1 || to_check({}).size() != subjects.size()) return;
       note("an old machine", "returns");
       put_back(processes.at(lasting_ - 1), old_machine);
       settle();

@@ -283,9 +283,10 @@ void deployment::settle() {
   }
   finish_waits();
   await_silence();
+  const auto differs = [this](const subject& object) { return values_of(object).size() > 1; };
+  if (std::ranges::any_of(subjects, differs)) run(clock_spread);  // each node ends a TTL by its own clock
   // Only an audit finds what a node has copied from a peer that has died before the end, and audits draw
   // their peers.
-  const auto differs = [this](const subject& object) { return values_of(object).size() > 1; };
   if (has_empty_node && std::ranges::any_of(subjects, differs)) {
     within(1h, [&] { return std::ranges::none_of(subjects, differs); });
     await_silence();

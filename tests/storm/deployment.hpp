@@ -138,6 +138,7 @@ class deployment {
   bool avoids_known_faults = false;  ///< true in a storm, false in a scene
   bool destroys = true;              ///< false if no disk is ever lost, and no object is erased
   bool has_empty_node = false;       ///< a node has begun empty or with an old disk since the last `settle`
+  duration clock_spread{};           ///< the most by which two clocks differ
   std::vector<std::string> story;
   tally counts;
 

@@ -24,6 +24,14 @@ std::vector<process*> folders::workers_of(const process& keeper) {
   return found;
 }
 
+std::set<std::size_t> folders::machine_of(const process& at) {
+  std::set<std::size_t> found;
+  for (const process& each : processes) {
+    if (&keeper_of(each) == &keeper_of(at)) found.insert(each.number);
+  }
+  return found;
+}
+
 gossip::options folders::options_for(const process& at) {
   gossip::options own = cluster::options_for(at);
   if (at.lasting) return own;

@@ -26,6 +26,7 @@ class folders final : public cluster {
   gossip::options options_for(const process& at) override;
   void shut_down(process& at) override;
   process& console() override;
+  std::set<std::size_t> machine_of(const process& at) override;
   confirmation wait_for_copies(process& at, std::size_t wanted) override;
   void on_synced(process& at) override;
 
