@@ -107,7 +107,7 @@ class origins {
   /// Lets `merged` include a fold whose batches are merged, but which has to wait for a comparison.
   void promise(replica_id fold, std::span<const version_vector::entry> entries);
 
-  /// The entries of the vector without those that such folds replace. Peers may have forgotten these, and
+  /// The vector as it will be after such folds. Peers may have forgotten the entries that they replace, and
   /// would fetch their batches again.
   std::vector<version_vector::entry> offered() const;
 
