@@ -49,6 +49,11 @@ void folds::replace_entries(std::span<const version_vector::entry> entries, inst
   if (with_.gaps.all().empty() || dropped.empty()) return;
   const causal_context batches = version_vector::batches(dropped), heirs = all_folds();
   if (heirs.empty()) return;  // only the origin 0 is left, which no gap can name
+  // An object that lacks no fold has got these batches with a copy. Its gap would spread to all nodes.
+  for (auto next = with_.gaps.all().begin(); next != with_.gaps.all().end();) {
+    const auto& [key, lacks] = *next++;
+    if (lacks.batches.intersection(heirs).empty()) with_.gaps.close(object_key(key), batches);
+  }
   with_.gaps.inherit(batches, heirs, now);
   with_.gaps.drop(batches);
 }
