@@ -233,11 +233,11 @@ void cluster::forget_dead_jobs(process& at) {
 }
 
 // If the last copy of an update is destroyed, a node that had no room for it stays incomplete. So does one
-// that has only the writes after a destroyed erasure. The operator can only drop such an object.
+// that was still waiting for an erasure. The operator can only drop such an object.
 void cluster::mend() {
+  const bool erased = counts.contains("drops") || counts.contains("restores");
+  if (network.totals().dropped == 0 && !(has_empty_node && erased)) return;
   process& at = console();
-  if (network.totals().dropped == 0 && !(has_empty_node && at.node->objects().gaps().awaits_erasure()))
-    return;
   std::set<std::string> names;
   for (const auto& [key, gap] : at.node->objects().incomplete()) names.insert(key.name);
   for (const subject& each : subjects) {

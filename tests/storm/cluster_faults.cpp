@@ -15,6 +15,7 @@ void cluster::vary_limits() {
   disk_time_ = draw.up_to(30ms);
   network.use_disks(disk_time_);
   if (draw.one_in(3)) clock_spread = draw.one_in(2) ? 8s : 50s;  // within `max_clock_lead`
+  fills_disks = draw.one_in(2);
   options_.hello_max = 2s;
   if (draw.one_in(2)) options_.flush_bytes = 64 + draw.below(3'000);
   if (draw.one_in(2)) options_.chunk_bytes = 200 + draw.below(8'000);
@@ -91,7 +92,7 @@ void cluster::disturb() {
       if (at.opens && !at.ending) overwrite(at);
       return;
     case 9:
-      return fill_disk(at, true);
+      return fill_disk(at, fills_disks);
     default:
       fill_disk(at, false);
       note("the network", "heals");

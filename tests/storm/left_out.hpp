@@ -36,6 +36,7 @@ inline constexpr auto left_out = std::to_array<std::string_view>({
     // One user undoes the erasure of a record, and another one saves that record.
     "undo_beside_repair",
     // A record or an item needs a repair in one of the cases that docs/guide/documents.md lists as failing.
+    // Repairs have also left blank items and doubled lists beside full disks, and clocks that are far apart.
     "failing_repair",
     // One user erases a record with a counter, and another one saves it. See also the failing case in
     // tests/unit/document/test_rescue_storm.cpp, which takes no new seeds until it passes.
