@@ -11,11 +11,11 @@
 #include <vector>
 
 #include <hearsay/dynamic/status.hpp>
+#include <hearsay/node/detail/internal_sync.hpp>
 
 #include "border.hpp"
 #include "handles.hpp"
 #include "options.hpp"
-#include "transport/node/internal_sync.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -117,7 +117,7 @@ json role_json(const node& of) {
 
 // Likewise. The arguments are the copies and the timeout.
 json sync_internally(hearsay_node& handle, const json& arguments) {
-  wait_for_copies(&handle, arguments.at(0), arguments.at(1), transport::internal_sync);
+  wait_for_copies(&handle, arguments.at(0), arguments.at(1), detail::internal_sync);
   return {};
 }
 

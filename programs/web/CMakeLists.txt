@@ -20,5 +20,5 @@ set(modules hearsay.js node_address.js node_request.js request_queue.js event_st
             followed_object.js shared_values.js json_value.js shared_document.js text.js difference.js marks.js runs.js field.js)
 list(TRANSFORM modules PREPEND ../../bindings/js/)
 hearsay_page(hearsay_web hearsay_js.hpp ${modules})
-target_include_directories(hearsay_web PUBLIC ${PROJECT_SOURCE_DIR}/programs PRIVATE ${PROJECT_SOURCE_DIR})
+target_include_directories(hearsay_web PUBLIC ${PROJECT_SOURCE_DIR}/programs)
 target_link_libraries(hearsay_web PUBLIC hearsay::dynamic PkgConfig::httplib)

@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "transport/node/internal_sync.hpp"
+#include <hearsay/node/detail/internal_sync.hpp>
 
 namespace web {
 namespace {
@@ -127,7 +127,7 @@ json pages::ask(std::string_view body, const credentials& by) {
     throw refused(400, error.what());
   }
   // Also for a repeated request, which may have failed here.
-  if (most_.save) node_.sync(1, hearsay::gossip::for_ever, hearsay::transport::internal_sync);
+  if (most_.save) node_.sync(1, hearsay::gossip::for_ever, hearsay::detail::internal_sync);
   return made;
 }
 

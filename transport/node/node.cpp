@@ -3,10 +3,10 @@
 #include <stdexcept>
 #include <utility>
 
+#include <hearsay/node/detail/internal_sync.hpp>
 #include <hearsay/node/node.hpp>
 
 #include "transport/gossip/ledger/own_writes.hpp"
-#include "transport/node/internal_sync.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
@@ -44,7 +44,7 @@ std::unique_ptr<transport::condition> of_program(std::unique_ptr<transport::cond
 
 std::unique_ptr<transport::condition> copied(transport::node_role& role, std::size_t copies,
                                              sync_scope scope) {
-  if (scope != transport::internal_sync) return of_program(role.copied(copies, scope));
+  if (scope != detail::internal_sync) return of_program(role.copied(copies, scope));
   if (copies != 1) return role.copied(copies, sync_scope::everything);
   check_sync(role);
   return role.saved();

@@ -9,11 +9,11 @@
 #include <optional>
 
 #include <hearsay/common.hpp>
+#include <hearsay/node/detail/internal_sync.hpp>
 #include <hearsay/server.hpp>
 
 #include "tests/catch.hpp"
 #include "tests/unit/node/node_test.hpp"
-#include "transport/node/internal_sync.hpp"
 
 namespace discards_test {
 
@@ -121,7 +121,7 @@ TEST_CASE("each form of sync reports a discarded update once, and an internal on
                                                  [&] { begin_sync(writer, std::size_t{2}, deadline).get(); }};
   for (const auto& form : forms) {
     with.discard();
-    CHECK(writer.sync(2, deadline, hearsay::transport::internal_sync).enough);
+    CHECK(writer.sync(2, deadline, hearsay::detail::internal_sync).enough);
     CHECK(reports(form));
     CHECK(std::ranges::none_of(forms, reports));
   }
