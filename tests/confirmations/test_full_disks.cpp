@@ -5,9 +5,9 @@
 
 namespace confirmation_scenes::full_disks {
 
-/// Three members without logs, which all show token 0. The disk of the last one is full.
+/// Three members that all show token 0. The disk of the last one is full.
 struct one_full : members {
-  one_full() : members(3, {.log_bytes = 0}) {
+  explicit one_full(std::size_t log_bytes = 0) : members(3, {.log_bytes = log_bytes}) {
     write(0, confirmation_scenes::set, 0);
     REQUIRE(sync(0, 3));
     for (std::size_t i = 0; i < size(); ++i) read(i, confirmation_scenes::set);
@@ -43,15 +43,33 @@ TEST_CASE("a new node can copy one whose full disk holds up only news of the mem
 }
 
 TEST_CASE("an erasure that only one peer has heard of spreads after its node is gone") {
-  one_full all;
+  one_full all(1 << 20);
   all.write(0, map, 0);  // node 1 never opens it, so no audit finds a difference
-  all[2].erase("set", all.now());
   all.write(1, set, 1);
-  all.sync(1, 3);
-  REQUIRE(all.read(1, set).empty());
+  all.run_for(5s);
+  all[2].erase("set", all.now());
+  const auto asking = all[1].sync(3, all.now());
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return all.read(1, set).empty(); }));
   all.crash(2);
   all.run_for(30min);
   CHECK(all.read(0, set).empty());
+}
+
+TEST_CASE("the status counts no copy at a member that has just ended, even if an empty one takes its place") {
+  members all(2);
+  all.write(0, set, 0);
+  all.run_for(10s);
+  REQUIRE(all[0].status(all.now()).objects_only_here == 0);
+  if (GENERATE(false, true)) {
+    all.restart(1, all.options);
+    all.disk_of(1).filled = all.disk_of(1).stuck = true;  // so it cannot announce itself
+    all.run_until(all.now() + 1s, [&] { return all[0].peers().all().at("n1").id == all[1].self().id(); });
+  } else {
+    all.crash(1);
+    all[0].begin_survey(all.now());
+    all.run_for(250ms);
+  }
+  CHECK(all[0].status(all.now()).objects_only_here == 1);
 }
 
 }  // namespace confirmation_scenes::full_disks

@@ -179,7 +179,8 @@ TEST_CASE("the status names what exists only on this node") {
   for (int i = 0; i < 12; ++i) all.write(fmt::format("mine {:02}", i), "word");
   all.run_for(2s);
   const auto found = all.status();
-  CHECK((found.objects_only_here == 12 && found.names_only_here.size() == 10));
+  CHECK(found.objects_only_here == (hangs ? 12U : 13U));  // a silent member may have lost "shared"
+  CHECK(found.names_only_here.size() == 10);
   CHECK(found.names_only_here.front() == "mine 00");
   if (hangs) return;
   all.heal();

@@ -12,6 +12,7 @@
 namespace hearsay::gossip {
 namespace {
 
+constexpr duration answer_time = std::chrono::milliseconds(200);  // a more recent question may be on its way
 constexpr duration long_lag = std::chrono::seconds(30);
 constexpr duration on_their_way = std::chrono::seconds(1);
 constexpr duration time_to_die = std::chrono::seconds(10);  // from the last answer of a member, at most
@@ -136,13 +137,22 @@ class member_report {
     to_.left.resize(std::min(to_.left.size(), engine_status::most_listed));
   }
 
+  // The list of members learns only after seconds that one is silent, or that an empty node has its place.
+  bool may_have_ended(replica_id who, const std::string& endpoint) const {
+    const peer* const there = node_.peers.at(endpoint);
+    if (there == nullptr || there->id == replica_id{}) return false;
+    const survey::record& known = node_.survey.of(who);
+    const duration patience = std::max({answer_time, 2 * there->rtt, 2 * known.trip});
+    return there->id != who || now_ - known.awaited.value_or(now_) >= patience;
+  }
+
   void add(replica_id who, member_status row) {
     const survey::record& known = node_.survey.of(who);
     row.version = version_of(known, node_.peers.find(who));
     row.clock_offset = known.clock_offset;
     if (known.shown) row.lag = known.lag;
     if (row.state == "alive") {
-      if (!known.cannot_save && !known.incomplete)
+      if (!known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
         shared_until_ = std::max(shared_until_, known.complete_until);
       if (known.cannot_save) tell(problem_kind::member_behind, row.name, "it cannot save updates");
       if (!known.cannot_save && known.lag >= long_lag)

@@ -11,6 +11,7 @@ namespace {
 
 // Several programs may ask for the status at once.
 constexpr duration question_pause = std::chrono::milliseconds(100);
+constexpr duration latest_answer = std::chrono::milliseconds(500);  // beyond it, an earlier question was lost
 constexpr std::uint64_t longest_offset_ms = std::uint64_t{100} * 365 * 24 * 3'600'000;  // fits a `duration`
 
 duration limited_offset(std::uint64_t ms) {
@@ -49,7 +50,7 @@ void survey::ask(instant now) {
   for (const auto& [last, remote] : due) {
     record& known = record_for(remote->id);
     known.asked = now;
-    known.awaited = true;
+    known.awaited = known.awaited.value_or(now);
     last_asked_.push_back(remote->id);
     with_.out.send(remote->endpoint, hello{.endpoint = with_.options.endpoint,
                                            .abilities = hello::asks_status,
@@ -88,12 +89,13 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   const auto found = body.answer ? records_.find(from.id) : records_.end();
   if (found == records_.end() || !found->second.asked) return answer;
   record& known = found->second;
+  if (known.awaited) known.trip = std::min<duration>(now - *known.awaited, latest_answer);
   if (body.release == 0) {
     // An earlier version says nothing about itself. It counts as ready, as it did before.
-    if (known.release == 0) known.awaited = false, known.ready = from.answers_inquiries == false;
+    if (known.release == 0) known.awaited.reset(), known.ready = from.answers_inquiries == false;
     return answer;
   }
-  known.awaited = false;
+  known.awaited.reset();
   known.release = body.release;
   known.ready = (body.abilities & hello::is_ready) != 0;
   known.cannot_save = (body.abilities & hello::cannot_save) != 0;

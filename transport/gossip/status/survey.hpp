@@ -53,7 +53,8 @@ class survey {
     bool lacked_beyond_log = false;           ///< at that time, it lacked batches that have left the log
     instant complete_until = instant::min();  ///< see above
     std::optional<instant> asked{};           ///< when `ask` has last chosen it
-    bool awaited = false;                     ///< true from then until its answer
+    std::optional<instant> awaited{};         ///< when it has got the first question that is unanswered
+    duration trip{0};                         ///< the time that its last answer has taken
     std::uint32_t release = 0;                ///< see `hello`
     std::optional<duration> clock_offset{};   ///< see `member_status`
     bool ready = false;                       ///< see `is_ready`
