@@ -311,6 +311,22 @@ TEST_CASE("a sync fails if an erased write has replaced one that outlives the er
   CHECK_THAT(all.discarded(2, 3), Contains("'set'"));
 }
 
+TEST_CASE("a write that only the next process delivers does not pass for older than the erasure") {
+  writers all(4);
+  all.cut({2, 3});
+  all.restart(0, all.options);
+  all[0].erase("set", all.now());  // it has not caught up, so its vector proves nothing
+  all.run_for(20s);
+  all.pause(3);
+  all.write(2, set, 1);
+  REQUIRE(all.sync(2, 1));
+  all.restart_with_data(2, all.options);
+  all.resume(3);
+  REQUIRE(all.sync(2, 2));
+  all.heal();
+  CHECK_THAT(all.discarded(2, 4), Contains("'set'"));
+}
+
 TEST_CASE("only one wait fails for a write that the node has adopted during that wait") {
   writers all(4);
   all.cut({2, 3});

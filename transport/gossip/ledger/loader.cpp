@@ -82,13 +82,16 @@ earlier_writes read_own_writes(ledger& into, records::content& found) {
     const bool offline = found.offline.contains(name.by);
     if (!offline && !ranks.contains(name.by)) continue;
     if (offline) into.logged.keep(name, body);
+    // A batch has no time, so this is the latest one that it can have.
+    const bool delivered = name.counter <= into.written.delivered.at(name.by);
+    const std::uint64_t wall = delivered ? found.delivered_at : into.identity.wall();
     try {
       const batch contents = decode_batch(body, name, wire::limits::none());
       if ((contents.train & batch::continues) == 0 || train_start.by != name.by) train_start = name;
       for (const object_delta& each : contents.deltas) {
         if (!each.object.name.starts_with(reserved_names) &&
             !found.tidyings.contains({train_start, each.object}))
-          all[each.object].add(train_start, found.delivered_at, false);
+          all[each.object].add(train_start, wall, false);
       }
     } catch (const decode_error&) {  // `restore_batches` reports it
     }
@@ -172,7 +175,6 @@ void restore_batches(ledger& into, records::content& found, instant now) {
 
 // Restores what decides whether the writes of this node outlive an erasure.
 void restore_writes(ledger& into, const records::content& found, earlier_writes written, instant now) {
-  for (const auto& [origin, sequence] : found.delivered) into.written.delivered.raise(origin, sequence);
   into.discards.restore(found.discards);
   if (into.identity.is_continued()) {
     into.unbatched.continue_from(into.identity.time().now());
@@ -212,6 +214,7 @@ loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id
   into.stamps.accept(std::max(found.last, found.accepted));
   if (!into.identity.time().is_future(found.last)) into.identity.time().witness(found.last);
   into.written.origins = std::move(found.own_origins);
+  for (const auto& [origin, sequence] : found.delivered) into.written.delivered.raise(origin, sequence);
   restore_checkpoint(into, found, now);
   earlier_writes written = read_own_writes(into, found);
   restore_batches(into, found, now);
