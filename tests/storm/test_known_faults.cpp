@@ -132,6 +132,29 @@ void set_of_new_job_after_erasure(bool trigger) {
   require(all.sync(all.job(0), 2).has_value(), "the write is discarded");
 }
 
+void offline_set_beside_erased_count(bool trigger) {
+  editors all(R"({"votes": 1})"_json, {{"/votes", "counter"}});
+  all.kill(all.c);
+  all.network.heal();
+  if (trigger) all.apply(all.ann, R"({"do": "add", "path": "/votes", "by": 10})");
+  all.isolate(all.a);
+  all.a.node->erase("app", all.now());
+  all.run(1s);
+  const auto restart = [&] {
+    all.start(all.c);
+    return handle(*all.c.node, kind::document, "app", all.now());
+  };
+  all.network.cut(all.b.number, all.c.number);
+  all.apply(restart(), R"({"do": "set", "path": "", "value": {"votes": 1, "title": "x"}})");
+  const handle document = restart();
+  all.network.release(all.b.number, all.c.number);
+  all.run(10s, [&] { return document.value().value("votes", 0) > 10; });
+  all.isolate(all.b);  // before it confirms the `set`
+  all.run(10s);
+  all.settle();
+  require(document.value().value("votes", 0) < 10, "an erased count is back");
+}
+
 void erasure_behind_a_clock(bool trigger) {
   three all;
   all.network.clock_of(all.job(0).number).offset = trigger ? 10'000 : 0;
@@ -360,6 +383,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"removal_after_missed_restore", removal_after_missed_restore, "<1001> of 'set' is back"},
     {"set_after_missed_restore", set_after_missed_restore, R"(["<1003>","<1003>"])"},
     {"set_of_new_job_after_erasure", set_of_new_job_after_erasure, "the write is discarded"},
+    {"offline_set_beside_erased_count", offline_set_beside_erased_count, "an erased count is back"},
     {"erasure_behind_a_clock", erasure_behind_a_clock, "<1002> of 'set' is back"},
     {"late_erasure", late_erasure, "<1002> of 'set' is back"},
     {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},

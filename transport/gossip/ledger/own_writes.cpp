@@ -109,7 +109,8 @@ std::vector<records::run> own_writes::runs_of(const object_key& key) const {
 void own_writes::on_peer_write(const object_key& key) {
   const auto found = objects.find(key);
   if (found == objects.end() || found->second.runs.empty()) return;
-  found->second.mixed |= found->second.runs.back().current;
+  const records::run& last = found->second.runs.back();
+  found->second.mixed |= last.current || delivered.at(last.origin) < last.last;
 }
 
 // From now on, the next process cannot tell this node's writes from those of others.

@@ -41,7 +41,7 @@ class own_writes {
     std::vector<records::run> runs{};  ///< the latest one last
     bool imported = false;             ///< see `own_updates`
     bool resent = false;               ///< true if the batches contain whole states
-    bool mixed = false;  ///< true if a delta of another node has come after the first write of this process
+    bool mixed = false;  ///< true if a delta of another node has followed a write that may outlive an erasure
 
     /// Notes a write in a batch, or in the train that begins with it.
     void add(dot batch, std::uint64_t wall, bool by_this_process);

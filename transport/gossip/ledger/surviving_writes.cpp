@@ -132,8 +132,9 @@ own_updates surviving_writes::outliving(const object_key& key, const object_tabl
   }
   if (!own.outlive) own.deltas.clear();
   // A `set` in a document also stands for the content that it has kept, which others can change at any time.
-  if (of.state && !own.whole_state && !own.deltas.empty() && makes_repairs(*of.state, own.deltas.front()))
-    own.delivered = mine.mixed;
+  const std::vector<bytes>& some = own.deltas.empty() ? own.earlier : own.deltas;
+  if (of.state && !own.whole_state && !some.empty() && makes_repairs(*of.state, some.front()))
+    own.delivered = mine.mixed || (own.delivered && !own.earlier.empty());
   if (!own.outlive && own.earlier.empty()) return own;
   const object_key next{key.name, key.type, era};
   // A further erasure may have seen these writes in their first batches.
