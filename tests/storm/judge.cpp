@@ -138,7 +138,8 @@ bool judge::may_be_gone(const history& of, const act& write, const promise& said
 }
 
 // The rules by which a mark may show after its confirmed removal.
-bool judge::may_be_back(const history& of, const act& removal, const promise& said, mark which) {
+bool judge::may_be_back(const history& of, const act& removal, const promise& said, mark which,
+                        const view& shown) {
   const bool ever_erased = std::ranges::any_of(of.acts, &act::erases);
   bool settled = false;
   for (const act& other : of.acts) {
@@ -146,7 +147,9 @@ bool judge::may_be_back(const history& of, const act& removal, const promise& sa
     if (&other == &removal || other.is_view()) continue;
     // A write to a key wins against a removal that has not seen it.
     const bool was_seen = !other.adds.empty() && std::ranges::includes(removal.removes, other.adds);
-    if (other.revives.contains(which) && !was_seen) return true;
+    // So does the value before that write, at a node which has the removal and lacks the write.
+    const bool is_missing = std::ranges::any_of(other.removes, [&](mark old) { return shown.contains(old); });
+    if (other.revives.contains(which) && (!was_seen || is_missing)) return true;
     if (follows(removal, said, other)) continue;
     // A restore, an import or a `set` writes it again, and an erasure has taken the record of its removal.
     const bool added_again = other.adds.contains(which) && other.begun != of.written.at(which);
@@ -176,7 +179,7 @@ void judge::check(const std::string& object, const view& shown, const selection&
         if (!shown.contains(added) && !may_be_gone(of, each, said, added, shown)) fail(added, "is lost");
       }
       for (const mark removed : each.removes) {
-        if (shown.contains(removed) && !may_be_back(of, each, said, removed)) fail(removed, "is back");
+        if (shown.contains(removed) && !may_be_back(of, each, said, removed, shown)) fail(removed, "is back");
       }
     }
   }

@@ -111,7 +111,8 @@ class judge {
   static bool follows(const act& later, const promise& said, const act& earlier);
   static bool may_be_gone(const history& of, const act& write, const promise& said, mark which,
                           const view& shown);
-  static bool may_be_back(const history& of, const act& removal, const promise& said, mark which);
+  static bool may_be_back(const history& of, const act& removal, const promise& said, mark which,
+                          const view& shown);
   void check(const std::string& object, const view& shown, const selection& is_owed) const;
 
   moment now_ = 0;

@@ -41,6 +41,16 @@ TEST_CASE_METHOD(court, "the judge demands a confirmed write once, while a confi
   CHECK(accepts({}));
 }
 
+TEST_CASE_METHOD(court, "the judge lets a removed key show an older value whose replacement is unconfirmed") {
+  const bool confirmed = GENERATE(false, true);
+  tell({.adds = {1, 2}}, {a});
+  tell({.adds = {3}, .removes = {2}, .revives = {1}}, confirmed ? copies{a} : copies());
+  tell({.removes = {1, 3}}, {a});
+  CHECK(accepts({1, 2}) != confirmed);
+  CHECK_FALSE(accepts({1}));
+  CHECK_FALSE(accepts({1, 3}));
+}
+
 TEST_CASE_METHOD(court, "the judge demands that a confirmed removal stays until a restore") {
   tell({.adds = {1}}, {a});
   tell({.removes = {1}});
