@@ -41,9 +41,9 @@ TEST_CASE_METHOD(copier, "an object that has all of a fold lacks no batch that t
   CHECK(all.gaps.all().empty() == whole);
 }
 
-TEST_CASE_METHOD(copier, "a node shows a postponed fold in place of its entries") {
+TEST_CASE_METHOD(copier, "a node names a postponed fold in place of its entries, and does not claim it") {
   all.origins.promise(fold.origin, entries{{writer, 5}});
-  CHECK(all.origins.offered() == entries{fold});
+  CHECK(all.origins.offered() == entries{{fold.origin, 1}});
 }
 
 }  // namespace confirmation_scenes::copy_gaps

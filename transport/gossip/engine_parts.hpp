@@ -54,10 +54,10 @@ struct engine_parts {
   gossip::questions questions{{options, ledger.objects, ledger.retention, copies}};
   gap_review review{
       {ledger.origins, ledger.objects, ledger.gaps, ledger.opener, ledger.copied, copies, questions}};
-  gossip::comparison comparison{{options,         random,         stats,         identity,   ledger.origins,
-                                 ledger.versions, ledger.objects, ledger.gaps,   ledger.own, ledger.postponed,
-                                 ledger.opener,   ledger.direct,  ledger.copied, peers,      out,
-                                 fragments,       copies,         compaction,    questions,  review}};
+  gossip::comparison comparison{{options, random, stats, identity, ledger.origins, ledger.versions,
+                                 ledger.objects, ledger.gaps, ledger.postponed, ledger.opener, ledger.direct,
+                                 ledger.copied, peers, out, fragments, copies, compaction, questions,
+                                 review}};
 
   // rounds/
   gossip::catching_up catching_up{{options, ledger.origins, ledger.objects, ledger.gaps, ledger.written,

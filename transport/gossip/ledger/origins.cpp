@@ -82,9 +82,9 @@ std::vector<version_vector::entry> origins::offered() const {
   std::vector<version_vector::entry> all;
   std::ranges::copy_if(versions_.entries(), std::back_inserter(all),
                        [this](const auto& each) { return replaced_.at(each.origin) < each.sequence; });
-  // Without them, a new node would take the rest for all that there is.
+  // The sequence 1 makes a new node wait for the fold, and no peer takes this node for a holder of it.
   for (const replica_id fold : promised_) {
-    if (reached(fold) == 0 && replaced_.at(fold) == 0) all.push_back({fold, version_vector::fold_sequence});
+    if (reached(fold) == 0 && replaced_.at(fold) == 0) all.push_back({fold, 1});
   }
   std::ranges::sort(all, {}, &version_vector::entry::origin);
   return all;

@@ -107,8 +107,8 @@ class origins {
   /// Lets `merged` include a fold whose batches are merged, but which has to wait for a comparison.
   void promise(replica_id fold, std::span<const version_vector::entry> entries);
 
-  /// The vector as it will be after such folds. Peers may have forgotten the entries that they replace, and
-  /// would fetch their batches again.
+  /// The vector with a placeholder for each such fold, in place of the entries that it replaces. Peers may
+  /// have forgotten these, and would fetch their batches again.
   std::vector<version_vector::entry> offered() const;
 
   /// True if `promise` was called since the last `end_look_ahead` or `end_promises`.
