@@ -15,6 +15,7 @@ void cluster::vary_limits() {
   disk_time_ = draw.up_to(30ms);
   network.use_disks(disk_time_);
   if (draw.one_in(3)) clock_spread = draw.one_in(2) ? 8s : 50s;  // within `max_clock_lead`
+  judge.clocks_differ = clock_spread != 0s;
   fills_disks = draw.one_in(2);
   options_.hello_max = 2s;
   if (draw.one_in(2)) options_.flush_bytes = 64 + draw.below(3'000);

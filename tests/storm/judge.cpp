@@ -117,7 +117,7 @@ bool judge::follows(const act& later, const promise& said, const act& earlier) {
 
 // The rules by which a confirmed write may be missing.
 bool judge::may_be_gone(const history& of, const act& write, const promise& said, mark which,
-                        const view& shown) {
+                        const view& shown) const {
   if (const auto found = of.places.find(which); found != of.places.end()) {
     const place& where = found->second;
     // A part shows only with its record.
@@ -132,7 +132,10 @@ bool judge::may_be_gone(const history& of, const act& write, const promise& said
     // An erasure takes all that does not follow it, except for what it restores.
     if (other.erases) return !other.adds.contains(which) && !follows(write, said, other);
     // Somebody has removed it. A restore undoes that, and a view proves that the removal was lost.
-    const bool overrules = (write.erases || write.is_view()) && follows(write, said, other);
+    // With wrong clocks, a restore is sure to undo only what its own node had.
+    const promise at_restorer{promise::held_by::each, {write.memory, write.disk}};
+    const bool overrules =
+        (write.erases || write.is_view()) && follows(write, clocks_differ ? at_restorer : said, other);
     return other.removes.contains(which) && !other.is_view() && !overrules;
   });
 }

@@ -83,6 +83,9 @@ class judge {
   /// survives.
   void settle(const std::string& object, const view& shown, const copies& all, const copies& lasting);
 
+  /// True if a process can seem to have opened an object after a restore, although it has done so before.
+  bool clocks_differ = false;
+
  private:
   struct given_promise : promise {
     moment given = 0;
@@ -109,8 +112,8 @@ class judge {
   void give(act& to, const promise& said);
   bool binds(const promise& said) const;
   static bool follows(const act& later, const promise& said, const act& earlier);
-  static bool may_be_gone(const history& of, const act& write, const promise& said, mark which,
-                          const view& shown);
+  bool may_be_gone(const history& of, const act& write, const promise& said, mark which,
+                   const view& shown) const;
   static bool may_be_back(const history& of, const act& removal, const promise& said, mark which,
                           const view& shown);
   void check(const std::string& object, const view& shown, const selection& is_owed) const;

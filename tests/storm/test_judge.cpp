@@ -51,6 +51,16 @@ TEST_CASE_METHOD(court, "the judge lets a removed key show an older value whose 
   CHECK_FALSE(accepts({1, 3}));
 }
 
+TEST_CASE_METHOD(court, "the judge lets a removal outlive a restore only if it is unseen and clocks differ") {
+  clocks_differ = GENERATE(false, true);
+  const copy restorer = GENERATE(false, true) ? a : b;
+  tell({.adds = {1}}, {a, b});
+  tell({.removes = {1}}, {b});
+  did(c, restorer, "x", {.adds = {1}, .erases = true});
+  confirm(c, restorer, now(), {promise::held_by::each, {a, b}});
+  CHECK(accepts({}) == (clocks_differ && restorer == a));
+}
+
 TEST_CASE_METHOD(court, "the judge demands that a confirmed removal stays until a restore") {
   tell({.adds = {1}}, {a});
   tell({.removes = {1}});
