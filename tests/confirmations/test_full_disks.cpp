@@ -42,6 +42,21 @@ TEST_CASE("a new node can copy one whose full disk holds up only news of the mem
   CHECK(all.read(3, set) == token_set{0});
 }
 
+TEST_CASE("unsaved updates keep only their own object from a new node") {
+  one_full all;
+  all.write(2, map, 1);
+  const bool alone = GENERATE(false, true);
+  if (alone) all.cut({0, 1});
+  all.options.seeds = {members::name(2)};
+  all.add(all.options);
+  all.read(3, map);
+  all.run_for(3min);
+  CHECK(all.read(3, set) == token_set{0});
+  CHECK(all.read(3, map).empty());
+  CHECK(all[3].caught_up() != alone);
+  CHECK(all[3].objects().incomplete().empty());  // a gap would stay if that disk were lost
+}
+
 TEST_CASE("an erasure that only one peer has heard of spreads after its node is gone") {
   one_full all(1 << 20);
   all.write(0, map, 0);  // node 1 never opens it, so no audit finds a difference
@@ -66,10 +81,23 @@ TEST_CASE("the status counts no copy at a member that has just ended, even if an
     all.run_until(all.now() + 1s, [&] { return all[0].peers().all().at("n1").id == all[1].self().id(); });
   } else {
     all.crash(1);
-    all[0].begin_survey(all.now());
-    all.run_for(250ms);
+    for (int times = 0; times < 2; ++times) {
+      all[0].begin_survey(all.now());
+      all.run_for(150ms);
+    }
   }
   CHECK(all[0].status(all.now()).objects_only_here == 1);
+}
+
+TEST_CASE("the status counts the copy at a distant member whose answer is on its way") {
+  members all(2, gossip::options::wan());
+  all.set({.latency_min = 140ms, .latency_max = 140ms});
+  all.write(0, set, 0);
+  all[0].begin_survey(all.now());
+  all.run_for(1min);
+  all[0].begin_survey(all.now());
+  all.run_for(250ms);
+  CHECK(all[0].status(all.now()).objects_only_here == 0);
 }
 
 }  // namespace confirmation_scenes::full_disks

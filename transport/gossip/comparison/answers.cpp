@@ -24,6 +24,8 @@ constexpr std::size_t difference_bytes = 32 * 1024;  // of a part
 constexpr std::uint64_t clock_tolerance = 60'000;    // ms by which an entry may end early for the asker
 constexpr std::size_t piece_overhead = 32;           // bytes of a piece without its parts
 
+constexpr duration stalled_pause = std::chrono::seconds(10);  // between comparisons that may not finish
+
 std::size_t payload(const piece& made) {
   std::size_t size = 0;
   for (const bytes& part : made.parts) size += part.size();
@@ -54,7 +56,7 @@ claims claims_of(const answers::needs& of) {
   std::map<replica_id, std::uint64_t> most = of.origins.merged_ahead();
   for (const version_vector::entry& each : of.versions.entries())
     most[each.origin] = std::max(most[each.origin], each.sequence);
-  // Stalled batches concern only the objects of hearsay itself here, such as the list of members.
+  // The asker would wait for stalled batches in vain. It gets no object of the program that they concern.
   if (of.own.sealed() != 0 && !of.own.is_folded() && !of.own.is_stalled())
     most[of.identity.id()] = of.own.sealed();
   for (const auto& [origin, sequence] : of.versions.entries()) {
@@ -104,6 +106,11 @@ class answers::finding {
     earlier_pauses_ = std::exchange(pauses_, 0);
     const object_table::entry* const mine = with.objects.find(key());
     if (!mine || key().type == 0) return true;
+    if (with.own.is_stalled(key())) {
+      // The asker then takes only the other objects, and its version vector stays as it is.
+      with.unbatched.add(key());
+      return without_parts(piece::extent::some);
+    }
     if (!mine->state) {
       for (const expiry_note& each : mine->expired) note_ended(each.until);
       return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
@@ -112,7 +119,7 @@ class answers::finding {
     // With the flush, all that a part shows is in a batch, for which the asker can wait. Nodes of version 0.2
     // would ignore a list of the objects with unflushed updates.
     const object::turn state = with.own.sealed_turn(type, now);
-    if (!state) return interrupted();
+    if (!state || with.own.is_stalled(key())) return interrupted();
     if (add_receipts(state->all_receipts())) return true;
     note_ended(state->expired_until());
     const cutoffs expired = with.retention.expired(wall_);
@@ -353,8 +360,9 @@ void answers::on_fetch(peer& from, fetch body, instant now) {
   }
   if (!with_.peers.may_answer(from, now)) return;
   with_.own.flush(now);  // the claims have to name the batch of an erasure that the answer shows
-  // The asker gives up soon, and copies from another peer.
-  if (with_.own.has_stalled_writes()) return;
+  // Parts from before do not fit the claims from now on, so running comparisons have to begin again.
+  if (std::exchange(stalled_, with_.own.is_stalled()) != with_.own.is_stalled()) with_.unbatched.add();
+  if (stalled_) from.next_offer = now + stalled_pause;
   work_on(drafts_.emplace(drafts_.end(), with_, from.id, std::move(body)), now);
 }
 

@@ -36,7 +36,7 @@ class answers {
     const gossip::origins& origins;
     const version_vector& versions;
     const object_table& objects;
-    const unbatched_changes& unbatched;
+    unbatched_changes& unbatched;
     own_batches& own;
     const postponed_deltas& postponed;
     const gossip::retention& retention;
@@ -66,6 +66,7 @@ class answers {
 
   const needs with_;
   std::list<draft> drafts_;
+  bool stalled_ = false;  // at the last fetch; see `own_batches::is_stalled`
 };
 
 }  // namespace hearsay::gossip

@@ -31,7 +31,7 @@ void comparison::offer_to(peer& to, instant now) {
   const bool held = now < held_until_ && to.id != compared_with_;
   // This node catches up first. It waits for no offer, since the peer may be holding back, too.
   if (held && compared_with_ == replica_id{}) begin_all(to, true, now);
-  if (held || now < to.next_offer || with_.own.has_stalled_writes()) return;
+  if (held || now < to.next_offer) return;
   // The peer would inherit a gap that is about to end here.
   if (const auto since = with_.gaps.awaits_erasure(); since && now - *since < 3 * erasure_wait) return;
   to.next_offer = now + with_.peers.wait_for(to);  // until then, its requests may have crossed this offer

@@ -26,7 +26,6 @@
 #include "transport/gossip/ledger/direct_writes.hpp"
 #include "transport/gossip/ledger/opener.hpp"
 #include "transport/gossip/ledger/origins.hpp"
-#include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/peers/fragments.hpp"
 #include "transport/gossip/peers/outbox.hpp"
@@ -53,7 +52,6 @@ class comparison {
     const version_vector& versions;
     object_table& objects;
     gossip::gaps& gaps;
-    const own_batches& own;
     const postponed_deltas& postponed;
     gossip::opener& opener;
     direct_writes& direct;

@@ -14,6 +14,8 @@
 namespace hearsay::gossip {
 namespace {
 
+constexpr duration stall_time = std::chrono::seconds(10);
+
 // Busy threads never leave all tied objects alone at once. So a flush that has failed for a while lets new
 // updates wait. It does so only for a part of each period, because the cause may be one long update.
 bool holds_updates(duration waited) {
@@ -123,11 +125,13 @@ void own_batches::confirm(instant now) {
     }
     unconfirmed_.pop_front();
   }
+  stalled_ = first_unconfirmed() <= now - stall_time;
 }
 
-bool own_batches::has_stalled_writes() const {
-  return is_stalled() &&
-         std::ranges::count(unconfirmed_, with_.written.last_batch, &unconfirmed_batch::name) != 0;
+bool own_batches::is_stalled(const object_key& key) const {
+  const auto found = stalled_ ? with_.written.objects.find(key) : with_.written.objects.end();
+  return found != with_.written.objects.end() &&
+         std::ranges::count(unconfirmed_, found->second.last_batch, &unconfirmed_batch::name) != 0;
 }
 
 bool own_batches::is_folded() const {

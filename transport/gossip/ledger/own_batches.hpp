@@ -79,10 +79,10 @@ class own_batches {
   std::vector<version_vector::entry> last_batches() const;
   /// True if the storage has confirmed all batches, so that peers may see them.
   bool published() const { return unconfirmed_.empty(); }
-  /// True if batches wait for a storage that fails or hangs, so that a peer would wait for them in vain.
-  bool is_stalled() const { return !published() && !with_.options.storage->failure().empty(); }
-  /// True if these batches contain updates of the program, which a copy of its objects would show in part.
-  bool has_stalled_writes() const;
+  /// True if a batch has waited for the storage for longer than a peer would wait for it.
+  bool is_stalled() const { return stalled_; }
+  /// True if the last write to this object waits for such a storage. Never true for a reserved name.
+  bool is_stalled(const object_key& key) const;
   /// True if batches of this origin wait for the storage.
   bool withholds(replica_id origin) const {
     return !published() && (unconfirmed_.front().name.by == origin || unconfirmed_.back().name.by == origin);
@@ -122,6 +122,7 @@ class own_batches {
 
   const needs with_;
   std::uint64_t sealed_ = 0;
+  bool stalled_ = false;
   bool has_split_ = false;
   std::list<unconfirmed_batch> unconfirmed_;
   std::map<object_key, std::string> unsent_;

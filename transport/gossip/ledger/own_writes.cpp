@@ -30,6 +30,7 @@ void own_writes::note_write(const object_key& key, dot batch, std::uint64_t wall
   if (with_.recorder && !has_peer_data_ && entry->own_since != 0 && known.last == 1)
     with_.recorder->note_own_since(key, entry->own_since);
   known.last = number;
+  known.last_batch = batch;
   if (wall == 0) {
     if (with_.recorder) with_.recorder->note_tidying(batch, key);
     return;

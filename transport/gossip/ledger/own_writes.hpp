@@ -38,6 +38,7 @@ class own_writes {
   /// The writes to one object, or the erasure of one name.
   struct to_object {
     std::uint64_t last = 1;            ///< the `number` after the latest one
+    dot last_batch{};                  ///< of the latest one, if this process has made it
     std::vector<records::run> runs{};  ///< the latest one last
     bool imported = false;             ///< see `own_updates`
     bool resent = false;               ///< true if the batches contain whole states

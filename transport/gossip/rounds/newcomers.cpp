@@ -22,8 +22,8 @@ std::optional<std::pair<std::size_t, std::size_t>> first_part(const object& type
 }  // namespace
 
 bool newcomers::needs_objects(peer& remote, std::span<const version_vector::entry> theirs) const {
-  if (!remote.joining) return false;
-  constexpr std::size_t run_bytes = 12;  // around the batches of an origin
+  if (!remote.joining || with_.own.is_stalled()) return false;  // a copy would lack some objects
+  constexpr std::size_t run_bytes = 12;                         // around the batches of an origin
   std::size_t lacking = 0;
   bool lacks_fold = false, has_fold = false;
   for (const auto& [origin, known] : theirs) {

@@ -9,6 +9,8 @@
 #include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 
+#include "transport/gossip/ledger/own_batches.hpp"
+
 namespace hearsay::gossip {
 
 /// Decides whether a new peer gets the objects in place of the log. It keeps no state.
@@ -21,6 +23,7 @@ class newcomers {
     const batch_log& log;
     const version_vector& versions;
     const object_table& objects;
+    const own_batches& own;
   };
 
   /// A smaller log arrives in one answer, which is faster than a comparison.
