@@ -66,13 +66,23 @@ void gap_review::conclude(const result& done, instant now) {
     with_.gaps.add(key, inherited, theirs.cause, now);
     // A peer in a later era says nothing about this object, and only a comparison of all objects shows that.
     if (all || (key != gaps::unlisted() && with_.gaps.of(key).awaited_era() == 0))
-      with_.gaps.close(key, told.minus(theirs.batches));
+      with_.gaps.close(key, theirs.batches.empty() ? with_folded(told, key) : told.minus(theirs.batches));
     if (all && with_.gaps.of(key).batches.replicas() == 1)
       with_.gaps.await(key, 0, now);  // nothing else is left
     if (theirs.cause == gap_cause::inherited) with_.gaps.compared(key);
     note_doubt(key, theirs, told, !fresh.empty(), now);
     with_.copied.repair_from_log(key, now);
   }
+}
+
+// A delta that has waited for an erasure can open its gap again after its origin was folded.
+causal_context gap_review::with_folded(causal_context told, const object_key& key) const {
+  const version_vector& mine = with_.origins.versions();
+  if (mine.folds().empty() || !told.covers(version_vector::batches(mine.folds()))) return told;
+  with_.gaps.of(key).batches.for_each_interval([&](replica_id origin, interval batches) {
+    if (origin != replica_id{} && mine.at(origin) == 0) told.insert(origin, batches);
+  });
+  return told;
 }
 
 // Nobody knows which batches wrote the entries that are in doubt. So only a peer that had all batches, and no

@@ -43,6 +43,7 @@ class gap_review {
   void conclude(const result& done, instant now);
 
  private:
+  causal_context with_folded(causal_context told, const object_key& key) const;
   void note_doubt(const object_key& key, const gap& theirs, const causal_context& told, bool inherits,
                   instant now);
 
