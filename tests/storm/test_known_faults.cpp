@@ -349,6 +349,23 @@ void repair_of_counter(bool trigger) {
   all.demand_one_of(R"([{}, {"t": {"votes": 10}}])");
 }
 
+void set_beside_import(bool trigger) {
+  three all("saved_state");
+  all.kill(all.c);
+  const backup file = all.export_from(all.a).value();
+  all.drop(all.a, all.object);
+  const handle& current = all.open(all.a, all.object);
+  current.apply(R"({"do": "set", "path": "/items", "value": []})"_json, all.now());
+  all.import(all.a, all.object, file, false);
+  current.apply(R"({"do": "insert", "path": "/items/0/tags/-", "value": "new"})"_json, all.now());
+  all.run(1s);
+  all.start(all.c);
+  const handle& stale = all.open(all.c, all.object);
+  if (trigger) stale.apply({{"do", "set"}, {"path", ""}, {"value", stale.value()}}, all.now());
+  all.run(10s);
+  require(current.value().dump().find("new") != std::string::npos, "the tag is gone");
+}
+
 void edit_of_default(bool trigger) {
   editors all;
   all.apply(all.ann, R"({"do": "set", "path": "/title", "value": "Summer trip"})");
@@ -402,6 +419,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"undo_beside_repair", undo_beside_repair, R"("votes":20)"},
     {"failing_repair", failing_repair, R"("tags":[])"},
     {"repair_of_counter", repair_of_counter, R"("votes":0)"},
+    {"set_beside_import", set_beside_import, "the tag is gone"},
     {"edit_of_default", edit_of_default, R"({"title":"!"})"},
     {"equally_long_numbers", equally_long_numbers, "[102,104]"},
     {"same_cell", same_cell, R"(["Ann",3)"},

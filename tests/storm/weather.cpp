@@ -69,11 +69,9 @@ void weather::erase_object() {
   const moment made = restores ? all_.import(*at, which, *backup_, true) : all_.drop(*at, which);
   if (made == 0) return;
   if (restores && draw_.one_in(3)) return interrupt(*at, which);
-  // The manual says that an import brings a dropped object back. If a user has saved the whole state again,
-  // its lists are
-  // then there twice.
+  // The manual says that an import brings a dropped object back.
   const bool imports =
-      !restores && which.name != "saved_state" && backup_ && at->space == backup_->space && draw_.one_in(3);
+      !restores && all_.may_import(which) && backup_ && at->space == backup_->space && draw_.one_in(3);
   process& other = *any_user();
   const bool misses_it = &other != at && !other.lasting && other.space == at->space;
   if (misses_it) draw_.one_in(3) ? all_.isolate(other) : all_.kill(other);
