@@ -95,7 +95,9 @@ void cluster::check_majority(const process& at, const copies& holders) {
   const bool has_shrunk =
       at.lasting ? std::ranges::any_of(departures_, has_left_since) : !departures_.empty();
   if (!departures_.empty() && !has_shrunk && avoids("majority_after_shutdown")) return;
-  if (has_empty_node && avoids("majority_of_new_nodes")) return;
+  const bool among_new_jobs =
+      !at.node->caught_up() && std::ranges::find_first_of(holders, lasting_copies({})) == holders.end();
+  if ((has_empty_node || among_new_jobs) && avoids("majority_of_new_nodes")) return;
   const std::size_t needed = has_shrunk || lasting_ == 1 ? 1 : 2;
   const bool only_disks = std::ranges::includes(disks_, lasting_copies({})) && !avoids("majority_of_jobs");
   const auto counts_as_machine = [&](copy each) { return !only_disks || disks_.contains(each); };
