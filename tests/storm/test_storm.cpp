@@ -71,9 +71,11 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
             "reports discarded updates", "restarts one node after the other", "stops and starts everything",
             "replaces a node", "recovers from the loss of all machines"});
   }
-  for (const char* const name : {"cluster", "folders"})
-    demand(name,
-           {"has a full disk", "refuses a restore", "imports a rollback file", "erases with a wrong clock"});
+  for (const char* const name : {"cluster", "folders"}) {
+    demand(name, {"has a full disk", "erases with a wrong clock"});
+    // Few runs have two folders and this task.
+    if (seeds.size() >= 1000) demand(name, {"refuses a restore", "imports a rollback file"});
+  }
   demand("cluster", {"has left", "fails to leave", "has stopped", "logs a loss", "may be switched off",
                      "returns", "imports", "folds", "continued writer ids", "refused deltas"});
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "full spaces",
