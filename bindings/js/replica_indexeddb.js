@@ -16,8 +16,13 @@ const result_of = (request) => new Promise((done, fail) => {
 });
 /** @type {(transaction: IDBTransaction) => Promise<void>} */
 const end_of = (transaction) => new Promise((done, fail) => {
-  transaction.oncomplete = () => done();
-  transaction.onabort = () => fail(transaction.error);
+  const end = (/** @type {Event} */ { type }) => {
+    transaction.db.removeEventListener("close", end);
+    type === "complete" ? done() : fail(type === "close" ? new Error("the browser has closed the database") : transaction.error);
+  };
+  transaction.oncomplete = transaction.onabort = end;
+  // If Chromium closes the database during the commit, the transaction gets neither of its events.
+  transaction.db.addEventListener("close", end);
   transaction.commit?.();
 });
 /** @param {number} slot */

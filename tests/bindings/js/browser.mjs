@@ -20,7 +20,7 @@ export async function site(test, root = "node_modules/hearsay") {
   const made = { headers: {}, token: (user) => token(user, "list") };
   const http = createServer(async (request, response) => {
     const url = new URL(request.url, "http://site"), path = url.pathname === "/" ? "/index.html" : url.pathname;
-    const body = path === "/blank" ? "<!DOCTYPE html><title>Test</title>" : path === "/token" ? made.token(url.searchParams.get("user") ?? "ann")
+    const body = path === "/blank" ? "<!DOCTYPE html><title>Test</title>" : path === "/token" ? await made.token(url.searchParams.get("user") ?? "ann")
       : await readFile(root + path).catch(() => undefined);
     response.writeHead(body ? 200 : 404, { "content-type": types[extname(path)] ?? "text/html", ...made.headers }).end(body);
   }).listen(0, "127.0.0.1");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-/* global IDBTransaction, dispatchEvent, space, indexedDB, IDBObjectStore, IDBDatabase */
+/* global IDBTransaction, dispatchEvent, space, indexedDB, IDBObjectStore, IDBDatabase, XMLHttpRequest */
 // Replicas in a real browser: reloads, several tabs, and a storage that fails.
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -127,6 +127,18 @@ chromium_test("a tab saves everything again after its database was cleared", asy
   await page.evaluate("space.counter('hits').add(), space.keep()");
   await (await page.createCDPSession()).send("Storage.clearDataForOrigin", { origin: home.address, storageTypes: "indexeddb" });
   await page.evaluate("space.counter('hits').add(), space.keep()");
+  assert.equal(await hits(await load(page))(), 2);
+});
+
+chromium_test("a tab saves a write that begins before it has noticed that its database was cleared", async (t) => {
+  const { home, tab, load } = await tabs(t), page = await tab(), tools = await page.createCDPSession();
+  await page.evaluate("space.counter('hits').add(), space.keep()");
+  home.token = async () => (await tools.send("Storage.clearDataForOrigin", { origin: home.address, storageTypes: "indexeddb" }), "cleared");
+  await page.evaluate(() => {
+    const request = new XMLHttpRequest();
+    request.open("GET", "/token", false), request.send();  // the page handles no events meanwhile
+    return space.counter("hits").add(), space.keep({ timeout: 20_000 });
+  });
   assert.equal(await hits(await load(page))(), 2);
 });
 
