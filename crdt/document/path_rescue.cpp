@@ -71,10 +71,15 @@ class rescuer {
     const auto stays = [this](dot each) { return !removes(each); };
     const auto is_new = [this](dot each) { return !seen_.contains(each); };
     // With such a base, the container is intact, or it was replaced and not erased.
-    if (std::ranges::any_of(mine.bases, [&](dot each) { return !is_seal(each) && stays(each); }) ||
-        std::ranges::any_of(theirs.bases, [&](dot each) { return !is_seal(each) && is_new(each); }) ||
-        is_erased_with_element(x))
-      return;
+    const bool has_base =
+        std::ranges::any_of(mine.bases, [&](dot each) { return !is_seal(each) && stays(each); }) ||
+        std::ranges::any_of(theirs.bases, [&](dot each) { return !is_seal(each) && is_new(each); });
+    // A replica that lacked this base has made a copy anyway. It removes the original elements, and with them
+    // the edits that it has not seen.
+    const bool is_copied = kind == json_kind::list && std::ranges::any_of(theirs.bases, [&](dot each) {
+                             return is_seal(each) && is_new(each);
+                           });
+    if ((has_base && !is_copied) || is_erased_with_element(x)) return;
     if (std::ranges::any_of(mine.claims, stays) || std::ranges::any_of(theirs.claims, is_new)) {
       if (!std::ranges::all_of(mine.bases, stays)) copy(x, kind, mine);
     } else if (count_derived(seen_, derivation::rescue, false) != 0) {

@@ -51,7 +51,7 @@ void cluster::erase_late() {
   require(file && std::ranges::includes(view_in(*file, which), added),
           "a late erasure has destroyed a write that is in no rollback file");
   note("the operator", "imports a rollback file");
-  import(console(), which, *file, restores || !may_import(which));
+  import(console(), which, *file, restores);
   settle();
 }
 

@@ -126,10 +126,6 @@ class deployment {
   /// The running processes that have users.
   std::vector<process*> active();
   std::vector<subject*> subjects_of(const std::string& space);
-  /// Whether the operator may undo a drop of this object with an import.
-  bool may_import(const subject& which) const {
-    return which.name != "saved_state" || !avoids("set_beside_import");
-  }
   /// @}
 
   /// Adds a line to the story, and counts `what`.

@@ -41,8 +41,7 @@ inline constexpr auto left_out = std::to_array<std::string_view>({
     // One user erases a record with a counter, and another one saves it. See also the failing case in
     // tests/unit/document/test_rescue_storm.cpp, which takes no new seeds until it passes.
     "repair_of_counter",
-    // A user saves a whole document at a node that has missed its drop, and an import has brought it back.
-    "set_beside_import",
+
     // One user works in a default, and another one has written something else there, or erases the object.
     "edit_of_default",
     // A user replaces a list of numbers by an equally long one.

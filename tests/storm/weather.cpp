@@ -70,8 +70,7 @@ void weather::erase_object() {
   if (made == 0) return;
   if (restores && draw_.one_in(3)) return interrupt(*at, which);
   // The manual says that an import brings a dropped object back.
-  const bool imports =
-      !restores && all_.may_import(which) && backup_ && at->space == backup_->space && draw_.one_in(3);
+  const bool imports = !restores && backup_ && at->space == backup_->space && draw_.one_in(3);
   process& other = *any_user();
   const bool misses_it = &other != at && !other.lasting && other.space == at->space;
   if (misses_it) draw_.one_in(3) ? all_.isolate(other) : all_.kill(other);
