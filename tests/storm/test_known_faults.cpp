@@ -366,6 +366,21 @@ void set_beside_import(bool trigger) {
   require(current.value().dump().find("new") != std::string::npos, "the tag is gone");
 }
 
+void set_of_rescued_list(bool trigger) {
+  three all("saved_state");
+  const backup file = all.export_from(all.a).value();
+  for (const bool restores : {false, true}) {
+    all.kill(all.c);
+    restores ? all.import(all.a, all.object, file, true) : all.drop(all.a, all.object);
+    all.run(1s);
+    all.start(all.c);
+    const handle& stale = all.open(all.c, all.object);
+    if (trigger) stale.apply({{"do", "set"}, {"path", ""}, {"value", stale.value()}}, all.now());
+    all.run(10s);
+  }
+  require(all.open(all.a, all.object).value()["items"].size() == 1, "an item is there twice");
+}
+
 void edit_of_default(bool trigger) {
   editors all;
   all.apply(all.ann, R"({"do": "set", "path": "/title", "value": "Summer trip"})");
@@ -420,6 +435,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"failing_repair", failing_repair, R"("tags":[])"},
     {"repair_of_counter", repair_of_counter, R"("votes":0)"},
     {"set_beside_import", set_beside_import, "the tag is gone"},
+    {"set_of_rescued_list", set_of_rescued_list, "an item is there twice"},
     {"edit_of_default", edit_of_default, R"({"title":"!"})"},
     {"equally_long_numbers", equally_long_numbers, "[102,104]"},
     {"same_cell", same_cell, R"(["Ann",3)"},

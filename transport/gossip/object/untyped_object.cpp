@@ -25,6 +25,14 @@ void add_derived_writers(const any_value& of, std::vector<replica_id>& to) {
   });
 }
 
+bool replaces_copies(const any_value& rescue, const any_value& state) {
+  bool found = false;
+  events_of(rescue).intersection(events_of(state)).for_each_replica([&](replica_id by) {
+    found |= hearsay::detail::derivation_of(by) == hearsay::detail::derivation::rescue;
+  });
+  return found;
+}
+
 value_ptr written_by(const any_value& all, const std::vector<replica_id>& writers) {
   value_ptr found = all.blank();
   const value_ptr events = all.blank();
@@ -198,6 +206,9 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;
   // It would also bring back content that has arrived after the `set`, and that the erasure may have seen.
   if (rescued && own.delivered) return nullptr;
+  // The copy of a copy does not remove the first originals, which a restore or an import can bring back
+  // beside it.
+  if (rescued && replaces_copies(*rescued, state_)) return nullptr;
   // The removals of a sweep or a repair would hit what a restore or an import brings back.
   if ((wrote_itself_ || own.reused_dots) && !own.imported) {
     std::vector<replica_id> writers = authors_.used();
