@@ -26,6 +26,7 @@ struct past_update {
   std::size_t changes = 0;
   std::uint64_t started = 0;    // when its process began, by the wall clock of its node
   std::uint64_t own_since = 0;  // of its object then; see `object_table::entry`
+  std::uint64_t sealed = 0;     // the batches of its writer before it
   std::uint64_t era = 0;
   state_ptr delta;
   timestamp newest{};
@@ -35,6 +36,12 @@ struct past_update {
   bool forfeited = false;  // a fast clock may have ended the only copy of its entries
   bool carried = false;    // it was made in an earlier era, and may have outlived the erasure
   bool erased = false;     // it was carried, but has not outlived the erasure
+};
+
+/// One call of `erase`.
+struct past_erasure {
+  instant at{0};
+  std::uint64_t made = 0;  // by the wall clock of its node
 };
 
 /// What a state may have or lack. A check merges these deltas into both states that it compares.
@@ -77,9 +84,9 @@ class history {
 
   const subject& object;
   std::vector<past_update> updates;
-  std::set<std::uint64_t> eras;  // that erasures have begun
-  bool excused = false;          // an event has announced that nodes may show half an update
-  timestamp expired{};           // some node may have removed the tombstones before this time
+  std::map<std::uint64_t, past_erasure> eras;  // that erasures have begun
+  bool excused = false;                        // an event has announced that nodes may show half an update
+  timestamp expired{};                         // some node may have removed the tombstones before this time
 
  private:
   state_ptr all_updates(std::uint64_t era) const;

@@ -150,9 +150,34 @@ void judge::follow_clock(std::size_t i) {
     each.expired = gossip::tombstones_before(latest_wall_, plan_.options.keep_removals);
   const auto lead = static_cast<std::int64_t>(wall - true_wall());
   if (std::exchange(it.lead, lead) == lead) return;
+  had_slow_clock_ |= lead < 0;
   if (lead == 0) ++counts_.corrected_clocks;
   it.disturbed = all_.now();
   mark_early();
+}
+
+// Whether the writes of a node from this time on can outlive an erasure. One that seems to come from the
+// future counts as earlier; see `surviving_writes::is_later`.
+bool judge::may_outlive(std::uint64_t since, const history& past, std::uint64_t era) const {
+  const auto found = past.eras.find(era);
+  if (had_slow_clock_ || found == past.eras.end()) return since > 1;
+  const auto& [at, made] = found->second;
+  return since > (made > wall_start_ + milliseconds_in(at) ? 1 : made);
+}
+
+// In all other cases, a node may discard its writes, and report that; see docs/reference/limits.md.
+bool judge::must_outlive(std::size_t i, std::size_t o, std::uint64_t era) const {
+  const opened& it = nodes_[i].objects[o];
+  const history& past = histories_[o];
+  const auto erasure = past.eras.find(era);
+  const auto is_unseen = [&](std::size_t index) {
+    const past_update& each = past.updates[index];
+    return each.at > erasure->second.at && all_[i].written().delivered.at(each.writer) <= each.sealed;
+  };
+  return erasure != past.eras.end() && it.opened_at > gossip::era_start(era) &&
+         std::ranges::all_of(it.own, is_unseen) && plan_.options.log_bytes >= ample_log &&
+         all_[i].sealed() <= most_restored && all_[i].self().id() == it.opened_by &&
+         all_[i].stats().tickets_used == 0;
 }
 
 // The writes of earlier processes can outlive an erasure, too; see `surviving_writes`. They are writes of
@@ -168,7 +193,7 @@ void judge::follow_offline(std::size_t i, std::size_t o, bool erased_here) {
   for (std::size_t index = 0, count = past.updates.size(); index < count; ++index) {
     const past_update& each = past.updates[index];
     if ((index < it.earlier ? !nodes_[i].users.contains(each.node) : each.node != i) || each.era < before ||
-        each.era >= it.era || (index < it.earlier && each.started <= gossip::era_start(it.era)))
+        each.era >= it.era || (index < it.earlier && !may_outlive(each.started, past, it.era)))
       continue;
     past.carry(index, it.era);
     past.updates.back().started = nodes_[i].started;
@@ -185,19 +210,23 @@ void judge::follow_era(std::size_t i, std::size_t o, bool erased_here) {
   if (era == it.shown->era()) return;
   if (era < it.shown->era())
     throw violation("check 2 (nothing goes back): an erasure is undone\n  " + place(i, o));
-  update_set carried;
+  update_set carried, owed;
   if (erased_here) it.opened_at = std::min(it.opened_at, gossip::era_start(era));
-  if (it.opened_at > gossip::era_start(era)) {
+  if (!erased_here && may_outlive(it.opened_at, past, era)) {
+    const std::vector<replica_id> authors = it.object->object()->authors().used();
     for (const std::size_t each : it.own) {
-      if (!past.updates[each].erased)
-        carried.insert(past.carry(each, era, it.object->object()->authors().used()));
+      if (past.updates[each].erased) continue;
+      carried.insert(*owed.insert(past.carry(each, era, authors)).first);
+      carried.insert(past.carry(each, era));  // with its removals, unless the node has swept the object
     }
-    past.carry_tidying(it.shown->era(), era, it.object->object()->authors().used());
+    // What other nodes have removed of these writes stays removed.
+    for (std::size_t each = 0, count = owed.empty() ? 0 : past.updates.size(); each < count; ++each) {
+      if (past.updates[each].era == it.shown->era() && !it.own.contains(each)) past.carry(each, era, authors);
+    }
+    past.carry_tidying(it.shown->era(), era, authors);
   }
-  const bool promised = !erased_here && plan_.options.log_bytes >= ample_log &&
-                        all_[i].sealed() <= most_restored && all_[i].self().id() == it.opened_by;
-  it.shown.emplace(past, era, promised ? carried : update_set(),
-                   "the node opened the object after the erasure");
+  if (!must_outlive(i, o, era)) owed.clear();
+  it.shown.emplace(past, era, std::move(owed), "the node opened the object after the erasure");
   it.own = std::move(carried);
   it.unsaved.clear();
 }
@@ -308,12 +337,13 @@ void judge::update(std::size_t i, std::size_t o, std::size_t changes, choice dra
                                         .changes = changes,
                                         .started = nodes_[i].started,
                                         .own_since = since,
+                                        .sealed = all_[i].sealed(),
                                         .era = it.shown->era(),
                                         .delta = std::move(delta)},
                                        draw.asked_until() ? std::optional(draw.until()) : std::nullopt);
     // An object with only the writes of this node outlives earlier erasures, even in a later process.
-    for (const std::uint64_t era : past.eras) {
-      if (era > it.shown->era() && since > gossip::era_start(era)) past.carry(index, era);
+    for (const auto& [era, erasure] : past.eras) {
+      if (era > it.shown->era() && may_outlive(since, past, era)) past.carry(index, era);
     }
     it.shown->owe(index);
     it.own.insert(index);
@@ -340,11 +370,12 @@ void judge::erase(std::size_t i, std::size_t o) {
   follow(i);
   all_[i].erase(histories_[o].object.name, all_.now());
   history& past = histories_[o];
-  const std::uint64_t era = *past.eras.insert(all_[i].objects().era(past.object.name)).first;
+  const std::uint64_t era = all_[i].objects().era(past.object.name);
+  past.eras.try_emplace(era, past_erasure{all_.now(), all_[i].self().time().wall()});
   // By a wrong clock, an earlier update can count as a later one; see `update`.
   for (std::size_t index = 0, count = past.updates.size(); index < count; ++index) {
     const past_update& each = past.updates[index];
-    if (!each.carried && each.node != i && each.era < era && each.own_since > gossip::era_start(era))
+    if (!each.carried && each.node != i && each.era < era && may_outlive(each.own_since, past, era))
       past.carry(index, era);
   }
   follow_era(i, o, true);

@@ -117,6 +117,8 @@ class judge {
   void follow_events(std::size_t i);
   void follow_clock(std::size_t i);
   void follow_era(std::size_t i, std::size_t o, bool erased_here = false);
+  bool may_outlive(std::uint64_t since, const history& past, std::uint64_t era) const;
+  bool must_outlive(std::size_t i, std::size_t o, std::uint64_t era) const;
   void follow_offline(std::size_t i, std::size_t o, bool erased_here);
   void follow_disk(std::size_t i);
   void mark_early();
@@ -133,6 +135,7 @@ class judge {
   std::deque<history> histories_;
   std::deque<node> nodes_;
   std::vector<pair> pairs_;
+  bool had_slow_clock_ = false;
   std::uint64_t wall_start_ = 0;   // the right wall clock at virtual time 0
   std::uint64_t latest_wall_ = 0;  // the latest time that any node has believed
 };
