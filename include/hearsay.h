@@ -140,7 +140,7 @@ hearsay_status hearsay_node_erase(hearsay_node* node, const char* name);
  *  with a data folder counts when they are on its disk. With "shared_dir", the folder is one member, and the
  * call also waits until all its processes show the updates. */
 hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t timeout_ms);
-/** Waits until this node has all that its first peer had. Gives up when nothing arrives for `quiet_ms`. */
+/** Waits until this node has the data of its cluster. Gives up when nothing arrives for `quiet_ms`. */
 hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64_t timeout_ms);
 /** Writes all objects to a new file. Needs the option "data_dir" or "shared_dir". */
 hearsay_status hearsay_node_export(hearsay_node* node, const char* file);

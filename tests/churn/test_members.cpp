@@ -24,7 +24,7 @@ TEST_CASE("the smaller side of a partition stays a minority, however many jobs c
   all.run_jobs(200);
   REQUIRE(all[0].known_members().all().size() < 150);
   CHECK(majority(all, 0) == 2);
-  CHECK(all.start_job().sync(gossip::copy_count::majority, all.now())->wanted == 3);
+  CHECK(all.start_job().sync(gossip::copy_count::majority, all.now())->wanted == 2);
   all.end(site::job);
 
   all[1].take_events();
@@ -98,8 +98,8 @@ TEST_CASE("a dead member is forgotten after its day, although the list is pruned
 
 TEST_CASE("forget removes a dead member on all nodes, until it returns") {
   site all(true);
-  for (int i = 0; i < 3; ++i) {
-    all.start_job();
+  for (const char* each : {"job 1", "job 2", "job 3"}) {
+    all.restart(site::job, all.options_for(each));  // with a disk, so that it votes
     all.run_for(1s);
     all.crash(site::job);
     all.run_for(30s);

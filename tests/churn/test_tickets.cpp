@@ -22,6 +22,40 @@ TEST_CASE("processes that follow each other share one interval in the receipts o
   CHECK(map->try_turn()->all_receipts().intervals() == 1);
 }
 
+TEST_CASE("a server that is put back to a snapshot of its memory hands no id out twice") {
+  site original(false), snapshot(false);  // both runs have the same seed
+  for (site* const each : {&original, &snapshot}) {
+    each->await_servers();
+    each->run_jobs(1);
+  }
+  const hearsay::replica_id in_use = original.start_job().writer().author();
+  REQUIRE(in_use != original[site::job].self().id());
+  original.run_for(1s);
+  const auto known = original[1].versions().entries();
+  const gossip::full_vector shown{3, {known.begin(), known.end()}};
+  snapshot[0].receive(hearsay::wire::seal(static_cast<std::uint8_t>(gossip::kind::vector),
+                                          hearsay::wire::cluster_tag(snapshot.options.cluster),
+                                          original[1].self().id(), hearsay::wire::encode(shown)),
+                      snapshot.now());
+  CHECK(snapshot.start_job().writer().author() != in_use);
+}
+
+TEST_CASE("processes go on continuing ids after one of them has had a fast clock") {
+  site all(true);
+  all.await_servers();
+  for (int i = 0; i < 10; ++i) {
+    all.clock_of(site::job).offset = i == 1 ? 86'400'000 : 0;
+    all.start_job();
+    all.update<hearsay::lww_map<int, int>>(site::job, "prices",
+                                           [i](auto& to, auto& me) { to.put(me, i, i); });
+    all.count(site::job);
+    all.end(site::job);
+    all.run_for(100ms);
+  }
+  CHECK(all.value(0) == 10);
+  CHECK(all.writers(0) == 2);
+}
+
 TEST_CASE("a process keeps its own writer id if it must") {
   site all(false);
   all.run_jobs(1);

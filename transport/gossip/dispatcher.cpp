@@ -71,7 +71,7 @@ wire::fault dispatcher::receive(std::span<const std::byte> bytes, instant now,
   with_.rounds.on_frame();
   with_.delivery.wake();
   with_.folds.tick(now);
-  with_.catching_up.check();
+  with_.catching_up.tick(now);
   with_.succession.tick(now);
   with_.limits.check();
   with_.ids.check_witnesses(now);
@@ -93,8 +93,9 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
       return;
     }
     if (kind == kind::hello) {
-      // The transport has introduced the peer, so only its question about the status counts.
+      // The transport has introduced the peer, so only its standing and its question count.
       const auto asked = read<hello>(frame.body, with_.options.wire);
+      with_.catching_up.on_hello(*from, asked, now);
       const hello answer = with_.survey.on_hello(*from, asked, now);
       if (!asked.answer) with_.out.answer(from->endpoint, answer);
       return;
@@ -112,7 +113,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   const bool about_members = kind >= kind::ping && kind <= kind::nack;
   // A member answers the ping of a stranger, and that answer ends the hellos. If all of them were lost, no
   // member would ever take another frame of this node.
-  if (kind == kind::ack && from && !with_.catching_up.done() &&
+  if (kind == kind::ack && from && !with_.joining.done() &&
       std::ranges::none_of(with_.peers.all(), has_said_hello))
     with_.out.send(from->endpoint, hello{with_.options.endpoint, false});
   if (about_members && with_.group) return with_.group->receive(frame, now);
@@ -230,6 +231,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
   remote->answers_inquiries = (body.abilities & hello::answers_inquiries) != 0;
   remote->handles_churn = (body.abilities & hello::handles_churn) != 0;
+  with_.catching_up.on_hello(*remote, body, now);
   const hello answer = with_.survey.on_hello(*remote, body, now);
   if (!body.answer) with_.out.answer(body.endpoint, answer);
   with_.rounds.on_hello(sender);
@@ -255,6 +257,7 @@ const peer& dispatcher::attach(const std::string& endpoint, replica_id id, role 
   if (as == role::reader) with_.comparison.leave(id);  // it may have been a writer until now
   if (!fresh) return remote;
   with_.seeds.on_hello(id, endpoint, now);
+  with_.catching_up.on_attached(remote, now);
   with_.delivery.wake();
   welcome(remote, now);
   return remote;

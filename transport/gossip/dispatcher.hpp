@@ -55,6 +55,7 @@ class dispatcher {
     gossip::contacts& contacts;
     gossip::answers& answers;
     gossip::comparison& comparison;
+    const gossip::joining& joining;
     gossip::catching_up& catching_up;
     fold_gossip& folds;
     gossip::rounds& rounds;

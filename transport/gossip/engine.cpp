@@ -55,7 +55,8 @@ group& joined(const engine_parts& parts) {
 
 reported_parts reported(engine_parts& all) {
   return {all.options,     all.identity,         all.ledger, all.peers,  all.seeds,  all.contacts,
-          all.group.get(), engine::members_name, all.clocks, all.limits, all.survey, all.usage};
+          all.group.get(), engine::members_name, all.clocks, all.limits, all.survey, all.catching_up,
+          all.usage};
 }
 
 }  // namespace
@@ -67,6 +68,7 @@ engine::engine(gossip::options options, replica self, std::uint64_t seed, instan
   if (role_rules(options_).starts_banned) set_ban(write_ban::reader);
   for (const std::string& each : options_.seeds) add_peer(each, now);
   parts_->join(now);
+  parts_->catching_up.tick(now);
 }
 
 engine::~engine() = default;
@@ -83,7 +85,7 @@ std::shared_ptr<object> engine::open(opening& steps, instant now) {
   if (!state) return nullptr;
   if (first_use && objects().incomplete().contains(state->key())) parts_->comparison.hurry();
   if (first_use) parts_->ids.check_opened(state->key(), now);
-  if (first_use) parts_->succession.check_opened(state);
+  if (first_use) parts_->succession.check_opened(state, now);
   parts_->limits.check();
   return state;
 }
@@ -169,7 +171,7 @@ void engine::tick(instant now) {
   parts_->comparison.tick(now);
   parts_->answers.tick(now);
   parts_->folds.tick(now);
-  parts_->catching_up.check();
+  parts_->catching_up.tick(now);
   parts_->succession.tick(now);
   parts_->limits.check();
   parts_->delivery.tick(now);
@@ -188,7 +190,8 @@ instant engine::next_tick() const {
                    parts_->ledger.batches.next_retry(), parts_->comparison.next(), parts_->answers.next(),
                    parts_->presences.next(), parts_->housekeeping.next(), parts_->ledger.ttls.next(),
                    parts_->contacts.next(), parts_->delivery.next(), parts_->folds.next(),
-                   parts_->succession.next(), parts_->group ? parts_->group->next() : instant::max()});
+                   parts_->succession.next(), parts_->catching_up.next(),
+                   parts_->group ? parts_->group->next() : instant::max()});
 }
 
 std::optional<outgoing> engine::poll() { return parts_->out.poll(); }
@@ -224,7 +227,7 @@ void engine::keep_writer() { parts_->succession.keep_own_id(); }
 
 void engine::stop(std::optional<duration> timeout, instant now, bool for_good) {
   parts_->succession.end(false, now);
-  if (!parts_->catching_up.done()) parts_->comparison.stay_behind();
+  if (!parts_->joining.done()) parts_->comparison.stay_behind();
   parts_->presences.withdraw(now);
   parts_->delivery.stop(timeout, for_good, now);
 }
@@ -236,24 +239,25 @@ std::string engine::close(instant now) { return parts_->delivery.close(now); }
 bool engine::waiting() const { return parts_->delivery.active(); }
 
 export_wait engine::prepare_export(instant now) const {
-  // The members that a restarted node remembers may all be gone.
   return {{parts_->ledger.origins, parts_->ledger.versions, parts_->ledger.gaps, parts_->ledger.recorder},
-          [this] { return !caught_up() && (parts_->seeds.greeted() || parts_->seeds.may_answer()); },
+          [this] { return parts_->catching_up.expects_data(objects()); },
           now};
 }
 
-void engine::add_peer(const std::string& endpoint, instant now) {
-  parts_->seeds.set(endpoint, {endpoint}, now);
-}
+void engine::add_peer(const std::string& endpoint, instant now) { set_seed(endpoint, {endpoint}, now); }
 
 void engine::set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now) {
   parts_->seeds.set(seed, std::move(endpoints), now);
+  parts_->catching_up.tick(now);
 }
 
-void engine::resolving_seeds(bool resolving) { parts_->seeds.set_resolving(resolving); }
+void engine::resolving_seeds(bool resolving) {
+  if (parts_->seeds.set_resolving(resolving)) parts_->catching_up.reconsider();
+}
 
 void engine::reached(const std::string& endpoint, replica_id who, instant now) {
   parts_->seeds.reached(endpoint, who, now);
+  parts_->catching_up.tick(now);
 }
 
 void engine::unreachable(const std::string& endpoint, const std::string& why) {
@@ -263,6 +267,7 @@ void engine::unreachable(const std::string& endpoint, const std::string& why) {
     if (!why.empty() && remote->closed && !remote->seed && !remote->member) parts_->peers.drop(endpoint);
   }
   parts_->seeds.unreachable(endpoint, why);
+  parts_->catching_up.reconsider();
 }
 
 void engine::set_endpoint(const std::string& endpoint, instant now) {
@@ -313,6 +318,11 @@ void engine::leave(instant now) {
   joined(*parts_);
   parts_->succession.end(false, now);
   parts_->delivery.leave(now);
+}
+
+void engine::leave_for_now(instant now) {
+  joined(*parts_).plan_return();
+  leave(now);
 }
 
 void engine::forget(const std::string& name, instant now) { joined(*parts_).forget(name, now); }
@@ -377,6 +387,7 @@ void engine::attach(const std::string& endpoint, replica_id id, role as, instant
 }
 
 void engine::detach(const std::string& endpoint, instant now) {
+  parts_->partners.on_detached(endpoint);
   const peer* const remote = parts_->peers.at(endpoint);
   if (remote == nullptr) return;
   const replica_id id = remote->id;
@@ -427,6 +438,21 @@ bool engine::is_written() const {
   const auto& records = parts_->ledger.recorder;
   return !pending() && !transferring() &&
          (!records || (!records->running() && records->has_written(records->copies())));
+}
+
+bool engine::has_caught_up_with(const std::string& endpoint) const {
+  return parts_->partners.has_caught_up_with(endpoint);
+}
+
+bool engine::lags() const { return parts_->partners.lags(); }
+
+bool engine::is_damaged() const {
+  return role_rules(options_).starts_caught_up && parts_->partners.is_damaged();
+}
+
+void engine::accept_damage(instant now) {
+  if (is_damaged()) parts_->ledger.durability.note_caught_up();
+  parts_->catching_up.tick(now);
 }
 
 void engine::on_files(std::function<void(replica_id from, file_message)> take) {
@@ -494,6 +520,8 @@ bool engine::transferring() const { return parts_->comparison.active(); }
 
 void engine::open_known_types(instant now) { parts_->ledger.opener.open_known_types(now); }
 
-bool engine::caught_up() const { return parts_->catching_up.done() && parts_->succession.has_chosen(); }
+bool engine::caught_up() const { return parts_->catching_up.done() && has_joined(); }
+
+bool engine::has_joined() const { return parts_->joining.done() && parts_->succession.has_chosen(); }
 
 }  // namespace hearsay::gossip

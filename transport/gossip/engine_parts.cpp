@@ -24,13 +24,13 @@ engine_parts::engine_parts(gossip::options& settings, gossip::identity& node, st
       audit({options, random, stats, ledger.versions, ledger.objects, ledger.retention, peers, comparison},
             now),
       rounds({options,         random,         stats,   events, identity,  ledger.trains, ledger.origins,
-              ledger.versions, ledger.batches, peers,   out,    fragments, comparison,    catching_up,
+              ledger.versions, ledger.batches, peers,   out,    fragments, comparison,    joining,
               audit,           search,         digests, sender, requests,  folds,         newcomers},
              std::bind_front(&engine_parts::on_shown, this), std::bind_front(&engine_parts::forgotten, this),
              now),
-      survey({options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own, ledger.gaps,
-              ledger.durability, peers, out, seeds, catching_up, rounds, group},
-             now),
+      catching_up({options, ledger.postponed, ledger.durability, peers, standings, seeds, goals, joining,
+                   rounds, partners},
+                  now),
       ids({options, random, events, identity, ledger.objects, ledger.gaps, ledger.flushes, ledger.written,
            ledger.own, ledger.stamps, ledger.retention, peers, comparison, rounds, succession},
           from_storage.deltas, std::bind_front(&engine_parts::introduce, this)) {}
@@ -54,15 +54,16 @@ void engine_parts::on_shown(const peer& by, std::span<const version_vector::entr
   if (by.attached != role::sibling) catching_up.on_vector(by, entries);
   if (by.answers_inquiries == false) ledger.survivors.on_old_peer();
   if (entries.empty() && !by.attached) ledger.copied.announce_leftovers(identity.id(), by.last_heard);
-  holders.on_vector(by, entries, catching_up.done());
+  holders.on_vector(by, entries, joining.done());
   survey.on_vector(by, entries);
 }
 
 void engine_parts::join(instant now) {
   group.reset();
   if (!options.members) return;
-  const gossip::group::needs with{options,           random, events, identity, ledger.flushes, ledger.own,
-                                  ledger.durability, peers,  out,    contacts, rounds,         holders};
+  const gossip::group::needs with{
+      options, random, events,   identity,  ledger.flushes, ledger.own, ledger.durability,
+      peers,   out,    contacts, standings, rounds,         holders};
   group = std::make_unique<gossip::group>(
       with, ledger.open<membership::members, no_mutex>(engine::members_name, now), *options.members, now);
 }

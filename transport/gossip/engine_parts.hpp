@@ -39,7 +39,8 @@ struct engine_parts {
   peer_table peers{options};
   outbox out{options, identity.id(), stats};
   gossip::fragments fragments{{options, stats, ledger.log, ledger.trains, ledger.origins, peers, out}};
-  seed_list seeds{{options, random, events, identity, peers}};
+  gossip::standings standings{{options, peers, out}};
+  seed_list seeds{{options, random, events, identity, peers, standings}};
   presence_table presences{{options, random, identity, peers, out}};
   gossip::contacts contacts;
 
@@ -60,8 +61,8 @@ struct engine_parts {
                                  review}};
 
   // rounds/
-  gossip::catching_up catching_up{{options, ledger.origins, ledger.objects, ledger.gaps, ledger.written,
-                                   ledger.postponed, peers, ledger.late}};
+  gossip::goals goals{{options, ledger.origins, ledger.objects, ledger.postponed}};
+  gossip::joining joining{{options, ledger.gaps, ledger.written, ledger.late, peers, goals}};
   auditor audit;
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};
@@ -73,6 +74,8 @@ struct engine_parts {
   batch_requests requests{{options, ledger.origins, ledger.versions, peers, fragments}};
   gossip::rounds rounds;
   gossip::pushes pushes{{options, ledger.versions, peers, rounds, sender}};
+  partner_copies partners{{ledger.durability, peers, standings, goals, rounds}};
+  gossip::catching_up catching_up;
 
   // delivery/
   gossip::holders holders{{options, identity, ledger.origins, ledger.versions, ledger.objects, ledger.written,
@@ -80,17 +83,18 @@ struct engine_parts {
   ticket_exchange tickets{
       {options, random, identity, ledger.versions, ledger.tickets, ledger.own, peers, out}};
   gossip::succession succession{{options, stats, identity, peers, ledger.objects, ledger.flushes,
-                                 ledger.tickets, ledger.written, ledger.own, ledger.retention, catching_up,
+                                 ledger.tickets, ledger.written, ledger.own, ledger.retention, joining,
                                  tickets}};
   std::unique_ptr<gossip::group> group;  ///< null without members
   gossip::inquiries inquiries{{options, identity, ledger.origins, ledger.versions, ledger.durability, peers,
-                               out, catching_up, rounds, holders, group},
-                              [this] { return delivery.stays(); }};
+                               out, joining, rounds, holders, group},
+                              [this](confirmation& answer) { delivery.describe(answer); }};
   gossip::delivery delivery{{options,
                              identity,
                              ledger.origins,
                              ledger.versions,
                              ledger.gaps,
+                             ledger.postponed,
                              ledger.flushes,
                              ledger.written,
                              ledger.discards,
@@ -100,7 +104,8 @@ struct engine_parts {
                              peers,
                              out,
                              seeds,
-                             catching_up,
+                             standings,
+                             joining,
                              rounds,
                              holders,
                              inquiries,
@@ -108,7 +113,8 @@ struct engine_parts {
                              succession}};
 
   // status/
-  gossip::survey survey;
+  gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own,
+                         ledger.gaps, ledger.durability, peers, out, catching_up, rounds, group}};
   usage_meter usage{ledger.objects};
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};
@@ -118,13 +124,12 @@ struct engine_parts {
                       folds, group}};
   gossip::housekeeping housekeeping{{options, stats, identity, ledger.versions, ledger.objects, ledger.own,
                                      ledger.retention, ledger.durability, peers, seeds, contacts, comparison,
-                                     folds, catching_up, holders, group, delivery, policy},
+                                     folds, joining, holders, group, delivery, policy},
                                     [this](replica_id who) { return forgotten(who); }};
   gossip::dispatcher dispatcher{
-      {options,   stats,  events,    identity,   ledger.origins, peers,      out,
-       fragments, seeds,  presences, contacts,   answers,        comparison, catching_up,
-       folds,     rounds, tickets,   succession, group,          inquiries,  delivery,
-       clocks,    ids,    policy,    limits,     survey}};
+      {options,    stats,    events,    identity,   ledger.origins, peers,       out,    fragments, seeds,
+       presences,  contacts, answers,   comparison, joining,        catching_up, folds,  rounds,    tickets,
+       succession, group,    inquiries, delivery,   clocks,         ids,         policy, limits,    survey}};
 
  private:
   loaded load_storage(start how, instant now);

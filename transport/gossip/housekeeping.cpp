@@ -31,7 +31,7 @@ void housekeeping::tick(instant now) {
   // an erasure. A short-lived peer may have come and gone since the last look.
   const bool visited = std::exchange(merged_, with_.stats.merged) != with_.stats.merged;
   const bool alone = !expects_peers();
-  const bool in_touch = (with_.peers.known() != 0 || visited) && with_.catching_up.done();
+  const bool in_touch = (with_.peers.known() != 0 || visited) && with_.joining.done();
   if (!with_.comparison.active() && (alone || in_touch || with_.policy.is_crowded()))
     with_.policy.fold_due(alone, now);
   if (with_.group && (alone || in_touch) && !with_.spread.is_held(now)) with_.group->prune(alone, now);

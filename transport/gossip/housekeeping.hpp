@@ -44,7 +44,7 @@ class housekeeping {
     const gossip::contacts& contacts;
     const gossip::comparison& comparison;
     const fold_gossip& spread;
-    const gossip::catching_up& catching_up;
+    const gossip::joining& joining;
     gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
     gossip::delivery& delivery;

@@ -23,12 +23,15 @@ constexpr duration longest_identity_pause = std::chrono::minutes(1);
 // A single peer that knows too many batches may have a bug, so it counts only if there is no other peer.
 void id_changes::check_witnesses(instant now) {
   std::set<replica_id>& witnesses = with_.rounds.id_witnesses();
+  // Spare tickets are cheap, and the next grant would hide the difference.
+  if (std::exchange(witnesses_, witnesses.size()) < witnesses.size()) with_.succession.drop_spares();
   if (witnesses.size() < std::clamp<std::size_t>(with_.peers.known(), 1, 2) || now < next_identity_) return;
   with_.events.add(event_kind::id_in_use, *witnesses.begin(), {},
                    fmt::format("another process uses the id {}: peers know later batches than this node has "
                                "made. This node takes a new id",
                                with_.identity.id()));
   witnesses.clear();
+  witnesses_ = 0;
   renew(now);
 }
 

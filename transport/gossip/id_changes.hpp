@@ -77,6 +77,7 @@ class id_changes {
   void become(replica fresh, instant now);
 
   const needs with_;
+  std::size_t witnesses_ = 0;  // at the last look
   std::function<void(instant)> introduce_;
   const std::uint64_t loaded_deltas_;  // the last `set_aside_delta::number` from the storage
   instant next_identity_{0};           // earliest next change of the replica id by `check_witnesses`

@@ -8,6 +8,7 @@
 
 #include "transport/membership/draw.hpp"
 #include "transport/membership/logarithm.hpp"
+#include "transport/membership/votes.hpp"
 
 namespace hearsay::membership {
 namespace {
@@ -107,7 +108,8 @@ void detector::enter(const members& all, replica_id who, const member& entry, in
 void detector::follow(const members& all, replica_id who, const member& entry, instant now) {
   last_report& seen = seen_[who];
   const bool moves = seen.endpoint != entry.profile.endpoint;
-  if (moves || seen.tags != entry.profile.tags) report(change::retagged, who, seen.name);
+  if (moves || without_vote_tags(seen.tags) != without_vote_tags(entry.profile.tags))
+    report(change::retagged, who, seen.name);
   seen.profile_time = entry.profile_time;
   seen.tags = entry.profile.tags;
   seen.hubs = hubs_in(seen.tags);

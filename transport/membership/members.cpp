@@ -10,6 +10,8 @@
 
 #include <hearsay/membership/members.hpp>
 
+#include "transport/membership/votes.hpp"
+
 namespace hearsay::membership {
 namespace {
 
@@ -196,11 +198,12 @@ members members::prune(replica&, timestamp before, timestamp expired) {
   const timestamp above{delta.horizon_.value + 1};
   for (const auto& [name, each] : by_name()) {
     const auto& [id, entry] = *each;
-    if (entry.status != status::dead || std::min(entry.incarnation, entry.profile_time) >= above) continue;
+    const bool may_return = entry.status == status::dead || paused_at(entry) > expired;
+    if (!may_return || std::min(entry.incarnation, entry.profile_time) >= above) continue;
     const timestamp seen = last_seen(entry);
     if (seen <= expired) continue;
     member kept{std::max(entry.incarnation, above),
-                status::dead,
+                entry.status,
                 {},
                 std::max(entry.profile_time, above),
                 entry.profile};
@@ -208,8 +211,7 @@ members members::prune(replica&, timestamp before, timestamp expired) {
     tags[last_seen_tag] = std::to_string(seen.value);
     // A member that returns announces its tags again.
     if (!kept.profile.fault().empty())
-      std::erase_if(tags,
-                    [](const auto& tag) { return tag.first != last_seen_tag && tag.first != hubs_tag; });
+      std::erase_if(tags, [](const auto& tag) { return !tag.first.starts_with("hearsay."); });
     delta.members_.emplace(id, std::move(kept));
   }
   merge(delta);
@@ -218,13 +220,18 @@ members members::prune(replica&, timestamp before, timestamp expired) {
 
 members members::declare_left(replica& by, replica_id who, profile known) {
   const member* const before = find(who);
-  if (before != nullptr && (before->here() || before->status == status::left)) return {};
+  const bool paused = before != nullptr && paused_at(*before) != timestamp();
+  if (before != nullptr && !paused && (before->here() || before->status == status::left)) return {};
   member said{before != nullptr ? before->incarnation : timestamp(), status::left, {}, {}, {}};
   if (said.incarnation == timestamp()) said.incarnation = by.time().now(horizon_);
   if (before == nullptr) {
     if (const std::string what = known.fault(); !what.empty()) throw std::invalid_argument(what);
     said.profile_time = said.incarnation;
     said.profile = std::move(known);
+  } else if (paused) {
+    said.profile_time = by.time().now(floor_of(*before));
+    said.profile = before->profile;
+    said.profile.tags.erase(paused_tag);
   }
   members delta;
   delta.members_.emplace(who, std::move(said));

@@ -157,6 +157,12 @@ std::vector<std::string> detail::backup_access::export_to(const node& from, cons
   if (empty && from.status(std::chrono::seconds(0)).problem_counts.at(silent_seeds) != 0)
     flaws.emplace_back(
         "this node has no objects, and a seed does not answer, so it may not have joined its cluster");
+  here.run([&](const gossip::engine& engine) {
+    if (flaws.empty() && !engine.caught_up() &&
+        (engine.options().is_client() || here.seeds().has_other_than(here.endpoint())))
+      here.out().log().write(
+          "this node has not caught up since its start, so its export may lack updates of others");
+  });
   file_export files(*here.files(), to);
   for (const auto& [id, file] : named) files.send(id, file);
   for (const std::string& name : files.not_kept)

@@ -8,6 +8,7 @@
 #include <iterator>
 #include <variant>
 
+#include "transport/membership/votes.hpp"
 #include "transport/node/guarded_engine.hpp"
 #include "transport/node/mailbox.hpp"
 #include "transport/node/publisher.hpp"
@@ -26,10 +27,12 @@ constexpr gossip::duration listing_pause = std::chrono::milliseconds(100);
 
 }  // namespace
 
-std::vector<replica_id> other_members(const gossip::engine& engine, bool with_leaves) {
+std::vector<replica_id> other_members(const gossip::engine& engine, bool with_non_voters) {
   std::vector<replica_id> others;
   for (const auto& [who, each] : engine.members()) {
-    if (who != engine.self().id() && (with_leaves || !each.is_leaf())) others.push_back(who);
+    if (who != engine.self().id() &&
+        (with_non_voters || membership::has_vote(*engine.known_members().find(who))))
+      others.push_back(who);
   }
   return others;
 }

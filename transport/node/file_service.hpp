@@ -33,7 +33,7 @@ class publisher;
 class saver;
 
 /// The current members but this node, which may hold copies of its files.
-std::vector<replica_id> other_members(const gossip::engine& engine, bool with_leaves);
+std::vector<replica_id> other_members(const gossip::engine& engine, bool with_non_voters);
 
 /// Keeps the bytes in a node's folder equal to the names in its open objects, and sends bytes to peers.
 ///

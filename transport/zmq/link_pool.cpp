@@ -8,6 +8,8 @@
 
 #include <hearsay/node/detail/fork.hpp>
 
+#include "transport/gossip/peers/seed_names.hpp"
+
 namespace hearsay::transport {
 namespace {
 
@@ -172,8 +174,7 @@ std::string link_pool::failure_of(const link& to, instant now) const {
   if (now - to.since >= options_.connect_timeout * 3 / 4)
     return "the connection times out. Check the address, and that firewalls and routers let its TCP port "
            "pass";
-  return "the connection is refused, or there is no route. Check that a node listens at this address and "
-         "port";
+  return std::string(gossip::no_listener);
 }
 
 void link_pool::fail(link& to, instant now) {

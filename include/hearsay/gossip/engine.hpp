@@ -264,6 +264,8 @@ class engine {
   /// Begins to leave the cluster. This node hands over its batches and then announces that it has left.
   /// Throws `std::logic_error` without `options::members`.
   void leave(instant now);
+  /// The same for a node that will start again with its storage; see `node::leave_for_now`.
+  void leave_for_now(instant now);
   /// Announces that the dead member with this name has left; see `node::forget`. Throws
   /// `std::invalid_argument` if it is alive or unknown, and `std::logic_error` without `options::members`.
   void forget(const std::string& name, instant now);
@@ -340,6 +342,14 @@ class engine {
   bool is_confirmed() const;
   /// True if the storage has got writes for all that the objects contain.
   bool is_written() const;
+  /// True once a server has all that the other server at this endpoint had when it was attached.
+  bool has_caught_up_with(const std::string& endpoint) const;
+  /// True while a server lacks something that another server has shown.
+  bool lags() const;
+  /// True if a server has lost records of its storage, and no peer has replaced them yet.
+  bool is_damaged() const;
+  /// Lets such a server continue with what is left.
+  void accept_damage(instant now);
   /// @}
 
   /// @name Files, whose bytes the caller keeps. A `node` does that.
@@ -386,8 +396,10 @@ class engine {
   bool pending() const;
   /// True while this node compares its objects with those of a peer.
   bool transferring() const;
-  /// Whether this node has everything that the first peer had when it answered, and has chosen its writer id.
+  /// Whether this node has the data of its cluster, and has chosen its writer id; see `node::catch_up`.
   bool caught_up() const;
+  /// The same for the data of its first peer, which may be a new node, too.
+  bool has_joined() const;
 
  private:
   // Runs an update, and again under a new id if the numbers of this one are used up.

@@ -42,12 +42,13 @@ struct confirmation {
   std::uint32_t voters = 0;          ///< how many members count in a majority, as far as the holder knows
   bool leaving = false;              ///< true if the holder is about to give up its data
   std::vector<bytes> erasures{};     ///< what the holder knows of each of `erased`; empty before version 0.5
+  std::uint64_t standing = 0;        ///< of the holder, as in its hellos; 0 before version 0.5
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number, asker, holder, kept, erased, voters, leaving);
-    appended(archive, erasures);
+    appended(archive, erasures, standing);
   }
 };
 

@@ -174,6 +174,8 @@ struct hello {
   static constexpr std::uint64_t is_ready = 256;
   static constexpr std::uint64_t cannot_save = 512;     ///< likewise: the disk of the sender fails
   static constexpr std::uint64_t is_incomplete = 1024;  ///< likewise: some of its objects lack updates
+  /// From this bit on, an engine says whether it has caught up and has a disk; see docs/internals/wire.md.
+  static constexpr unsigned standing_shift = 11;
   /// The abilities of every engine of this version.
   static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries | handles_churn;
 

@@ -68,11 +68,12 @@ class members {
   members forget(replica& by, timestamp before);
 
   /// Like `forget`, but keeps the dead members that `by_name` returns, unless their last own stamp is not
-  /// above `expired`. Their entries get stamps above the horizon. O(n log n).
+  /// above `expired`. It also keeps those that have left for now. Their entries get stamps above the horizon.
+  /// O(n log n).
   members prune(replica& by, timestamp before, timestamp expired);
 
-  /// Announces that `who` has left, unless it is `here()`. If it is unknown, it gets an entry with this
-  /// profile. A member that is alive refutes this. O(log n).
+  /// Announces that `who` has left for good, unless it is `here()`. If it is unknown, it gets an entry with
+  /// this profile. A member that is alive refutes this. O(log n).
   members declare_left(replica& by, replica_id who, profile known = {});
   /// @}
 

@@ -218,7 +218,7 @@ TEST_CASE("the measured number of rounds is close to the theoretical one") {
     CHECK(least <= median);
     CHECK(median <= most);
     CHECK(median < theory + 2);
-    CHECK(median >= theory / 2);
+    CHECK(median >= (theory - 1) / 2);  // the first round begins at once
     CHECK(median > theory - 3.5);
   }
   CHECK(rows == 2 * 3 * 3);

@@ -9,7 +9,7 @@ using namespace hearsay::gossip;
 TEST_CASE("sync counts only the copies that last") {
   using other = sync_facts::other;
   const other ann{{1}, "ann", true}, ann_again{{2}, "ann", true}, behind{{3}, "bob", false};
-  const other leaf{.id = {4}, .holds = true, .leaf = true};
+  const other leaf{.id = {4}, .holds = true, .abstains = true};
   const other leaving{.id = {5}, .holds = true, .leaving = true};
   const other of_three{.id = {6}, .holds = true, .voters = 3}, of_four{.id = {7}, .holds = true, .voters = 4};
   const struct {
@@ -24,11 +24,11 @@ TEST_CASE("sync counts only the copies that last") {
       {"this node goes", {.copies = 2, .saved = true, .stays = false, .others = {ann}}, false},
       {"the other one goes", {.copies = 2, .saved = true, .others = {leaving}}, false},
       {"two ids of one member", {.copies = 3, .saved = true, .others = {ann, ann_again}}, false},
-      {"leaves are copies", {.copies = 2, .saved = true, .leaf = true, .others = {leaf}}, true},
+      {"leaves are copies", {.copies = 2, .saved = true, .abstains = true, .others = {leaf}}, true},
       {"two of three", {.voters = 3, .saved = true, .others = {ann}}, true},
       {"two of four", {.voters = 4, .saved = true, .others = {ann}}, false},
       {"a leaf has no vote", {.voters = 3, .saved = true, .others = {leaf}}, false},
-      {"nor has this leaf", {.voters = 3, .saved = true, .leaf = true, .others = {ann}}, false},
+      {"nor has this leaf", {.voters = 3, .saved = true, .abstains = true, .others = {ann}}, false},
       {"more voters, same majority", {.voters = 2, .saved = true, .others = {of_three}}, true},
       {"a larger majority", {.voters = 3, .saved = true, .others = {of_four}}, false, 0, 1},
       {"a number needs no majority", {.copies = 2, .saved = true, .others = {of_four}}, true},

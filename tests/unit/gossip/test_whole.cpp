@@ -187,7 +187,7 @@ TEST_CASE("a damaged record drops its whole train") {
   net.write(0, 'b');
   net.run_for(1s);
   net.crash(0);
-  net.disk_of(0).damage(std::prev(net.disk_of(0).records().end(), 5)->first);
+  net.disk_of(0).damage(std::prev(net.disk_of(0).records().lower_bound("5"), 2)->first);
   net.restart_with_data(0, net.options);
   CHECK(net.shown(0) == "a300");
 }

@@ -57,8 +57,8 @@ claims claims_of(const answers::needs& of) {
   for (const version_vector::entry& each : of.versions.entries())
     most[each.origin] = std::max(most[each.origin], each.sequence);
   // The asker would wait for stalled batches in vain. It gets no object of the program that they concern.
-  if (of.own.sealed() != 0 && !of.own.is_folded() && !of.own.is_stalled())
-    most[of.identity.id()] = of.own.sealed();
+  if (of.own.needed() != 0 && !of.own.is_folded() && !of.own.is_stalled())
+    most[of.identity.id()] = of.own.needed();
   for (const auto& [origin, sequence] : of.versions.entries()) {
     const auto first = waiting.find(origin);
     const std::uint64_t claimed = first == waiting.end() ? sequence : std::min(sequence, first->second - 1);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "transport/gossip/roles/rules.hpp"
+#include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -80,21 +81,62 @@ std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, bool report
 }
 
 bool delivery::knows_members() const {
-  return with_.catching_up.done() || (with_.peers.known() == 0 && !with_.seeds.may_answer());
+  return with_.joining.done() || (with_.peers.known() == 0 && !with_.seeds.may_answer());
 }
 
-std::size_t delivery::count_voters() const {
-  std::size_t voters = with_.group->voters();
-  if (with_.catching_up.done()) return voters;
-  // A new node knows only some members. One that knows none must not take itself for the cluster.
-  for (const replica_id who : with_.group->others())
-    voters = std::max<std::size_t>(voters, with_.holders.of(who).voters);
-  const bool unsure = !knows_members() || (with_.seeds.unanswered() && !with_.group->remembers_others());
-  return std::max<std::size_t>(voters, unsure && !with_.group->detector().is_leaf() ? 2 : 0);
+// The seeds that say that they are members, but whose announcements have not arrived, or wait for their time.
+std::vector<replica_id> delivery::unlisted_seeds() const {
+  std::vector<replica_id> found;
+  for (const replica_id who : with_.seeds.nodes()) {
+    const peer& each = *with_.peers.find(who);
+    const standing said = with_.standings.of(each).value_or(standing());
+    if (said.is_member && !said.abstains && !each.closed && with_.group->known().find(who) == nullptr)
+      found.push_back(who);
+  }
+  return found;
+}
+
+// True if the list of members may be empty only because the clock of this node is slow.
+bool delivery::is_blind() const {
+  return with_.postponed.waits_for_time(/*reserved=*/true) && with_.seeds.has_others() &&
+         with_.group->others().empty();
+}
+
+std::vector<replica_id> delivery::other_members() const {
+  return is_blind() ? unlisted_seeds() : with_.group->others();
+}
+
+bool delivery::has_vote() const {
+  return !with_.group->detector().is_leaf() && !with_.standings.own().abstains;
+}
+
+// True for a member whose copy counts neither in a majority nor for `leave`.
+bool delivery::is_transient(replica_id who) const {
+  const standing& said = with_.holders.of(who).said;
+  const membership::member* const listed = with_.group->known().find(who);
+  if (said.abstains || (listed != nullptr && membership::abstains(*listed))) return true;
+  if (!said.told || said.has_disk) return false;
+  // It would abstain if it reached the same seeds. Two jobs that have only found each other are no cluster.
+  return with_.standings.own().abstains || (said.adrift && !with_.seeds.nodes().contains(who));
+}
+
+// A new node that has not met its cluster yet must not take itself for all of it.
+std::size_t delivery::least_voters() const {
+  const standing& own = with_.standings.own();
+  const bool has_met = own.caught_up || (own.once_caught_up && with_.group->remembers_others());
+  const bool is_unsure = !knows_members() || is_blind() || (!has_met && with_.seeds.has_others());
+  return has_vote() && (is_unsure || !unlisted_seeds().empty()) ? 2 : 0;
+}
+
+void delivery::describe(confirmation& answer) const {
+  answer.leaving = !stays();
+  if (!with_.group) return;
+  answer.voters = static_cast<std::uint32_t>(std::max(with_.group->voters().voters, least_voters()));
+  answer.standing = with_.standings.own().bits();
 }
 
 // The member has counted more voters than this node: a confirmation can overtake the news that members have
-// joined. Its count may also include members that have left since.
+// joined. Its count may also include members that have left since. Or it was adrift.
 void delivery::ask_for_recount(replica_id who, instant now) {
   if (with_.holders.of(who).next_question + delivery_pause <= now) wanted_.try_emplace(who);
 }
@@ -110,14 +152,22 @@ sync_facts delivery::facts_of_sync(std::size_t copies, const mark* own) const {
       is.others = {{.id = server->id, .holds = with_.holders.holds(server->id, *own)}};
     return is;
   }
-  is.leaf = with_.group->detector().is_leaf();
-  if (copies == copy_count::majority) is.voters = count_voters();
+  is.abstains = !has_vote();
+  const bool vote = copies == copy_count::majority;
+  const voter_count listed = vote ? with_.group->voters() : voter_count();
+  if (vote) is.voters = std::max(listed.voters, least_voters());
   if (own == nullptr) return is;
-  for (const replica_id who : with_.group->others()) {
-    const membership::member& each = *with_.group->known().find(who);
+  const bool blind = is_blind();
+  for (const replica_id who : other_members()) {
+    const membership::member* const each = blind ? nullptr : with_.group->known().find(who);
     const holders::holder& known = with_.holders.of(who);
-    is.others.push_back({who, each.profile.name, with_.holders.holds(who, *own), each.is_leaf(),
-                         known.leaving == true, known.voters});
+    const std::size_t voters =
+        known.voters - std::min<std::size_t>(known.voters, known.said.told ? 0 : listed.abstaining);
+    // A new node knows only some members.
+    if (vote && (blind || !with_.joining.done())) is.voters = std::max(is.voters, voters);
+    is.others.push_back({who, blind ? with_.peers.find(who)->endpoint : each->profile.name,
+                         with_.holders.holds(who, *own), (!blind && each->is_leaf()) || is_transient(who),
+                         known.leaving == true, voters});
   }
   return is;
 }
@@ -126,8 +176,20 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   const bool marked = !has_late_updates() && with_.own.unsent().empty() && take_mark(of);
   const sync_facts is = facts_of_sync(of.copies, marked ? &*of.own : nullptr);
   sync_verdict verdict = judge_sync(is);
+  // The only voter is a majority by itself. But a second copy is cheap while another member runs.
+  const auto can_hold = [this](const sync_facts::other& each) {
+    return !each.leaving && !with_.group->known().find(each.id)->is_leaf();
+  };
+  if (is.voters == 1 && verdict.count.own == 1 && verdict.count.others.empty() &&
+      now < of.begun + second_copy_patience && std::ranges::any_of(is.others, can_hold)) {
+    verdict = judge_sync(facts_of_sync(2, &*of.own));
+    verdict.count.wanted = verdict.count.voters = 1;
+  }
   result = std::move(verdict.count);
   for (const replica_id who : verdict.disagreeing) ask_for_recount(who, now);
+  for (const sync_facts::other& each : is.others) {
+    if (each.abstains && with_.holders.of(each.id).said.adrift) ask_for_recount(each.id, now);
+  }
   if (!result.others.empty()) confirmed_ = std::max(confirmed_, of.own->writes);
   if (is.saved && !result.enough)
     want(of, std::move(verdict.lacking), result.wanted - result.own - result.others.size(), {&*of.own}, now);
@@ -174,9 +236,11 @@ void delivery::leave(instant now) {
 
 // A member that is dead has not left, and neither has a seed that never answered. This node may be cut off.
 bool delivery::is_last_member(instant now) {
-  const bool unheard = with_.seeds.unanswered() && !with_.written.origins.empty();
+  const bool unheard =
+      with_.seeds.unanswered() && !with_.standings.own().caught_up && !with_.written.origins.empty();
   if (!knows_members() || unheard || with_.group->misses_others()) return false;
-  const std::size_t voters = with_.group->voters();
+  const voter_count listed = with_.group->voters();
+  const std::size_t voters = listed.voters + listed.abstaining + listed.paused;
   std::vector<replica_id> disagreeing = with_.group->others();
   std::erase_if(disagreeing, [&](replica_id who) { return with_.holders.of(who).voters <= voters; });
   for (const replica_id who : disagreeing) ask_for_recount(who, now);
@@ -186,8 +250,10 @@ bool delivery::is_last_member(instant now) {
 leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool last, instant now) const {
   const last_wait& my = *leave_;
   const duration probe = with_.options.members->probe_timeout;
-  leave_facts is{
-      .wanted = with_.options.members->handover_members, .last = last, .announced = my.handed_over};
+  leave_facts is{.wanted = with_.options.members->handover_members,
+                 .last = last,
+                 .needs_heir = with_.standings.own().abstains && !with_.written.origins.empty(),
+                 .announced = my.handed_over};
   std::vector<replica_id> holding;
   for (const replica_id who : heirs) {
     const bool holds = with_.holders.holds(who, *my.own);
@@ -197,7 +263,7 @@ leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool 
   is.holding = holding.size();
   is.relayed_kept = all_kept(my.relayed, holding);
   // Members that have been dead for long will hardly return within the timeout.
-  is.deserted = now >= my.begun + 2 * probe && with_.group->others().empty() && knows_members() &&
+  is.deserted = now >= my.begun + 2 * probe && other_members().empty() && knows_members() &&
                 !with_.seeds.may_answer(true) && !with_.group->detector().recent_death(now);
   is.bequeathing = with_.succession.is_ending();
   is.asked = now < with_.inquiries.asked_at() + 4 * delivery_pause && now < my.moved + 2 * probe;
@@ -213,10 +279,18 @@ void delivery::proceed_leave(instant now) {
   my.over = my.deadline() <= now;
   if (my.over || !take_mark(my)) return;
   // Two members that leave together must not rely on each other, unless the whole cluster ends.
-  std::vector<replica_id> heirs = members.others();
-  const auto leaves = [&](replica_id who) { return with_.holders.of(who).leaving == true; };
+  std::vector<replica_id> heirs = other_members();
+  const auto transient = [this](replica_id who) { return is_transient(who); };
+  const auto leaves = [&](replica_id who) { return with_.holders.of(who).leaving == true || transient(who); };
   const bool last = !my.handed_over && std::ranges::all_of(heirs, leaves) && is_last_member(now);
-  if (!my.handed_over && !last) std::erase_if(heirs, leaves);
+  if (!my.handed_over && !last) {
+    // A member that is adrift may have found its cluster since its answer.
+    for (const replica_id who : heirs) {
+      if (with_.holders.of(who).said.adrift) ask_for_recount(who, now);
+    }
+    std::erase_if(heirs, leaves);
+  }
+  if (last && with_.standings.own().abstains) std::erase_if(heirs, transient);
   const leave_facts is = facts_of_leave(heirs, last, now);
   const auto [step, needed] = judge_leave(is);
   my.over = step == leave_step::give_up || step == leave_step::end;
@@ -320,7 +394,7 @@ std::string delivery::close(instant now) {
   // A vector alone proves little. It counts if no peer was left to ask.
   const std::uint64_t safe = std::max(confirmed_, answered_at_ >= stop_->begun ? 1 : with_.holders.shown());
   const bool saved = with_.options.storage && with_.own.published();
-  const bool single = !with_.options.storage && with_.seeds.empty() && !with_.catching_up.done();
+  const bool single = !with_.options.storage && with_.seeds.empty() && !with_.joining.done();
   if (single || with_.identity.ban() == write_ban::deleted) return {};
   if (!with_.flushes.pending() && (saved || safe >= with_.succession.last_update())) return {};
   constexpr std::size_t most_names = 3;
@@ -411,7 +485,7 @@ void delivery::tick(instant now) {
 bool delivery::awaits_eras(const peer& from, instant now) {
   const holders::holder& known = with_.holders.of(from.id);
   if (knows_eras_ || from.answers_inquiries == false) return false;
-  knows_eras_ = known.checked != 0 || with_.gaps.awaits_erasure() || with_.catching_up.done();
+  knows_eras_ = known.checked != 0 || with_.gaps.awaits_erasure() || with_.joining.done();
   if (knows_eras_ || !with_.survivors.needs_eras(now)) return false;
   if (known.next_question <= now) with_.holders.ask(from.id, from, {}, now);
   return true;

@@ -32,7 +32,7 @@
 #include "transport/gossip/ledger/surviving_writes.hpp"
 #include "transport/gossip/peers/outbox.hpp"
 #include "transport/gossip/peers/seed_list.hpp"
-#include "transport/gossip/rounds/catching_up.hpp"
+#include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 
 namespace hearsay::gossip {
@@ -49,6 +49,7 @@ class delivery {
     const gossip::origins& origins;
     const version_vector& versions;
     const gossip::gaps& gaps;
+    const postponed_deltas& postponed;
     const flush_queue& flushes;
     own_writes& written;
     gossip::discards& discards;
@@ -58,7 +59,8 @@ class delivery {
     peer_table& peers;
     outbox& out;
     const seed_list& seeds;
-    const gossip::catching_up& catching_up;
+    const gossip::standings& standings;
+    const gossip::joining& joining;
     gossip::rounds& rounds;
     gossip::holders& holders;
     gossip::inquiries& inquiries;
@@ -73,6 +75,9 @@ class delivery {
   static constexpr duration stop_courtesy = std::chrono::milliseconds(200);
   /// Without a timeout, `stop` ends after this time in any case.
   static constexpr duration stop_limit = std::chrono::minutes(5);
+
+  /// So long, the only voter waits for the copy of a member that abstains.
+  static constexpr duration second_copy_patience = std::chrono::seconds(2);
 
   explicit delivery(const needs& with) : with_(with) {}
 
@@ -93,6 +98,8 @@ class delivery {
 
   /// True if this node goes on keeping its data, so that it counts as a copy.
   bool stays() const;
+  /// Adds to a confirmation of this node how it counts as a copy.
+  void describe(confirmation& answer) const;
   /// True once the node is closed, if it has updates that came too late.
   bool has_late_updates() const;
   /// True while some call waits.
@@ -146,7 +153,12 @@ class delivery {
   bool take_mark(wait& of);
   bool is_saved(const mark& updates) const;
   bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
-  std::size_t count_voters() const;
+  std::vector<replica_id> unlisted_seeds() const;
+  bool is_blind() const;
+  std::vector<replica_id> other_members() const;
+  bool has_vote() const;
+  bool is_transient(replica_id who) const;
+  std::size_t least_voters() const;
   void ask_for_recount(replica_id who, instant now);
   bool is_last_member(instant now);
   sync_facts facts_of_sync(std::size_t copies, const mark* own) const;

@@ -9,12 +9,13 @@
 #include <stdexcept>
 
 #include "transport/gossip/delivery/tag_names.hpp"
+#include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
 namespace {
 
 constexpr duration introduction = std::chrono::seconds(2);
-constexpr std::int64_t vanishing_timeouts = 20;  // in units of probe_timeout; see `vanished_`
+constexpr std::int64_t vanishing_timeouts = 20;  // in units of probe_timeout; see `electorate`
 constexpr auto first_watch = static_cast<std::uint8_t>(kind::ping);
 static_assert(first_watch + membership::kinds == static_cast<std::size_t>(kind::fragment));
 
@@ -62,6 +63,12 @@ group::group(const needs& with, std::shared_ptr<replicated<membership::members>>
   detector_.lacks_batches = [this](replica_id who) {
     return with_.holders.of(who).acked < with_.own.sealed();
   };
+  abstains_ = with_.standings.own().abstains;
+  if (with_.options.storage && !known().all().empty()) {
+    const auto lead = std::chrono::duration_cast<std::chrono::milliseconds>(with_.options.max_clock_lead);
+    electorate_.on_restart(
+        timestamp::from_milliseconds(with_.identity.wall() + static_cast<std::uint64_t>(lead.count())));
+  }
   bury_predecessors(now);
   for (const auto& [who, what] : known().all()) changed_.push_back(who);
   const replica_id self = with_.identity.id();
@@ -86,15 +93,19 @@ void group::bury_predecessors(instant now) {
 }
 
 membership::profile group::profile() const {
-  return {own_.name, with_.options.endpoint, since_, with_hubs(own_.tags)};
+  return {own_.name, with_.options.endpoint, since_, with_own_tags(own_.tags)};
 }
 
 // If the tags of the program leave no room, others take this node for an ordinary member.
-membership::tag_map group::with_hubs(membership::tag_map tags) const {
-  if (detector_.via().empty()) return tags;
-  membership::profile longer{own_.name, with_.options.endpoint, since_, tags};
-  longer.tags[membership::hubs_tag] = detector_.via();
-  return longer.fault().empty() ? std::move(longer.tags) : std::move(tags);
+void group::add_tag(membership::tag_map& to, const char* name, std::string value) const {
+  to[name] = std::move(value);
+  if (!membership::profile{own_.name, with_.options.endpoint, since_, to}.fault().empty()) to.erase(name);
+}
+
+membership::tag_map group::with_own_tags(membership::tag_map tags) const {
+  if (!detector_.via().empty()) add_tag(tags, membership::hubs_tag, detector_.via());
+  if (abstains_) add_tag(tags, membership::abstains_tag, {});
+  return tags;
 }
 
 const membership::members& group::known() const {
@@ -111,6 +122,8 @@ std::vector<std::pair<replica_id, membership::member>> group::members() const {
       if (detector_.unwatched(who)) here.back().second.status = membership::status::suspect;
     }
   }
+  for (auto& [who, each] : here)
+    each.profile.tags = membership::without_vote_tags(std::move(each.profile.tags));
   return here;
 }
 
@@ -121,11 +134,16 @@ void group::update(Change change, instant now) {
 
 void group::set_tags(membership::tag_map tags, instant now) {
   check_tag_names(tags);
-  update([&](auto& all, replica& me) { return all.retag(me, with_hubs(tags)); }, now);
+  update([&](auto& all, replica& me) { return all.retag(me, with_own_tags(tags)); }, now);
   own_.tags = std::move(tags);
 }
 
 void group::announce_leave(instant now) {
+  if (returns_) {
+    membership::tag_map tags = with_own_tags(own_.tags);
+    add_tag(tags, membership::paused_tag, std::to_string(with_.identity.wall()));
+    update([&](auto& all, replica& me) { return all.retag(me, tags); }, now);
+  }
   update([](auto& all, replica& me) { return all.leave(me); }, now);
 }
 
@@ -148,21 +166,15 @@ std::vector<replica_id> group::others() const {
   return found;
 }
 
-std::size_t group::voters() const {
-  const auto all = known().by_name();
-  const auto unlisted =
-      std::ranges::count_if(vanished_, [&](const auto& each) { return !all.contains(each.first); });
-  return static_cast<std::size_t>(unlisted + std::ranges::count_if(all, [](const auto& each) {
-                                    return each.second->second.status != membership::status::left &&
-                                           !each.second->second.is_leaf();
-                                  }));
-}
-
 bool group::remembers_others() const { return known().by_name().size() > 1; }
 
 bool group::misses_others() const {
+  if (!returns_ && !voters().awaited.empty()) return true;
   const auto all = known().by_name();
-  const auto dead = [](const auto& each) { return each.second->second.status == membership::status::dead; };
+  const auto dead = [](const auto& each) {
+    return each.second->second.status == membership::status::dead &&
+           !membership::abstains(each.second->second);
+  };
   // After a day without contact, the list of members has forgotten them.
   const auto forgotten = [&](const saved_contacts::lost_peer& each) {
     return !each.name.empty() && !all.contains(each.name);
@@ -278,18 +290,21 @@ peer* group::restore_peer(replica_id sender, instant now) {
 }
 
 void group::tick(instant now) {
-  std::erase_if(vanished_, [now](const auto& each) { return each.second <= now; });
+  electorate_.tick(now);
   detector_.tick(known(), now);
   reunion_.tick(known(), with_.out, with_.options.endpoint, now);
   run_intents(now);
 }
 
 instant group::next() const {
-  const bool due = !changed_.empty() || detector_.has_intents() || known().horizon() != horizon_;
+  const bool due = !changed_.empty() || detector_.has_intents() || known().horizon() != horizon_ ||
+                   abstains_ != with_.standings.own().abstains;
   return due ? instant{0} : std::min(detector_.next(), reunion_.next());
 }
 
 void group::run_intents(instant now) {
+  if (const bool abstains = with_.standings.own().abstains; std::exchange(abstains_, abstains) != abstains)
+    update([&](auto& all, replica& me) { return all.retag(me, with_own_tags(own_.tags)); }, now);
   for (;;) {
     const bool pruned = std::exchange(horizon_, known().horizon()) != known().horizon();
     if (pruned) detector_.sweep(known(), now);
@@ -370,9 +385,10 @@ void group::report(const membership::intent& wanted, instant now) {
   const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
   const membership::member* const member = known().find(wanted.who);
   if (lost && member == nullptr)
-    vanished_.insert_or_assign(wanted.text, now + vanishing_timeouts * own_.probe_timeout);
-  // Hellos cannot reach a member that only dials out.
-  if (lost && (member == nullptr || !member->is_leaf())) with_.contacts.lost(wanted.text, wanted.endpoint);
+    electorate_.on_vanished(wanted.text, now + vanishing_timeouts * own_.probe_timeout);
+  // Hellos cannot reach a member that only dials out, and one that abstains finds back through its seeds.
+  if (lost && (member == nullptr || membership::has_vote(*member)))
+    with_.contacts.lost(wanted.text, wanted.endpoint);
   if (wanted.change == change::joined) with_.contacts.found(wanted.text, wanted.endpoint);
   std::string text = lost ? "it does not answer: it is believed to be dead" : "";
   if (lost && !failure_.empty()) text += fmt::format(". Tried {}: {}", wanted.endpoint, failure_);

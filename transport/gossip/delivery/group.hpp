@@ -18,6 +18,7 @@
 #include <hearsay/membership/detail/detector.hpp>
 #include <hearsay/wire/frame.hpp>
 
+#include "transport/gossip/delivery/electorate.hpp"
 #include "transport/gossip/delivery/holders.hpp"
 #include "transport/gossip/delivery/pruning.hpp"
 #include "transport/gossip/delivery/reunion.hpp"
@@ -26,6 +27,7 @@
 #include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/peers/contacts.hpp"
 #include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/peers/standings.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 
 namespace hearsay::gossip {
@@ -47,6 +49,7 @@ class group {
     peer_table& peers;
     outbox& out;
     gossip::contacts& contacts;
+    const gossip::standings& standings;
     gossip::rounds& rounds;
     gossip::holders& holders;
   };
@@ -68,11 +71,12 @@ class group {
   std::map<replica_id, std::uint64_t> unacknowledged() const;
   /// The live members that are no earlier processes of this node.
   std::vector<replica_id> others() const;
-  /// The number of members that count in a majority: those that have not left, and do not only dial out.
-  std::size_t voters() const;
+  /// The members that count in a majority.
+  voter_count voters() const { return electorate_.count(known(), ago(own_.forget_after)); }
   /// True if this node knows of another member, even one that is dead or has left.
   bool remembers_others() const;
-  /// True if another member is dead, and has not left.
+  /// True if another member is dead, and does not abstain. Unless this node plans to return itself, also if a
+  /// voter has left for now.
   bool misses_others() const;
   /// True if a process has just announced that it has left. One that speaks later was removed by `forget`,
   /// and has to learn of that, so that it can refute it.
@@ -91,6 +95,8 @@ class group {
   void set_tags(membership::tag_map tags, instant now);
   /// See `membership::detector::leave`.
   void leave() { detector_.leave(); }
+  /// Lets `announce_leave` add that this node may start again, if it has a storage.
+  void plan_return() { returns_ = with_.options.storage != nullptr; }
   /// Announces that this node has left.
   void announce_leave(instant now);
   /// The failure detector.
@@ -99,7 +105,10 @@ class group {
   /// Processes a frame of the failure detector: a ping, ack, relay or nack.
   void receive(const wire::frame& frame, instant now);
   /// Reports any frame of a peer but a hello.
-  void heard(replica_id peer, instant now) { detector_.heard(peer, now); }
+  void heard(replica_id peer, instant now) {
+    detector_.heard(peer, now);
+    electorate_.heard(known(), peer);
+  }
   /// See `membership::detector::arrived`.
   void arrived(replica_id peer, bool dialled, bool through_nat, instant now) {
     detector_.arrived(peer, dialled, through_nat, now);
@@ -128,7 +137,8 @@ class group {
   template <class Change>
   void update(Change change, instant now);
   membership::profile profile() const;
-  membership::tag_map with_hubs(membership::tag_map tags) const;
+  membership::tag_map with_own_tags(membership::tag_map tags) const;
+  void add_tag(membership::tag_map& to, const char* name, std::string value) const;
   void bury_predecessors(instant now);
   void report(const membership::intent& wanted, instant now);
   timestamp ago(duration time) const;
@@ -144,9 +154,9 @@ class group {
   std::vector<replica_id> changed_;  // members that changed since the last `run_intents`
   decltype(members_->on_change({})) listener_;
   std::string failure_;  // of the peer that was unlinked last, for the report of its death
-  // Members that the horizon has passed, because the node that raised it did not know them. They count as
-  // voters until this time, by which they have announced themselves again.
-  std::map<std::string, instant> vanished_;
+  electorate electorate_;
+  bool abstains_ = false;  // as announced
+  bool returns_ = false;   // see `plan_return`
   pruning pruning_;
   timestamp horizon_;  // of the members, at the last `run_intents`
   timestamp since_;    // when this process first announced itself

@@ -154,6 +154,7 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   known.acked = std::max(known.acked, known.kept.at(asked.asker));
   known.leaving = body.leaving;
   known.voters = body.voters;
+  known.said = standing::in(body.standing);
   known.silent_since = instant::max();
   bool followed = true;
   for (std::size_t i = 0; i < body.erased.size(); ++i)

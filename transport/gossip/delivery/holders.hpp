@@ -21,6 +21,7 @@
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/peers/standing.hpp"
 
 namespace hearsay::gossip {
 
@@ -60,6 +61,7 @@ class holders {
     std::uint64_t checked = 0;      ///< it knew no later era for the writes up to this `own_writes::number`
     std::optional<bool> leaving{};  ///< see `confirmation`; nothing without an answer since `forget_plans`
     std::uint32_t voters = 0;       ///< see `confirmation`
+    standing said{};                ///< likewise
     instant silent_since = instant::max();  ///< when the first question without an answer was sent
     instant next_question{0};               ///< the earliest time for it
   };

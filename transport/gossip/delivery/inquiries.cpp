@@ -39,7 +39,7 @@ void inquiries::pass_on(replica_id sender, const confirmation& body) {
 bool inquiries::expects_more(const inquiry& asked) const {
   const auto is_here = [&](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
   if (role_rules(with_.options).confirms_what_it_shows)
-    return with_.catching_up.done() && !std::ranges::all_of(asked.batches, is_here);
+    return with_.joining.done() && !std::ranges::all_of(asked.batches, is_here);
   return std::ranges::all_of(asked.batches, is_here) && !with_.durability.has_stored(asked.batches) &&
          with_.durability.is_writing();
 }
@@ -54,11 +54,10 @@ void inquiries::answer_waiting() {
 
 void inquiries::answer(replica_id sender, const inquiry& asked) {
   confirmation body = with_.holders.answer(asked);
-  body.voters = with_.group ? static_cast<std::uint32_t>(with_.group->voters()) : 0;
-  body.leaving = !stays_();
+  describe_(body);
   if (role_rules(with_.options).confirms_what_it_shows)
     std::ranges::transform(asked.batches, body.kept.begin(),
-                           [&](const auto& each) { return with_.catching_up.show(each, sender); });
+                           [&](const auto& each) { return with_.joining.show(each, sender); });
   if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
 }
 

@@ -19,7 +19,7 @@
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/peers/outbox.hpp"
-#include "transport/gossip/rounds/catching_up.hpp"
+#include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 
 namespace hearsay::gossip {
@@ -38,7 +38,7 @@ class inquiries {
     gossip::durability& durability;
     peer_table& peers;
     outbox& out;
-    gossip::catching_up& catching_up;
+    gossip::joining& joining;
     gossip::rounds& rounds;
     gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
@@ -47,8 +47,9 @@ class inquiries {
   /// The most inquiries whose answers wait. Further ones are answered at once.
   static constexpr std::size_t most_unanswered = 64;
 
-  /// `stays()` is true while this node goes on keeping its data.
-  inquiries(const needs& with, std::function<bool()> stays) : with_(with), stays_(std::move(stays)) {}
+  /// `describe` adds to an answer how this node counts as a copy.
+  inquiries(const needs& with, std::function<void(confirmation&)> describe)
+      : with_(with), describe_(std::move(describe)) {}
 
   /// Answers an inquiry, or passes it on.
   void on_inquiry(replica_id sender, const inquiry& body, instant now);
@@ -73,7 +74,7 @@ class inquiries {
   const std::string* endpoint_of(replica_id who) const;
 
   const needs with_;
-  std::function<bool()> stays_;
+  std::function<void(confirmation&)> describe_;
   std::map<replica_id, open_inquiry> unanswered_;  // by asker
   instant asked_at_ = instant::min();
 };

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "transport/membership/votes.hpp"
+
 namespace hearsay::gossip {
 
 // The horizon also passes members that this node has never heard of, and a majority may have admitted some.
@@ -14,7 +16,7 @@ bool pruning::has_majority(const membership::members& list, timestamp establishe
   std::size_t alive = 0, dead = 0;
   for (const auto& [name, each] : list.by_name()) {
     const auto& [who, entry] = *each;
-    if (entry.status == membership::status::left || entry.is_leaf()) continue;
+    if (entry.status == membership::status::left || !membership::has_vote(entry)) continue;
     alive += entry.here() && entry.profile.since <= established ? 1 : 0;
     dead += !entry.here() && !brief_.contains(who) ? 1 : 0;
   }
@@ -31,7 +33,7 @@ std::optional<pruning::stamps> pruning::due(const membership::members& list, tim
   for (const auto& each : all) {
     const membership::member& entry = each.second;
     const auto first = named.find(entry.profile.name);
-    if (entry.status == membership::status::left ||
+    if ((entry.status == membership::status::left && membership::paused_at(entry) == timestamp()) ||
         (!entry.here() && (first == named.end() || first->second != &each)))
       useless.push_back(std::max(entry.incarnation, entry.profile_time));
   }

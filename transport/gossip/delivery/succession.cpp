@@ -46,8 +46,18 @@ void succession::give_up_ticket() {
   hands_on_own_ = true;
 }
 
-succession::fit succession::resume(const std::shared_ptr<object>& state) {
-  if (!with_.objects.is_current(state->key())) return fit::not_now;
+// A delta that still waits for its time is of another writer, since the last stamp of the ticket is no longer
+// in the future. Otherwise, one process with a fast clock would keep all others from their tickets.
+bool succession::has_earlier_events(const object_key& key, instant now) const {
+  const object_table::entry* const entry = with_.objects.find(key);
+  return entry != nullptr && !with_.objects.incomplete().contains(key) &&
+         std::ranges::all_of(entry->waiting.all(), [&](const set_aside_delta& each) {
+           return each.reason == obstacle::future && each.retry > now;
+         });
+}
+
+succession::fit succession::resume(const std::shared_ptr<object>& state, instant now) {
+  if (!has_earlier_events(state->key(), now)) return fit::not_now;
   const std::vector<writer_trace>& traces = with_.pool.own()->traces;
   const std::uint64_t name = trace_name(*state);
   if (std::ranges::find(traces, name, &writer_trace::object) == traces.end()) return fit::yes;
@@ -56,11 +66,11 @@ succession::fit succession::resume(const std::shared_ptr<object>& state) {
   return locked->resume(name, traces) ? fit::yes : fit::never;
 }
 
-void succession::check_opened(const std::shared_ptr<object>& state) {
+void succession::check_opened(const std::shared_ptr<object>& state, instant now) {
   if (phase_ > phase::running) return;
   // Rights belong to the id of a node, and a program recovers them in the name of that id.
   if (state->has_rights()) return keep_own_id();
-  const fit found = uses_ticket_ ? resume(state) : fit::yes;
+  const fit found = uses_ticket_ ? resume(state, now) : fit::yes;
   if (found == fit::not_now) keep_own_id();
   if (found == fit::never) give_up_ticket();
 }
@@ -84,7 +94,7 @@ void succession::choose(instant now) {
                                                                  : fit::not_now;
   for (const auto& [key, slot] : with_.objects.all()) {
     if (found != fit::yes) break;
-    if (slot.used) found = resume(slot.state);
+    if (slot.used) found = resume(slot.state, now);
   }
   if (own && !own->lacking.empty()) with_.exchange.ask_again(now);
   if (found == fit::not_now && now < since_ + patience) return void(next_ = now + object::step_pause);
@@ -187,7 +197,7 @@ void succession::on_delivered(instant now) {
 void succession::tick(instant now) {
   next_ = instant::max();
   with_.pool.update(now);
-  if (phase_ < phase::running && with_.catching_up.done()) choose(now);
+  if (phase_ < phase::running && with_.joining.done()) choose(now);
   if (phase_ == phase::closing) close_ticket(now);
   if (phase_ == phase::bequeathing) bequeath(now);
 }

@@ -15,7 +15,7 @@
 #include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/retention.hpp"
 #include "transport/gossip/ledger/ticket_pool.hpp"
-#include "transport/gossip/rounds/catching_up.hpp"
+#include "transport/gossip/rounds/joining.hpp"
 
 namespace hearsay::gossip {
 
@@ -37,7 +37,7 @@ class succession {
     const own_writes& written;
     own_batches& own;
     gossip::retention& retention;
-    const gossip::catching_up& catching_up;
+    const gossip::joining& joining;
     ticket_exchange& exchange;
   };
 
@@ -62,11 +62,13 @@ class succession {
   void keep_own_id();
 
   /// Checks an object that the program opens for the first time, before its first update.
-  void check_opened(const std::shared_ptr<object>& state);
+  void check_opened(const std::shared_ptr<object>& state, instant now);
 
   /// Drops all tickets. Call it when the node takes a new id, because it may be a copy of another process, or
   /// may have forgotten events.
   void drop_tickets();
+  /// The same for the spare ones.
+  void drop_spares() { with_.pool.drop_spares(); }
 
   /// Hands the spare tickets on. With `retired`, also the one of this process: the program must have got
   /// another writer.
@@ -101,7 +103,8 @@ class succession {
 
   void enter(phase next, instant now);
   void choose(instant now);
-  fit resume(const std::shared_ptr<object>& state);
+  bool has_earlier_events(const object_key& key, instant now) const;
+  fit resume(const std::shared_ptr<object>& state, instant now);
   void give_up_ticket();
   void close_ticket(instant now);
   void bequeath(instant now);

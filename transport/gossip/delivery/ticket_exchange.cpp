@@ -82,7 +82,8 @@ void ticket_exchange::on_bequest(const peer& from, instant now) {
 
 void ticket_exchange::send_grant(const peer& to, grant& made) {
   version_vector all = with_.versions;
-  for (const auto& [origin, sequence] : with_.own.last_batches()) all.raise(origin, sequence);
+  for (const auto& [origin, sequence] : with_.own.last_batches())
+    all.raise(origin, origin == with_.identity.id() ? with_.own.needed() : sequence);
   made.batches.assign(all.entries().begin(), all.entries().end());
   with_.out.send_checked(to.endpoint, made);
 }
@@ -120,6 +121,9 @@ void ticket_exchange::on_claim(const peer& from, const claim& body, instant now)
   }
   if (made.tickets.empty()) return with_.out.send_checked(from.endpoint, std::move(made));
   send_grant(from, grants_[from.id] = std::move(made));
+  // A snapshot of this process from before the grant has the tickets, too. It lacks this batch, so the vector
+  // of any peer shows it that it is a copy.
+  if (!ending_) with_.own.seal_empty(now);
   if (ending_ && talk_.with == from.id) talk_.frames = 0, talk_.next = {};  // further tickets may be left
 }
 

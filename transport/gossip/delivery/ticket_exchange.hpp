@@ -29,7 +29,7 @@ class ticket_exchange {
     const gossip::identity& identity;
     const version_vector& versions;
     ticket_pool& pool;
-    const own_batches& own;
+    own_batches& own;
     peer_table& peers;
     outbox& out;
   };

@@ -7,14 +7,16 @@
 
 namespace hearsay::gossip {
 
-sync_verdict judge_sync(const sync_facts& is) {
+namespace {
+
+sync_verdict count_holders(const sync_facts& is, std::size_t voters) {
   const bool vote = is.copies == copy_count::majority;
-  sync_verdict verdict{{.wanted = vote ? is.voters / 2 + 1 : is.copies, .voters = is.voters}};
+  sync_verdict verdict{{.wanted = vote ? voters / 2 + 1 : is.copies, .voters = voters}};
   copy_count& count = verdict.count;
-  count.own = is.saved && is.stays && !(vote && is.leaf) ? 1 : 0;
+  count.own = is.saved && is.stays && !(vote && is.abstains) ? 1 : 0;
   std::set<std::string_view> names;  // a member that has restarted has two ids for a moment, but one disk
   for (const sync_facts::other& each : is.others) {
-    if (each.leaving || (vote && each.leaf)) continue;
+    if (each.leaving || (vote && each.abstains)) continue;
     if (!each.holds) {
       verdict.lacking.push_back(each.id);
     } else if (vote && each.voters >= 2 * count.wanted) {
@@ -27,9 +29,25 @@ sync_verdict judge_sync(const sync_facts& is) {
   return verdict;
 }
 
+}  // namespace
+
+sync_verdict judge_sync(const sync_facts& is) {
+  sync_verdict verdict = count_holders(is, is.voters);
+  if (verdict.count.enough || verdict.disagreeing.empty()) return verdict;
+  // A member that has restarted can count more voters for a day. The copies may be enough for it, too.
+  std::set<std::size_t> larger;
+  for (const sync_facts::other& each : is.others) {
+    if (each.voters > is.voters) larger.insert(each.voters);
+  }
+  for (const std::size_t voters : larger) {
+    if (sync_verdict other = count_holders(is, voters); other.count.enough) return other;
+  }
+  return verdict;
+}
+
 leave_verdict judge_leave(const leave_facts& is) {
   assert(is.holding <= is.answering);
-  const std::size_t least = is.last || is.announced ? 0 : 1;
+  const std::size_t least = (is.last && !is.needs_heir) || is.announced ? 0 : 1;
   // Silent members are skipped, because the time to leave could run out before they are declared dead.
   const std::size_t needed = std::max(least, std::min(is.wanted, is.answering));
   if (is.holding < needed || (needed != 0 && !is.relayed_kept))

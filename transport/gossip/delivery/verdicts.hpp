@@ -18,8 +18,8 @@ struct sync_facts {
   struct other {
     replica_id id;
     std::string_view name{};
-    bool holds = false;  ///< it has confirmed the updates
-    bool leaf = false;
+    bool holds = false;     ///< it has confirmed the updates
+    bool abstains = false;  ///< it counts in no majority
     bool leaving = false;
     std::size_t voters = 0;  ///< its own count of the voters
   };
@@ -27,7 +27,7 @@ struct sync_facts {
   std::size_t voters = 0;
   bool saved = false;  ///< the updates are in batches, and on this node's disk if it has one
   bool stays = true;   ///< see `delivery::stays`
-  bool leaf = false;
+  bool abstains = false;
   std::vector<other> others{};
 };
 struct sync_verdict {
@@ -44,6 +44,7 @@ struct leave_facts {
   std::size_t holding = 0;    ///< the heirs that hold the updates
   bool relayed_kept = false;  ///< these also keep the batches that this node has received
   bool last = false;          ///< the whole cluster ends
+  bool needs_heir = false;    ///< even then, since this node has writes, and others have the disks
   bool deserted = false;      ///< no other member is alive, and none is likely to return in time
   bool bequeathing = false;   ///< see `succession::is_ending`
   bool announced = false;     ///< the updates are handed over, and the wait is now for the announcement

@@ -32,6 +32,36 @@ void durability::checkpoint(bool expects_peers, instant now) {
 
   with_.recorder->finish(with_.identity.time().last(), with_.stamps.accepted(), expects_peers,
                          std::bind_front(&own_writes::runs_of, &with_.written));
+  save_caught_up();
+}
+
+void durability::note_caught_up() {
+  caught_up_ = true;
+  if (with_.recorder) save_caught_up();
+}
+
+bool durability::had_caught_up() const {
+  return caught_up_ || (with_.recorder && with_.recorder->completeness() && lack() == nullptr);
+}
+
+const records::completeness* durability::lack() const {
+  if (caught_up_ || !with_.recorder) return nullptr;
+  const std::optional<records::completeness>& noted = with_.recorder->completeness();
+  return noted && !noted->caught_up ? &*noted : nullptr;
+}
+
+void durability::note_lack() {
+  if (!with_.recorder || with_.recorder->completeness() || !with_.versions.entries().empty()) return;
+  with_.recorder->note(records::completeness());
+  with_.recorder->write_notes();
+}
+
+void durability::save_caught_up() {
+  gossip::recorder& disk = *with_.recorder;
+  const bool is_saved = disk.completeness() && disk.completeness()->caught_up;
+  if (!caught_up_ || is_saved || !disk.has_written(disk.copies())) return;
+  disk.note({.caught_up = true});
+  disk.write_notes();
 }
 
 std::uint64_t durability::saved(replica_id origin) {
@@ -71,8 +101,10 @@ void durability::save_again() {
   with_.events.add(
       event_kind::storage_damaged, {}, {},
       "the data in this node's storage were removed or damaged. The node saves everything again");
+  caught_up_ = had_caught_up();
   const saved_contacts contacts = with_.recorder->contacts();
   with_.recorder.emplace(with_.options, *with_.options.storage, with_.objects, with_.recorder->writes());
+  with_.recorder->note(records::completeness());
   if (with_.identity.ban() == write_ban::deleted) with_.recorder->drop();
   if (!with_.written.origins.empty())
     with_.recorder->note(records::kind::own_origins, wire::encode(with_.written.origins));

@@ -53,6 +53,14 @@ class durability {
   void save_contacts(const saved_contacts& all) {
     if (with_.recorder) with_.recorder->save(all);
   }
+  /// Notes that this node has caught up. The storage gets the note after the data.
+  void note_caught_up();
+  /// True after that call, also if an earlier process on this storage has made it.
+  bool had_caught_up() const;
+  /// Until then, what is known about the data that the storage lacks. Otherwise null.
+  const records::completeness* lack() const;
+  /// Notes that the empty storage of a server is about to get an incomplete copy.
+  void note_lack();
   /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
   std::uint64_t saved(replica_id origin);
   /// The same, whatever the objects lack.
@@ -84,9 +92,11 @@ class durability {
 
  private:
   void save_again();
+  void save_caught_up();
 
   const needs with_;
   std::string storage_failure_;
+  bool caught_up_ = false;
   instant next_delivered_{0};
 };
 

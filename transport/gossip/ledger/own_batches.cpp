@@ -103,6 +103,21 @@ void own_batches::seal(std::vector<object_delta> parts, instant now) {
   }
   if (with_.written.last_batch == dot{first.by, train_start}) with_.written.last_batch.counter = sealed_;
   with_.stats.trains += bodies.size() > 1 ? 1 : 0;
+  store(first, std::move(bodies), now);
+}
+
+void own_batches::seal_empty(instant now) {
+  before_empty_ = needed();
+  last_empty_ = {with_.identity.id(), ++sealed_};
+  store(last_empty_, {encode_batch({}, last_empty_)}, now);
+}
+
+std::uint64_t own_batches::needed() const {
+  if (published() || last_empty_ != dot{with_.identity.id(), sealed_}) return sealed_;
+  return std::max(before_empty_, with_.origins.reached(last_empty_.by));
+}
+
+void own_batches::store(dot first, std::vector<bytes> bodies, instant now) {
   const std::uint64_t write =
       with_.recorder ? with_.recorder->add(first, bodies, with_.identity.time().last()) : 0;
   assert((unconfirmed_.empty() || unconfirmed_.back().write <= write) && "`confirm` publishes in this order");

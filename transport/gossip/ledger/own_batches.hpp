@@ -61,6 +61,8 @@ class own_batches {
   [[nodiscard]] object::turn sealed_turn(const std::shared_ptr<object>& state, instant now);
   /// Puts parts into a batch or a train, or into several if they exceed `update_bytes`.
   void seal(std::vector<object_delta> parts, instant now);
+  /// Makes a batch without deltas.
+  void seal_empty(instant now);
   /// Publishes the batches that the storage has confirmed: they enter the log and the version vector.
   void confirm(instant now);
   /// Writes the other batches again, to a storage that has lost its records.
@@ -72,6 +74,9 @@ class own_batches {
 
   /// The number of batches that this node has made under its id.
   std::uint64_t sealed() const { return sealed_; }
+  /// The same without the last batches of `seal_empty` that wait for the storage. No peer needs to wait for
+  /// these.
+  std::uint64_t needed() const;
   /// True if folds stand for all batches of this id. A new peer then never hears of the id.
   bool is_folded() const;
   /// The last batch of this node's id, and of the earlier ids under which the program has written. The folds
@@ -119,9 +124,12 @@ class own_batches {
   /// The name of an object's type on the first call, then an empty string. Peers need the name only once. It
   /// lets the event `type_conflict` name both types.
   std::string announce(const object_key& key);
+  void store(dot first, std::vector<bytes> bodies, instant now);
 
   const needs with_;
   std::uint64_t sealed_ = 0;
+  dot last_empty_{};
+  std::uint64_t before_empty_ = 0;  // the last batch with deltas before it
   bool stalled_ = false;
   bool has_split_ = false;
   std::list<unconfirmed_batch> unconfirmed_;

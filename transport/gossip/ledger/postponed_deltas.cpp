@@ -99,6 +99,19 @@ std::map<replica_id, std::uint64_t> postponed_deltas::waiting_for_program() cons
   return first;
 }
 
+bool postponed_deltas::waits_for_time(bool reserved) const {
+  return std::ranges::any_of(retries_, [&](const auto& each) {
+    const auto& waiting = with_.objects.at(each.first).waiting.all();
+    return each.first.name.starts_with(reserved_names) == reserved &&
+           std::ranges::find(waiting, obstacle::future, &set_aside_delta::reason) != waiting.end();
+  });
+}
+
+bool postponed_deltas::is_merging() const {
+  return std::ranges::any_of(retries_,
+                             [this](const auto& each) { return with_.objects.at(each.first).merging; });
+}
+
 bool postponed_deltas::waits_for_program(const object_key& key) const {
   if (!retries_.contains(key)) return false;
   const auto& waiting = with_.objects.at(key).waiting.all();

@@ -68,6 +68,10 @@ class postponed_deltas {
   std::map<replica_id, std::uint64_t> waiting_for_program() const;
   /// True if such a delta waits for this object.
   bool waits_for_program(const object_key& key) const;
+  /// True while some object merges a large delta in steps.
+  bool is_merging() const;
+  /// True if a delta waits for its time: one for the objects of hearsay itself, or one for the others.
+  bool waits_for_time(bool reserved) const;
 
  private:
   const needs with_;

@@ -43,6 +43,13 @@ records::content recorder::load() {
     ++copies_;  // a checkpoint soon writes what is left
     for (const auto& [object, parts] : found.objects) objects_.changed(object.key);
   }
+  // Neither an earlier version nor a server with intact data makes a note.
+  completeness_ = found.completeness;
+  if (!completeness_ && (!found.objects.empty() || !found.batches.empty()))
+    completeness_ = {.caught_up = true};
+  if (!completeness_ && !role_rules(limits_).starts_caught_up) note(records::completeness());
+  // The write that removes the damaged records takes this along, or the next process would miss nothing.
+  if (found.damaged != 0) note(*found.completeness);
   if (!found.useless.erased.empty()) write(std::move(found.useless));
   return found;
 }

@@ -83,6 +83,14 @@ class recorder {
   /// See `storage_write::rollbacks`.
   void roll_back(const object_key& key) { write({.erased = {}, .records = {}, .rollbacks = {key}}); }
 
+  /// Nothing for the empty storage of a server.
+  const std::optional<records::completeness>& completeness() const { return completeness_; }
+  /// Changes that with the next write.
+  void note(const records::completeness& now) {
+    completeness_ = now;
+    note(records::kind::completeness, wire::encode(now, wire::limits::none()));
+  }
+
   /// Replaces the contacts of this node.
   void save(const saved_contacts& all);
   /// The contacts that were loaded or saved last.
@@ -160,6 +168,7 @@ class recorder {
   std::optional<checkpoint_run> run_;
   saved_contacts contacts_;
   bool dropped_ = false;
+  std::optional<records::completeness> completeness_;
   std::set<object_key> changed_times_;
   storage_write noted_;             // for the next write
   std::set<replica_id> annotated_;  // the origins that have records of `note_refused` or `note_tidying`

@@ -35,6 +35,20 @@ T decoded(std::span<const std::byte> value) {
   return wire::decode<T>(value, wire::limits::none());
 }
 
+// The version vector that the storage would have without its damage.
+std::vector<version_vector::entry> whole_vector(const content& found, version_vector all) {
+  for (const saved_version& each : found.vector) {
+    if (each.folded != 1) all.raise(each.origin, each.sequence);
+  }
+  for (const std::vector<version_vector::entry>& fold : found.folds) {
+    for (const auto& [origin, sequence] : fold) {
+      if (all.at(origin) <= sequence) all.drop(origin);
+    }
+    all.raise(fold_name(fold).origin, version_vector::fold_sequence);
+  }
+  return {all.entries().begin(), all.entries().end()};
+}
+
 }  // namespace
 
 std::string own_since_key(const object_key& object) {
@@ -57,12 +71,20 @@ void erase_object(std::uint64_t number, storage_write& changes) {
 }
 
 content read(storage& from) {
+  return read([&](const storage::reader& take) { from.load(take); });
+}
+
+content read(const std::function<void(const storage::reader&)>& load) {
   content found;
   std::map<std::uint64_t, std::size_t> index;               // of the objects, by their numbers
   std::map<std::size_t, std::vector<saved_part>> receipts;  // by the index of their object
   std::uint64_t expected = 0;                               // objects
+  version_vector logged;                                    // by the keys, so with the damaged batches
+  bool lost_track = false;                                  // of the version vector
   const auto drop = [&](std::string_view key) { found.useless.erased.push_back(only(std::string(key))); };
-  from.load([&](std::string_view key, std::optional<std::span<const std::byte>> value) {
+  load([&](std::string_view key, std::optional<std::span<const std::byte>> value) {
+    const auto is = [&](kind which) { return key.starts_with(static_cast<char>(which)); };
+    if (is(kind::batch) && key.size() == 1 + 2 * 8) logged.raise({number_in(key, 0)}, number_in(key, 1));
     try {
       if (!value) throw decode_error("damaged");
       const std::uint64_t number = key.size() > 1 ? number_in(key, 0) : 0;
@@ -150,6 +172,9 @@ content read(storage& from) {
         case kind::times:
           found.times.insert(decoded<std::pair<object_key, write_times>>(*value));
           break;
+        case kind::completeness:
+          found.completeness = decoded<completeness>(*value);
+          break;
         case kind::dropped:
           found.dropped = decoded<bool>(*value);
           break;
@@ -159,6 +184,7 @@ content read(storage& from) {
     } catch (const decode_error&) {
       ++found.damaged;
       found.unknown |= key.empty();
+      lost_track |= key.empty() || is(kind::head) || is(kind::completeness);
       drop(key);
     }
   });
@@ -166,6 +192,10 @@ content read(storage& from) {
   if (expected > found.objects.size()) found.missing += expected - found.objects.size();
   found.damaged += found.missing != 0 || expected != found.objects.size() ? 1 : 0;
   if (found.damaged != 0) {
+    // What was missing before this damage is still missing.
+    lost_track |= found.completeness && !found.completeness->caught_up;
+    found.completeness = completeness();
+    if (!lost_track) found.completeness->had = whole_vector(found, std::move(logged));
     found.vector.clear();
     drop(key(kind::head));
     // Receipts would cover the entries of a part that is lost, and this node would erase these everywhere.

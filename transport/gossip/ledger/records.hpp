@@ -67,6 +67,7 @@ enum class kind : char {
   delivered = 'g',
   discards = 'h',
   tidying = 'i',
+  completeness = 'j',
   times = 't',
   dropped = 'z'
 };
@@ -200,6 +201,18 @@ struct history {
   }
 };
 
+/// Whether a storage has had the data of its cluster.
+struct completeness {
+  bool caught_up = false;
+  /// After damage: with these batches, it has all again that it had. Empty if nobody knows them.
+  std::vector<version_vector::entry> had{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(caught_up, had);
+  }
+};
+
 /// Where an object is.
 struct place {
   std::uint64_t number = 0;  ///< in the keys of its records; 0 if it is not there
@@ -237,17 +250,20 @@ struct content {
   saved_contacts contacts;                                 ///< see `recorder::save`
   std::vector<std::pair<dot, bytes>> batches;              ///< in ascending order
   std::vector<std::vector<version_vector::entry>> folds;   ///< their lists, the oldest first
-  std::size_t damaged = 0;       ///< the number of damaged records; if it is not 0, `vector` is empty
-  std::uint64_t missing = 0;     ///< the number of objects that are gone or lack a part
-  bool unknown = false;          ///< true if nobody knows how many records are damaged
-  std::optional<bool> dropped;   ///< see `recorder::drop`; only clients after version 0.4 save it
-  bool was_erased_copy = false;  ///< see `recorder::load`
-  records::layout layout;        ///< of all this
-  storage_write useless;         ///< removes damaged records, and the parts of a checkpoint that did not end
+  std::size_t damaged = 0;      ///< the number of damaged records; if it is not 0, `vector` is empty
+  std::uint64_t missing = 0;    ///< the number of objects that are gone or lack a part
+  bool unknown = false;         ///< true if nobody knows how many records are damaged
+  std::optional<bool> dropped;  ///< see `recorder::drop`; only clients after version 0.4 save it
+  std::optional<records::completeness> completeness;  ///< as noted, or as the damage has left it
+  bool was_erased_copy = false;                       ///< see `recorder::load`
+  records::layout layout;                             ///< of all this
+  storage_write useless;  ///< removes damaged records, and the parts of a checkpoint that did not end
 };
 
 /// Reads all records, and changes none.
 content read(storage& from);
+/// The same for a function like `storage::load`.
+content read(const std::function<void(const storage::reader&)>& load);
 
 }  // namespace records
 

@@ -71,6 +71,7 @@ class ticket_pool {
 
   /// Drops all tickets.
   void clear() { own_.reset(), spares_.clear(); }
+  void drop_spares() { spares_.clear(); }
 
  private:
   const needs with_;

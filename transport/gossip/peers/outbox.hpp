@@ -36,9 +36,9 @@ class outbox {
     body.check = checksum(wire::encode(body));
     send(endpoint, body);
   }
-  /// Queues a hello, with the abilities of an engine.
+  /// Queues a hello, with the abilities and the standing of this engine.
   void send(const std::string& endpoint, hello body) {
-    body.abilities |= hello::of_engine;
+    body.abilities |= hello::of_engine | standing_;
     send(endpoint, hello::id, wire::encode(body));
   }
   /// Queues the answer to a hello.
@@ -51,6 +51,8 @@ class outbox {
 
   /// Changes the sender of all later frames.
   void set_sender(replica_id sender) { sender_ = sender; }
+  /// Changes the `standing::bits` in all later hellos.
+  void set_standing(std::uint64_t bits) { standing_ = bits; }
 
   /// Removes and returns the oldest frame. Returns nothing if the queue is empty.
   std::optional<outgoing> poll();
@@ -59,6 +61,7 @@ class outbox {
   const options& options_;
   std::uint32_t cluster_;
   replica_id sender_;
+  std::uint64_t standing_ = 0;
   counters& stats_;
   std::deque<outgoing> frames_;
 };

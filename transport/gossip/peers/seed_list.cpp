@@ -32,6 +32,7 @@ void seed_list::set(const std::string& seed, std::vector<std::string> endpoints,
     with_.peers.remove_seed(each);
   }
   known.endpoints = std::move(endpoints);
+  for (const std::string& each : known.endpoints) note_answer(each);  // it may have been a peer before
 }
 
 // Leaves the endpoints to contact, in ascending order. If each of a thousand nodes contacted all addresses
@@ -65,14 +66,40 @@ void seed_list::reached(const std::string& endpoint, replica_id who, instant now
   if (remote == nullptr || !seeds_at_.contains(endpoint)) return;
   aliases_[endpoint] = who;
   with_.peers.on_reached(*remote, now);
+  note_answer(endpoint);
+}
+
+void seed_list::note_answer(const std::string& endpoint) {
+  const peer* const node = node_at(endpoint);
+  const auto [first, last] = seeds_at_.equal_range(endpoint);
+  if (node == nullptr || first == last) return;
+  // Until then, this node does not know whether it may vote.
+  const std::optional<standing> said = with_.standings.of(*node);
+  if (!said) return;
+  for (auto use = first; use != last; ++use) {
+    if (use->second.starts_with(sibling_seed)) continue;
+    answered_ = true;
+    entry& seed = seeds_.at(use->second);
+    seed.disks.erase(endpoint);
+    if (seed.disks.size() < 2 && said->has_disk) seed.disks.insert(endpoint);
+    seed.leads_to_disk = said->seed_has_disk && use->second != lan_seed;
+  }
+  // A search of the local networks also finds the one laptop with a folder, which must not get the only vote.
+  has_disk_ = std::ranges::any_of(
+      seeds_, [](const auto& each) { return each.second.disks.size() > (each.first == lan_seed ? 1U : 0U); });
+  leads_to_disk_ =
+      has_disk_ || std::ranges::any_of(seeds_, [](const auto& each) { return each.second.leads_to_disk; });
 }
 
 void seed_list::on_hello(replica_id who, const std::string& announced, instant now) {
   aliases_.erase(announced);
   greeted_ = true;
+  note_answer(announced);
   for (const auto& [endpoint, there] : aliases_) {
     peer* const remote = there == who ? with_.peers.at(endpoint) : nullptr;
-    if (remote != nullptr) with_.peers.on_reached(*remote, now);
+    if (remote == nullptr) continue;
+    with_.peers.on_reached(*remote, now);
+    note_answer(endpoint);
   }
 }
 
@@ -95,18 +122,72 @@ const peer* seed_list::other_at(const std::string& endpoint) const {
 }
 
 bool seed_list::empty() const {
-  return !role_rules(with_.options).relies_on_server && (seeds_.empty() || (!greeted_ && !unanswered()));
+  return !role_rules(with_.options).relies_on_server && (seeds_.empty() || (!greeted_ && !has_others()));
 }
 
-bool seed_list::unanswered() const {
+// Null unless another node is known to be there.
+const peer* seed_list::node_at(const std::string& endpoint) const {
+  if (const auto alias = aliases_.find(endpoint); alias != aliases_.end())
+    return with_.peers.find(alias->second);
+  const peer* const remote = with_.peers.at(endpoint);
+  return remote != nullptr && remote->id != replica_id{} ? remote : nullptr;
+}
+
+bool seed_list::has_others() const {
   // A host name without endpoints may be this node's own. A search of the local networks is always for
   // others.
   const auto unresolved = [](const auto& each) {
     return !each.second.failure.empty() || each.first == lan_seed;
   };
-  const auto other = [this](const auto& each) { return other_at(each.first) != nullptr; };
-  return !greeted_ &&
-         (resolving_ || std::ranges::any_of(seeds_, unresolved) || std::ranges::any_of(seeds_at_, other));
+  const auto other = [this](const auto& each) {
+    return !each.second.starts_with(sibling_seed) && other_at(each.first) != nullptr;
+  };
+  return resolving_ || std::ranges::any_of(seeds_, unresolved) || std::ranges::any_of(seeds_at_, other);
+}
+
+std::set<replica_id> seed_list::nodes() const {
+  std::set<replica_id> found;
+  for (const auto& [endpoint, seed] : seeds_at_) {
+    if (const peer* const node = node_at(endpoint); node != nullptr && !seed.starts_with(sibling_seed))
+      found.insert(node->id);
+  }
+  return found;
+}
+
+seed_census seed_list::census(instant now) const {
+  seed_census found{.pending = resolving_, .peers = nodes()};
+  for (const auto& [name, each] : seeds_) {
+    if (!name.starts_with(sibling_seed)) count(each, found, now);
+  }
+  return found;
+}
+
+void seed_list::count(const entry& seed, seed_census& into, instant now) const {
+  // While a secret is being changed, an address has one endpoint for each key.
+  const auto address_of = [](std::string_view endpoint) {
+    constexpr std::string_view scheme = "tcp://";
+    return endpoint.starts_with(scheme) ? endpoint.substr(0, endpoint.find('/', scheme.size())) : endpoint;
+  };
+  std::set<std::string_view> answering, silent;
+  bool listed = !seed.failure.empty();
+  for (const std::string& each : seed.endpoints) {
+    const peer* const dialled = other_at(each);
+    if (dialled == nullptr) continue;
+    listed = true;
+    const peer* const node = node_at(each);
+    const bool is_silent =
+        node != nullptr ? with_.standings.is_silent(*node, now) : dialled->unanswered >= silent_after;
+    if (node != nullptr && !node->closed && !is_silent && with_.standings.of(*node)) {
+      answering.insert(address_of(each));
+    } else if (dialled->failure.empty() && !is_silent) {
+      into.pending = true;
+    } else if (dialled->failure != no_listener) {
+      silent.insert(address_of(each));
+    }
+  }
+  into.listed += listed ? 1 : 0;
+  into.answered += answering.empty() ? 0 : 1;
+  into.silent |= !std::ranges::includes(answering, silent);
 }
 
 bool seed_list::may_answer(bool patient) const {
@@ -122,6 +203,7 @@ bool seed_list::may_answer(bool patient) const {
 
 // Empty unless the seed is silent.
 std::string seed_list::trouble(const std::string& seed, const entry& known) const {
+  if (seed.starts_with(sibling_seed)) return {};
   std::string tried = known.failure;
   for (const std::string& each : known.endpoints) {
     const peer* const remote = other_at(each);

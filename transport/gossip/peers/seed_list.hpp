@@ -3,8 +3,8 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -13,12 +13,20 @@
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/peers/seed_names.hpp"
+#include "transport/gossip/peers/standings.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 
-/// The seed that stands for the nodes on the local networks.
-inline constexpr std::string_view lan_seed = "lan";
+/// Which seeds answer at the moment. Siblings and this node itself do not count.
+struct seed_census {
+  std::size_t listed = 0;
+  std::size_t answered = 0;      ///< at some endpoint
+  bool pending = false;          ///< some endpoint is likely to answer soon
+  bool silent = false;           ///< a node may run at some endpoint that does not answer
+  std::set<replica_id> peers{};  ///< at their endpoints
+};
 
 /// The seeds as the program has named them, and the endpoints that each one stands for.
 ///
@@ -34,6 +42,7 @@ class seed_list {
     event_list& events;
     const gossip::identity& identity;
     peer_table& peers;
+    const gossip::standings& standings;
   };
 
   static constexpr unsigned silent_after = 6;   ///< unanswered hellos: about three seconds
@@ -56,16 +65,26 @@ class seed_list {
   /// Reports the seeds that are silent, now that this peer has left `silent_after` hellos unanswered.
   void on_silent(const peer& remote, instant now);
 
-  /// See `engine::resolving_seeds`.
-  void set_resolving(bool resolving) { resolving_ = resolving; }
+  /// See `engine::resolving_seeds`. Returns true for a change.
+  bool set_resolving(bool resolving) { return std::exchange(resolving_, resolving) != resolving; }
   /// True if the program has named no seed, or only this node itself.
   bool empty() const;
   /// True if the program has named no seed at all.
   bool none() const { return seeds_.empty() && !resolving_ && !role_rules(with_.options).relies_on_server; }
   /// True once any peer has said hello.
   bool greeted() const { return greeted_; }
-  /// True if a seed stands for another node, and no node has ever said hello.
-  bool unanswered() const;
+  /// True if a seed stands for another node, and no seed has ever said hello.
+  bool unanswered() const { return !answered_ && has_others(); }
+  /// True if a seed stands for another node.
+  bool has_others() const;
+  /// The peers at the endpoints of the seeds that the program has named.
+  std::set<replica_id> nodes() const;
+  /// True if a seed had a disk at its last hello.
+  bool has_disk() const { return has_disk_; }
+  /// Also true if a seed of that seed had one. Longer chains could be circles, which would outlast the disk.
+  bool leads_to_disk() const { return leads_to_disk_; }
+  /// O(endpoints).
+  seed_census census(instant now) const;
   /// True if a seed that has not answered is likely to: within a second, or if `patient`, at all.
   bool may_answer(bool patient = false) const;
   /// The silent seeds, each with what was tried and what to check.
@@ -74,18 +93,25 @@ class seed_list {
  private:
   struct entry {
     std::vector<std::string> endpoints;
-    std::string failure;     // why there are no endpoints
-    instant next_report{0};  // for a seed with several endpoints
+    std::string failure;          // why there are no endpoints
+    instant next_report{0};       // for a seed with several endpoints
+    std::set<std::string> disks;  // up to two endpoints, which may be gone for now; see `has_disk`
+    bool leads_to_disk = false;
   };
 
   const peer* other_at(const std::string& endpoint) const;
+  const peer* node_at(const std::string& endpoint) const;
+  void note_answer(const std::string& endpoint);
+  void count(const entry& seed, seed_census& into, instant now) const;
   void choose(const entry& seed, std::vector<std::string>& endpoints) const;
   std::string trouble(const std::string& seed, const entry& known) const;
   void report(const std::string& seed, replica_id who, const std::string& why) const;
 
   const needs with_;
   bool resolving_ = false;
-  bool greeted_ = false;  // by any node
+  bool greeted_ = false;   // by any node
+  bool answered_ = false;  // by a seed
+  bool has_disk_ = false, leads_to_disk_ = false;
   std::map<std::string, entry> seeds_;
   std::multimap<std::string, std::string> seeds_at_;  // by their endpoints
   std::map<std::string, replica_id> aliases_;         // endpoints whose node announces another one

@@ -8,7 +8,7 @@ namespace hearsay::gossip {
 /// What an engine does differently in each role, and why. The parts ask for a rule, and never for the role.
 class role_rules {
   // A node of a cluster is none of these. The rules are computed from them, so they come first.
-  bool server_, client_, reader_, mirror_;
+  bool server_, client_, reader_, mirror_, stores_;
   bool in_space_ = server_ || client_;
 
  public:
@@ -16,7 +16,8 @@ class role_rules {
       : server_(of.role == role::server),
         client_(of.is_client()),
         reader_(of.role == role::reader),
-        mirror_(of.mirror) {}
+        mirror_(of.mirror),
+        stores_(of.storage != nullptr) {}
 
   /// Only the transport knows the rights of a peer. So no hello, seed or list of members may add one.
   bool has_only_attached_peers = in_space_;
@@ -62,6 +63,8 @@ class role_rules {
   bool confirms_what_it_shows = mirror_;
   /// The program of a mirror waits for the data before it opens an object.
   bool opens_after_catching_up = mirror_;
+  /// The seeds of the program are those of its keeper. Only the copy for an export takes whatever that has.
+  bool catches_up_after_keeper = mirror_ && !stores_;
 };
 
 }  // namespace hearsay::gossip

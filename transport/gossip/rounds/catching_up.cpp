@@ -2,87 +2,178 @@
 #include "transport/gossip/rounds/catching_up.hpp"
 
 #include <algorithm>
-#include <map>
+#include <utility>
 
 namespace hearsay::gossip {
 namespace {
 
-std::uint64_t sum_of_folds(std::span<const version_vector::entry> vector) {
-  std::uint64_t sum = 0;
-  for (const auto& [origin, sequence] : vector)
-    sum += sequence == version_vector::fold_sequence ? origin.value : 0;
-  return sum;
-}
-
-// How many batches of an origin a reader sees. `locked` has the first ones that wait for the lock of an
-// object.
-std::uint64_t visible(const origins& all, const std::map<replica_id, std::uint64_t>& locked,
-                      replica_id origin) {
-  const auto waiting = locked.find(origin);
-  return waiting == locked.end() ? all.reached(origin) : std::min(all.reached(origin), waiting->second - 1);
+// See `source_facts::other::child`.
+bool is_child(const peer& remote, const standing& said) {
+  return !said.has_disk && remote.endpoint.starts_with("out:");
 }
 
 }  // namespace
 
-// If the first peer is gone, some of its batches may be nowhere. The next peer then takes its place.
-bool catching_up::needs_vector(instant now) const {
-  if (done_) return false;
-  const peer* const first = with_.peers.find(first_peer_);
-  return first == nullptr || first->closed || now - first->last_heard > with_.options.hello_after;
+void catching_up::on_attached(const peer& remote, instant now) {
+  if (role_rules(with_.options).starts_caught_up) with_.partners.on_attached(remote, now);
+  sources_.erase(remote.id);
+  tick(now);
 }
 
-const peer* catching_up::has_new_goal() const {
-  const std::uint64_t own = done_ ? 0 : sum_of_folds(with_.origins.offered());
-  return own != 0 && own != folds_ ? with_.peers.find(first_peer_) : nullptr;
+void catching_up::on_hello(const peer& from, const hello& body, instant now) {
+  const bool changed = with_.standings.on_hello(from, body, now);
+  if (role_rules(with_.options).starts_caught_up) return with_.partners.on_hello(from, changed, now);
+  if (const auto said = with_.standings.of(from)) met_abstainer_ |= said->abstains && !is_child(from, *said);
+  if (!changed || vouches_) return;
+  if (const auto found = sources_.find(from.id); found != sources_.end())
+    found->second = {.reached_once = found->second.reached_once};
+  pause_ = with_.options.hello_min;
+  next_ = std::min(next_, now + pause_);
 }
 
 void catching_up::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
-  // The first peer may have folded an entry of the goal since.
-  const std::uint64_t folds = sum_of_folds(theirs);
-  const bool folded = !done_ && from.id == first_peer_ && (theirs.empty() || (folds != 0 && folds != folds_));
-  if (!needs_vector(from.last_heard) && !folded) return;
-  folds_ = folds;
-  first_peer_ = from.id;
-  goal_.assign(theirs.begin(), theirs.end());
-  // The vector may be older than a confirmation of this mirror. What other peers have asked for is in it, or
-  // may be nowhere.
-  for (const version_vector::entry& each : promised_[from.id].entries()) {
-    const bool listed = std::ranges::count(theirs, each.origin, &version_vector::entry::origin) != 0;
-    if (listed || !folded || theirs.empty()) goal_.push_back(each);
-  }
-  check();
+  if (role_rules(with_.options).starts_caught_up) return with_.partners.on_vector(from, theirs);
+  with_.joining.on_vector(from, theirs);
+  const auto found = sources_.find(from.id);
+  if (found == sources_.end() || from.last_heard < with_.standings.overtaken_until(from.id)) return;
+  std::optional<goal>& wanted = found->second.wanted;
+  if (!wanted || wanted->is_outdated_by(theirs)) wanted.emplace(theirs);
 }
 
-std::uint64_t catching_up::show(const version_vector::entry& batches, replica_id via) {
-  if (done_) {
-    const std::uint64_t merged =
-        visible(with_.origins, with_.postponed.waiting_for_program(), batches.origin);
-    return with_.gaps.awaits_erasure() ? with_.gaps.complete_up_to(batches.origin, merged) : merged;
+source_facts catching_up::gather(instant now) const {
+  source_facts is{.seeds = with_.seeds.census(now),
+                  .once_caught_up = with_.durability.had_caught_up(),
+                  .waited = now >= started_ + seed_patience};
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    const std::optional<standing> said = with_.standings.of(each);
+    // Another tab may be just as offline.
+    if (!said || each.attached == role::sibling || each.closed || with_.standings.is_silent(each, now))
+      continue;
+    const bool named = is.seeds.peers.contains(each.id);
+    const bool first = is.seeds.listed == 0 && is.others.empty();
+    is.others.push_back({each.id, *said, named || first, is_child(each, *said)});
   }
-  const auto listed = std::ranges::find(goal_, batches.origin, &version_vector::entry::origin);
-  version_vector::entry& wanted = listed != goal_.end() ? *listed : goal_.emplace_back(batches);
-  wanted.sequence = std::max(wanted.sequence, batches.sequence);
-  promised_[via].raise(batches.origin, batches.sequence);
-  return batches.sequence;
+  return is;
 }
 
-void catching_up::check() {
-  if (done_ || first_peer_ == replica_id{}) return;
-  const auto locked = with_.postponed.waiting_for_program();
-  while (!goal_.empty() && visible(with_.origins, locked, goal_.back().origin) >= goal_.back().sequence)
-    goal_.pop_back();
-  const auto refused = [this](const auto& each) {
-    // An object may not fit until the program opens it.
-    const object_table::entry* const entry = with_.objects.find(each.first);
-    if (role_rules(with_.options).opens_after_catching_up && (entry == nullptr || !entry->state) &&
-        each.second.cause != gap_cause::early)
-      return false;
-    return !each.second.shared_by_peer &&
-           (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
-  };
-  done_ = goal_.empty() && std::ranges::none_of(with_.gaps.all(), refused);
-  if (done_) with_.late.on_caught_up();
-  if (done_) with_.written.eras_known(true), promised_.clear();
+// A space that sleeps could not say the same.
+bool catching_up::holds_back() const {
+  return !role_rules(with_.options).has_only_attached_peers &&
+         with_.postponed.waits_for_time(/*reserved=*/false);
+}
+
+void catching_up::choose(const source_facts& is) {
+  verdict_ = judge_sources(is);
+  std::erase_if(sources_,
+                [this](const auto& each) { return std::ranges::count(verdict_.peers, each.first) == 0; });
+  for (const replica_id who : verdict_.peers) {
+    if (verdict_.founds || sources_.size() < most_sources) sources_.try_emplace(who);
+  }
+  std::size_t reached = 0;
+  waits_for_time_ = false;
+  for (auto& [who, each] : sources_) {
+    const bool is_reached = each.wanted && with_.goals.reach(*each.wanted);
+    // With a slow clock, this node hides updates that the source shows.
+    const standing said = *with_.standings.of(*with_.peers.find(who));
+    const bool hides = is_reached && said.told && !said.holds_back && holds_back();
+    waits_for_time_ |= hides;
+    reached += is_reached && !hides ? 1 : 0;
+    each.reached_once |= is_reached;
+    // An earlier goal is enough for this, or two seeds would unsettle each other for ever.
+    if (verdict_.founds && !each.reached_once) verdict_.settled = false;
+  }
+  if (!verdict_.suffices || (verdict_.founds && role_rules(with_.options).catches_up_after_keeper)) return;
+  if (!with_.joining.done() || reached == 0 || (verdict_.founds && reached < sources_.size())) return;
+  done_ = true;
+  vouches_ = verdict_.vouches;
+  if (!vouches_) return;
+  sources_.clear();
+  next_ = next_vector_ = instant::max();
+  with_.durability.note_caught_up();
+}
+
+// Peers announce each change of their standing, so these questions only make up for lost frames.
+void catching_up::ask(const source_facts& is, instant now) {
+  const bool due = next_ <= now;
+  next_vector_ = instant::max();
+  for (auto& [who, each] : sources_) {
+    // Until the node has joined, its rounds bring the vector of some peer anyway.
+    if (!with_.joining.done() && !verdict_.founds) break;
+    const std::optional<goal>& wanted = each.wanted;
+    if (const instant later = with_.standings.overtaken_until(who); now < later) {
+      next_vector_ = std::min(next_vector_, later);
+    } else if (wanted ? due && !wanted->lacking.empty() && with_.goals.is_outdated(*wanted)
+                      : due || !each.asked) {
+      each.asked = true;
+      with_.rounds.ask_vector(*with_.peers.find(who), now);
+    }
+  }
+  if (due) {
+    std::set<replica_id> asked = is.seeds.peers;
+    for (const auto& [who, each] : sources_) asked.insert(who);
+    if (const peer* const other = with_.peers.latest()) asked.insert(other->id);
+    for (const auto& [endpoint, each] : with_.peers.all()) {
+      // The transport watches the connection to a server.
+      const bool watched = each.attached && sources_.contains(each.id);
+      if (!watched && each.attached != role::sibling && asked.contains(each.id))
+        with_.standings.ask(each, now);
+    }
+    pause_ = std::min(2 * pause_, is.waited ? with_.options.hello_max : standings::patience / 3);
+  }
+  if (due || next_ == instant::max()) next_ = with_.peers.known() != 0 ? now + pause_ : instant::max();
+}
+
+void catching_up::tick(instant now) {
+  with_.joining.check();
+  const bool serves = role_rules(with_.options).starts_caught_up;
+  if (serves) {
+    with_.partners.check();
+    done_ = vouches_ = !with_.partners.is_damaged();
+  } else if (!vouches_ && now < next_look_) {
+    outdated_ = true;
+  } else if (!vouches_) {
+    // A look takes time for each peer, and each peer sends frames.
+    const auto crowd = static_cast<std::int64_t>(with_.peers.all().size() / 16);
+    next_look_ = now + crowd * std::chrono::milliseconds(4);
+    outdated_ = false;
+    const source_facts is = gather(now);
+    choose(is);
+    if (!vouches_) ask(is, now);
+  }
+  const bool has_disk = with_.options.storage != nullptr;
+  // Until a seed answers, a job learns from the jobs that have started earlier whether disks vote.
+  const bool disks_vote = with_.seeds.leads_to_disk() || (met_abstainer_ && with_.seeds.unanswered());
+  with_.standings.announce({.told = true,
+                            .caught_up = vouches_,
+                            .once_caught_up = with_.durability.had_caught_up(),
+                            .settled = !vouches_ && verdict_.settled,
+                            .may_found = !vouches_ && verdict_.may_found,
+                            .has_disk = has_disk,
+                            .abstains = !has_disk && disks_vote,
+                            .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
+                            .seed_has_disk = !has_disk && with_.seeds.has_disk(),
+                            .holds_back = holds_back(),
+                            .is_member = static_cast<bool>(with_.options.members)});
+}
+
+// True if the node has all that it can get for now.
+bool catching_up::is_stuck() const {
+  return with_.joining.done() && (waits_for_time_ || (verdict_.founds && verdict_.settled));
+}
+
+bool catching_up::expects_data(const object_table& objects) const {
+  if (vouches_) return false;
+  if (!is_stuck() && (with_.seeds.greeted() || with_.seeds.may_answer())) return true;
+  // The members that a restarted node remembers may all be gone.
+  if (with_.durability.had_caught_up() || with_.seeds.empty()) return false;
+  // A node whose only other seed never starts has nobody to catch up with.
+  const auto of_program = [](const auto& each) { return !each.first.name.starts_with(reserved_names); };
+  return !verdict_.may_found || !verdict_.vouches || std::ranges::none_of(objects.all(), of_program);
+}
+
+bool catching_up::is_ready(instant now) {
+  const bool gives_up = with_.peers.known() == 0 || is_stuck();
+  return ready_ = ready_ || done_ || with_.seeds.none() || (gives_up && now >= started_ + ready_patience);
 }
 
 }  // namespace hearsay::gossip

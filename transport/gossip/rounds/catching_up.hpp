@@ -1,64 +1,92 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <chrono>
 #include <map>
+#include <optional>
 #include <span>
-#include <vector>
 
-#include <hearsay/gossip/detail/ledger/gaps.hpp>
-#include <hearsay/gossip/detail/ledger/object_table.hpp>
-#include <hearsay/gossip/detail/peers/peers.hpp>
-#include <hearsay/gossip/options.hpp>
-
-#include "transport/gossip/ledger/late_erasures.hpp"
-#include "transport/gossip/ledger/origins.hpp"
-#include "transport/gossip/ledger/own_writes.hpp"
-#include "transport/gossip/ledger/postponed_deltas.hpp"
-#include "transport/gossip/roles/rules.hpp"
+#include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/rounds/joining.hpp"
+#include "transport/gossip/rounds/partner_copies.hpp"
+#include "transport/gossip/rounds/rounds.hpp"
+#include "transport/gossip/rounds/sources.hpp"
 
 namespace hearsay::gossip {
 
-/// Knows whether this node has got everything that its first peer had. That becomes true once, and stays
-/// true.
+/// Knows whether this node has the data of its cluster, in every role, and tells its peers. `judge_sources`
+/// chooses the peers whose data it needs, and for a server, `partner_copies` does.
+///
+/// > A vector is a goal only if its peer has shown it after the hello that has made this peer a source.
 class catching_up {
  public:
   struct needs {
     const gossip::options& options;
-    const gossip::origins& origins;
-    const object_table& objects;
-    const gossip::gaps& gaps;
-    own_writes& written;
     const postponed_deltas& postponed;
+    gossip::durability& durability;
     peer_table& peers;
-    late_erasures& late;
+    gossip::standings& standings;
+    const seed_list& seeds;
+    const gossip::goals& goals;
+    gossip::joining& joining;
+    gossip::rounds& rounds;
+    partner_copies& partners;
   };
 
-  explicit catching_up(const needs& with) : with_(with), done_(role_rules(with.options).starts_caught_up) {
-    if (done_) with_.written.eras_known(true);
-  }
+  /// See `is_ready`.
+  static constexpr duration ready_patience = std::chrono::seconds(10);
+  /// See `source_facts::waited`.
+  static constexpr duration seed_patience = std::chrono::minutes(1);
+  /// A node keeps the goals of so many peers of which any one would be enough.
+  static constexpr std::size_t most_sources = 8;
 
+  catching_up(const needs& with, instant now) : with_(with), started_(now), pause_(with.options.hello_min) {}
+
+  /// See `engine::attach`.
+  void on_attached(const peer& remote, instant now);
+  void on_hello(const peer& from, const hello& body, instant now);
   /// Notes the entries in which the version vector of a peer may differ from this node's.
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
-  /// True if the node has to ask for a vector. A peer with the same one answers no digest.
-  bool needs_vector(instant now) const;
-  /// The first peer, if this node has to ask it for its vector again, since folds have replaced some entries.
-  const peer* has_new_goal() const;
-  /// Looks whether the node has caught up.
-  void check();
-  /// For an `options::mirror`: how many batches of this origin its program will see. The program reads
-  /// nothing before the node has caught up. Until then, these batches become part of the goal, and all of
-  /// them count. `via` is the peer that has brought the question.
-  std::uint64_t show(const version_vector::entry& batches, replica_id via);
-  /// The result of the last `check`.
+  /// Looks whether the node has caught up, and asks its peers if that is due. Call it after each frame, too.
+  void tick(instant now);
+  instant next() const { return outdated_ ? next_look_ : std::min(next_, next_vector_); }
+  /// Makes a `tick` due, because the transport has learned something about a seed.
+  void reconsider() { outdated_ = !vouches_; }
+
+  /// True if the node has caught up. Except for a server, that stays true.
   bool done() const { return done_; }
+  /// For the probe of a load balancer. Also true for a node without seeds, and for one that has found nobody
+  /// to catch up with for `ready_patience`.
+  bool is_ready(instant now);
+  /// True if an export of these objects would probably lack data of the cluster.
+  bool expects_data(const object_table& objects) const;
 
  private:
+  struct source {
+    std::optional<goal> wanted{};  // nothing until it shows a vector
+    bool reached_once = false;     // this goal or an earlier one
+    bool asked = false;            // for its vector
+  };
+
+  source_facts gather(instant now) const;
+  bool is_stuck() const;
+  bool holds_back() const;
+  void choose(const source_facts& is);
+  void ask(const source_facts& is, instant now);
+
   const needs with_;
-  replica_id first_peer_{};
-  std::vector<version_vector::entry> goal_;        // what it had, and this node still lacks
-  std::uint64_t folds_ = 0;                        // the sum of the origins of its folds
-  std::map<replica_id, version_vector> promised_;  // by `show`, for each peer; until the node has caught up
-  bool done_;
+  const instant started_;
+  source_verdict verdict_;
+  std::map<replica_id, source> sources_;  // of the peers in the verdict
+  bool done_ = false;
+  bool vouches_ = false;  // see `source_verdict`; until then, the node keeps looking for a source
+  bool ready_ = false;
+  bool met_abstainer_ = false;
+  bool waits_for_time_ = false;  // it has the data of a source, but does not show all of it
+  bool outdated_ = false;        // see `reconsider`
+  duration pause_;               // between two questions
+  instant next_ = instant::max(), next_vector_ = instant::max();
+  instant next_look_{0};
 };
 
 }  // namespace hearsay::gossip

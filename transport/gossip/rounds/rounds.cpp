@@ -199,9 +199,9 @@ void rounds::end_contact(instant now) {
   }
   silent_hash_ = contact_->hash;
   if (const peer* const silent = with_.peers.find(contact_->peer);
-      silent != nullptr && with_.catching_up.needs_vector(now))
+      silent != nullptr && with_.joining.needs_vector(now))
     ask_vector(*silent, now);
-  if (const peer* const first = with_.catching_up.has_new_goal()) ask_vector(*first, now);
+  if (const peer* const first = with_.joining.has_new_goal()) ask_vector(*first, now);
   with_.search.on_silence(contact_->fresh, now);
   contact_.reset();
   if (may_retry()) try_another();

@@ -25,9 +25,9 @@
 #include "transport/gossip/rounds/auditor.hpp"
 #include "transport/gossip/rounds/batch_requests.hpp"
 #include "transport/gossip/rounds/batch_sender.hpp"
-#include "transport/gossip/rounds/catching_up.hpp"
 #include "transport/gossip/rounds/digests.hpp"
 #include "transport/gossip/rounds/fold_gossip.hpp"
+#include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/newcomers.hpp"
 #include "transport/gossip/rounds/peer_search.hpp"
 
@@ -56,7 +56,7 @@ class rounds {
     outbox& out;
     gossip::fragments& fragments;
     gossip::comparison& comparison;
-    const gossip::catching_up& catching_up;
+    const gossip::joining& joining;
     auditor& audit;
     peer_search& search;
     gossip::digests& digests;

@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "transport/membership/votes.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -70,6 +72,9 @@ class member_report {
     add_unlisted_peers(members);
     std::ranges::stable_sort(to_.members, {}, &member_status::name);
     add_departures(members);
+    for (const std::string& name : node_.group->voters().awaited)
+      tell(problem_kind::member_dead, name,
+           "it has not returned since its shutdown, and counts in majorities");
   }
 
   /// This node blames its own clock only if most members differ from it in the same direction.
@@ -149,10 +154,12 @@ class member_report {
   void add(replica_id who, member_status row) {
     const survey::record& known = node_.survey.of(who);
     row.version = version_of(known, node_.peers.find(who));
+    const membership::member* const listed = node_.group ? node_.group->known().find(who) : nullptr;
+    const bool is_job = listed != nullptr && membership::abstains(*listed);
     row.clock_offset = known.clock_offset;
     if (known.shown) row.lag = known.lag;
     if (row.state == "alive") {
-      if (!known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
+      if (!is_job && !known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
         shared_until_ = std::max(shared_until_, known.complete_until);
       if (known.cannot_save) tell(problem_kind::member_behind, row.name, "it cannot save updates");
       if (!known.cannot_save && known.lag >= long_lag)
@@ -165,8 +172,8 @@ class member_report {
       const duration longest = row.leaf ? duration::max() : dead_for + time_to_die;
       if (known.shown) row.lag = known.lag + std::min(now_ - *known.shown, longest);
       if (!known.shown && lost != lost_.end()) row.lag = dead_for;
-      // Devices come and go, and no majority waits for them.
-      if (row.state == "dead" && !row.leaf)
+      // Devices and jobs come and go, and no majority waits for them.
+      if (row.state == "dead" && !row.leaf && !is_job)
         tell(problem_kind::member_dead, row.name, fmt::format("it does not answer at {}", row.endpoint));
     }
     to_.members.push_back(std::move(row));
@@ -182,7 +189,7 @@ class member_report {
 }  // namespace
 
 engine_status status_of(const reported_parts& node, const membership::members& members, instant now) {
-  engine_status all{.ready = node.survey.is_ready(now)};
+  engine_status all{.ready = node.catching_up.is_ready(now)};
   for (diagnosis& each : health_of(node, members, now)) {
     // Nobody can mend these but by correcting the clock, which is a problem of its own until then.
     if (each.kind != problem_kind::updates_set_aside || each.name != node.members_name)

@@ -25,6 +25,7 @@ struct reported_parts {
   const clock_watch& clocks;
   const limit_watch& limits;
   gossip::survey& survey;
+  gossip::catching_up& catching_up;
   usage_meter& usage;
 };
 

@@ -78,7 +78,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   hello answer{.endpoint = with_.options.endpoint, .answer = true};
   const std::uint64_t wall = with_.identity.wall();
   if (!body.answer && (body.abilities & hello::asks_status) != 0) {
-    answer.abilities = (is_ready(now) ? hello::is_ready : 0) |
+    answer.abilities = (with_.catching_up.is_ready(now) ? hello::is_ready : 0) |
                        (with_.durability.failure().empty() ? 0 : hello::cannot_save) |
                        (with_.gaps.all().empty() ? 0 : hello::is_incomplete);
     answer.asked_at = body.asked_at;
@@ -91,13 +91,12 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   record& known = found->second;
   if (known.awaited) known.trip = std::min<duration>(now - *known.awaited, latest_answer);
   if (body.release == 0) {
-    // An earlier version says nothing about itself. It counts as ready, as it did before.
-    if (known.release == 0) known.awaited.reset(), known.ready = from.answers_inquiries == false;
+    // An earlier version says nothing about itself.
+    if (known.release == 0 && !standing::in(body.abilities).told) known.awaited.reset();
     return answer;
   }
   known.awaited.reset();
   known.release = body.release;
-  known.ready = (body.abilities & hello::is_ready) != 0;
   known.cannot_save = (body.abilities & hello::cannot_save) != 0;
   known.incomplete = (body.abilities & hello::is_incomplete) != 0;
   // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
@@ -130,26 +129,6 @@ void survey::on_vector(const peer& from, std::span<const version_vector::entry> 
   known.shown = now;
   known.lag = now - oldest;
   if (!beyond_log) known.complete_until = std::min(oldest, with_.own.first_unconfirmed());
-  if (known.ready && !has_reached_goal_) follow_ready_peer(from, theirs);
-}
-
-// A peer that is being written to is always a little ahead. So its previous vector is the goal, too.
-void survey::follow_ready_peer(const peer& from, std::span<const version_vector::entry> theirs) {
-  if (from.id != ready_peer_ && with_.peers.find(ready_peer_) != nullptr) return;
-  const auto here = [this](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; };
-  has_reached_goal_ =
-      std::ranges::all_of(theirs, here) || (from.id == ready_peer_ && std::ranges::all_of(goal_, here));
-  ready_peer_ = from.id;
-  goal_.assign(theirs.begin(), theirs.end());
-}
-
-bool survey::is_ready(instant now) {
-  if (ready_ || with_.seeds.none()) return ready_ = true;
-  // The first nodes of a cluster find no peer that is ready.
-  const bool waited = now >= started_ + seed_patience;
-  if (waited && with_.peers.known() == 0) return ready_ = true;
-  const bool follows = with_.peers.find(ready_peer_) != nullptr;
-  return ready_ = with_.catching_up.done() && (has_reached_goal_ || (waited && !follows));
 }
 
 }  // namespace hearsay::gossip

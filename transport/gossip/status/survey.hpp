@@ -12,7 +12,6 @@
 #include <hearsay/gossip/status.hpp>
 
 #include "transport/gossip/delivery/group.hpp"
-#include "transport/gossip/peers/seed_list.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
 
 namespace hearsay::gossip {
@@ -36,15 +35,12 @@ class survey {
     const gossip::durability& durability;
     peer_table& peers;
     outbox& out;
-    const seed_list& seeds;
-    const gossip::catching_up& catching_up;
+    gossip::catching_up& catching_up;
     gossip::rounds& rounds;
     const std::unique_ptr<gossip::group>& group;
   };
 
   static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
-  /// For this time after its start, a node waits for a seed that is ready.
-  static constexpr duration seed_patience = std::chrono::seconds(10);
 
   /// What this node knows of a peer.
   struct record {
@@ -57,12 +53,11 @@ class survey {
     duration trip{0};                         ///< the time that its last answer has taken
     std::uint32_t release = 0;                ///< see `hello`
     std::optional<duration> clock_offset{};   ///< see `member_status`
-    bool ready = false;                       ///< see `is_ready`
     bool cannot_save = false;                 ///< see `hello`; its vector then shows more than it keeps
     bool incomplete = false;                  ///< likewise
   };
 
-  survey(const needs& with, instant now) : with_(with), started_(now) {}
+  explicit survey(const needs& with) : with_(with) {}
 
   /// Asks the peers that were asked longest ago.
   void ask(instant now);
@@ -77,21 +72,13 @@ class survey {
 
   /// Returns what is known of a peer, or an empty record.
   const record& of(replica_id who) const;
-  /// Whether this node has the data of its cluster. That becomes true once, and stays true.
-  bool is_ready(instant now);
 
  private:
   record& record_for(replica_id who);
-  void follow_ready_peer(const peer& from, std::span<const version_vector::entry> theirs);
 
   const needs with_;
-  const instant started_;
   std::map<replica_id, record> records_;
   std::vector<replica_id> last_asked_;
-  bool ready_ = false;
-  bool has_reached_goal_ = false;
-  replica_id ready_peer_{};                  // the first peer that was ready
-  std::vector<version_vector::entry> goal_;  // what it has shown last
 };
 
 }  // namespace hearsay::gossip

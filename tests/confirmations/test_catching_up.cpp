@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// With which peers a node catches up.
+#include "tests/confirmations/members.hpp"
+#include "transport/gossip/peers/seed_names.hpp"
+
+namespace confirmation_scenes::sources {
+
+/// Three places for seeds, and one for a job. No node runs yet.
+struct seeded : members {
+  static constexpr std::size_t job = 3;
+
+  seeded() : members(0) {
+    options.seeds.push_back(name(2));
+    for (std::size_t i = 0; i <= job; ++i) {
+      add(gossip::options());
+      crash(i);
+    }
+  }
+  void start_all() {
+    for (std::size_t i = 0; i < job; ++i) restart(i, options);
+    for (std::size_t i = 0; i < job; ++i) REQUIRE(catches_up(i, 1s));
+    write(0, confirmation_scenes::set, 0);
+    REQUIRE(sync(0, 3));
+    run_for(1s);
+  }
+  void start_job(std::vector<std::string> seeds) {
+    gossip::options own = options;
+    own.seeds = std::move(seeds);
+    restart_without_disk(job, own);
+  }
+  /// Does what a transport does if nobody listens at a seed.
+  void refuse_connections() {
+    for (std::size_t from = 0; from < size(); ++from) {
+      for (std::size_t to = 0; alive(from) && to < job; ++to) {
+        if (!alive(to)) (*this)[from].unreachable(name(to), std::string(gossip::no_listener));
+      }
+    }
+  }
+  bool catches_up(std::size_t i, gossip::duration most) {
+    return run_until(now() + most, [&] { return (*this)[i].caught_up(); });
+  }
+};
+
+TEST_CASE("an empty node that misses most seeds gets ready, but nobody catches up with it") {
+  seeded all;
+  all.start_all();
+  all.crash(0);
+  all.crash(1);
+  all.restart(2, all.options);
+  all.run_for(1s);
+  if (GENERATE(false, true)) all.restart_with_data(2, all.options);
+  all.start_job(all.options.seeds);
+  if (GENERATE(false, true)) all.refuse_connections();
+  CHECK_FALSE(all.catches_up(seeded::job, 5min));
+  CHECK_FALSE(all[2].caught_up());
+  CHECK(all[2].status(all.now()).ready);
+  all.restart_with_data(0, all.options);  // the other one stays away
+  REQUIRE(all.catches_up(seeded::job, 1min));
+  CHECK(all.read(seeded::job, set) == token_set{0});
+}
+
+TEST_CASE("a job waits while its only seed copies the data") {
+  seeded all;
+  all.start_all();
+  for (std::size_t i = 0; i < 2; ++i) all.set(i, 2, {.latency_min = 200ms, .latency_max = 200ms});
+  if (GENERATE(false, true)) {
+    for (std::size_t i = 0; i < 2; ++i) all.restart_with_data(i, all.options);
+  }
+  all.restart(2, all.options);
+  all.start_job({seeded::name(2)});
+  REQUIRE(all.catches_up(seeded::job, 10s));
+  CHECK(all.read(seeded::job, set) == token_set{0});
+}
+
+TEST_CASE("a job whose only seed is cut off does not make that seed catch up") {
+  seeded all;
+  all.restart(2, all.options);
+  all.start_job({seeded::name(2)});
+  CHECK(all.catches_up(seeded::job, 10s));
+  CHECK_FALSE(all.catches_up(2, 5min));
+}
+
+TEST_CASE("a restarted cluster catches up with what only one disk has") {
+  seeded all;
+  all.start_all();
+  all.cut({2});
+  all.write(2, set, 1);
+  REQUIRE(all.sync(2, 1));
+  for (std::size_t i = 0; i < 3; ++i) all.restart_with_data(i, all.options);
+  all.heal();
+  for (std::size_t i = 0; i < 2; ++i) all.set(2, i, {.latency_min = 200ms, .latency_max = 200ms});
+  REQUIRE(all.catches_up(0, 10s));
+  CHECK(all.read(0, set) == token_set{0, 1});
+}
+
+TEST_CASE("a new cluster works although one of its seeds never starts") {
+  seeded all;
+  for (std::size_t i = 0; i < 2; ++i) all.restart(i, all.options);
+  all.write(1, set, 0);
+  CHECK(all.sync(1, gossip::copy_count::majority));
+  if (GENERATE(false, true)) {
+    all.refuse_connections();
+  } else {
+    CHECK_FALSE(all.catches_up(0, 59s));  // it may be behind a partition
+  }
+  REQUIRE(all.catches_up(0, 3s));
+  all.start_job(all.options.seeds);
+  REQUIRE(all.catches_up(seeded::job, 500ms));
+  CHECK(all.read(seeded::job, set) == token_set{0});
+}
+
+TEST_CASE("a node has not caught up while its slow clock hides updates") {
+  seeded all;
+  all.start_all();
+  all.write(0, map, 1);
+  REQUIRE(all.sync(0, 3));
+  all.clock_of(seeded::job).offset = -300'000;
+  all.start_job(all.options.seeds);
+  all.read(seeded::job, map);
+  REQUIRE(all.catches_up(seeded::job, 5min));
+  CHECK(all.read(seeded::job, map) == token_set{1});
+}
+
+TEST_CASE("a node catches up with more possible sources than it follows") {
+  members all(12);
+  all.write(0, set, 0);
+  REQUIRE(all.sync(0, 12));
+  for (std::size_t i = 2; i < 12; ++i) all.options.seeds.push_back(members::name(i));
+  all.add(all.options);
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return all[12].caught_up(); }));
+  CHECK(all.read(12, set) == token_set{0});
+}
+
+}  // namespace confirmation_scenes::sources

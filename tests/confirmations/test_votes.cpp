@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Which members count in a majority, and for `leave`.
+#include "tests/confirmations/members.hpp"
+
+namespace confirmation_scenes::votes {
+
+struct with_jobs : members {
+  using members::members;
+
+  std::size_t add_job() {
+    add(gossip::options());
+    restart_without_disk(size() - 1, options);
+    run_for(1s);
+    return size() - 1;
+  }
+  void terminate(std::size_t i) {
+    (*this)[i].leave_for_now(now());
+    REQUIRE(leave(i));
+    run_for(1s);
+  }
+  std::size_t missed_by(std::size_t i) {
+    return (*this)[i].status(now()).problem_counts.at(
+        static_cast<std::size_t>(gossip::problem_kind::member_dead));
+  }
+  bool has_majority(std::size_t i) { return sync(i, gossip::copy_count::majority); }
+  std::size_t voters(std::size_t i) { return (*this)[i].sync(gossip::copy_count::majority, now())->voters; }
+};
+
+TEST_CASE("jobs are no heirs of each other while all disks are down") {
+  with_jobs all(2);
+  const std::size_t first = all.add_job(), second = all.add_job();
+  all.terminate(0);
+  all.terminate(1);
+  all.write(first, set, 0);
+  CHECK(all.sync(first, 2));
+  CHECK_FALSE(all.has_majority(first));
+  CHECK_FALSE(all.leave(first));
+  all.write(second, set, 1);
+  all.run_for(1min);
+  CHECK_FALSE(all.leave(second));
+}
+
+TEST_CASE("a job that meets only an earlier job is no majority") {
+  with_jobs all(2);
+  const std::size_t early = all.add_job();
+  all.terminate(0);
+  all.terminate(1);
+  const std::size_t late = all.add_job();
+  all[late].set_seed("sibling:early", {members::name(early)}, all.now());
+  all.write(late, set, 0);
+  CHECK_FALSE(all.has_majority(late));
+  CHECK_FALSE(all.leave(late));
+}
+
+TEST_CASE("members vote again when their seed has given up its disk") {
+  with_jobs all(1);
+  all.options.seeds.push_back(members::name(2));
+  all.add_job();
+  all.add_job();
+  REQUIRE(all.voters(1) == 1);
+  all.restart_without_disk(0, all.options);
+  all.run_for(5s);
+  for (std::size_t i = 0; i < 3; ++i) {
+    all.restart_without_disk(i, all.options);
+    all.run_for(5s);
+  }
+  CHECK(all.voters(1) == 3);
+}
+
+TEST_CASE("a node whose slow clock hides all members relies on its seeds") {
+  with_jobs all(3);
+  all.add(gossip::options());
+  all.clock_of(3).offset = -3'600'000;
+  GENERATE(false, true) ? all.restart(3, all.options) : all.restart_without_disk(3, all.options);
+  all.run_for(1s);
+  REQUIRE(all[3].members().size() == 1);
+  const bool reaches = GENERATE(false, true);
+  if (!reaches) all.cut({3});
+  all.write(3, set, 0);
+  CHECK(all.has_majority(3) == reaches);
+  CHECK(all.leave(3) == reaches);
+}
+
+TEST_CASE("the status takes a job neither for a copy nor, when it has died, for a problem") {
+  with_jobs all(1);
+  const std::size_t job = all.add_job();
+  all.write(0, set, 0);
+  all.run_for(5s);
+  all[0].begin_survey(all.now());
+  all.run_for(250ms);
+  CHECK(all[0].status(all.now()).objects_only_here == 1);
+  all.crash(job);
+  all.run_for(1min);
+  CHECK(all.missed_by(0) == 0);
+}
+
+TEST_CASE("the only voter waits a while for the copy of a job") {
+  with_jobs all(0);
+  all.options.seeds.pop_back();
+  all.add(all.options);
+  const std::size_t job = all.add_job();
+  const bool answers = GENERATE(false, true);
+  if (!answers) all.pause(job);
+  all.write(0, set, 0);
+  const auto count = all[0].sync(gossip::copy_count::majority, all.now());
+  REQUIRE(all.run_until(all.now() + 2100ms, [&] { return count->enough; }));
+  CHECK(count->others.size() == (answers ? 1 : 0));
+}
+
+TEST_CASE("a seed whose full disk holds its announcement back still keeps a node from a majority alone") {
+  with_jobs all(1);
+  all.add(gossip::options());
+  all.disk_of(1).filled = all.disk_of(1).stuck = true;
+  all.restart_with_data(1, all.options);
+  REQUIRE(all.run_until(all.now() + 5s, [&] { return all[0].caught_up(); }));
+  REQUIRE(all[0].members().size() == 1);
+  CHECK(all.voters(0) == 2);
+}
+
+TEST_CASE("programs see neither a tag nor an event when a job abstains") {
+  with_jobs all(2);
+  all.add_job();
+  CHECK(all.voters(0) == 2);
+  for (const auto& [id, each] : all[0].members()) CHECK(each.profile.tags.empty());
+  CHECK(std::ranges::count(all[0].take_events(), gossip::event_kind::member_changed, &gossip::event::kind) ==
+        0);
+}
+
+TEST_CASE("one laptop with a folder is not the only voter among nodes without disks") {
+  with_jobs all(0);
+  const bool searches = GENERATE(false, true);
+  for (int i = 0; i < 3; ++i) all.add_job();
+  all.add(all.options);
+  for (std::size_t i = 0; searches && i < 3; ++i) all[i].set_seed("lan", {members::name(3)}, all.now());
+  all.run_for(5s);
+  CHECK(all.voters(0) == 4);
+  all.crash(3);
+  CHECK(all.has_majority(0));
+}
+
+TEST_CASE("a member that has left for now counts only after a restart") {
+  with_jobs all(3);
+  all.terminate(2);
+  all.terminate(1);
+  CHECK(all.has_majority(0));
+  all.restart_with_data(0, all.options);
+  CHECK_FALSE(all.has_majority(0));
+  CHECK(all.missed_by(0) == 2);
+  SECTION("so the restarted one is not the last member") {
+    all.add_job();
+    all.write(0, set, 0);
+    all.run_for(10s);
+    CHECK_FALSE(all.leave(0));
+  }
+  SECTION("until it returns") {
+    all.restart_with_data(1, all.options);
+    CHECK(all.has_majority(0));
+  }
+  SECTION("until it is forgotten") {
+    for (std::size_t i = 1; i < 3; ++i) all[0].forget(members::name(i), all.now());
+    CHECK(all.has_majority(0));
+  }
+  SECTION("until the time ends") {
+    all.add_job();
+    all.run_for(20min);
+    CHECK(all.voters(0) == 1);
+  }
+  SECTION("however many jobs come and go") {
+    for (int i = 0; i < 100; ++i) REQUIRE(all.leave(all.add_job()));
+    REQUIRE(all[0].known_members().all().size() < 100);
+    CHECK(all.voters(0) == 3);
+  }
+}
+
+TEST_CASE("a member that has left for good counts nowhere") {
+  with_jobs all(3);
+  REQUIRE(all.leave(2));
+  REQUIRE(all.leave(1));
+  all.restart_with_data(0, all.options);
+  CHECK(all.has_majority(0));
+}
+
+TEST_CASE("a job gets the larger majority of members that have restarted") {
+  with_jobs all(5);
+  all.terminate(4);
+  all.terminate(3);
+  for (std::size_t i = 0; i < 3; ++i) all.restart_with_data(i, all.options);
+  const std::size_t job = all.add_job();
+  all.write(job, set, 0);
+  CHECK(all.has_majority(job));
+  all.crash(2);
+  all.write(job, set, 1);
+  CHECK_FALSE(all.has_majority(job));
+}
+
+}  // namespace confirmation_scenes::votes

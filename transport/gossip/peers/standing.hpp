@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <array>
+#include <cstdint>
+
+#include <hearsay/gossip/message.hpp>
+
+namespace hearsay::gossip {
+
+/// What a node says about its data and its disk, in each hello and each confirmation.
+struct standing {
+  bool told = false;            ///< false for a node before version 0.5, which says nothing
+  bool caught_up = false;       ///< its peers can catch up with it
+  bool once_caught_up = false;  ///< it has caught up, or an earlier process on its storage has
+  bool settled = false;         ///< it has the data of the seeds that answer, and no peer to catch up with
+  bool may_found = false;       ///< see `source_verdict`
+  bool has_disk = false;
+  bool abstains = false;  ///< it has no disk, and knows that its cluster has some
+  bool adrift = false;    ///< it has no disk, has not caught up, and none of its seeds has answered
+  bool seed_has_disk = false;
+  bool holds_back = false;  ///< updates of the program wait there for their time
+  bool is_member = false;
+
+  bool operator==(const standing&) const = default;
+
+  /// As the bits of `hello::abilities`.
+  std::uint64_t bits() const {
+    std::uint64_t all = 0;
+    for (unsigned place = hello::standing_shift; const auto each : fields())
+      all |= std::uint64_t{this->*each} << place++;
+    return all;
+  }
+
+  /// Reads these bits. An older node counts as caught up, as it always has.
+  static standing in(std::uint64_t bits) {
+    standing found;
+    for (unsigned place = hello::standing_shift; const auto each : fields())
+      found.*each = (bits >> place++ & 1) != 0;
+    return found.told ? found : standing{.caught_up = true};
+  }
+
+ private:
+  static constexpr std::array<bool standing::*, 11> fields() {
+    return {&standing::told,          &standing::caught_up,  &standing::once_caught_up, &standing::settled,
+            &standing::may_found,     &standing::has_disk,   &standing::abstains,       &standing::adrift,
+            &standing::seed_has_disk, &standing::holds_back, &standing::is_member};
+  }
+};
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/rounds/sources.hpp"
+
+#include <cassert>
+
+namespace hearsay::gossip {
+
+source_verdict judge_sources(const source_facts& is) {
+  using other = source_facts::other;
+  assert(is.seeds.answered <= is.seeds.listed);
+  const auto those = [&](const auto& fits) {
+    std::vector<replica_id> found;
+    for (const other& each : is.others) {
+      if (fits(each)) found.push_back(each.id);
+    }
+    return found;
+  };
+  // A peer that this node happens to meet may have been cut off for long, so the seeds get their time first.
+  auto sources = those([](const other& each) { return each.said.caught_up && each.seed; });
+  if (!sources.empty() || is.seeds.pending) return {sources};
+
+  // A child has its data from this node, so the two would vouch for each other.
+  sources = those([](const other& each) { return each.said.caught_up && !each.child; });
+  if (!sources.empty()) return {sources};
+
+  // A seed that never starts looks like one that is down. Most seeds of a new cluster do start, and a node
+  // that finds most of them missing has more likely lost its disk.
+  const bool has_half = 2 * (is.seeds.answered + 1) >= is.seeds.listed + 1;
+  const bool has_all = is.seeds.answered == is.seeds.listed && !is.seeds.silent;
+  source_verdict verdict{.settled = true,
+                         .may_found = is.once_caught_up || (has_half && (!is.seeds.silent || is.waited))};
+  // A seed that is gone must not block a restarted cluster for ever.
+  if (!has_all)
+    verdict.peers = those([](const other& each) { return each.said.once_caught_up && each.said.settled; });
+  if (!verdict.peers.empty()) {
+    // Two such nodes must not wait for each other.
+    verdict.settled = is.once_caught_up;
+    return verdict;
+  }
+
+  verdict.founds = true;
+  verdict.peers = those([](const other& each) { return each.seed; });
+  verdict.vouches = those([](const other& each) { return each.seed && !each.said.may_found; }).empty();
+  // A seed that is not settled is about to have more.
+  verdict.suffices = those([](const other& each) { return each.seed && !each.said.settled; }).empty() &&
+                     (has_all || (has_half && verdict.vouches));
+  return verdict;
+}
+
+}  // namespace hearsay::gossip

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// From which peers a node can catch up. This function has no side effects: `catching_up` gathers the facts,
+// and waits for the data. docs/internals/confirmations.md has the rules.
+#pragma once
+
+#include <vector>
+
+#include "transport/gossip/peers/seed_list.hpp"
+#include "transport/gossip/peers/standing.hpp"
+
+namespace hearsay::gossip {
+
+struct source_facts {
+  /// A peer that answers.
+  struct other {
+    replica_id id;
+    standing said{};
+    bool seed = false;   ///< in a node without seeds, one peer takes their place
+    bool child = false;  ///< it has neither a disk nor an address, like a worker or a mirror of this node
+  };
+  seed_census seeds{};
+  std::vector<other> others{};
+  bool once_caught_up = false;  ///< see `standing`
+  bool waited = false;          ///< this node has given its silent seeds enough time
+};
+
+struct source_verdict {
+  std::vector<replica_id> peers{};  ///< whose data this node needs
+  bool founds = false;              ///< it needs the data of all of them, and not just of one
+  bool suffices = true;             ///< it has then caught up
+  bool vouches = true;              ///< others can catch up with it afterwards
+  bool settled = false;             ///< see `standing`; if it `founds`, only once it has the data
+  /// It has no reason to believe that a cluster runs without it, so its data may be the start of one.
+  bool may_found = false;
+};
+
+source_verdict judge_sources(const source_facts& is);
+
+}  // namespace hearsay::gossip
