@@ -116,7 +116,7 @@ void bridge::stop(bool within_script) {
   if (within_script) open_ = {};
   settled([](keyspace&, hearsay::replica&) {});
   worker_ = {};
-  node_.leave();
+  node_.leave_for_now();
 }
 
 void bridge::add(std::string_view key, change what) {

@@ -7,6 +7,7 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/membership/votes.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
@@ -67,6 +68,16 @@ bool has_kept(transport::runner& here, const gossip::wait_start& since) try {
 } catch (const gossip::discarded_error& error) {
   here.out().log().write(error.what());
   return false;
+}
+
+bool leave_in(const detail::process_ptr<transport::node_role>& role, transport::departure how) {
+  const auto kept = role;  // NOLINT(performance-unnecessary-copy-initialization): as in `node::stop`
+  // The caller may be within an update, so only the node's thread may flush.
+  gossip::wait_start start;
+  kept->core->run([&](gossip::engine& engine) { start = engine.start_wait(steady_now()); });
+  bool complete = true;
+  const bool left = kept->leave(how, [&] { complete = has_kept(*kept->core, start); });
+  return complete && has_kept(*kept->core, start) && left;
 }
 
 void start_wait(const detail::core_ptr& core, std::unique_ptr<transport::condition> what, time_limit timeout,
@@ -148,6 +159,7 @@ std::vector<std::pair<replica_id, membership::member>> node::known_members() con
     const auto& known = engine.known_members().all();
     all.assign(known.begin(), known.end());
     for (auto& [who, each] : all) {
+      each.profile.tags = membership::without_vote_tags(std::move(each.profile.tags));
       if (each.here() && engine.detector()->unwatched(who)) each.status = membership::status::suspect;
     }
   });
@@ -199,15 +211,8 @@ void node::sync(std::size_t copies, time_limit timeout, sync_scope scope,
              [call = std::move(done.call_)](const auto& result) { call(result.error, result.found); });
 }
 
-bool node::leave() {
-  const auto kept = role_;  // as in `stop`
-  // The caller may be within an update, so only the node's thread may flush.
-  gossip::wait_start start;
-  kept->core->run([&](gossip::engine& engine) { start = engine.start_wait(steady_now()); });
-  bool complete = true;
-  const bool left = kept->leave([&] { complete = has_kept(*kept->core, start); });
-  return complete && has_kept(*kept->core, start) && left;
-}
+bool node::leave() { return leave_in(role_, transport::departure::for_good); }
+bool node::leave_for_now() { return leave_in(role_, transport::departure::for_now); }
 
 void node::forget(const std::string& name) {
   core_->run([&](gossip::engine& engine) { engine.forget(name, steady_now()); });

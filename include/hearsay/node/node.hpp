@@ -168,13 +168,17 @@ class node {
   /// Hands over this node's last updates and its rights, as `stop` does, announces that it has left, and
   /// stops it. Returns true if `membership::options::handover_members` members have these updates, or if
   /// every member that answers has them and there is at least one. The last member of a cluster returns true,
-  /// but not while another member is dead, or if it has writes and no seed has answered.
+  /// but not while another member is dead, or if it has writes and no seed has answered. Where a seed has a
+  /// disk, only members with a disk count.
   /// Members that leave at the same time wait up to a second for each other.
   /// Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case.
   /// The bytes of files get the same time again.
   /// Before that, it waits in the same way until a member that stays has intact bytes of each file that is
   /// open here. Throws `std::logic_error` without the option.
   bool leave();
+  /// Like `leave`, for a service that gets SIGTERM and may start again with its `node_options::data_dir`.
+  /// Members that restart before it returns still count it in their majorities, for up to a day.
+  bool leave_for_now();
 
   /// Removes a member that is gone for good, on all nodes, as if it had left. Majorities no longer count it.
   /// If it returns, it is a member again. Throws `std::invalid_argument` if no member has this name, or if it
@@ -200,7 +204,8 @@ class node {
   void sync() const;
 
   /// Stands for more than half of the members that have not left, dead ones included. Members that only dial
-  /// out do not count, neither among all nor among those that have the updates.
+  /// out do not count, neither among all nor among those that have the updates. Nor does a member without a
+  /// disk, if one of its seeds has a disk.
   static constexpr std::size_t majority = 0;
   /// Waits until `copies` members have these updates on their disks, this node included, but at most for the
   /// time `timeout`. A member without a disk counts when it has them in memory. Reports no copies if an
@@ -238,9 +243,10 @@ class node {
   void restore_from(const std::string& file, const std::vector<std::string>& names = {}) const;
   /// @}
 
-  /// Waits until this node has everything that the first peer had when it answered. That peer may be a new
-  /// node, too. A program without `node_options::data_dir` calls this before it shows its objects, and a
-  /// short-lived one before its first update, so that it can continue the writer id of an earlier process.
+  /// Waits until this node shows everything that a peer had which has caught up itself. In a cluster that has
+  /// just started, it waits for the data of all seeds; see docs/guide/node.md. A program calls this before it
+  /// relies on its objects, and a short-lived one before its first update, so that it can continue the writer
+  /// id of an earlier process.
   /// Returns false if nothing has arrived for the time `quiet`, for example because no peer answers, or after
   /// the time `most`.
   bool catch_up(time_limit quiet, time_limit most = std::chrono::minutes(1)) const;

@@ -35,11 +35,11 @@ class cluster_member final : public node_role {
     return std::make_unique<enough_copies>(*core, copies, scope);
   }
 
-  bool leave(detail::function_ref<void()> before_stop) override {
+  bool leave(departure how, detail::function_ref<void()> before_stop) override {
     member_leave facts{.files_held = hand_over_files(*core)};
     core->run([&](gossip::engine& engine) {
       if (engine.options().members) core->retire(steady_now());  // `leave` throws without members
-      engine.leave(steady_now());
+      how == departure::for_now ? engine.leave_for_now(steady_now()) : engine.leave(steady_now());
     });
     core->mail().wait_for(core->options().members->leave_limit, [&] {
       bool over = false;
@@ -53,7 +53,7 @@ class cluster_member final : public node_role {
     core->stop();  // this also delivers to peers that are no members
     core->run([&](const gossip::engine& engine) {
       const auto& list = engine.known_members();
-      const bool met_peer = engine.caught_up() || engine.peers().known() != 0;
+      const bool met_peer = engine.has_joined() || engine.peers().known() != 0;
       facts.confirmed = engine.is_confirmed();
       facts.unsaved = engine.options().storage && !engine.published();
       facts.only_received =

@@ -46,7 +46,7 @@ class folder_process final : public node_role {
   }
 
   // The folder stays a member in both cases, and the process never returns.
-  bool leave(detail::function_ref<void()> before_stop) override {
+  bool leave(departure, detail::function_ref<void()> before_stop) override {
     before_stop();
     return folder_->stop();
   }

@@ -13,6 +13,9 @@
 
 namespace hearsay::transport {
 
+/// See `node::leave` and `node::leave_for_now`.
+enum class departure : std::uint8_t { for_good, for_now };
+
 /// All in which a member of a cluster, a process of a shared folder and the client of a space differ. A
 /// `node` chooses its role when it starts, and describes the functions that have no comment here.
 class node_role {
@@ -46,7 +49,7 @@ class node_role {
   virtual std::optional<node_options> exporter(const std::string&) const { return std::nullopt; }
 
   /// Calls `before_stop` as late as possible while the log and the disk still work.
-  virtual bool leave(detail::function_ref<void()> before_stop) = 0;
+  virtual bool leave(departure how, detail::function_ref<void()> before_stop) = 0;
   /// See `runner::stop`.
   virtual void stop(bool for_good) noexcept { core->stop(for_good); }
 

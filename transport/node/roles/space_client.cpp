@@ -45,7 +45,7 @@ class space_client final : public node_role {
     return std::make_unique<enough_copies>(*core, copies, scope);
   }
 
-  bool leave(detail::function_ref<void()> before_stop) override {
+  bool leave(departure, detail::function_ref<void()> before_stop) override {
     client_leave facts{.has_storage = core->options().storage != nullptr};
     core->run([&](const gossip::engine& engine) {
       facts.confirmed = engine.is_confirmed();
