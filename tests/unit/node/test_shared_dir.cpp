@@ -125,6 +125,7 @@ TEST_CASE_METHOD(shared_folder_test, "a folder whose seeds are silent is no majo
   CHECK_FALSE(first.sync(node::majority, 300ms).enough);
   first.sync();
   CHECK(visits(second).value() == 1);
+  CHECK_FALSE(first.catch_up(300ms));
   CHECK(log.await("begins empty") == 1);
 }
 

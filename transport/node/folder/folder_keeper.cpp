@@ -34,7 +34,7 @@ folder_keeper::folder_keeper(node_options options, bool for_folder)
   checked_options(options_);
 }
 
-void folder_keeper::start(publisher& out) {
+void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use) {
   const std::lock_guard alone(mutex_);
   if (running_ && running_->mail().closed()) end();  // it has failed, and has logged why
   if (running_ && !lock_->is_in_place()) {           // the folder was removed, and may be back
@@ -45,6 +45,8 @@ void folder_keeper::start(publisher& out) {
     }
   }
   if (running_) return;
+  // Processes that start together enter the roster only after one of them has the lock.
+  const bool takes_over = !options_.seeds.empty() && is_in_use();
   auto lock = locked_file::try_lock(note_);
   if (!lock) return;
   lock->write("");
@@ -56,16 +58,19 @@ void folder_keeper::start(publisher& out) {
   running_ = runner::start(std::move(options), for_folder_);
   lock_ = std::move(lock);
   trusted_.clear();
-  if (is_new && !options_.seeds.empty()) await_seeds();
+  if (is_new || !takes_over) await_seeds(is_new);
 }
 
-// The processes catch up with the keeper only. Without the data of its seeds, they would read empty objects,
-// and write to names that the cluster has erased.
-void folder_keeper::await_seeds() {
+// The processes catch up with the keeper only. Without the data of its seeds, they would read old or empty
+// objects, and write to names that the cluster has erased.
+void folder_keeper::await_seeds(bool is_new) {
   using namespace std::chrono_literals;
-  if (!running_->catch_up(2s, 1min))
-    running_->out().log().write(
-        fmt::format("no seed has sent its data, so the folder {} begins empty", options_.data_dir));
+  bool has_seeds = false;
+  running_->run(
+      [&](const gossip::engine&) { has_seeds = running_->seeds().has_other_than(running_->endpoint()); });
+  if (has_seeds && !running_->catch_up(2s, 1min))
+    running_->out().log().write(fmt::format("no seed has sent its data, so the folder {} begins {}",
+                                            options_.data_dir, is_new ? "empty" : "with what it had"));
 }
 
 void folder_keeper::write_note() {

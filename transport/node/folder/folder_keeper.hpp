@@ -40,7 +40,8 @@ class folder_keeper {
   ~folder_keeper() { stop(); }
 
   /// Starts the keeper unless some process runs one. It logs to `out`. Throws as `node` does.
-  void start(publisher& out);
+  /// Waits for the data of the seeds, unless `is_in_use()` says that processes still run on the folder.
+  void start(publisher& out, detail::function_ref<bool()> is_in_use);
   /// Keeps the note current, if the keeper runs here.
   void write_note();
   /// Admits these keys, if the keeper runs here.
@@ -52,7 +53,7 @@ class folder_keeper {
  private:
   std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
                                               const wire::limits& most);
-  void await_seeds();
+  void await_seeds(bool is_new);
   void end();  // requires `mutex_`
 
   const node_options options_;

@@ -43,6 +43,7 @@ shared_folder::shared_folder(const node_options& options)
       secrets_.clear();
     }
     contact_limit_ = folder_roster::stopped_after;
+    in_use_ = true;
     thread_ = start_quiet_thread([this] { watch(); });
   } catch (...) {
     give_up();
@@ -72,7 +73,7 @@ bool shared_folder::join() {
     }
     if (!listed && followed_.answered) return false;
     bool done = false;
-    mirror_->run([&](const gossip::engine& engine) { done = engine.caught_up(); });
+    mirror_->run([&](const gossip::engine& engine) { done = engine.has_joined(); });
     if (done) {
       roster_.others();  // removes the files of ended processes
       return listed;
@@ -87,7 +88,7 @@ bool shared_folder::join() {
 // Returns whether this process is in the roster.
 bool shared_folder::follow() {
   if (mirror_->mail().closed()) return false;
-  if (!ends_) keeper_.start(mirror_->out());
+  if (!ends_) keeper_.start(mirror_->out(), [this] { return in_use_ || !roster_.others().empty(); });
   if (std::string now = options_.secrets(); now != secrets_) {
     trusted_.clear();
     for (const key_pair& each : keys_in_secret(now)) trusted_.insert(each.id());

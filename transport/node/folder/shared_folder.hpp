@@ -95,6 +95,7 @@ class shared_folder {
   std::mutex mutex_;                 // for `changed_`
   std::condition_variable changed_;
   std::atomic<bool> ends_ = false;
+  bool in_use_ = false;  // by the program of this process
   std::thread thread_;
 };
 
