@@ -30,6 +30,18 @@ def test_two_shops_have_the_same_private_address_and_the_same_secret():
     together(public, shops[0])
 
 
+def test_two_shops_with_the_same_private_address_reach_different_servers():
+    servers = [server(), Host("second", "wan", "192.0.2.2", "192.0.2.254").start(*SEED, HEARSAY_SECRET=SECRET)]
+    shops = []
+    for i in (1, 2):
+        router = nat(f"router{i}", f"192.0.2.1{i}")
+        router.sh("nft", f"add rule ip nat through ip daddr 192.0.2.{3 - i} drop")  # as if a load balancer had chosen
+        shops.append(behind(router, f"shop{i}").start("--seed", f"tcp://192.0.2.{i}:7400", HEARSAY_SECRET=SECRET))
+        together(*servers, *shops)
+    until(lambda: servers[0].members().get("shop2", {}).get("endpoint", "").startswith("out:"))
+    together(*servers, *shops)
+
+
 def test_a_server_announces_the_private_address_that_its_client_has_too():
     public = server("--advertise", "tcp://198.51.100.2:7400")  # as two containers of Docker do
     laptop = behind(nat("home", "192.0.2.10"), "laptop").start(*SEED, HEARSAY_SECRET=SECRET)

@@ -18,6 +18,19 @@ std::optional<network> open_network(const node_options& options, const security*
   return std::optional<network>(std::in_place, options, keys, counters, log);
 }
 
+// Behind a load balancer, no hub may have connections from both devices. Only the list of members shows them.
+bool shares_private_address(const gossip::engine& engine) {
+  const membership::detector* const detector = engine.detector();
+  if (detector == nullptr || detector->via().empty() ||
+      !detector->refused(engine.known_members(), engine.self().id()))
+    return false;
+  return std::ranges::any_of(engine.known_members().all(), [&](const auto& each) {
+    const membership::profile& other = each.second.profile;
+    return each.second.here() && other.endpoint == engine.options().endpoint &&
+           other.name != engine.options().members->name;
+  });
+}
+
 }  // namespace
 
 connectivity::connectivity(node_options& options, const security* keys, transport_counters& counters,
@@ -94,7 +107,7 @@ void connectivity::report_connections(gossip::engine& engine, instant now) {
     out_.publish({gossip::event_kind::key_refused, {}, {}, news.refusing + " refuses the key of this node"},
                  now);
   }
-  if (news.endpoint_taken && address_.can_move()) {
+  if (address_.can_move() && (news.endpoint_taken || shares_private_address(engine))) {
     address_.hide();
     follow_network(engine, now);
   }
