@@ -166,6 +166,7 @@ hearsay_status hearsay_node_open(const char* options, hearsay_node** node) {
         if (!given.use_next_port()) throw;
       }
     }
+    for (const std::string& each : given.further_peers()) made->node->add_peer(each);
     made->seeds = given.settings.node.seeds;
     made->keys = given.settings.keep_keys(*made->node);
     made->worker = given.for_worker(made->node->endpoint());

@@ -2,12 +2,9 @@
 #include "options.hpp"
 
 #include <fmt/format.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -17,7 +14,8 @@
 #include <vector>
 
 #include <hearsay/node/detail/machine_names.hpp>
-#include <hearsay/node/detail/system_calls.hpp>
+
+#include "transport/gossip/peers/seed_names.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -55,19 +53,9 @@ std::string on_this_machine(const std::string& listen) {
   return listen;
 }
 
-// Finds that out without a connection, and without keeping another process from the port.
-bool has_listener(int port) {
-  const detail::descriptor probe = detail::close_on_exec(::socket(AF_INET, SOCK_STREAM, 0));
-  const int on = 1;
-  ::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  sockaddr_in at{};
-  at.sin_family = AF_INET;
-  at.sin_port = htons(static_cast<std::uint16_t>(port));
-  at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  return ::bind(probe.get(), reinterpret_cast<const sockaddr*>(&at), sizeof at) != 0 && errno == EADDRINUSE;
-}
-
+using hearsay::settings::default_port;
 using hearsay::settings::node_settings;
+using hearsay::settings::shared_ports;
 
 void set_option(node_settings& to, const node_settings::option& which, const json& value) {
   using takes = node_settings::option::takes;
@@ -104,12 +92,14 @@ open_options::open_options(const char* text)
       !listen.ends_with('*') && !settings.node.key &&
       std::ranges::none_of(std::array{"listen", "advertise", "name", "data_dir", "shared_dir"}, is_given);
   if (!shares_ports_) return;
+  has_seeds_ = !settings.node.seeds.empty();
   // Otherwise a process that gets the first port would know nobody, and could end before anybody has dialled
   // it.
-  for (int port = default_port + 1; port < default_port + max_ports; ++port) {
-    if (has_listener(port)) add_seed(port);
+  for (int port = default_port + 1; port < default_port + shared_ports; ++port) {
+    if (hearsay::settings::has_listener(port)) add_sibling(port);
   }
   read();
+  if (hearsay::settings::is_default_port_reserved()) use_next_port();
 }
 
 std::string open_options::at_port(int port) const {
@@ -117,10 +107,14 @@ std::string open_options::at_port(int port) const {
   return fmt::format("{}:{}", listen.substr(0, listen.rfind(':')), port);
 }
 
-void open_options::add_seed(int port) {
-  const json seed = on_this_machine(at_port(port));
-  json& all = given_["seeds"];
-  if (std::find(all.begin(), all.end(), seed) == all.end()) all.push_back(seed);
+void open_options::add_sibling(int port) { siblings_.insert(on_this_machine(at_port(port))); }
+
+std::vector<std::string> open_options::further_peers() const {
+  std::vector<std::string> all;
+  for (const std::string& each : siblings_) {
+    if (has_seeds_) all.push_back(std::string(gossip::sibling_seed) + each);
+  }
+  return all;
 }
 
 void open_options::read() {
@@ -160,6 +154,7 @@ void open_options::read() {
     throw std::invalid_argument("set only one of the options 'secret', 'secret_file' and 'key_dir'");
   if (given_.count("token") + given_.count("token_file") > 1)
     throw std::invalid_argument("set only one of the options 'token' and 'token_file'");
+  if (!has_seeds_) node.seeds.insert(node.seeds.end(), siblings_.begin(), siblings_.end());
   settings.complete();
   if (node.server) return;
   // Under the name of its endpoint, a node with any free port would take its last run for another member.
@@ -168,13 +163,11 @@ void open_options::read() {
 }
 
 bool open_options::use_next_port() {
-  if (!shares_ports_ || port_ + 1 == default_port + max_ports) return false;
-  add_seed(port_);
+  if (!shares_ports_ || port_ + 1 == default_port + shared_ports) return false;
+  add_sibling(port_);
   given_["listen"] = at_port(++port_);
-  json& seeds = given_["seeds"];
   // Its process may have ended since the first look. If not, the next call adds it again.
-  const auto own = std::find(seeds.begin(), seeds.end(), json(on_this_machine(at_port(port_))));
-  if (own != seeds.end()) seeds.erase(own);
+  siblings_.erase(on_this_machine(at_port(port_)));
   read();
   return true;
 }

@@ -36,6 +36,7 @@
 #include "replies.hpp"
 #include "shared_files.hpp"
 #include "transport/settings/cluster_keys.hpp"
+#include "transport/settings/default_port.hpp"
 
 namespace program {
 namespace {
@@ -80,7 +81,7 @@ class agent {
         stop_.notify();
         problems_.reset();
         require_no_failure();
-        if (role_.needs_leave || ending_) return leave();
+        if (role_.needs_leave || ending_) return leave(&hearsay::node::leave_for_now);
         node_.stop();
         return true;
       }
@@ -326,7 +327,7 @@ class agent {
         made.tags = set_tags(wanted);
         break;
       case operation::leave:
-        if (!leave()) made.result = result::late;
+        if (!leave(&hearsay::node::leave)) made.result = result::late;
         stop_.notify();
         break;
       case operation::status:
@@ -444,10 +445,10 @@ class agent {
     return tags_ = fresh;
   }
 
-  bool leave() {
+  bool leave(bool (hearsay::node::*how)()) {
     ending_ = true;
     const std::lock_guard lock(leaving_);
-    if (!left_) left_ = node_.leave();
+    if (!left_) left_ = (node_.*how)();
     return *left_;
   }
 
@@ -456,6 +457,7 @@ class agent {
   data data_;  // before the node, whose events it takes
   shared_files files_;
   hearsay::node node_;
+  const hearsay::detail::descriptor reservation_ = hearsay::settings::reserve_port(options_.settings.node);
   const hearsay::detail::role_traits role_ = hearsay::detail::traits_of(node_);
   std::mutex tagging_;
   std::map<std::string, std::string> tags_;

@@ -125,6 +125,49 @@ expect(31, start(8), third)
 """)
 
 
+def test_a_job_leaves_the_port_to_an_agent_that_restarts():
+    alpha, _ = hosts()
+    for how in (signal.SIGTERM, signal.SIGKILL):
+        alpha.start("--data-dir", "data", HEARSAY_SECRET=SECRET).stop(how)
+        assert ":7401" in run(alpha, BEGIN)
+
+
+def test_two_jobs_of_a_host_are_no_cluster_while_their_seeds_are_down():
+    run(hosts()[0], """import os, time
+import hearsay
+
+first, second = (hearsay.Node(secret=os.environ["SECRET"], seeds="tcp://192.0.2.2:7400", catch_up=0) for _ in range(2))
+first.counter("visits").add(1)
+first.sync(2, 60)
+try:
+    first.sync("majority", 1)
+    raise AssertionError("they are a majority")
+except TimeoutError:
+    assert not second.catch_up(0.2) and not first.leave()
+""")
+
+
+def test_two_nodes_on_any_port_have_different_names():
+    run(hosts()[0], """import os
+import hearsay
+
+options = dict(secret=os.environ["SECRET"], listen="tcp://127.0.0.1:0")
+with hearsay.Node(data_dir="a", **options) as a, hearsay.Node(data_dir="b", **options) as b:
+    assert a.members()[0].name != b.members()[0].name
+""")
+
+
+def test_a_restarted_folder_begins_with_the_data_of_its_seed():
+    alpha, beta = hosts()
+    program = BEGIN.replace("secret=", "shared_dir='beta/data', secret=")
+    alpha.start(HEARSAY_SECRET=SECRET)
+    run(beta, program)
+    alpha("incr", "visits", 100)
+    alpha.process.send_signal(signal.SIGSTOP)
+    resumes = f"import hearsay, os, signal, threading; threading.Timer(0.5, os.kill, ({alpha.process.pid}, signal.SIGCONT)).start()\n"
+    assert run(beta, resumes + program).startswith("110 ")
+
+
 def test_a_node_with_the_keys_of_an_invitation():
     alpha, beta = hosts()
     alpha("keys", "init")

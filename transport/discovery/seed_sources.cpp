@@ -60,7 +60,8 @@ seed_sources::seed_sources(const node_options& options, const security* keys, st
 }
 
 void seed_sources::add(const std::string& seed) {
-  const std::string text = check_seed(seed, options_);
+  const bool is_sibling = seed.starts_with(gossip::sibling_seed);
+  const std::string text = check_seed(seed.substr(is_sibling ? gossip::sibling_seed.size() : 0), options_);
   next_ = {};
   if (text == lan_seed) {
     if (online_ && !lan_) lan_.emplace(listen_, options_.cluster, keys_);
@@ -69,6 +70,7 @@ void seed_sources::add(const std::string& seed) {
   }
   if (std::ranges::any_of(sources_, [&](const source& each) { return each.where.text == text; })) return;
   source fresh{parse_endpoint(text, purpose::resolve, reach_of(options_))};
+  fresh.is_sibling = is_sibling;
   if (fresh.where.named) {
     if (names_ == most_names)
       throw std::length_error(
@@ -107,7 +109,7 @@ bool seed_sources::is_own(const parsed_endpoint& where) const {
 
 bool seed_sources::has_other_than(const std::string& own) const {
   return wants_lan_ || std::ranges::any_of(sources_, [&](const source& each) {
-           if (each.where.text == own) return false;
+           if (each.where.text == own || each.is_sibling) return false;
            // A name without any address may stand for any node.
            return each.name ? each.had_others || each.name->known().addresses.empty() : !is_own(each.where);
          });
@@ -159,7 +161,8 @@ void seed_sources::publish(gossip::engine& engine, source& seed, instant now) co
     for (const auto& key : keys) endpoints.push_back(tcp_endpoint(address, where.port, key));
   }
   seed.had_others |= !seed.addresses.empty();
-  engine.set_seed(where.text, std::move(endpoints), now);
+  engine.set_seed(std::string(seed.is_sibling ? gossip::sibling_seed : "") + where.text, std::move(endpoints),
+                  now);
   if (seed.name) engine.unreachable(where.text, seed.name->known().failure);
 }
 

@@ -14,7 +14,7 @@
 
 #include "transport/discovery/lan.hpp"
 #include "transport/discovery/name_watch.hpp"
-#include "transport/gossip/peers/seed_list.hpp"
+#include "transport/gossip/peers/seed_names.hpp"
 #include "transport/zmq/endpoint.hpp"
 #include "transport/zmq/security.hpp"
 
@@ -66,6 +66,7 @@ class seed_sources {
     std::optional<name_watch> name{};
     std::vector<std::string> addresses{};  // without those of this node
     bool changed = true;
+    bool is_sibling = false;  // see `gossip::sibling_seed`
     bool had_others = false;  // `addresses` was not empty at some time
   };
 

@@ -247,6 +247,7 @@ void node_settings::use_server() {
 void node_settings::complete() {
   if (!client.urls.empty() || !client.space.empty() || client.token || !client.ca_file.empty())
     return use_server();
+  if (listen.starts_with("tcp:") && listen.ends_with(":0")) listen.back() = '*';  // both mean any free port
   node.secret = secret();
   if (node.secret.empty()) {
     use_invitations();
