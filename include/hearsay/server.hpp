@@ -92,6 +92,7 @@ class sync_server {
 
   /// The objects of a space as they are on the disk: an array of `{"name", "type", "kind", "value"}`. The
   /// last two are null for a type that is no `kind`. Nothing if the space was never written, or is deleted.
+  /// Throws `std::runtime_error` if it is damaged, or if this server has yet to copy it.
   std::optional<nlohmann::json> contents(const std::string& space) const;
   /// Deletes a space on its servers and clients, and refuses its name for ever. Returns when that is on the
   /// disk. Throws `std::invalid_argument` for a wrong name, and `storage_error` if the disk takes over 30 s.
@@ -101,7 +102,8 @@ class sync_server {
   void revoke(const std::string& user);
 
   /// Copies all spaces of a folder into a new file, as they were at one moment. A server may be using the
-  /// folder. Throws `std::runtime_error`.
+  /// folder. Throws `std::runtime_error`. If a space is damaged or not copied yet, it first writes all the
+  /// rest.
   static void backup(const std::string& data_dir, const std::string& file);
   /// Fills a folder without spaces from such a file. Throws `std::runtime_error`.
   static void restore(const std::string& file, const std::string& data_dir);

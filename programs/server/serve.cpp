@@ -64,9 +64,11 @@ void add_routes(httplib::Server& to, const hearsay::sync_server& server) {
   to.Get("/metrics", [&server](const httplib::Request&, httplib::Response& response) {
     response.set_content(status_metrics(server.status()), "text/plain; version=0.0.4");
   });
-  to.Get("/(ready|health)", [&server](const httplib::Request&, httplib::Response& response) {
-    const bool saves = server.status().saves;
-    answer_probe(response, saves, saves ? "healthy" : "the server cannot save updates");
+  to.Get("/(ready|health)", [&server](const httplib::Request& request, httplib::Response& response) {
+    const hearsay::server_status now = server.status();
+    if (request.path == "/ready" && !now.ready)
+      return answer_probe(response, false, "the server is new, and copies its spaces");
+    answer_probe(response, now.saves, now.saves ? "healthy" : "the server cannot save updates");
   });
   to.Get("/alive", [&server](const httplib::Request&, httplib::Response& response) {
     answer_probe(response, !server.error(), server.error() ? "the server has failed" : "alive");

@@ -94,6 +94,7 @@ void server_machine::later(duration delay, std::function<void()> action) {
 }
 
 void server_machine::start() {
+  options.follows.assign(followed_ != nullptr ? 1 : 0, prefix_);
   core =
       std::make_unique<spaces::server>(options, disk, static_cast<host&>(*this), world_.random(), world_.now);
   keep_following();

@@ -73,6 +73,7 @@ json route(server_thread& server, const websocket::request& asked) {
     const std::string& prefix = to.query["prefix"];
     if (!prefix.empty()) spaces::check_name(prefix);
     require_admin(server, asked, prefix + '*');
+    server.call([&](const spaces::server& of, auto) { of.require_copied(prefix + '*'); });
     return list_changes(server, to.query["since"], prefix);
   }
   if ((asked.method == "GET" || asked.method == "DELETE") && to.path.starts_with("/spaces/")) {
@@ -87,10 +88,16 @@ json route(server_thread& server, const websocket::request& asked) {
     revoke_user(server, name);
     return {{"revoked", name}};
   }
-  throw http_error(
-      404,
-      "the requests are GET /spaces, GET /spaces/NAME, DELETE /spaces/NAME and POST /revoke/USER, "
-      "without a prefix. For a WebSocket, a proxy has to pass the header Upgrade on");
+  if (asked.method == "POST" && to.path.starts_with("/accept/")) {
+    require_admin(server, asked, "*");
+    if (!server.disk().find(name)) throw http_error(404, fmt::format("this server has no space {:?}", name));
+    server.call([&](spaces::server& of, gossip::instant now) { of.accept_damage(name, now); });
+    return {{"accepted", name}};
+  }
+  throw http_error(404,
+                   "the requests are GET /spaces, GET /spaces/NAME, DELETE /spaces/NAME, POST /revoke/USER "
+                   "and POST /accept/NAME, "
+                   "without a prefix. For a WebSocket, a proxy has to pass the header Upgrade on");
 }
 
 }  // namespace

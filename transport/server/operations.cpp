@@ -10,6 +10,13 @@
 namespace hearsay::transport {
 namespace {
 
+std::string about_damage(const std::string& space) {
+  return fmt::format(
+      "the space '{0}' has lost records on this disk. A partner, or a writer that has a copy, repairs it by "
+      "connecting. Otherwise restore a backup, or keep what is left with POST /accept/{0}",
+      space);
+}
+
 nlohmann::json describe_object(const gossip::object_table& objects, const gossip::object_table::row& of) {
   const auto& [key, entry] = of;
   nlohmann::json made{{"name", key.name},
@@ -28,10 +35,16 @@ nlohmann::json describe_object(const gossip::object_table& objects, const gossip
 }  // namespace
 
 std::optional<nlohmann::json> contents_of(server_thread& server, const std::string& space) {
-  const auto load =
-      server.call([&](spaces::server& of, gossip::instant now) { return of.copy_of(space, now); });
+  const auto load = server.call([&](spaces::server& of, gossip::instant now) {
+    of.require_copied(space);
+    return of.copy_of(space, now);
+  });
   if (!server.disk().find(space)) return std::nullopt;
   const std::unique_ptr<gossip::engine> copy = load();
+  if (copy->is_damaged()) {
+    server.call([&](spaces::server& of, gossip::instant now) { of.repair(space, now); });
+    throw std::runtime_error(about_damage(space));
+  }
   const std::vector<gossip::object_info> filled = copy->objects().list();
   auto all = nlohmann::json::array();
   for (const auto& each : copy->objects().all()) {
@@ -64,6 +77,11 @@ server_status status_of(server_thread& server) {
     all.saves = false;
     all.problems.insert(all.problems.begin(), error.what());
   }
+  for (const std::string& each : all.damaged) all.problems.push_back(about_damage(each));
+  if (all.copying && all.partners == 0)
+    all.problems.emplace_back(
+        "this server is new, and sends clients on until it has copied their spaces. If the server that it "
+        "follows is gone for good, start this one without following");
   if (!all.unknown_type.empty())
     all.problems.push_back(fmt::format(
         "clients write objects of the type {:?}, which this server cannot compact: call serve<T>() for it",

@@ -21,6 +21,12 @@ websocket::hub::options sockets_for(const sync_server_options& options) {
   return made;
 }
 
+spaces::server_options core_options(const sync_server_options& given) {
+  spaces::server_options made{given.authorize, given.make_object, given.limits, system_milliseconds};
+  for (const followed_server& each : given.follow) made.follows.push_back(each.prefix);
+  return made;
+}
+
 bool names_this_machine(const std::string& authority) try {
   return websocket::url("ws://" + authority).is_local();
 } catch (const std::invalid_argument&) {
@@ -59,8 +65,7 @@ server_thread::server_thread(sync_server_options options, responder respond)
       hub_(sockets_for(options_), *this),
       following_(options_, hub_, *this),
       disk_(options_.data_dir, [this] { hub_.post([this] { on_stored(); }); }),
-      server_({options_.authorize, options_.make_object, options_.limits, system_milliseconds}, disk_, *this,
-              replica_id::random().value, steady_now()),
+      server_(core_options(options_), disk_, *this, replica_id::random().value, steady_now()),
       port_(hub_.listen(options_.address, options_.port)),
       thread_(start_quiet_thread([this] { main(); })) {}
 

@@ -3,6 +3,7 @@
 #include <hearsay/server.hpp>
 
 #include "transport/server/admin_requests.hpp"
+#include "transport/server/backup_check.hpp"
 #include "transport/server/operations.hpp"
 
 namespace hearsay {
@@ -44,6 +45,7 @@ void sync_server::revoke(const std::string& user) { transport::revoke_user(parts
 
 void sync_server::backup(const std::string& data_dir, const std::string& file) {
   transport::space_file::copy(transport::space_file::path_in(data_dir), file);
+  transport::check_backup(file);
 }
 
 void sync_server::restore(const std::string& file, const std::string& data_dir) {

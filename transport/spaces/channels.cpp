@@ -69,6 +69,7 @@ void channels::on_verdict(link at, channel& which, const token_checks::verdict& 
     refused = refusal("the space was deleted", reason::deleted);
   if (!refused && which.allowed && which.allowed->user != found.allowed.user)
     refused = refusal("a channel cannot change its user");
+  if (!refused && with_.copies.lacks(which.space)) refused = not_copied();
   if (!refused) refused = over_limit(which, found, now);
   if (refused) return close(at, refused->cause(), refused->what(), now);
 

@@ -22,6 +22,7 @@ class channels {
     space_table& table;
     const spaces::registry& registry;
     token_checks& tokens;
+    const first_copies& copies;
   };
 
   explicit channels(const needs& with) : with_(with) {}

@@ -106,6 +106,11 @@ class client::parts {
       report(event_kind::server_refuses,
              fmt::format("the token only allows to read '{}', so earlier updates of this client stay here",
                          options_.space));
+    } else if (channel_->damaged_since() != instant::max()) {
+      report(event_kind::server_refuses,
+             fmt::format("the space '{}' is damaged on {}, so data may be missing here. The status of that "
+                         "server says what to do",
+                         options_.space, server()));
     } else {
       problem_.reset();
     }
@@ -129,7 +134,9 @@ class client::parts {
   // A machine that loses its power closes no connection. The pings of the server show that only late, and a
   // browser hides them.
   instant deadline() const {
-    const instant asked = channel_ ? channel_->asked_at() : instant::max();
+    instant asked = channel_ ? channel_->asked_at() : instant::max();
+    // The next server may have an intact copy.
+    if (channel_ && options_.servers.size() > 1) asked = std::min(asked, channel_->damaged_since());
     const duration patience = options_.servers.size() > 1 ? silence_time : 2 * answer_time;
     return asked == instant::max() ? answer_by_
                                    : std::min(answer_by_, asked + patience * (1 << std::min(silences_, 4U)));

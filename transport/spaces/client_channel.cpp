@@ -2,6 +2,7 @@
 #include "transport/spaces/client_channel.hpp"
 
 #include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/gossip/peers/standing.hpp"
 
 namespace hearsay::spaces {
 namespace {
@@ -33,6 +34,11 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
   asked_at_ = instant::max();
   rests_with_.reset();
   const auto kind = static_cast<gossip::kind>(opened->kind);
+  if (opened->sender != server_id_) damaged_since_ = instant::max();
+  if (kind == gossip::kind::hello) {
+    const auto said = gossip::standing::in(gossip::read<gossip::hello>(opened->body, {}).abilities);
+    damaged_since_ = said.caught_up ? instant::max() : std::min(damaged_since_, now);
+  }
   // Only data count as progress. A reader with a fold that a restored server lacks gets offers without end.
   if (kind == gossip::kind::exchange || kind == gossip::kind::fragment) last_rest_.reset();
   if (std::exchange(server_id_, opened->sender) != opened->sender)  // each load has a new id

@@ -43,6 +43,8 @@ class client_channel {
   std::optional<std::uint64_t> lacks_room() const;
   /// True if this client is a reader, and the server lacks updates that it has made before.
   bool has_refused_writes() const { return refused_writes_; }
+  /// Since when the server says that it has lost a part of the space, or `instant::max()`.
+  instant damaged_since() const { return damaged_since_; }
   /// When the oldest inquiry was sent since the last message of the server. `instant::max()` without one.
   instant asked_at() const { return asked_at_; }
 
@@ -65,6 +67,7 @@ class client_channel {
   gossip::engine& engine_;
   client::host& host_;
   const std::string server_;
+  instant damaged_since_ = instant::max();
   replica_id server_id_{};  // 0 until the server has said whether the space sleeps
   joined admitted_{};
   std::int64_t server_ahead_ = 0;  // in milliseconds

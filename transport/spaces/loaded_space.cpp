@@ -72,7 +72,7 @@ void loaded_space::hand_over() {
 }
 
 std::optional<fingerprint> loaded_space::content() const {
-  if (!engine_.objects().incomplete().empty()) return std::nullopt;
+  if (!engine_.objects().incomplete().empty() || engine_.is_damaged()) return std::nullopt;
   return fingerprint{engine_.versions().hash(), engine_.hash()};
 }
 

@@ -57,7 +57,7 @@ class loaded_space {
   instant next() const { return std::min(engine_.next_tick(), trial_ ? trial_->next_look : instant::max()); }
   /// True if the space can be unloaded.
   bool is_settled() const { return !trial_ && engine_.is_written(); }
-  /// Nothing if some object is incomplete, since the next peer may be able to repair it.
+  /// Nothing if it is damaged or incomplete, since the next peer may be able to repair it.
   std::optional<fingerprint> content() const;
   /// At least the size of the objects.
   std::uint64_t size_bound() const { return measured_ + (engine_.growth() - measured_growth_); }

@@ -68,29 +68,62 @@ void partners::on_refused(server::connection by, const std::string& why) {
 }
 
 void partners::on(server::connection from, const list& body, instant) {
-  if (!has(from) || std::exchange(all_.at(from).listing, true)) return;
+  if (has(from) && !all_.at(from).listing) all_.at(from).asked_page = body.after;
+}
+
+// A new follower admits clients to the spaces of a page, so it needs the revocations first.
+bool partners::may_request(server::connection which, const partner& at) const {
+  if (!at.next_page || with_.table.copying() >= most_compared) return false;
+  return !with_.stats.copying ||
+         (at.filter ? at.filter->has_delivered() : with_.table.has_copied_pinned(which));
+}
+
+instant partners::answer_due(const partner& at) const {
+  // A filter starts empty, so the partner cannot tell by itself when it has all.
+  if (!at.asked_page || (at.filter && !at.filter->has_delivered())) return instant::max();
+  if (at.dialled || !with_.copies.lacks(at.prefix + '*')) return instant{0};
+  // A follower would take the list of this new server for all spaces. But that follower may be the very
+  // server whose list this one waits for.
+  instant due = instant::max();
+  for (const auto& [which, each] : all_) due = each.dialled ? std::min(due, each.overdue) : due;
+  return at.asked_page->empty() ? due : instant{0};
+}
+
+std::size_t partners::unlisted() const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      all_, [](const auto& each) { return each.second.admitted && !each.second.listed; }));
+}
+
+void partners::send_page(server::connection to, partner& at) {
+  at.listing = true;
   const auto page = std::make_shared<std::optional<listed>>();
   with_.host.defer(
       server::host::work_kind::disk,
-      [&disk = with_.disk, prefix = all_.at(from).prefix, after = body.after, page] {
+      [&disk = with_.disk, prefix = at.prefix, after = *std::exchange(at.asked_page, std::nullopt), page] {
         try {
           *page = listed{disk.list(prefix, after, page_size)};
         } catch (const std::exception&) {  // the partner dials again, and loading reports the cause
           page->reset();
         }
       },
-      [this, from, page](instant) {
-        if (!has(from)) return;
-        all_.at(from).listing = false;
-        *page ? with_.out.send({from}, **page) : with_.out.stuck.push_back(from);
+      [this, to, page](instant) {
+        if (!has(to)) return;
+        all_.at(to).listing = false;
+        *page ? with_.out.send({to}, **page) : with_.out.stuck.push_back(to);
       });
 }
 
 void partners::on(server::connection from, const listed& body, instant now) {
-  if (!has(from) || body.page.empty()) return;
-  all_.at(from).next_page = body.page.back().name;
+  if (!has(from)) return;
+  partner& at = all_.at(from);
+  at.listed = body.page.empty();
+  at.overdue = instant::max();
+  if (at.listed && at.dialled) with_.copies.on_list_end(at.prefix);
+  if (!at.listed) at.next_page = body.page.back().name;
   for (const stored_space& each : body.page) {
-    if (shares(from, each.name)) with_.table.compare(each.name, each.rests_with, now);
+    if (!shares(from, each.name)) continue;
+    if (at.dialled) with_.copies.on_listed(at.prefix, each.name);
+    with_.table.compare(each.name, from, each.rests_with, now);
   }
 }
 
@@ -103,11 +136,12 @@ void partners::on(server::connection from, relayed body, instant now) {
 
 // Each server has hashed the states at its own time, and both have just had the time for an audit.
 void partners::on(server::connection from, const rested& body, instant now) {
-  if (shares(from, body.space)) with_.table.compare(body.space, fingerprint{body.with.vector}, now);
+  if (shares(from, body.space)) with_.table.compare(body.space, from, fingerprint{body.with.vector}, now);
 }
 
 void partners::drop(server::connection which, instant now) {
   if (has(which)) --with_.stats.partners;
+  if (has(which) && all_.at(which).dialled) with_.copies.on_lost(all_.at(which).prefix);
   all_.erase(which);
   with_.table.remove_partner(which, now);
 }
@@ -132,8 +166,10 @@ void partners::tick(instant now) {
   for (auto& [which, each] : all_) {
     if (each.filter) each.filter->tick(now);
     if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));
-    if (each.next_page && with_.stats.comparing < most_compared)
-      with_.out.send({which}, list{*std::exchange(each.next_page, std::nullopt)});
+    if (answer_due(each) <= now) send_page(which, each);
+    if (!may_request(which, each)) continue;
+    if (each.next_page->empty()) each.overdue = now + list_patience;
+    with_.out.send({which}, list{*std::exchange(each.next_page, std::nullopt)});
   }
 }
 
@@ -141,8 +177,7 @@ instant partners::next() const {
   instant first = instant::max();
   for (const auto& [which, each] : all_) {
     if (each.filter) first = std::min(first, each.filter->next());
-    first =
-        std::min(first, each.next_page && with_.stats.comparing < most_compared ? instant{0} : each.expires);
+    first = std::min({first, answer_due(each), may_request(which, each) ? instant{0} : each.expires});
   }
   return first;
 }

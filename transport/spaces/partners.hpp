@@ -30,10 +30,14 @@ class partners {
     spaces::registry& registry;
     token_checks& tokens;
     std::mt19937_64& random;
+    first_copies& copies;
   };
 
   /// The next page is requested when fewer spaces than this wait to be compared.
   static constexpr std::size_t most_compared = 256;
+
+  /// Two new servers that follow each other wait so long for each other's list.
+  static constexpr duration list_patience = std::chrono::seconds(3);
 
   explicit partners(const needs& with) : with_(with) {}
 
@@ -53,6 +57,8 @@ class partners {
   void pass_on(const registry_entries& added, instant now);
   /// True if a connection belongs to a partner that has been admitted.
   bool has(server::connection which) const;
+  /// The number of partners whose lists this server has not read to the end.
+  std::size_t unlisted() const;
 
   /// Requests pages, runs the filters, and ends the connections whose tokens have expired.
   void tick(instant now);
@@ -65,10 +71,16 @@ class partners {
     std::optional<grant> allowed{};  // of a partner that has dialled this server
     instant expires = instant::max();
     std::optional<std::string> next_page{};     // to request
-    bool listing = false;                       // while this server reads a page for it
+    bool listed = false;                        // its last page has arrived
+    instant overdue = instant::max();           // when its first page is
+    std::optional<std::string> asked_page{};    // by it
+    bool listing = false;                       // while this server reads that page
     std::unique_ptr<registry_filter> filter{};  // of an admitted partner with a prefix
   };
 
+  bool may_request(server::connection which, const partner& at) const;
+  instant answer_due(const partner& at) const;
+  void send_page(server::connection to, partner& at);
   void admit(server::connection which, partner& at, instant now);
   void refuse(server::connection which, const refusal& why);
   bool shares(server::connection with, const std::string& space) const;

@@ -31,10 +31,9 @@ void registry_filter::receive(std::span<const std::byte> frame, instant now) {
   if (std::exchange(partner_id_, opened->sender) != opened->sender)
     engine_.attach(partner_.endpoint(), partner_id_, gossip::role::server, now);
   engine_.receive(frame, now);
-  if (const auto told = digest_in(*opened);
-      !caught_up_ && told && told->vector == engine_.versions().hash()) {
-    caught_up_ = true;
-    lists_.add(with_.registry.all(), prefix_, now);
+  if (const auto told = digest_in(*opened); told && told->vector == engine_.versions().hash()) {
+    if (!std::exchange(caught_up_, true)) lists_.add(with_.registry.all(), prefix_, now);
+    delivered_ |= !engine_.pending() && told->vector == engine_.versions().hash();
   }
   serve(now);
 }

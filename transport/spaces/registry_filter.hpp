@@ -30,6 +30,8 @@ class registry_filter {
   void receive(std::span<const std::byte> frame, instant now);
   /// Takes entries of the registry.
   void pass_on(const registry_entries& some, instant now);
+  /// True once the partner and the filter are equal, with the entries that the registry had at first.
+  bool has_delivered() const { return delivered_; }
   void tick(instant now);
   instant next() const { return engine_.next_tick(); }
 
@@ -43,6 +45,7 @@ class registry_filter {
   registry_lists lists_;
   replica_id partner_id_{};
   bool caught_up_ = false;  // with the partner
+  bool delivered_ = false;
 };
 
 }  // namespace hearsay::spaces

@@ -124,11 +124,12 @@ struct server::parts {
   std::mt19937_64 random;
   server_stats stats;
   post out{around, options.limits, stats};
-  space_table table{{options, disk, around, out, stats, random}};
+  first_copies copies{options, disk, stats};
+  space_table table{{options, disk, around, out, stats, random, copies}};
   spaces::registry registry;
   token_checks tokens{{options, disk, around, registry, stats}};
-  spaces::channels channels{{options, around, out, stats, table, registry, tokens}};
-  spaces::partners partners{{options, disk, around, out, stats, table, registry, tokens, random}};
+  spaces::channels channels{{options, around, out, stats, table, registry, tokens, copies}};
+  spaces::partners partners{{options, disk, around, out, stats, table, registry, tokens, random, copies}};
   std::map<connection, caller> callers;
   std::set<std::pair<instant, connection>> checks;
   bool stopping = false;
@@ -199,6 +200,20 @@ std::uint64_t server::revoke(const std::string& user, instant now) {
   return write;
 }
 
+void server::require_copied(const std::string& spaces) const {
+  if (parts_->copies.lacks(spaces)) throw not_copied();
+}
+
+void server::repair(const std::string& space, instant now) {
+  check_name(space);
+  if (!parts_->stopping && !is_erased(space)) parts_->table.repair(space, false, now);
+}
+
+void server::accept_damage(const std::string& space, instant now) {
+  if (space != registry::space_name) check_name(space);
+  if (!parts_->stopping && !is_erased(space)) parts_->table.repair(space, true, now);
+}
+
 std::function<std::unique_ptr<gossip::engine>()> server::copy_of(const std::string& space, instant now) {
   check_name(space);
   return [&of = *parts_, space, seed = parts_->random(), now] {
@@ -221,6 +236,7 @@ bool server::stopped() const { return parts_->stopping && parts_->table.empty();
 server_stats server::stats() const {
   server_stats all = parts_->stats;
   all.connections = parts_->callers.size();
+  all.comparing += parts_->partners.unlisted();  // each may have any number of further spaces
   return all;
 }
 

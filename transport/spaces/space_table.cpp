@@ -114,13 +114,26 @@ void space_table::add_partner(server::connection partner, const std::string& pre
 void space_table::remove_partner(server::connection partner, instant now) {
   if (partners_.erase(partner) == 0) return;
   for (entry* const each : by_use_) each->remove({partner}, now);
+  for (const auto& [name, each] : all_) each->differences.remove(partner), count_differences(*each);
 }
 
-void space_table::compare(const std::string& name, const std::optional<fingerprint>& theirs, instant now) {
+void space_table::compare(const std::string& name, server::connection partner,
+                          const std::optional<fingerprint>& theirs, instant now) {
   entry& of = entry_for(name);
-  if (of.is == phase::awake) return;  // its rounds find any difference
-  set_compared(of, true);
-  of.theirs = theirs;
+  of.differences.add(partner, theirs);
+  count_differences(of);
+  advance(of, now);
+}
+
+bool space_table::has_copied_pinned(server::connection partner) const {
+  const loaded_space& live = *pinned_->live();
+  return live.engine().has_caught_up_with(link{partner}.endpoint()) && live.is_settled();
+}
+
+void space_table::repair(const std::string& name, bool accepts, instant now) {
+  entry& of = entry_for(name);
+  of.accepts_damage |= accepts;
+  of.wanted = of.is != phase::awake;
   advance(of, now);
 }
 
@@ -130,9 +143,10 @@ void space_table::advance(entry& of, instant now) {
   if (of.is == phase::closing && with_.disk.confirmed() >= of.last_write) rest(of, now);
   if (of.is != phase::resting) return;
   const auto& own = of.known.rests_with;
-  if (of.compared && own && of.theirs && own->matches(*of.theirs)) set_compared(of, false);
+  if (own && of.differences.compare(*own)) with_.copies.on_copied(of.name());
+  count_differences(of);
   of.wanted |= !own && of.clients() != 0;  // nobody can tell them that they have everything
-  if (!stopping_ && (of.wanted || of.compared)) return load(of, now);
+  if (!stopping_ && (of.wanted || of.copies)) return load(of, now);
   if (of.clients() == 0) forget(of);
 }
 
@@ -189,14 +203,14 @@ void space_table::load(entry& of, instant now) {
     if (of.wanted) dismiss(of, reason::busy, "the server has no memory for this space at the moment", now);
     of.wanted = false;
     of.waiting = {}, of.waiting_bytes = 0;
-    if (of.compared) return schedule(of, now + least_idle);
+    if (of.copies) return schedule(of, now + least_idle);
     if (of.clients() == 0) forget(of);
     return;
   }
   set_memory(of, needed);
   // Only an audit finds a difference of the states alone, and that takes its time.
   of.brief = !of.wanted && of.clients() == 0 &&
-             !(of.known.rests_with && of.theirs && of.known.rests_with->vector == of.theirs->vector);
+             !(of.known.rests_with && of.differences.need_audit(*of.known.rests_with));
   const auto loaded = std::make_shared<std::unique_ptr<loaded_space>>();
   read(
       of,
@@ -209,7 +223,6 @@ void space_table::load(entry& of, instant now) {
 void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now) {
   of.is = phase::awake;
   of.wanted = false;
-  of.woke_at = now;
   of.rank = by_use_.insert(by_use_.end(), &of);
   ++with_.stats.loads, ++with_.stats.loaded;
   of.wake(std::move(loaded), now);
@@ -222,14 +235,16 @@ void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant 
 void space_table::serve(entry& of, instant now) {
   assert(of.is == phase::awake);
   if (&of == pinned_) after_step_(now);
-  of.serve(now);
   loaded_space& live = *of.live();
+  if (std::exchange(of.accepts_damage, false)) live.engine().accept_damage(now);
+  of.serve(now);
+  note_damage(of.name(), live.engine().is_damaged());
+  if (of.differences.compare(live, with_.disk.confirmed())) with_.copies.on_copied(of.name());
+  count_differences(of);
   if (live.storage().is_writing()) writing_.insert(of.name());
   if (std::exchange(of.ranked_at, of.used_at()) != of.used_at())
     by_use_.splice(by_use_.end(), by_use_, of.rank);
   if (&of == pinned_ && !stopping_) return schedule(of, std::max(now, of.next()));
-  // A space that is in use may never sleep, and must not hold up the comparison of the others.
-  if (of.woke_at + brief_time <= now) set_compared(of, false);
   const std::uint64_t before = of.memory;
   set_memory(of, live.memory());
   const bool too_large = of.memory > before && of.clients() != 0 && !make_room(0, of, now);
@@ -239,7 +254,7 @@ void space_table::serve(entry& of, instant now) {
       stopping_ ? now
                 : of.used_at() + (of.brief ? std::min(brief_time, with_.options.limits.sleep_after)
                                            : with_.options.limits.sleep_after);
-  if (sleeps <= now && live.is_settled()) return unload(of, true);
+  if (sleeps <= now && live.is_settled() && !of.copies) return unload(of, true);
   schedule(of, std::max(now, std::min(of.next(), std::max(sleeps, now + settle_pause))));
 }
 
@@ -262,7 +277,6 @@ void space_table::unload(entry& of, bool whole) {
   by_use_.erase(of.rank);
   --with_.stats.loaded;
   set_memory(of, 0);
-  set_compared(of, false);
   schedule(of, instant{0});  // the store may have confirmed everything
   // Destroying a large space takes as long as loading it.
   with_.host.defer(
@@ -276,7 +290,9 @@ bool space_table::make_room(std::uint64_t needed, const entry& spared, instant n
   };
   for (auto next = by_use_.begin(); !fits() && next != by_use_.end();) {
     entry& each = **next++;
-    if (&each == pinned_ || &each == &spared) continue;
+    // Copies that displace each other would have to begin again and again.
+    if (&each == pinned_ || &each == &spared || (each.copies && !spared.wanted && spared.clients() == 0))
+      continue;
     if (each.used_at() + least_idle > now) break;
     if (each.live()->is_settled()) unload(each, true);
   }
@@ -299,13 +315,16 @@ void space_table::erase(const std::string& name, instant now) {
     forget(of);
   }
   with_.disk.write({.space = {name}, .erases = true});
+  with_.copies.on_deleted(name);
+  note_damage(name, false);
 }
 
 void space_table::forget(entry& of) {
   assert(of.is != phase::awake && of.clients() == 0);
   schedule(of, instant::max());
   set_memory(of, 0);
-  set_compared(of, false);
+  of.differences = {};
+  count_differences(of);
   writing_.erase(of.name());
   if (&of == pinned_) pinned_ = nullptr;
   all_.erase(all_.find(of.name()));
@@ -315,9 +334,18 @@ void space_table::set_memory(entry& of, std::uint64_t memory) {
   with_.stats.memory_bytes += memory - std::exchange(of.memory, memory);
 }
 
-void space_table::set_compared(entry& of, bool compared) {
-  if (std::exchange(of.compared, compared) != compared)
-    compared ? ++with_.stats.comparing : --with_.stats.comparing;
+void space_table::count_differences(entry& of) {
+  const auto count = [](std::size_t& sum, bool& counted, bool counts) {
+    if (std::exchange(counted, counts) != counts) counts ? ++sum : --sum;
+  };
+  count(copying_, of.copies, of.differences.need_copy());
+  count(with_.stats.comparing, of.differs, of.differences.exist());
+}
+
+void space_table::note_damage(const std::string& name, bool damaged) {
+  std::vector<std::string>& all = with_.stats.damaged;
+  if (!damaged) return void(std::erase(all, name));
+  if (all.size() < most_damaged && std::ranges::count(all, name) == 0) all.push_back(name);
 }
 
 void space_table::schedule(entry& of, instant due) {

@@ -9,6 +9,8 @@
 #include <set>
 #include <string>
 
+#include "transport/spaces/differences.hpp"
+#include "transport/spaces/first_copies.hpp"
 #include "transport/spaces/space.hpp"
 
 namespace hearsay::spaces {
@@ -26,6 +28,7 @@ class space_table {
     post& out;
     server_stats& stats;
     std::mt19937_64& random;
+    first_copies& copies;
   };
   /// A client that the table cannot serve. The caller has to close its channel.
   struct dismissal {
@@ -36,8 +39,12 @@ class space_table {
 
   /// The frames that may wait while a space is loaded, in bytes.
   static constexpr std::size_t most_waiting = std::size_t{256} << 10;
-  /// A space that was loaded only because it differs from that of a partner sleeps after this time.
+  /// A space that was loaded only because it differs from that of a partner sleeps after this time, if it has
+  /// all.
   static constexpr duration brief_time = std::chrono::seconds(2);
+
+  /// See `server_stats::damaged`.
+  static constexpr std::size_t most_damaged = 100;
 
   explicit space_table(const needs& with) : with_(with) {}
 
@@ -64,7 +71,14 @@ class space_table {
   void add_partner(server::connection partner, const std::string& prefix, instant now);
   void remove_partner(server::connection partner, instant now);
   /// Wakes a space unless it has the content that a partner has reported.
-  void compare(const std::string& name, const std::optional<fingerprint>& theirs, instant now);
+  void compare(const std::string& name, server::connection partner, const std::optional<fingerprint>& theirs,
+               instant now);
+  /// The number of spaces that have to copy what a partner has reported.
+  std::size_t copying() const { return copying_; }
+  /// True if the pinned space has all that this partner had.
+  bool has_copied_pinned(server::connection partner) const;
+  /// See `server::repair`, and with `accepts`, `server::accept_damage`.
+  void repair(const std::string& name, bool accepts, instant now);
 
   /// Removes a space from memory and from the store, and dismisses its clients.
   void erase(const std::string& name, instant now);
@@ -93,12 +107,14 @@ class space_table {
     stored_space known{};  // while it rests
     bool exists = false;   // in the store
     bool wanted = false;   // by a frame or a client, so it has to be loaded
-    bool compared = false, brief = false;
-    std::optional<fingerprint> theirs{};  // see `compare`
+    bool brief = false;    // see `brief_time`
+    bool accepts_damage = false;
+    spaces::differences differences{};
+    bool copies = false, differs = false;  // as counted by `count_differences`
     std::vector<std::pair<link, bytes>> waiting{};
     std::size_t waiting_bytes = 0;
     std::uint64_t last_write = 0, memory = 0;
-    instant due = instant::max(), ranked_at{0}, woke_at{0};
+    instant due = instant::max(), ranked_at{0};
     std::list<entry*>::iterator rank{};  // in `by_use_`, while it is awake
   };
   struct by_time {
@@ -121,7 +137,8 @@ class space_table {
   bool make_room(std::uint64_t needed, const entry& spared, instant now);
   void dismiss(entry& of, reason cause, const std::string& text, instant now);
   void set_memory(entry& of, std::uint64_t memory);
-  void set_compared(entry& of, bool compared);
+  void count_differences(entry& of);
+  void note_damage(const std::string& name, bool damaged);
   void schedule(entry& of, instant due);
   void forget(entry& of);
   bool shares(const std::string& prefix, const entry& of) const;
@@ -134,6 +151,7 @@ class space_table {
   std::map<server::connection, std::string> partners_;  // with their prefixes
   entry* pinned_ = nullptr;
   std::function<void(instant)> after_step_;
+  std::size_t copying_ = 0;
   bool stopping_ = false;
 };
 

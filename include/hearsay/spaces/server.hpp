@@ -8,6 +8,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <vector>
 
 #include <hearsay/gossip/engine.hpp>
 #include <hearsay/spaces/access.hpp>
@@ -47,22 +48,28 @@ struct server_options {
   decltype(gossip::options::make_object) make_object{};
   server_limits limits{};  ///< the limits
   time_source time{};      ///< the wall clock; required
+  /// The prefixes that the host will pass to `server::on_dialled`. If the store has no space with such a
+  /// prefix, the server sends the clients of each of these spaces on until it has copied that space.
+  std::vector<std::string> follows{};
 };
 
 /// What a server does at the moment, and has done since its start.
 struct server_stats {
-  std::size_t connections = 0;        ///< of clients and servers
-  std::size_t channels = 0;           ///< that are open
-  std::size_t partners = 0;           ///< the servers that share spaces with this one
-  std::size_t comparing = 0;          ///< the spaces that may differ from those of a partner
-  std::size_t loaded = 0;             ///< the spaces in memory
-  std::uint64_t memory_bytes = 0;     ///< about what these take
-  std::uint64_t loads = 0;            ///< of a space
-  std::uint64_t refused_tokens = 0;   ///< that were wrong, expired or revoked
-  std::uint64_t refused_updates = 0;  ///< times that a space was full
-  std::uint64_t busy = 0;             ///< times that a client met another limit
-  std::uint64_t dropped_frames = 0;   ///< for connections that were behind
-  std::string unknown_type{};         ///< the last type that `make_object` did not know
+  std::size_t connections = 0;         ///< of clients and servers
+  std::size_t channels = 0;            ///< that are open
+  std::size_t partners = 0;            ///< the servers that share spaces with this one
+  std::size_t comparing = 0;           ///< the spaces that may differ from those of a partner
+  std::size_t loaded = 0;              ///< the spaces in memory
+  std::uint64_t memory_bytes = 0;      ///< about what these take
+  std::uint64_t loads = 0;             ///< of a space
+  std::uint64_t refused_tokens = 0;    ///< that were wrong, expired or revoked
+  std::uint64_t refused_updates = 0;   ///< times that a space was full
+  std::uint64_t busy = 0;              ///< times that a client met another limit
+  std::uint64_t dropped_frames = 0;    ///< for connections that were behind
+  std::string unknown_type{};          ///< the last type that `make_object` did not know
+  bool copying = false;                ///< true while it sends clients on; see `server_options::follows`
+  bool ready = true;                   ///< false during that time, unless it has other spaces to serve
+  std::vector<std::string> damaged{};  ///< up to 100 spaces that it has found to have lost records
 };
 
 /// A sync server as a state machine without I/O: a peer in any number of spaces, which it loads when they are
@@ -138,6 +145,12 @@ class server {
   /// Ends the channels of a user on all servers, and refuses the tokens that were issued until now. Returns
   /// the same.
   std::uint64_t revoke(const std::string& user, instant now);
+  /// Throws `refusal` while this server has yet to copy a space, or some that a pattern such as `a/*` covers.
+  void require_copied(const std::string& spaces) const;
+  /// Loads a space, so that the server notices its damage, and asks its partners and clients for the data.
+  void repair(const std::string& space, instant now);
+  /// Lets a damaged space continue with what is left of it.
+  void accept_damage(const std::string& space, instant now);
   /// Returns a function for any thread. It loads a copy of a space from the store, which nothing changes.
   std::function<std::unique_ptr<gossip::engine>()> copy_of(const std::string& space, instant now);
 

@@ -5,7 +5,7 @@ endif()
 
 add_dependencies(programs_tests hearsay-server hearsay_python hearsay todo)
 set(python ${PROJECT_SOURCE_DIR}/tests/bindings/python)
-foreach(part IN ITEMS access clients mishaps operation)
+foreach(part IN ITEMS access clients mishaps missing_data operation)
   hearsay_test(server.${part} COMMAND ${python}/installed $<TARGET_FILE:hearsay_python> python3 -m pytest -q -p no:cacheprovider
                ${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py)
   set_tests_properties(server.${part} PROPERTIES
