@@ -99,6 +99,8 @@ export interface Space extends Emits<{
 
   /** Waits until `status.ready` is true. */
   ready(options?: Wait): Promise<void>;
+  /** Waits until the objects show all that the server had at some moment since `open`. Unlike `ready`, it never relies on an earlier visit. */
+  catch_up(options?: Wait): Promise<void>;
   /**
    * Waits until the disk of a server has the changes so far. If another replica has erased an object without having seen some of them, the calls
    * of `sync` and `keep` that are waiting, or else the next one, fail with an error named "Erased". Its message names the object.

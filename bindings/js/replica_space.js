@@ -141,6 +141,12 @@ class Space extends EventTarget {
   /** @param {{ timeout?: number }} [options] */
   ready(options) { return this.#wait("this device has not got the space", () => this.status.ready, options?.timeout); }
   /** @param {{ timeout?: number }} [options] */
+  async catch_up(options) {
+    if (this.#options.server === undefined) throw new Error(`'${this.name}' has no server to catch up with: set the option server`);
+    const driver = this.#driver;
+    return this.#wait("this device has not got the changes of the server", () => !driver.ended && driver.core.exports.caught_up() !== 0, options?.timeout);
+  }
+  /** @param {{ timeout?: number }} [options] */
   async sync(options) {
     if (this.#options.server === undefined) throw new Error(`'${this.name}' has no server: set the option server, or call keep`);
     return this.#reach("saved", "the server has not saved the changes", options?.timeout);

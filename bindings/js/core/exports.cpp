@@ -122,6 +122,7 @@ HEARSAY_EXPORT("written") bool is_written() { return space->engine().is_written(
 HEARSAY_EXPORT("complete") bool is_complete() {
   return space->log().noted.complete || space->engine().caught_up();
 }
+HEARSAY_EXPORT("caught_up") bool has_caught_up() { return space->engine().caught_up(); }
 HEARSAY_EXPORT("connected") bool is_connected() {
   return space->has_client() && space->client().is_admitted();
 }

@@ -163,3 +163,24 @@ test("a bundle without import.meta asks for the option wasm, and then opens the 
   assert.equal(space.counter("visits").value, 2);
   await space.close();
 });
+
+test("a large document that the page already shows is whole when the space is ready", async (t) => {
+  const hub = await server(), ann = await client(t, hub, "ann"), hers = ann.document("book");
+  for (let id = 0; id < 2000; ++id) await hers.set("/notes/-", { id, body: "word ".repeat(100) });
+  await ann.sync();
+  const bob = await client(t, hub, "bob"), his = bob.document("book");
+  his.addEventListener("change", () => {});
+  await bob.ready();
+  assert.equal(his.value.notes?.length, 2000);
+});
+
+test("catch_up waits for the server also on a later visit", async (t) => {
+  const hub = await server(), ann = await client(t, hub, "ann"), options = { folder: folder() };
+  for (let day = 1; day <= 3; ++day) {
+    ann.counter("orders").add(1), await ann.sync();
+    const bob = await client(t, hub, "bob", options);
+    await bob.catch_up();
+    assert.equal(bob.counter("orders").value, day);
+    await bob.close();
+  }
+});
