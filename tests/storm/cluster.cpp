@@ -69,7 +69,7 @@ void cluster::put_back(process& at, const backup& copied) {
   replace(at);
   note(at.name, "gets an old disk", fmt::format("{} of the moment {}", copied.of, copied.taken));
   network.disk_of(at.number).restore(copied.content);
-  has_empty_node = true;
+  has_empty_node = has_old_disk = true;
   judge.bring_back(copied.of, copied.taken, {at.disk});
 }
 
@@ -93,13 +93,13 @@ deployment::confirmation cluster::wait_for_copies(process& at, std::size_t wante
 void cluster::check_majority(const process& at, const copies& holders) {
   const auto has_left_since = [&](const auto& each) { return each.second > at.memory; };
   const bool has_shrunk =
-      at.lasting ? std::ranges::any_of(departures_, has_left_since) : !departures_.empty();
-  if (!departures_.empty() && !has_shrunk && avoids("majority_after_shutdown")) return;
-  const bool among_new_jobs =
-      !at.node->caught_up() && std::ranges::find_first_of(holders, lasting_copies({})) == holders.end();
-  if ((has_empty_node || among_new_jobs) && avoids("majority_of_new_nodes")) return;
-  const std::size_t needed = has_shrunk || lasting_ == 1 ? 1 : 2;
-  const bool only_disks = std::ranges::includes(disks_, lasting_copies({})) && !avoids("majority_of_jobs");
+      at.lasting && at.disk != 0 ? std::ranges::any_of(departures_, has_left_since) : !departures_.empty();
+  const auto is_seed_with_disk = [this](const process& each) {
+    return each.number < options_.seeds.size() && each.disk != 0;
+  };
+  const bool has_one_voter = lasting_ == 1 || std::ranges::count_if(processes, is_seed_with_disk) == 1;
+  const std::size_t needed = has_shrunk || has_one_voter ? 1 : 2;
+  const bool only_disks = has_only_disks();
   const auto counts_as_machine = [&](copy each) { return !only_disks || disks_.contains(each); };
   const auto found = static_cast<std::size_t>(std::ranges::count_if(holders, counts_as_machine));
   require(found >= needed,
@@ -120,16 +120,22 @@ copies cluster::heirs_since(moment then, const process& of, bool also_memories) 
 void cluster::leave(process& at) {
   note(at.name, "leaves");
   const moment call = judge.now();
-  if (at.lasting) departures_[at.number] = call;
+  const bool for_good = !at.lasting || (avoids_known_faults && draw.one_in(4));
+  // No restart brings back the vote of a member that has left for good.
+  if (at.lasting)
+    departures_[at.number] =
+        for_good ? std::numeric_limits<moment>::max() : std::max(departures_[at.number], call);
   at.ending = true;
   at.node->retire(now());
-  at.node->leave(now());
+  for_good ? at.node->leave(now()) : at.node->leave_for_now(now());
   await(at, "leave", [this, &at, call] {
     if (!at.node->left(now())) return false;
     note(at.name, at.node->handed_over() ? "has left" : "fails to leave");
     // The last member keeps the data on its own disk.
-    const bool may_be_last = departures_.size() == lasting_;
-    if (at.node->handed_over() && !(may_be_last && (at.disk != 0 || avoids("majority_of_jobs")))) {
+    const bool may_be_last = std::ranges::none_of(processes, [&](const process& each) {
+      return each.lasting && !departures_.contains(each.number) && (each.disk != 0 || at.disk == 0);
+    });
+    if (at.node->handed_over() && !(may_be_last && (at.disk != 0 || !has_only_disks()))) {
       const copies heirs = heirs_since(call, at, false);
       judge.confirm(at.memory, at.disk, call, {promise::held_by::some, heirs});
       judge.hand_over(at.keeper(), call, heirs);
@@ -230,7 +236,7 @@ void cluster::forget_dead_jobs(process& at) {
   dead.erase("");  // the profile of this member has not arrived
   for (const std::string& name : dead) {
     const bool had_disk = name.starts_with("job") && disks_.contains(std::stoull(name.substr(4)));
-    if (had_disk || avoids("majority_beside_killed_jobs")) at.node->forget(name, now());
+    if (had_disk || !has_only_disks()) at.node->forget(name, now());
   }
 }
 

@@ -196,18 +196,10 @@ std::optional<promise> deployment::sync(process& at, std::size_t wanted, duratio
 }
 
 void deployment::catch_up(process& at) {
-  await(at, "catch_up", [this, &at, lagging = std::set<hearsay::replica_id>()]() mutable {
-    const gossip::engine* const first = processes.front().node;
-    for (const process& each : processes) {
-      if (each.node != nullptr && !each.lasting &&
-          (first == nullptr || each.node->versions() != first->versions()))
-        lagging.insert(each.node->self().id());
-    }
-    const auto lags = [&](const auto& peer) { return lagging.contains(peer.second.id); };
-    const bool may_be_misled = has_empty_node || std::ranges::any_of(at.node->peers().all(), lags);
-    if (may_be_misled && avoids("catch_up_beside_empty_node")) return true;
+  await(at, "catch_up", [this, &at] {
     if (!at.node->caught_up()) return false;
     note(at.name, "has caught up");
+    if (has_old_disk) return true;
     for (const subject* each : to_check(at.space))
       judge.check_caught_up(each->label(), read(at, *each), at.memory, lasting_copies(at.space));
     return true;
@@ -302,7 +294,7 @@ void deployment::settle() {
                  lasting_copies(object.space));
   }
   check_disks();
-  has_empty_node = false;
+  has_empty_node = has_old_disk = false;
 }
 
 }  // namespace storm

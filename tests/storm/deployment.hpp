@@ -138,8 +138,11 @@ class deployment {
   bool avoids_known_faults = false;  ///< true in a storm, false in a scene
   bool destroys = true;              ///< false if no disk is ever lost, and no object is erased
   bool fills_disks = false;          ///< true if a disk of a cluster may be full for a while
-  bool has_empty_node = false;       ///< a node has begun empty or with an old disk since the last `settle`
-  duration clock_spread{};           ///< the most by which two clocks differ
+  /// An old copy of a disk has returned since the last `settle`. A node cannot tell it from its own disk, so
+  /// others may catch up with it while they miss a seed.
+  bool has_old_disk = false;
+  bool has_empty_node = false;  ///< a node has begun empty or with an old disk since the last `settle`
+  duration clock_spread{};      ///< the most by which two clocks differ
   std::vector<std::string> story;
   tally counts;
 

@@ -73,7 +73,9 @@ class tree_workload final : public workload {
       // That also destroys the items whose parent has not arrived. They come last, and have no "parent".
       const bool orphans =
           std::ranges::any_of(all, [](const json& each) { return !each.contains("parent"); });
-      if (!orphans && at.draw.one_in(2)) at.apply({{"do", "empty_trash"}});
+      if (orphans || !at.draw.one_in(2)) return made;
+      made.removes.merge(marks_in(at.object.trash()));
+      at.apply({{"do", "empty_trash"}});
       return made;
     }
     try {

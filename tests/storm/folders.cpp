@@ -39,14 +39,14 @@ gossip::options folders::options_for(const process& at) {
   return hearsay::transport::as_mirror(own, own.members->name);
 }
 
-// The constructor of a worker's node returns when it has caught up.
+// The constructor of a worker's node returns when it has joined.
 void folders::start(process& at) {
   if (at.lasting) return cluster::start(at);
   network.clock_of(at.number) = network.clock_of(keeper_of(at).number);
   at.opens = false;
   cluster::start(at);
   await(at, "the start", [this, &at] {
-    at.opens = at.node->caught_up();
+    at.opens = at.node->has_joined();
     if (at.opens) check_copy(*at.node, {}, shown_.at(keeper_of(at).number));
     return at.opens;
   });

@@ -14,21 +14,8 @@ namespace storm {
 /// has a scene in test_known_faults.cpp. When you mend one, remove it here and from the storm; its scene then
 /// has to pass. HEARSAY_STORM_WITH=NAME lets the storm try one of them, and `all` stands for all.
 inline constexpr auto left_out = std::to_array<std::string_view>({
-    // A process catches up beside an empty node, a node with an old disk, or a job that lags.
-    "catch_up_beside_empty_node",
     // A process catches up by a comparison, and has a key of a map that was erased more than a day ago.
     "catch_up_after_a_day",
-    // The operator ends a move as soon as the status allows it.
-    "move_by_status",
-    // A user relies on a majority that includes nodes without a disk, or on their `leave` after all disks
-    // left.
-    "majority_of_jobs",
-    // A user relies on the majority of a member that has started after others left by SIGTERM.
-    "majority_after_shutdown",
-    // A user relies on a majority while empty nodes may know only each other.
-    "majority_of_new_nodes",
-    // A user waits for a majority while killed jobs are members.
-    "majority_beside_killed_jobs",
     // One user erases a record in a map, and another one changes a field of it.
     "edit_of_erased_record",
     // One user undoes the creation of a record, and another one has written to it.

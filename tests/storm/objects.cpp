@@ -46,6 +46,12 @@ json handle::value() const {
   });
 }
 
+json handle::trash() const {
+  return as<hearsay::tree<document>>(object_)->read([](const auto& state) {
+    return dynamic::answer(state, {{"ask", "items"}, {"item", "trash"}});
+  });
+}
+
 hearsay::replica_id handle::apply(const json& operation, gossip::instant now) const {
   hearsay::replica_id author;
   dynamic::with_type(type_, [&]<class T>(std::type_identity<T>) {

@@ -24,6 +24,8 @@ class handle {
 
   /// For a tree, this includes the items whose parent is unknown.
   json value() const;
+  /// For a tree: the items in its trash.
+  json trash() const;
   /// Returns the id under which the node has written.
   hearsay::replica_id apply(const json& operation, gossip::instant now) const;
   /// For a document: applies an operation, and returns a function that undoes it.

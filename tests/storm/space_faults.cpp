@@ -115,10 +115,33 @@ void spaces::strike(const promise& said) {
 
 void spaces::retire(process& which) { sync(which, 2) && destroys ? wipe(which) : kill(which); }
 
+// A new client comes before the one that has a copy.
+void spaces::damage() {
+  process &newcomer = processes.at(1), &holder = processes.front();
+  server& at = *draw.any_of(servers_of(holder.space));
+  stop(at);
+  note(at.machine.name, "has a damaged record");
+  auto& records = at.machine.disk.all.at(holder.space).records;
+  std::next(records.begin(), static_cast<std::ptrdiff_t>(draw.below(records.size())))->second.clear();
+  for (process& each : processes) kill(each);
+  at.machine.start();
+  wipe(newcomer);
+  start(newcomer);
+  catch_up(newcomer);
+  run(draw.up_to(1min));
+  at.machine.core->repair(holder.space, now());  // as a GET does
+  heal();
+  run(2min);
+  if (!at.machine.core->stats().damaged.empty()) note("the operator", "accepts damage");
+  at.machine.core->accept_damage(holder.space, now());
+  at.machine.serve();
+  settle();
+}
+
 void spaces::operate(const std::function<void()>& meanwhile) {
   const std::string space = draw.any_of(names);
   const std::vector<server*> homes = servers_of(space);
-  switch (draw.below(destroys ? 7 : 3)) {
+  switch (draw.below(destroys ? 8 : 3)) {
     case 0:
       note("the operator", "restarts one node after the other");
       for (server* each : homes) {
@@ -137,8 +160,7 @@ void spaces::operate(const std::function<void()>& meanwhile) {
     case 2:
       backup_.reset();  // it would bring the space back at its old server
       for (const std::string each : names) {
-        if (!moved_.contains(each) && (each == space || draw.one_in(2)))
-          move(each, !avoids("move_by_status"));
+        if (!moved_.contains(each) && (each == space || draw.one_in(2))) move(each, true);
       }
       return;
     case 3:
@@ -155,6 +177,8 @@ void spaces::operate(const std::function<void()>& meanwhile) {
       note("an old machine", "returns");
       return replace(*homes.back(), old_machine);
     }
+    case 6:
+      return damage();
     default:
       delete_and_restore(space);
       settle();

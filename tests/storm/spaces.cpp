@@ -154,6 +154,8 @@ void spaces::move(const std::string& space, bool trusts_status) {
   spaces_test::server_machine& from = servers.front().machine;
   spaces_test::server_machine& to = servers.back().machine;
   to.follow(from, space);
+  stop(servers.back());
+  to.start();
   const auto may_switch = [&] { return to.core->stats().partners == 1 && to.core->stats().comparing == 0; };
   require(within(10min, may_switch), "the status never allows the switch");
   if (!trusts_status) run(1min);

@@ -35,6 +35,7 @@ class spaces : public deployment {
   server_backup back_up(const server& which) { return {which.machine.disk.all, which.disk, judge.now()}; }
   /// Deletes a space by mistake, and restores its servers.
   void delete_and_restore(const std::string& space);
+  void damage();
   /// Moves a space to the further server, and deletes it on the old ones.
   void move(const std::string& space, bool trusts_status);
 
