@@ -192,6 +192,25 @@ TEST_CASE("the last receipt of a process is no write that anybody misses") {
   CHECK(all.discarded(2).empty());
 }
 
+TEST_CASE("batches of others that a node sends again from its disk outlive no erasure") {
+  members all(3);
+  const auto write = [&](tokens::token which) {
+    all.write(0, set, which);
+    REQUIRE(all.sync(0, 3));
+    return gossip::records::key(gossip::records::kind::batch, all[0].self().id().value, all[0].sealed());
+  };
+  const std::string first = write(0);
+  write(1);
+  all.crash(2);
+  all.disk_of(2).damage(first);  // so that the second batch has no predecessor
+  all[0].erase(tokens::names[set], all.now());
+  all.run_for(1s);
+  all.restart_with_data(2, all.options);
+  REQUIRE(all.read(2, set) == token_set{1});
+  all.run_for(10s);
+  CHECK(all.read(0, set).empty());
+}
+
 TEST_CASE("the reset of a counter that outlives an erasure brings back no count that arrived after it") {
   members all(3);
   const auto change = [&](std::size_t i, int amount) {

@@ -170,7 +170,13 @@ void restore_batches(ledger& into, records::content& found, instant now) {
   restore_times(into, found);
   // New batches come last: a continued id knows only now which numbers it has used.
   into.own.continue_after(into.identity.is_continued() ? into.origins.reached(into.identity.id()) : 0);
-  for (std::vector<object_delta>& each : orphans) into.own.seal(std::move(each), now);
+  for (std::vector<object_delta>& each : orphans) {
+    // An erasure may have seen these deltas in their first batches, so they must not outlive it.
+    for (const object_delta& part : each) {
+      if (!part.object.name.starts_with(reserved_names)) into.written.objects[part.object].resent = true;
+    }
+    into.own.seal(std::move(each), now);
+  }
 }
 
 // Restores what decides whether the writes of this node outlive an erasure.
