@@ -74,7 +74,7 @@ class tree_workload final : public workload {
       const bool orphans =
           std::ranges::any_of(all, [](const json& each) { return !each.contains("parent"); });
       if (orphans || !at.draw.one_in(2)) return made;
-      made.removes.merge(marks_in(at.object.trash()));
+      made.purges = marks_in(at.object.trash());
       at.apply({{"do", "empty_trash"}});
       return made;
     }

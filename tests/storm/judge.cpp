@@ -136,7 +136,7 @@ bool judge::may_be_gone(const history& of, const act& write, const promise& said
     const promise at_restorer{promise::held_by::each, {write.memory, write.disk}};
     const bool overrules =
         (write.erases || write.is_view()) && follows(write, clocks_differ ? at_restorer : said, other);
-    return other.removes.contains(which) && !other.is_view() && !overrules;
+    return (other.removes.contains(which) || other.purges.contains(which)) && !other.is_view() && !overrules;
   });
 }
 

@@ -34,6 +34,7 @@ struct change {
   marks removes{};      ///< the user has seen these
   marks revives{};      ///< may come back, if somebody else removes them
   marks repeats{};      ///< may come back, if somebody else erases the object
+  marks purges{};       ///< were removed before, so they may go even if a restore has brought them back
   bool erases = false;  ///< a drop or a restore, which also takes what the user has not seen
   std::map<mark, place> places{};
 };
