@@ -83,7 +83,9 @@ void catching_up::choose(const source_facts& is) {
     if (verdict_.founds && !each.reached_once) verdict_.settled = false;
   }
   if (!verdict_.suffices || (verdict_.founds && role_rules(with_.options).catches_up_after_keeper)) return;
-  if (!with_.joining.done() || reached == 0 || (verdict_.founds && reached < sources_.size())) return;
+  if (reached == 0 || (verdict_.founds && reached < sources_.size())) return;
+  with_.joining.on_other_goal();
+  if (!with_.joining.done()) return;
   done_ = true;
   vouches_ = verdict_.vouches;
   if (!vouches_) return;

@@ -44,7 +44,14 @@ std::uint64_t joining::show(const version_vector::entry& batches, replica_id via
 }
 
 void joining::check() {
-  if (done_ || first_peer_ == replica_id{} || !with_.goals.reach(goal_)) return;
+  if (!done_ && first_peer_ != replica_id{} && with_.goals.reach(goal_)) finish();
+}
+
+void joining::on_other_goal() {
+  if (!done_ && !role_rules(with_.options).confirms_what_it_shows) finish();
+}
+
+void joining::finish() {
   done_ = true;
   with_.late.on_caught_up();
   with_.written.eras_known(true);

@@ -40,6 +40,8 @@ class joining {
   const peer* has_new_goal() const;
   /// Looks whether the node has joined.
   void check();
+  /// Notes that the node has all that a better peer had. A mirror still has to keep its promises.
+  void on_other_goal();
   /// For an `options::mirror`: how many batches of this origin its program will see. The program reads
   /// nothing before the node has joined. Until then, these batches become part of the goal, and all of
   /// them count. `via` is the peer that has brought the question.
@@ -48,6 +50,8 @@ class joining {
   bool done() const { return done_; }
 
  private:
+  void finish();
+
   const needs with_;
   replica_id first_peer_{};
   goal goal_;
