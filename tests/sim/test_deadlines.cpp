@@ -170,7 +170,9 @@ TEST_CASE("nodes with wrong clocks, partitions and restarts agree on the entries
     }
     all.heal();
     for (std::size_t i = 0; i < 4; ++i) all.clock_of(i).offset = 0;
-    if (!all.run_until(all.now() + 60s, [&] { return all.equal(); })) {
+    // A node does not fetch an entry again that has ended a few seconds early. So the states may differ until
+    // the longest TTL has ended, by the clock that was furthest behind its writer's.
+    if (!all.run_until(all.now() + 60s + 40s, [&] { return all.equal(); })) {
       // If entries have ended early everywhere, the nodes look for them for five minutes, and have no hash.
       const auto doubts = [](const auto& each) { return each.second.doubt.has_value(); };
       for (std::size_t i = 0; i < 4; ++i) CHECK(std::ranges::any_of(all[i].objects().incomplete(), doubts));
