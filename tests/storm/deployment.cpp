@@ -200,8 +200,15 @@ void deployment::catch_up(process& at) {
     if (!at.node->caught_up()) return false;
     note(at.name, "has caught up");
     if (has_old_disk) return true;
+    // A node that meets no lasting one may catch up from any folder that had once caught up.
+    copies sources = lasting_copies(at.space), others;
+    for (const process& each : processes) {
+      if (at.knows(each)) others.insert(each.keeper());
+    }
+    if (at.space.empty() && std::ranges::find_first_of(others, sources) == others.end())
+      sources.merge(others);
     for (const subject* each : to_check(at.space))
-      judge.check_caught_up(each->label(), read(at, *each), at.memory, lasting_copies(at.space));
+      judge.check_caught_up(each->label(), read(at, *each), at.memory, sources);
     return true;
   });
 }

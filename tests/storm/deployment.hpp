@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <deque>
 #include <functional>
@@ -49,6 +50,12 @@ struct process {
   std::map<std::string, handle> handles{};
 
   copy keeper() const { return disk != 0 ? disk : memory; }
+  /// Whether the other process runs, and is a peer of this one.
+  bool knows(const process& other) const {
+    return other.node != nullptr && std::ranges::any_of(node->peers().all(), [&](const auto& each) {
+             return each.second.id == other.node->self().id();
+           });
+  }
 };
 
 /// A copy of a disk, or an export.
