@@ -35,6 +35,17 @@ struct three : cluster {
       open(*each, object);
     }
   }
+  // Lets the batches of a writer overtake all others.
+  void hand_batches(process& writer, process& from, process& to) {
+    const hearsay::replica_id origin = writer.node->self().id();
+    gossip::exchange early{.runs = {{origin, 1, {}}}, .request = {}, .missing = {}};
+    for (std::uint64_t i = 1; i <= writer.node->sealed(); ++i)
+      early.runs[0].batches.push_back(*writer.node->log().find(origin, i));
+    namespace wire = hearsay::wire;
+    to.node->receive(wire::seal(static_cast<std::uint8_t>(gossip::kind::exchange),
+                                wire::cluster_tag("hearsay"), from.node->self().id(), wire::encode(early)),
+                     now());
+  }
   void end_all(bool by_sigterm) {
     for (process* each : {&c, &b, &a}) {
       by_sigterm ? leave(*each) : kill(*each);
@@ -193,6 +204,25 @@ void disturbed_restore(bool trigger) {
   all.settle();
 }
 
+// A restore is lost with all who had it, and a later write of theirs reaches a node without the object.
+void write_after_lost_restore(bool trigger) {
+  three all;
+  const backup file = all.export_from(all.a).value();
+  all.network.cut({all.a.number, all.job(1).number});
+  all.import(all.a, all.object, file, true);
+  process &writer = all.start_job(1), &fresh = all.job(0);
+  all.write(writer, all.object);
+  all.run(1s);
+  all.start(fresh);
+  all.run(1s, [&] { return fresh.knows(all.b); });
+  if (trigger) all.hand_batches(writer, all.b, fresh);
+  all.replace(all.a);
+  all.kill(writer);
+  all.run(1min);
+  for (process* each : {&all.b, &fresh})
+    require(all.read(*each, all.object).contains(1001), "the content is gone");
+}
+
 void old_machine_after_erasure(bool trigger) {
   three all;
   if (trigger) all.drop(all.a, all.object);
@@ -336,15 +366,7 @@ void repair_of_counter(bool trigger) {
     all.start(all.c);  // a node looks for such sums when it opens an object
     const handle opened(*all.c.node, kind::document, "app", all.now());
     all.run(10s);
-    const hearsay::replica_id origin = all.c.node->self().id();
-    gossip::exchange early{.runs = {{origin, 1, {}}}, .request = {}, .missing = {}};
-    for (std::uint64_t i = 1; i <= all.c.node->sealed(); ++i)
-      early.runs[0].batches.push_back(*all.c.node->log().find(origin, i));
-    namespace wire = hearsay::wire;
-    all.b.node->receive(
-        wire::seal(static_cast<std::uint8_t>(gossip::kind::exchange), wire::cluster_tag("hearsay"),
-                   all.a.node->self().id(), wire::encode(early)),
-        all.now());
+    all.hand_batches(all.c, all.a, all.b);
   }
   all.demand_one_of(R"([{}, {"t": {"votes": 10}}])");
 }
@@ -419,6 +441,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"erasure_behind_a_clock", erasure_behind_a_clock, "<1002> of 'set' is back"},
     {"late_erasure", late_erasure, "<1002> of 'set' is back"},
     {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},
+    {"write_after_lost_restore", write_after_lost_restore, "the content is gone"},
     {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
     {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
     {"second_move", second_move, "was deleted"},

@@ -59,13 +59,14 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
 
 // A delta can overtake the erasure that has begun its era. Only that erasure says what it has seen, and has
 // the content of a restore.
-bool delta_intake::is_early(const object_key& key) const {
+bool delta_intake::is_early(const object_key& key, instant now) {
   const object_key here = in_current_era(with_.objects, key);
-  const object_table::entry* const mine = key.type != 0 ? with_.objects.find(here) : nullptr;
-  if (mine == nullptr || key.era < here.era) return false;
-  if (key.era > here.era) return valid_era(key.name, key.era);
+  if (key.type == 0 || key.era < here.era) return false;
+  // A node without the object has to wait, too, or it would pass the erasure on without that content.
+  if (key.era > here.era) return valid_era(key.name, key.era) && with_.opener.list(here, now) == here;
+  const object_table::entry* const mine = with_.objects.find(here);
   // Writes that have left the log outlive the awaited erasure only if the object has no others.
-  return mine->own_since != 0 && with_.gaps.of(here).awaited_era() != 0;
+  return mine != nullptr && mine->own_since != 0 && with_.gaps.of(here).awaited_era() != 0;
 }
 
 // The gap keeps this node from confirming the batch. If there is no room, peers will send the delta again.
@@ -103,7 +104,7 @@ delta_intake::taken delta_intake::apply(whole_delta delta, dot batch, source fro
                                         std::span<whole_delta> rest) {
   const object_key& key = delta.object;
   const std::uint64_t before = with_.objects.era(key.name);
-  if (from == source::peer && is_early(key)) {
+  if (from == source::peer && is_early(key, now)) {
     keep_early(std::move(delta), batch, now);
     return {.refused = gap_cause::early};
   }

@@ -75,7 +75,7 @@ class delta_intake {
   };
 
   void keep_early(whole_delta delta, dot batch, instant now);
-  bool is_early(const object_key& key) const;
+  bool is_early(const object_key& key, instant now);
 
   const needs with_;
   std::map<object_key, early_deltas> early_;  // by the object that waits for the erasure
