@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cassert>
 #include <cstddef>
 #include <utility>
@@ -98,6 +99,8 @@ void batch_intake::commit(train whole, instant now) {
   const bool next = first == with_.origins.reached(origin) + 1;  // else this node looks ahead
   assert(next || first == with_.origins.merged(origin) + 1);
   std::vector<object_key> refused;
+  const bool erases =
+      std::ranges::any_of(whole.deltas, [](const auto& each) { return each.object.type == 0; });
   const std::uint64_t touches = with_.flushes.touches();
   for (std::span left(whole.deltas); !left.empty(); left = left.subspan(1)) {
     object_key key = left.front().object;
@@ -118,7 +121,8 @@ void batch_intake::commit(train whole, instant now) {
     with_.origins.merged_ahead({origin, whole.last()});
     return;
   }
-  if (with_.recorder && with_.recorder->full()) {
+  // A later write of this node would begin the era on the disk, without the content of a restore.
+  if (with_.recorder && with_.recorder->full() && !erases) {
     with_.recorder->skipped(origin, first - 1);
   } else if (with_.recorder) {
     if (!refused.empty()) with_.recorder->note_refused(whole.first, refused);
