@@ -28,8 +28,9 @@ struct three : cluster {
     REQUIRE(sync(a, 2));
     run(1s);
   }
-  void turn_logs_off() {
-    options_.log_bytes = 0;
+  void turn_logs_off() { keep_logs(0); }
+  void keep_logs(std::size_t bytes = gossip::options().log_bytes) {
+    options_.log_bytes = bytes;
     for (process* each : active()) {
       start(*each);
       open(*each, object);
@@ -223,6 +224,21 @@ void write_after_lost_restore(bool trigger) {
     require(all.read(*each, all.object).contains(1001), "the content is gone");
 }
 
+// A disk that is nearly full takes only the writes of its own node.
+void write_after_unsaved_restore(bool trigger) {
+  three all;
+  const backup file = all.export_from(all.a).value();
+  all.isolate(all.b);
+  all.network.disk_of(all.c.number).filled = trigger;
+  all.import(all.a, all.object, file, true);
+  all.run(1s);
+  all.write(all.c, all.object);
+  all.run(1s);
+  all.replace(all.a);
+  all.start(all.c);
+  all.settle();
+}
+
 void old_machine_after_erasure(bool trigger) {
   three all;
   if (trigger) all.drop(all.a, all.object);
@@ -273,6 +289,29 @@ void catch_up_after_a_day(bool trigger) {
   all.open(all.c, all.object);
   REQUIRE(all.run(1min, [&] { return all.c.node->caught_up(); }));
   require(all.read(all.c, all.object).empty(), "an erased key shows");
+}
+
+// A folder has a key in its checkpoint, and the erase in a batch. A peer's snapshot no longer has the
+// tombstone.
+void snapshot_after_a_day(bool trigger) {
+  three all("map");
+  all.turn_logs_off();
+  all.settle();
+  all.replace(all.c);
+  all.settle();
+  all.keep_logs();
+  all.settle();
+  while (!all.read(all.a, all.object).empty()) all.edit(all.a, all.object);
+  REQUIRE(all.sync(all.a, 3));
+  all.kill(all.c);
+  all.turn_logs_off();
+  all.network.sleep_for(trigger ? 30h : 1h);
+  all.write(all.a, all.object);
+  all.run(20min);
+  all.network.cut({all.b.number});
+  all.start(all.c);
+  REQUIRE(all.run(1min, [&] { return all.c.node->stats().transfers != 0; }));
+  require(!all.read(all.c, all.object).contains(1001), "an erased key is back");
 }
 
 void move_by_status(bool trigger) { customers().move("a", trigger); }
@@ -442,11 +481,13 @@ constexpr auto scenes = std::to_array<scene>({
     {"late_erasure", late_erasure, "<1002> of 'set' is back"},
     {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},
     {"write_after_lost_restore", write_after_lost_restore, "the content is gone"},
+    {"write_after_unsaved_restore", write_after_unsaved_restore, "<1001> of 'set' is lost"},
     {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
     {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
     {"second_move", second_move, "was deleted"},
     {"catch_up_beside_empty_node", catch_up_beside_empty_node, "<1001> of 'set' is lost"},
     {"catch_up_after_a_day", catch_up_after_a_day, "an erased key shows"},
+    {"snapshot_after_a_day", snapshot_after_a_day, "an erased key is back"},
     {"move_by_status", move_by_status, "<1001> of 'a set' is lost"},
     {"majority_of_jobs", majority_of_jobs, "takes 0 of 3 machines for a majority"},
     {"majority_after_shutdown", majority_after_shutdown, "takes 1 of 3 machines for a majority"},

@@ -2,6 +2,7 @@
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 namespace hearsay::gossip {
@@ -35,15 +36,25 @@ bool postponed_deltas::keep_snapshot(object_table::row* to, delta_parts parts, c
                                      instant now) {
   set_aside_delta snapshot{.parts = std::move(parts), .batch = {}, .holder = from.peer};
   std::size_t freed = 0;
-  for (const set_aside_delta& each : to->second.waiting.all())
-    freed += from.contains(each) ? each.memory() : 0;
+  std::set<std::uint64_t> replaced;
+  // A batch may erase an entry of an earlier copy that stays, and the peer may have dropped that tombstone.
+  // So the batch stays until the peer has merged that copy; see `compaction`.
+  bool keeps_batches = false;
+  for (const set_aside_delta& each : to->second.waiting.all()) {
+    if (!from.contains(each)) {
+      keeps_batches |= each.batch == dot() && !each.parts.encoded.empty() && !snapshot.parts.receipt.empty();
+    } else if (!keeps_batches || each.batch == dot()) {
+      replaced.insert(each.number);
+      freed += each.memory();
+    }
+  }
   if (snapshot.memory() > freed &&
       with_.objects.set_aside_bytes() - freed + snapshot.memory() > unopened_limit())
     return false;
   std::vector<set_aside_delta> before = with_.objects.take_waiting(to);
   // In the place of the first delta that goes. A later receipt may cover the entries of that delta. An
   // earlier one may be all that is left of an erase which the peer has missed.
-  const auto goes = [&](const set_aside_delta& each) { return from.contains(each); };
+  const auto goes = [&](const set_aside_delta& each) { return replaced.contains(each.number); };
   const auto place = std::ranges::find_if(before, goes) - before.begin();
   std::erase_if(before, goes);
   before.insert(before.begin() + place, std::move(snapshot));
