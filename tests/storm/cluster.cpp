@@ -117,6 +117,14 @@ copies cluster::heirs_since(moment then, const process& of, bool also_memories) 
   return heirs;
 }
 
+// A seed that has died before anybody has heard of it is like one that never starts.
+bool cluster::has_joined(const process& seed) const {
+  const auto lists_it = [&](const process& each) {
+    return each.node != nullptr && each.node->known_members().by_name().contains(seed.name);
+  };
+  return has_settled || !named_ || std::ranges::any_of(processes, lists_it);
+}
+
 void cluster::leave(process& at) {
   note(at.name, "leaves");
   const moment call = judge.now();
@@ -133,7 +141,8 @@ void cluster::leave(process& at) {
     note(at.name, at.node->handed_over() ? "has left" : "fails to leave");
     // The last member keeps the data on its own disk.
     const bool may_be_last = std::ranges::none_of(processes, [&](const process& each) {
-      return each.lasting && !departures_.contains(each.number) && (each.disk != 0 || at.disk == 0);
+      return each.lasting && has_joined(each) && !departures_.contains(each.number) &&
+             (each.disk != 0 || at.disk == 0);
     });
     if (at.node->handed_over() && !(may_be_last && (at.disk != 0 || !has_only_disks()))) {
       const copies heirs = heirs_since(call, at, false);

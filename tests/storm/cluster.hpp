@@ -75,6 +75,7 @@ class cluster : public deployment {
  private:
   process& any_lasting() { return processes.at(draw.below(lasting_)); }
   bool has_only_disks() { return std::ranges::includes(disks_, lasting_copies({})); }
+  bool has_joined(const process& seed) const;
   void check_majority(const process& at, const copies& holders);
   copies heirs_since(moment then, const process& of, bool also_memories) const;
   void export_at_new_node();

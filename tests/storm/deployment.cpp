@@ -286,7 +286,8 @@ void deployment::settle() {
   if (std::ranges::any_of(subjects, differs)) run(clock_spread);  // each node ends a TTL by its own clock
   // Only an audit finds what a node has copied from a peer that has died before the end, and audits draw
   // their peers.
-  if (has_empty_node && std::ranges::any_of(subjects, differs)) {
+  // An erasure that a lost machine could not save is in no batch either.
+  if ((has_empty_node || (fills_disks && destroys)) && std::ranges::any_of(subjects, differs)) {
     within(1h, [&] { return std::ranges::none_of(subjects, differs); });
     await_silence();
   }
@@ -302,6 +303,7 @@ void deployment::settle() {
   }
   check_disks();
   has_empty_node = has_old_disk = false;
+  has_settled = true;
 }
 
 }  // namespace storm

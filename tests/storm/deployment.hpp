@@ -149,7 +149,8 @@ class deployment {
   /// others may catch up with it while they miss a seed.
   bool has_old_disk = false;
   bool has_empty_node = false;  ///< a node has begun empty or with an old disk since the last `settle`
-  duration clock_spread{};      ///< the most by which two clocks differ
+  bool has_settled = false;
+  duration clock_spread{};  ///< the most by which two clocks differ
   std::vector<std::string> story;
   tally counts;
 

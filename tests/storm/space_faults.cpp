@@ -119,6 +119,7 @@ void spaces::retire(process& which) { sync(which, 2) && destroys ? wipe(which) :
 void spaces::damage() {
   process &newcomer = processes.at(1), &holder = processes.front();
   server& at = *draw.any_of(servers_of(holder.space));
+  if (!at.machine.disk.all.contains(holder.space)) return;  // nobody was allowed to write
   stop(at);
   note(at.machine.name, "has a damaged record");
   auto& records = at.machine.disk.all.at(holder.space).records;
