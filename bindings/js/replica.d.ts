@@ -11,7 +11,7 @@ export type { Mark, Person, Step } from "./text.js";
 export function open(name: string, options?: Options): Promise<Space>;
 
 /**
- * Parts of a value for `set` and `insert` of a document or a tree. They read as plain JSON, and merge in another way: a string that several people
+ * Parts of a value for the writes of a document or a tree. They read as plain JSON, and merge in another way: a string that several people
  * edit, a whole number to which everybody adds, and an array or object that is only replaced as a whole.
  */
 export function as_text(characters?: string): Wrapped<string>;
@@ -194,6 +194,13 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   readonly value: Immutable<Value>;
   /** The value at a path, or undefined. */
   get(path?: string): any;
+  /**
+   * A deep copy that you may change, or undefined. Wherever you write it or one of its objects, it makes texts, counters and atoms again, and the
+   * numbers that you have not changed keep all their digits. A symbol key has that knowledge, so `{ ...copy }` keeps it, and `structuredClone` does
+   * not. If the path itself is a text, a counter or a number that JavaScript lacks, the result is a wrapper with a `value`.
+   */
+  copy(): Value;
+  copy(path: string): any;
   /** The path with ids instead of indexes. It stays right while others insert, move and delete elements. */
   stable(path: string): string;
   /**
@@ -202,6 +209,13 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
    * list that has not arrived yet.
    */
   set(path: string, value: unknown): void;
+  /**
+   * Like `set`, but writes only what differs, and atoms keep their kind, too. With the value that you have read `before`, it writes only your
+   * changes to that, and so undoes nothing that has arrived since.
+   */
+  assign(path: string, value: unknown, before?: unknown): void;
+  /** Writes a value only where nothing is. Every other write wins against it, and equal defaults count once, so it need not wait for `ready`. */
+  set_default(path: string, value: unknown): void;
   /** Inserts an element. The path ends with its index, or with "-" for the end. */
   insert(path: string, value: unknown): void;
   /** Moves an element within its list, where it then has the index `to`. */
@@ -245,6 +259,11 @@ export interface Tree<Value> extends SharedObject, Emits<{ change: CustomEvent<{
   move(item: string, parent: string, at?: number): void;
   /** Sets a path in the value of an item. */
   set(item: string, path: string, value: unknown): void;
+  /** This function and the next two do to the value of an item what those of `JsonDocument` do. */
+  assign(item: string, path: string, value: unknown, before?: unknown): void;
+  set_default(item: string, path: string, value: unknown): void;
+  copy(item: string): Value;
+  copy(item: string, path: string): any;
   /** Moves an item with all below it to the trash, or erases a path in its value. */
   delete(item: string, path?: string): void;
   empty_trash(): void;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // A JSON document of a space, with its undo history. replica.d.ts describes it.
 import { child, patched, steps_of } from "./json_value.js";
-import { kinds_in } from "./replica_kinds.js";
+import { assign, copy, creation, replacement, with_copies } from "./replica_copies.js";
 import { json_of, position, string } from "./replica_module.js";
 import { SharedObject } from "./replica_objects.js";
 import { SharedText } from "./replica_text.js";
@@ -53,16 +53,21 @@ export class JsonDocument extends SharedObject {
     if (!string("a path", path).includes("/~@") && this.follow()) return steps_of(path).reduce(child, this.#value);
     return this.ask({ ask: "kind", path }).kind === "absent" ? undefined : this.ask({ ask: "value", path });
   }
+  copy(path = "") { return copy(this, { path }); }
   /** @param {string} path */
   stable(path) { return this.ask({ ask: "stable", path }); }
   /** @type {(path: string, value: any) => void} */
-  set(path, value) {
+  set(path, given) {
     this.#refuse_guess(string("a path", path));
-    const as = kinds_in(value);
+    const { value, as } = typeof given === "object" ? replacement(this, { path }, given) : { value: given };
     as ? this.carry_out({ do: "set", path, value, as, keep: true }) : this.write("write", path, json_of(value));
   }
+  /** @type {(path: string, value: any, before?: any) => void} */
+  assign(path, value, before) { this.#refuse_guess(string("a path", path)), assign(this, { path }, value, before); }
   /** @type {(path: string, value: any) => void} */
-  insert(path, value) { this.carry_out({ do: "insert", path, value, as: kinds_in(value) }); }
+  set_default(path, value) { this.#refuse_guess(string("a path", path)), this.carry_out({ do: "set_default", path, ...creation(value) }); }
+  /** @type {(path: string, value: any) => void} */
+  insert(path, value) { this.carry_out({ do: "insert", path, ...creation(value) }); }
   /** @type {(path: string, to: number) => void} */
   move(path, to) { this.carry_out({ do: "move", path, to: position(to) }); }
   /** @param {string} path */
@@ -70,7 +75,7 @@ export class JsonDocument extends SharedObject {
   /** @param {string} path */
   add(path, by = 1) { this.#refuse_guess(string("a path", path)), this.carry_out({ do: "add", path, by }); }
   /** @param {object[]} patch */
-  patch(patch) { this.carry_out({ do: "patch", patch }); }
+  patch(patch) { this.carry_out({ do: "patch", patch: with_copies(patch, true) }); }
 
   /** @param {string} path */
   text(path) {

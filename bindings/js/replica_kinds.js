@@ -2,10 +2,17 @@
 // Parts of a document that merge in another way than their JSON type suggests. replica.d.ts describes them.
 import { Wrapped, json_of, string } from "./replica_module.js";
 
+/** The key under which a result of `copy` has its original; see replica_copies.js. Unlike an entry of a WeakMap, it survives `{ ...copy }`. */
+export const origin = Symbol("origin");
+
 export const as_text = (characters = "") => new Wrapped("text", string("a text", characters));
 export const as_counter = (start = 0) => new Wrapped("counter", start);
-/** @param {unknown} value */
-export const as_atom = (value) => new Wrapped("atom", JSON.parse(json_of(value)));
+/** @param {any} value */
+export function as_atom(value) {
+  const content = JSON.parse(json_of(value));
+  if (value?.[origin]) content[origin] = value[origin];
+  return new Wrapped("atom", content);
+}
 
 /** The member `as` of an operation: the kinds of such parts by their paths, or undefined if a value has none. @param {unknown} value */
 export function kinds_in(value) {

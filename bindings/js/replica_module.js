@@ -82,7 +82,7 @@ export class Core {
     const known = {
       emit: (what, at, size, number) => {
         const [name, data] = [messages[what], this.#bytes().subarray(at >>> 0, (at >>> 0) + size)];
-        if (name === "result") this.#result = JSON.parse(text_of(data));
+        if (name === "result") this.#result = text_of(data);
         else if (name !== "failure") receivers[name](data, number);
         else if (number === out_of_memory) throw new RangeError("the space needs more memory than its module can get");  // half of a change may be there
         else if (number < 4) this.#failure = new [Error, TypeError, RangeError, Forbidden][number](text_of(data));
@@ -126,8 +126,9 @@ export class Core {
    * @param {string} name
    * @param {string | Uint8Array} [a]
    * @param {string | Uint8Array} [b]
+   * @param {(json: string) => any} [parse]
    */
-  call(name, target = 0, a = "", b = "", x = 0, y = 0) {
+  call(name, target = 0, a = "", b = "", x = 0, y = 0, parse = JSON.parse) {
     if (this.trapped) throw this.trapped;
     const needed = Math.max(3 * a.length + (typeof b === "string" ? 3 : 1) * b.length, usual_room);
     let returned = -1;
@@ -148,7 +149,9 @@ export class Core {
       throw this.trapped;
     }
     if (returned < 0) throw this.#failure;
-    return this.#result === undefined ? returned : this.#result;
+    const result = this.#result;
+    this.#result = undefined;  // or an update would parse that of its last call again
+    return result === undefined ? returned : parse(result);
   }
 
   /** Calls `writes` within an update of a handle. @type {(handle: number, writes: () => void) => void} */
@@ -164,17 +167,41 @@ export class Wrapped {
   constructor(kind, value) { this.kind = kind, this.value = value; }
 }
 
+// Node.js 20 has no JSON.rawJSON. So digits pass through JSON as a string that begins with this.
+const digits_mark = `digits${Math.random().toString(36).slice(2)}:`, marked_digits = new RegExp(`"${digits_mark}([^"]+)"`, "g");
+
+/** A stored number that JavaScript would write in another way, such as 1.0 or 2^60 + 1. */
+export class Exact {
+  /** @param {string} digits */
+  constructor(digits) { this.digits = digits, this.value = Number(digits); }
+  valueOf() { return this.value; }
+}
+
+/** Like `JSON.parse`, with an `Exact` for each such number. @param {string} text */
+export function parse_exactly(text) {
+  let quoted = false;
+  const marked = text.replace(/\\.|"|-?\d[\d.e+-]*/g, (token) => {
+    if (token === '"') quoted = !quoted;
+    const number = quoted ? NaN : Number(token);
+    return Number.isInteger(number) && !(Number.isSafeInteger(number) && `${number}` === token) ? `"${digits_mark}${token}"` : token;
+  });
+  return JSON.parse(marked, (_, part) => (typeof part === "string" && part.startsWith(digits_mark) ? new Exact(part.slice(digits_mark.length)) : part));
+}
+
 /** Like `JSON.stringify`, but throws for what that would change silently. @param {any} value @param {boolean} [unwraps] if the kinds travel beside it */
 export function json_of(value, unwraps = false) {
+  let marked = false;
   const checked = (/** @type {string} */ _, /** @type {any} */ given) => {
-    if (given instanceof Wrapped && !unwraps) throw new TypeError(`only set and insert of a document or a tree take as_${given.kind}: use a plain value here`);
+    if (given instanceof Wrapped && !unwraps) throw new TypeError(`only set, assign, set_default and insert of a document or a tree take as_${given.kind}: use a plain value here`);
     const each = given instanceof Wrapped ? given.value : given;
+    if (each instanceof Exact) return marked = true, digits_mark + each.digits;
     if (typeof each === "number" ? !Number.isFinite(each) : each instanceof Map || each instanceof Set || ArrayBuffer.isView(each) || each instanceof ArrayBuffer)
       throw new TypeError(`${each} is no JSON value`);
     return each;
   };
-  const text = typeof value === "object" ? JSON.stringify(value, checked) : JSON.stringify(checked("", value));
+  let text = typeof value === "object" ? JSON.stringify(value, checked) : JSON.stringify(checked("", value));
   if (text === undefined) throw new TypeError(`${String(value)} is no JSON value`);
+  if (marked) text = text.replace(marked_digits, "$1");
   return text.includes("\\ud") ? text.replace(/\\(\\|ud[89a-f]..)/g, (all, rest) => (rest === "\\" ? all : "\ufffd")) : text;
 }
 

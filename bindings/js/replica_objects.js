@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // The classes for all objects of a space except texts and documents. replica.d.ts describes them.
-import { kinds_in } from "./replica_kinds.js";
+import { assign, copy, creation, replacement } from "./replica_copies.js";
 import { json_of, position, string } from "./replica_module.js";
 
 /** @typedef {import("./replica_driver.js").Driver} Driver */
@@ -56,7 +56,7 @@ export class SharedObject extends EventTarget {
     return result;
   }
   /** @param {Record<string, unknown>} operation */
-  carry_out(operation) { return this.write("apply", json_of(operation, operation.as !== undefined)); }
+  carry_out(operation) { return this.write("apply", json_of(operation, (operation.as ?? operation.before_as) !== undefined)); }
   /** @param {object} question */
   ask(question) { return this.driver.core.call("query", this.handle, json_of(question)); }
 
@@ -96,10 +96,10 @@ class Keyed extends SharedObject {
   #snapshot;
 
   get values() { return this.follow() ? this.#values : this.read_all(); }
-  get value() { return this.follow() ? this.#snapshot ??= this.copy(this.#values) : this.copy(this.read_all()); }
+  get value() { return this.follow() ? this.#snapshot ??= this.value_from(this.#values) : this.value_from(this.read_all()); }
 
   /** @type {(values: Map<string, any>) => any} */
-  copy(values) { return new Map(values); }
+  value_from(values) { return new Map(values); }
   /** @returns {Map<string, any>} */
   read_all() { return new Map(Object.entries(this.ask({}))); }
   /** @param {string} key */
@@ -122,8 +122,8 @@ class Keyed extends SharedObject {
 }
 
 export class Counter extends Keyed {
-  /** @type {Keyed["copy"]} */
-  copy(values) { return values.get("value"); }
+  /** @type {Keyed["value_from"]} */
+  value_from(values) { return values.get("value"); }
   read_all() { return new Map([["value", this.ask({})]]); }
   add(by = 1) { this.carry_out({ do: "add", by }); }
 }
@@ -151,8 +151,8 @@ export class Values extends Keyed {
 }
 
 export class Elements extends Keyed {
-  /** @type {Keyed["copy"]} */
-  copy(values) { return new Set([...values.keys()].sort()); }
+  /** @type {Keyed["value_from"]} */
+  value_from(values) { return new Set([...values.keys()].sort()); }
   read_all() { return new Map(this.ask({}).map((/** @type {string} */ each) => [each, true])); }
   get size() { return this.values.size; }
   [Symbol.iterator]() { return this.values.keys(); }
@@ -178,8 +178,8 @@ export class Tree extends Keyed {
     const all = /** @type {any[]} */ (this.ask({}));
     return new Map(all.map(({ id, parent, value }, index) => [id, { parent, value, order: String(index).padStart(10) }]));
   }
-  /** Items and lists that have not changed keep their identity. @type {Keyed["copy"]} */
-  copy(values) {
+  /** Items and lists that have not changed keep their identity. @type {Keyed["value_from"]} */
+  value_from(values) {
     /** @type {Map<string, string[]>} */
     const below = new Map();
     for (const [id, { parent }] of values) below.get(parent)?.push(id) ?? below.set(parent, [id]);
@@ -201,14 +201,22 @@ export class Tree extends Keyed {
   /** @param {string} item */
   get(item) { return this.values.get(item)?.value; }
   /** @param {string} item */
+  copy(item, path = "") { return copy(this, { item, path }); }
+  /** @param {string} item */
   parent(item) { return this.ask({ ask: "parent", item }); }
   children(item = "root") { return this.ask({ ask: "children", item }); }
   /** @type {(parent: string, value: any, at?: number) => string} */
-  insert(parent, value, at) { return this.carry_out({ do: "insert", parent, value, as: kinds_in(value), at: at === undefined ? at : position(at) }); }
+  insert(parent, value, at) { return this.carry_out({ do: "insert", parent, ...creation(value), at: at === undefined ? at : position(at) }); }
   /** @type {(item: string, parent: string, at?: number) => void} */
   move(item, parent, at) { this.carry_out({ do: "move", item, parent, at: at === undefined ? at : position(at) }); }
   /** @type {(item: string, path: string, value: any) => void} */
-  set(item, path, value) { this.carry_out({ do: "set", item, path, value, as: kinds_in(value), keep: true }); }
+  set(item, path, value) {
+    this.carry_out({ do: "set", item, path, ...typeof value === "object" ? replacement(this, { item, path }, value) : { value }, keep: true });
+  }
+  /** @type {(item: string, path: string, value: any, before?: any) => void} */
+  assign(item, path, value, before) { assign(this, { item, path }, value, before); }
+  /** @type {(item: string, path: string, value: any) => void} */
+  set_default(item, path, value) { this.carry_out({ do: "set_default", item, path, ...creation(value) }); }
   /** @type {(item: string, path?: string) => void} */
   delete(item, path) { this.carry_out({ do: "erase", item, path }); }
   empty_trash() { this.carry_out({ do: "empty_trash" }); }
@@ -219,8 +227,8 @@ export class Presence extends Keyed {
   /** @type {Map<string, [string, any]>} */
   #parsed = new Map();
 
-  /** A program in C++ may publish a string that is no JSON. @type {Keyed["copy"]} */
-  copy(values) {
+  /** A program in C++ may publish a string that is no JSON. @type {Keyed["value_from"]} */
+  value_from(values) {
     const parse = (/** @type {string} */ text) => { try { return JSON.parse(text); } catch { return text; } };
     const old = this.#parsed;
     this.#parsed = new Map([...values].map(([who, text]) => [who, old.get(who)?.[0] === text ? /** @type {any} */ (old.get(who)) : [text, parse(text)]]));

@@ -7,6 +7,13 @@ type Card = { title: string; votes?: number; at: [number, number] };
 
 export function insert_any<Value>(tree: Tree<Value>, value: Value): string { return tree.insert("root", value); }
 export function insert_json(tree: Tree<Json>, value: Json): string { return tree.insert("root", { value, list: [as_text()] }); }
+export function rename(tree: Tree<Card>, item: string): void {
+  const card = tree.copy(item);
+  card.title = "Tea";
+  tree.assign(item, "", card, tree.get(item));
+  // @ts-expect-error a copy has the type of the item
+  card.title = 1;
+}
 export function insert_cards(tree: Tree<Card>): void {
   tree.insert("root", { title: as_text("Milk"), votes: as_counter(), at: as_atom([1, 2]) });
   // @ts-expect-error a counter is no string
