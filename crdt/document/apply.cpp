@@ -11,6 +11,8 @@
 #include <hearsay/document/detail/element_ids.hpp>
 #include <hearsay/document/document.hpp>
 
+#include "notes.hpp"
+#include "path_view.hpp"
 #include "values.hpp"
 
 namespace hearsay {
@@ -192,6 +194,12 @@ nlohmann::json merge_as_patch(document& state, const document& delta, bool with_
     store.for_each(by, seen,
                    [&](interval, const path_store::leaf& each) { return writer.note_path(each.at), true; });
   });
+  // Remnants anywhere come or go with this note.
+  const bool brings = causal_access::store(delta).is_strict();
+  bool switches = !store.is_strict() && brings;
+  for_each_note(store, store.root(), note::strict,
+                [&](dot which, std::uint64_t) { switches |= !brings && delta.context().contains(which); });
+  if (switches) for_each_remnant(store, store.root(), [&](slot_number x) { writer.note_path(x); });
   state.merge(delta);
   return writer.finish();
 }

@@ -13,8 +13,11 @@
 #include <string_view>
 #include <utility>
 
+#include "defaults.hpp"
 #include "list_plan.hpp"
 #include "matching.hpp"
+#include "number_lists.hpp"
+#include "records.hpp"
 #include "text_edits.hpp"
 #include "values.hpp"
 
@@ -45,25 +48,48 @@ std::optional<std::int64_t> amount_of(const json& value) {
 // The sums of a counter would overflow after a few such numbers.
 bool is_huge(const json& number) { return number.is_number() && std::abs(number.get<double>()) > 0x1p53; }
 
-std::string text_at(const path_store& store, slot_number x) {
-  return store[x].more ? store[x].more->text.substr(0, store[x].more->text.size()) : std::string();
-}
-
 std::span<const json> elements_in(const json& value) {
   return value.is_array() ? std::span(value.get_ref<const json::array_t&>()) : std::span<const json>();
 }
 
-// How many elements of a list without equal ones another list has, too. It is 0 unless one has another index.
+// How many elements of a list without equal ones have another index in a second list.
 std::size_t count_moved(const json& from, const json& to) {
   const std::vector<std::size_t> found = match(elements_in(from), elements_in(to), false);
-  std::size_t common = 0;
-  bool moved = false;
-  for (std::size_t j = 0; j < found.size(); ++j)
-    common += found[j] != unmatched ? 1 : 0, moved |= found[j] != unmatched && found[j] != j;
+  std::size_t moved = 0;
+  for (std::size_t j = 0; j < found.size(); ++j) moved += found[j] != unmatched && found[j] != j ? 1 : 0;
   std::set<std::uint64_t> different;
-  for (const json& each : moved ? elements_in(from) : std::span<const json>())
+  for (const json& each : moved != 0 ? elements_in(from) : std::span<const json>())
     different.insert(content_hash(each, false));
-  return different.size() == from.size() ? common : 0;
+  return different.size() == from.size() ? moved : 0;
+}
+
+// Whether two equally long lists differ only in plain values, of which none has gone to another index.
+bool changes_cells(const json& from, const json& to) {
+  json::array_t gone, come;
+  for (std::size_t i = 0; i < from.size(); ++i) {
+    if (content_hash(from[i], false) == content_hash(to[i], false)) continue;
+    if (from[i].is_structured() || to[i].is_structured()) return false;
+    gone.push_back(from[i]), come.push_back(to[i]);
+  }
+  return std::ranges::all_of(match(gone, come, false), [](std::size_t each) { return each == unmatched; });
+}
+
+// What stays of a change of a map beside its erase: the new records of a collection, or the keys of an empty
+// map.
+json added_records(const json& before, const json& value, std::size_t levels) {
+  json added = json::object();
+  if (!before.is_object() || !value.is_object() || !std::ranges::all_of(before, &json::is_object))
+    return added;
+  if (!nests_within(value, levels))
+    throw std::length_error(fmt::format("document: a value can lie at most {} levels deep", most_steps));
+  for (auto each = value.begin(); each != value.end(); ++each) {
+    if (!before.contains(each.key())) {
+      if (each->is_object() || before.empty()) added[each.key()] = *each;
+    } else if (json inner = added_records(before[each.key()], *each, levels - 1); !inner.empty()) {
+      added[each.key()] = std::move(inner);
+    }
+  }
+  return added;
 }
 
 // Matches the equal elements at both ends by `equal(i, j)`, and only the others by their values, which
@@ -91,7 +117,7 @@ std::vector<std::size_t> match_ends(std::size_t count, std::span<const json> to,
 bool assignment::holds(slot_number x, const json& value) const {
   const path_store::node& here = state_[x];
   const json_kind kind = shown_kind(state_, x);
-  if (kind == json_kind::text) return characters_of(value) == text_at(state_, x);
+  if (kind == json_kind::text) return characters_of(value) == shown_text(state_, x).str();
   if (kind == json_kind::counter)
     return amount_of(value) && *amount_of(value) == (here.more ? here.more->sums.sum() : 0);
   if (kind == json_kind::scalar) {
@@ -132,7 +158,7 @@ void assignment::write(const target& to, const json* before, const json& value, 
   if (!again && before != nullptr && is_same(*before, value)) return;
   const json_kind kind = state_.kind_of(to.old);
   if (kind == json_kind::absent)
-    return again || before == nullptr ? first_.create(to, value) : write_erased(to, *before, value);
+    return again || before == nullptr ? create(to, value) : write_erased(to, *before, value);
   if (kind == json_kind::scalar) return write_scalar(to, value, again);
   if (kind == json_kind::map && value.is_object()) {
     write_map(to, before, value, again);
@@ -145,12 +171,25 @@ void assignment::write(const target& to, const json* before, const json& value, 
   } else {
     return replace(to, value);
   }
-  if (again) draft_.remove(to.old, kinds::but(kind));  // the conflicts
+  if (again)
+    draft_.remove(to.old,
+                  kinds{kinds::but(kind).bits & ~veiled_kinds(state_, to.old).bits});  // the conflicts
+}
+
+void assignment::create(const target& to, const json& value) {
+  if (to.old != no_slot) draft_.remove(to.old, kinds::only(json_kind::map));  // what is left of a record
+  first_.create(to, value);
 }
 
 // The result is the same as if the erase had arrived after this change.
 void assignment::write_erased(const target& to, const json& before, const json& value) {
   if (before.is_object() && value.is_object()) {
+    if (to.steps != 0 && has_note(state_, state_.root(), note::erased)) {
+      if (const json added = added_records(before, value, most_steps); !added.empty()) create(to, added);
+      return;
+    }
+    // The program may compare with a value that it has never stored.
+    if (to.steps != 0 && state_.is_strict()) draft_.write_note(to, note::exempt);
     for (auto each = value.begin(); each != value.end(); ++each)
       write(draft_.child(to, {false, each.key()}),
             before.contains(each.key()) ? &before[each.key()] : &unseen(), *each, false);
@@ -163,12 +202,15 @@ void assignment::write_erased(const target& to, const json& before, const json& 
         draft_.add_element(to, place = place_after(place, draft_.next_dot()), value[j], j);
     }
   } else {
-    first_.create(to, value);
+    create(to, value);
   }
 }
 
 void assignment::replace(const target& to, const json& value) {
-  draft_.remove(to.old);
+  // An edit of a hidden default may still arrive, so that default stays while it remains hidden.
+  const kinds hidden = veiled_kinds(state_, to.old);
+  const bool spares = hidden.bits != 0 && !hidden.has(state_.kind_of(to.old)) && !hidden.has(kind_for(value));
+  draft_.remove(to.old, spares ? kinds{~hidden.bits} : kinds());
   first_.create(to, value,
                 value.is_primitive() && !value.is_binary() ? causal_context() : state_.dots_of(to.old, {}));
 }
@@ -192,19 +234,22 @@ void assignment::write_map(const target& to, const json* before, const json& val
   const auto was_read = [&](std::string_view key) {
     return before == nullptr || (before->is_object() && before->contains(key));
   };
-  bool erases = false;
+  std::size_t erased = 0;
   for (auto each = state_[to.old].first; each != no_slot; each = state_[each].next) {
     const std::string_view key = view_of(state_[each].name);
     if (state_[each].is_element || !(state_[each].shown || again) || value.contains(key) || !was_read(key))
       continue;
+    // A hidden record may be waiting for its marker, or for its repair.
+    if (!state_[each].shown && state_[each].keys != 0) continue;
     draft_.erase(each);
-    erases = true;
+    ++erased;
   }
   if (again) {
-    draft_.remove_markers(to.old);
-    draft_.mark(to, json_kind::map);
-  } else if (erases) {
-    draft_.keep(to);
+    claim_map(draft_, to, value.size());
+  } else if (erased != 0) {
+    keep_map(draft_, to, erased);
+  } else if (!value.empty()) {
+    extend_map(draft_, to);
   }
   for (auto each = value.begin(); each != value.end(); ++each) {
     const json* const read = before == nullptr      ? nullptr
@@ -220,15 +265,14 @@ void assignment::claim(const target& to, json_kind kind) {
   if (old.bases.empty() && old.claims.empty()) return draft_.mark(to, kind);
   // If an erase has taken the base, and no copy has brought a seal, one marker of the claim becomes the base.
   for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) draft_.remove(old.claims[i]);
-  draft_.mark(to, kind);
-  draft_.mark(to, kind);
+  draft_.claim(to, kind);
 }
 
 void assignment::write_list(const target& to, const json* before, const json& value, bool again) {
   const std::vector<slot_number> now = elements_of(state_, to.old);
   for (auto each = state_[to.old].first; again && each != no_slot; each = state_[each].next) {
     // What others have written to an erased element. One whose birth has not arrived yet is hidden, too.
-    if (state_[each].is_element && !state_[each].shown &&
+    if (state_[each].is_element && state_[each].birth.empty() &&
         draft_.state_context().contains(state_[each].step().id()))
       draft_.erase(each);
   }
@@ -242,8 +286,8 @@ void assignment::write_list(const target& to, const json* before, const json& va
   if (!write_in_place(to, now, before, value, again)) write_elements(to, now, before, value);
 }
 
-// A point, a colour or a row of flags keeps its elements. The numbers get one timestamp, and each flag
-// counts.
+// A point, a colour, a list of flags or a row of a table keeps its elements. The numbers of a point get one
+// timestamp, and each flag or cell counts.
 bool assignment::write_in_place(const target& to, const std::vector<slot_number>& now, const json* before,
                                 const json& value, bool again) {
   const auto all_between = [&](json_item::tag least, json_item::tag most) {
@@ -254,17 +298,25 @@ bool assignment::write_in_place(const target& to, const std::vector<slot_number>
   };
   const bool was_list = before != nullptr && before->is_array();
   if (value.size() != now.size() || (was_list && before->size() != now.size())) return false;
-  if (std::ranges::all_of(value, &json::is_boolean) && all_between(json_item::no, json_item::yes)) {
+  const bool numbers = is_list_of_numbers(value) && all_between(json_item::integer, json_item::real);
+  const auto is_row = [&] {
+    if (numbers || !state_[to.old].is_element) return false;
+    const json present = json_of(state_, to.old);
+    return changes_cells(was_list ? *before : present, value) &&
+           (!was_list || changes_cells(*before, present));
+  };
+  if ((std::ranges::all_of(value, &json::is_boolean) && all_between(json_item::no, json_item::yes)) ||
+      is_row()) {
     for (std::size_t i = 0; i < now.size(); ++i)
       write(draft_.child(to, now[i], i), was_list ? &(*before)[i] : nullptr, value[i], false);
     return true;
   }
-  if (!is_list_of_numbers(value) || !all_between(json_item::integer, json_item::real)) return false;
+  if (!numbers) return false;
   const json present = json_of(state_, to.old);
   if (!again && is_same(present, value)) return true;
   const bool outdated = !again && was_list && !is_same(present, *before);
-  if (count_moved(was_list ? *before : present, value) == value.size() && value.size() > 2)
-    return false;  // it is sorted
+  if (count_moved(was_list ? *before : present, value) >= 2 && value.size() > 2)
+    return false;  // it is sorted, or a queue
   if (outdated && count_moved(*before, present) != 0) return false;
   for (std::size_t i = 0; i < now.size(); ++i) {
     if (!outdated || !is_same((*before)[i], value[i])) replace(draft_.child(to, now[i], i), value[i]);
@@ -319,12 +371,12 @@ void assignment::write_elements(const target& to, const std::vector<slot_number>
 }
 
 void assignment::write_text(const target& to, const json* before, const json& value, bool again) {
-  const path_store::node& here = state_[to.old];
-  const std::string now = text_at(state_, to.old);
+  const shown_text text(state_, to.old);
+  const std::string now = text.str();
   const std::string_view wanted = characters_of(value).value_or("");
   const auto read = before != nullptr ? characters_of(*before) : std::nullopt;
   if (!count_characters(wanted)) return draft_.fill(to, as_text(wanted));  // throws
-  if ((!here.more || here.more->text.empty()) && read.value_or("").empty()) {
+  if (text->empty() && read.value_or("").empty()) {
     if (!again && wanted.empty()) return;
     draft_.remove_markers(to.old);
     return first_.fill_empty(to, as_text(wanted));
@@ -333,9 +385,9 @@ void assignment::write_text(const target& to, const json* before, const json& va
   if (again) claim(to, json_kind::text);
   if (edits.empty()) return;
   if (!again) draft_.keep(to);
-  dot_text copy = here.more ? here.more->text : dot_text();
-  const auto length = [](std::string_view text) {
-    return static_cast<std::size_t>(count_characters(text).value_or(0));
+  dot_text copy = *text;
+  const auto length = [](std::string_view part) {
+    return static_cast<std::size_t>(count_characters(part).value_or(0));
   };
   std::size_t position = 0, passed = 0;
   for (const text_edit& each : edits) {

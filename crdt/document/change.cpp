@@ -9,11 +9,27 @@
 #include <stdexcept>
 #include <utility>
 
+#include "defaults.hpp"
 #include "list_plan.hpp"
 #include "matching.hpp"
 #include "values.hpp"
 
 namespace hearsay::detail {
+namespace {
+
+// Whether a plain part of the value meets a text or a counter. A new element would have a scalar there.
+bool edits_in_place(const path_store& store, slot_number x, const nlohmann::json& value) {
+  const json_kind kind = store.kind_of(x);
+  if (kind == json_kind::text) return value.is_string();
+  if (kind == json_kind::counter) return value.is_number_integer();
+  if (kind != json_kind::map || !value.is_object()) return false;
+  for (auto each = value.begin(); each != value.end(); ++each) {
+    if (edits_in_place(store, store.find(x, {false, each.key()}), *each)) return true;
+  }
+  return false;
+}
+
+}  // namespace
 
 // May shift other elements than `moving`.
 std::string document_change::place_before(slot_number list, std::size_t position, slot_number moving) {
@@ -32,7 +48,7 @@ std::string document_change::place_before(slot_number list, std::size_t position
   return std::move(found.place);
 }
 
-void document_change::add_key(const route& path, route::spot reached, function_ref<void(const target&)> mark,
+void document_change::add_key(const route& path, route::spot reached, function_ref<void(target&)> mark,
                               function_ref<void(const target&)> create) {
   const json_kind kind = shown_kind(state_, reached.at);
   if (kind == json_kind::list) path.refuse(state_, reached);
@@ -46,10 +62,18 @@ void document_change::add_key(const route& path, route::spot reached, function_r
   way.push_back(draft_.at(reached.at));
   for (std::size_t i = reached.steps; i < path.tokens.size(); ++i) {
     if (path.tokens[i].is_id()) path.refuse(state_, reached);
-    if (state_.kind_of(way.back().old) == json_kind::absent) mark(way.back());
+    if (state_.kind_of(way.back().old) != json_kind::map) mark(way.back());
     way.push_back(draft_.child(way.back(), {false, view_of(path.tokens[i].text)}));
   }
   create(way.back());
+}
+
+bool document_change::is_other_record(slot_number x, const nlohmann::json* before,
+                                      const nlohmann::json& value) const {
+  if (state_.kind_of(x) != json_kind::map || !value.is_object()) return false;
+  if (const slot_number id = state_.find(x, {false, "id"}); id != no_slot && state_[id].shown)
+    return have_other_ids({{"id", json_of(state_, id)}}, value);
+  return before == nullptr && !edits_in_place(state_, x, value) && are_unlike(json_of(state_, x), value);
 }
 
 void document_change::write(const route& path, const nlohmann::json* before, const nlohmann::json& value,
@@ -57,20 +81,28 @@ void document_change::write(const route& path, const nlohmann::json* before, con
   if (how == assignment::mode::assign && before != nullptr && is_same(*before, value)) return;
   const auto reached = path.follow(state_);
   const auto rest = std::span(path.tokens.data(), path.tokens.size()).subspan(reached.steps);
-  // The erase of an element wins against the changes of a copy.
-  if (how == assignment::mode::assign && before != nullptr && std::ranges::any_of(rest, &route::token::is_id))
+  // The erase of an element or a record wins against the changes of a copy.
+  if (how == assignment::mode::assign && before != nullptr &&
+      (std::ranges::any_of(rest, &route::token::is_id) ||
+       (rest.size() > 1 && !before->empty() && has_note(state_, state_.root(), note::erased))))
     return;
   const auto write_to = [&](const target& to) { assignment(draft_, how).write_target(to, before, value); };
-  const auto mark = [&](const target& to) { draft_.mark(to, json_kind::map); };
+  const auto mark = [&](target& to) {
+    if (to.parent != nullptr && to.old != no_slot && knows_of_erase(draft_))
+      draft_.remove(std::exchange(to.old, no_slot), path_store::kinds::only(json_kind::map));
+    draft_.mark(to, json_kind::map);
+  };
   if (reached.steps == path.tokens.size()) {
-    const slot_number x = reached.at, id = state_.find(x, {false, "id"});
+    const slot_number x = reached.at;
     // What others do to the record that was here must not land on another one.
-    if (id == no_slot || !state_[x].is_element || path.tokens.back().is_id() || !state_[id].shown ||
-        !have_other_ids({{"id", json_of(state_, id)}}, value))
+    if (x == no_slot || !state_[x].is_element || path.tokens.back().is_id() ||
+        !is_other_record(x, before, value))
       return write_to(draft_.at(x));
     if (!first_content(draft_).create_in_place_of(x, value)) insert(path, value);
     return draft_.erase(x);
   }
+  // A new record carries its collection by itself.
+  if (rest.size() == 1 && !value.is_object()) extend_map(draft_, draft_.at(reached.at));
   if (!path.tokens.back().is_end()) return add_key(path, reached, mark, write_to);
   if (reached.steps + 1 == path.tokens.size())
     return shown_kind(state_, reached.at) == json_kind::list ? insert(path, value)
@@ -85,7 +117,10 @@ void document_change::set_default(const route& path, const nlohmann::json& value
   const auto reached = path.follow(state_);
   if (reached.steps == path.tokens.size() && state_.live()) return;
   first_content first(draft_);
-  const auto create = [&](const target& to) { first.create_default(to, value); };
+  // A default removes nothing, so the hidden writes to a map show again with it.
+  const auto create = [&](const target& to) {
+    if (state_.kind_of(to.old) == json_kind::absent) first.create_default(to, value);
+  };
   if (path.tokens.empty()) return create(draft_.at(reached.at));
   add_key(
       path, reached, [&](const target& to) { first.create_default(to, nlohmann::json::object()); }, create);
@@ -115,7 +150,10 @@ void document_change::erase(const route& path) {
         fmt::format("document: cannot erase {}, since {} is an atom; replace that as a whole", path.quoted(),
                     path.quoted(steps)));
   }
-  if (x != 0) keep(state_[x].parent);
+  if (x != 0) {
+    const target parent = draft_.at(state_[x].parent);
+    state_[x].is_element ? draft_.keep(parent) : keep_map(draft_, parent, 1);
+  }
   draft_.erase(x);
 }
 
@@ -148,6 +186,18 @@ void document_change::reorder(const route& list, const std::vector<std::size_t>&
   const std::vector<bool> in_order = longest_ascent(order);
   for (std::size_t i = 0; i < order.size(); ++i) in_order[i] ? plan.pass(order[i]) : plan.move(order[i]);
   plan.finish(draft_, draft_.at(x));
+}
+
+void document_change::prepare_splice(slot_number text, bool erases) {
+  draft_.touch(text);
+  if (erases) draft_.keep(draft_.at(text));
+}
+
+void document_change::splice(slot_number text, std::size_t position, std::size_t count,
+                             std::string_view characters) {
+  dot_text copy = *shown_text(state_, text);
+  prepare_splice(text, count != 0);
+  draft_.splice(draft_.at(text), copy, position, count, characters);
 }
 
 void document_change::increment(const route& path, std::int64_t amount) {

@@ -12,12 +12,13 @@
 
 #include "assignment.hpp"
 #include "draft.hpp"
+#include "records.hpp"
 #include "route.hpp"
 
 namespace hearsay::detail {
 
 /// Finds the nodes that the path of a mutator names, and builds its delta. `document` describes the
-/// functions; call one of them.
+/// functions; call one of them, and then `finish`.
 class document_change {
  public:
   document_change(const document& state, replica& by, timestamp written, document& delta)
@@ -32,16 +33,21 @@ class document_change {
   void move(const route& element, std::size_t to);
   void reorder(const route& list, const std::vector<std::size_t>& order);
   void increment(const route& path, std::int64_t amount);
-  /// See `draft::keep`.
-  void keep(slot_number container) { draft_.keep(draft_.at(container)); }
+  /// Works on a copy of the text, and so takes O(n).
+  void splice(slot_number text, std::size_t position, std::size_t count, std::string_view characters);
+  /// Does all of that but the change of the characters.
+  void prepare_splice(slot_number text, bool erases);
+
+  void finish() { upkeep(draft_); }
 
  private:
   using target = draft::target;
 
   /// Calls `create(target)` for the end of a path at which nothing is, and `mark(target)` for the maps that
   /// are missing on the way.
-  void add_key(const route& path, route::spot reached, function_ref<void(const target&)> mark,
+  void add_key(const route& path, route::spot reached, function_ref<void(target&)> mark,
                function_ref<void(const target&)> create);
+  bool is_other_record(slot_number x, const nlohmann::json* before, const nlohmann::json& value) const;
   std::string place_before(slot_number list, std::size_t position, slot_number moving);
 
   draft draft_;

@@ -4,6 +4,7 @@
 
 #include <hearsay/document/document.hpp>
 
+#include "defaults.hpp"
 #include "route.hpp"
 #include "values.hpp"
 
@@ -44,7 +45,8 @@ json read_value(const detail::path_store& store, const json_path& path, bool typ
 void add_remnants(const detail::path_store& store, detail::slot_number x, const json_path& path,
                   std::vector<json_path>& found) {
   const json_kind kind = store.kind_of(x);
-  if (kind == json_kind::map && !store.is_marked(x, kind)) return found.push_back(path);
+  if (kind == json_kind::map && !store.is_marked(x, kind) && !has_note(store, x, detail::note::claim))
+    return found.push_back(path);
   for (auto each = store[x].first; kind >= json_kind::list && each != detail::no_slot;
        each = store[each].next) {
     const detail::path_step step = store[each].step();
@@ -77,7 +79,7 @@ std::size_t document_contents::size(const json_path& path) const {
   const json_kind found = detail::shown_kind(store_, x);
   if (found == json_kind::map) return store_[x].keys;
   if (found == json_kind::list) return store_[x].elements;
-  if (found == json_kind::text) return store_[x].more ? store_[x].more->text.size() : 0;
+  if (found == json_kind::text) return detail::shown_text(store_, x)->size();
   throw std::invalid_argument(
       fmt::format("document: {} is a {}, which has no size", wanted.quoted(), to_string(found)));
 }
@@ -100,7 +102,7 @@ std::vector<json> document_contents::conflicts(const json_path& path) const {
   const auto& here = store_[x];
   const json_kind shown = store_.kind_of(x);
   const auto add = [&](json_kind which, bool has_content) {
-    if (which < shown && (has_content || store_.is_marked(x, which)))
+    if (which < shown && !veiled_kinds(store_, x).has(which) && (has_content || store_.is_marked(x, which)))
       lost.push_back(detail::json_of(store_, x, which, false));
   };
   add(json_kind::list, here.elements != 0);

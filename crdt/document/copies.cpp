@@ -39,31 +39,32 @@ json_kind kept_kind(const path_store::leaf& leaf) {
   return kind == json_kind::map ? json_kind::absent : kind;
 }
 
+bool is_live_sum(const path_store::leaf& leaf) {
+  const auto* const sum = std::get_if<const tally*>(&leaf.inner);
+  return sum != nullptr && !(*sum)->erased();
+}
+
 causal_context copies_at(const path_store& store, slot_number x, json_kind kind) {
   causal_context all, found;
   path_store ignored;
-  store.describe_removal(x, path_store::kinds::only(kind), all, ignored);
+  if (x != no_slot) store.describe_removal(x, path_store::kinds::only(kind), all, ignored);
   all.for_each_interval([&](replica_id by, interval run) {
     if (is_copy(by)) found.insert(by, run);
   });
   return found;
 }
 
-void drop_unclaimed(const path_store& store, dot event, const path_store::leaf& arrived,
-                    causal_context& removed) {
-  if (!is_copy(event.by) || removed.contains(event)) return;
-  const slot_number x = container_of(arrived);
-  json_kind kind = is_seal(event) ? kept_kind(arrived) : json_kind::absent;
-  if (std::holds_alternative<path_store::birth>(arrived.inner)) kind = json_kind::list;
-  if (std::holds_alternative<dot_text::leaf>(arrived.inner)) kind = json_kind::text;
-  if (const auto* const sum = std::get_if<const tally*>(&arrived.inner); sum != nullptr && !(*sum)->erased())
-    kind = json_kind::counter;
-  if (kind == json_kind::absent || store.has_long_strings(x)) return;
-  const path_store::markers marked = store.markers_of(x, kind);
-  if (!marked.claims.empty() || !std::ranges::all_of(marked.bases, is_seal)) return;
-  // Within a copied element, a container without any marker is the copy of a remnant.
-  if (marked.bases.empty() && is_within_element(store, x, [](dot id) { return is_copy(id.by); })) return;
-  removed.merge(copies_at(store, x, kind));
+std::set<std::pair<slot_number, json_kind>> copied_containers(const path_store& store,
+                                                              const causal_context& among) {
+  std::set<std::pair<slot_number, json_kind>> found;
+  for_each_copy(store, among, [&](dot event, const path_store::leaf& each) {
+    json_kind kind = is_seal(event) ? kept_kind(each) : json_kind::absent;
+    if (std::holds_alternative<path_store::birth>(each.inner)) kind = json_kind::list;
+    if (std::holds_alternative<dot_text::leaf>(each.inner)) kind = json_kind::text;
+    if (is_live_sum(each)) kind = json_kind::counter;
+    if (kind != json_kind::absent) found.emplace(container_of(each), kind);
+  });
+  return found;
 }
 
 void add_dead_seals(const path_store& store, const causal_context& among, causal_context& removed) {

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
+#include <utility>
 
 #include <hearsay/document/detail/path_store.hpp>
 
@@ -29,15 +31,31 @@ inline bool is_seal(dot base) {
          base.counter <= before_seals(base) + last_generation;
 }
 
+/// Whether a state or a delta has seen an event, and has no leaf for it.
+inline bool is_removed(const path_store& store, const causal_context& seen, dot event) {
+  return seen.contains(event) && store.for_each(event.by, {event.counter, event.counter},
+                                                [](interval, const path_store::leaf&) { return false; });
+}
+
+/// What a rescue makes of an erased container, and the new id of each old one.
+struct container_copy : path_store::repair {
+  renaming names{};
+  std::uint64_t renamings = 0;  ///< how often `names` applies
+};
+/// The copy for an undo. `erased` has the leaves with the dots `taken`, and the state has `seen` all others.
+container_copy copy_erased(const path_store& erased, const causal_context& taken, slot_number x,
+                           json_kind kind, const causal_context& seen);
+
 /// The kind of a marker whose content a `set` can keep, or else `absent`.
 json_kind kept_kind(const path_store::leaf& leaf);
+bool is_live_sum(const path_store::leaf& leaf);
 
 /// What rescues have brought back of a container, and its seals. Sums that are erased do not count.
 causal_context copies_at(const path_store& store, slot_number x, json_kind kind);
 
-/// Adds to `removed` the copies around a new leaf, if somebody has erased their claim before they arrived.
-void drop_unclaimed(const path_store& store, dot event, const path_store::leaf& arrived,
-                    causal_context& removed);
+/// The containers that have a copied leaf or a seal `among` these dots.
+std::set<std::pair<slot_number, json_kind>> copied_containers(const path_store& store,
+                                                              const causal_context& among);
 
 /// Adds the seals `among` these dots that have gone before, if `removed` has copies of their container. A
 /// replica that still has one of them, and a claim, then notices the loss.

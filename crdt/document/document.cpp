@@ -6,7 +6,8 @@
 #include <hearsay/document/document.hpp>
 
 #include "change.hpp"
-#include "copies.hpp"
+#include "defaults.hpp"
+#include "path_view.hpp"
 
 namespace hearsay {
 
@@ -17,11 +18,24 @@ using detail::route;
 using detail::transaction;
 using mode = detail::assignment::mode;
 
-// Builds a delta by `describe(document_change&)`, and merges it.
-document change(document& state, replica& by, timestamp written, const auto& describe) {
+// Builds a delta by `describe(document_change&)`.
+document build(const document& state, replica& by, timestamp written, const auto& describe) {
   document delta;
   document_change draft(state, by, written, delta);
   describe(draft);
+  draft.finish();
+  return delta;
+}
+
+document as_document(detail::path_store::repair made) {
+  document answer;
+  detail::causal_access::store(answer) = std::move(made.store);
+  detail::causal_access::context(answer) = std::move(made.context);
+  return answer;
+}
+
+document change(document& state, replica& by, timestamp written, const auto& describe) {
+  document delta = build(state, by, written, describe);
   transaction::commit(state, delta);
   return delta;
 }
@@ -85,31 +99,21 @@ document document::patch(replica& by, const json& operations) {
 }
 
 document document::rescue(const document& delta) const {
-  detail::path_store::repair made = store_.rescue(context_, delta.store_, delta.context_);
-  document answer;
-  answer.store_ = std::move(made.store);
-  answer.context_ = std::move(made.context);
-  return answer;
+  return as_document(store_.rescue(context_, delta.store_, delta.context_));
 }
 
 document document::resolve(const causal_context& arrived) const {
-  document answer;
-  arrived.for_each_interval([&](replica_id by, interval within) {
-    store_.for_each(by, within, [&](interval run, const detail::path_store::leaf& each) {
-      return store_.resolve({by, run.lo}, each, answer.context_), true;
-    });
-  });
-  detail::add_dead_seals(store_, arrived, answer.context_);
-  detail::keep_copied_sums(store_, answer.context_, answer.store_);
-  return answer;
+  return as_document(store_.resolve(context_, arrived));
 }
+
+bool document::has_partial_records() const { return !store_.empty() && is_partial(store_, context_, 0); }
 
 // A text finds the place of new characters while it changes, so this cannot build its delta first.
 document document::splice(replica& by, const json_path& path, std::size_t position, std::size_t count,
                           std::string_view characters) {
   const detail::route wanted(path);
   const detail::slot_number x = wanted.require(store_, json_kind::text);
-  const std::size_t length = store_[x].more ? store_[x].more->text.size() : 0;
+  const std::size_t length = detail::shown_text(store_, x)->size();
   if (position > length || count > length - position) {
     throw std::out_of_range(
         fmt::format("document: cannot replace {} characters at position {} of {}, which has {}", count,
@@ -117,10 +121,13 @@ document document::splice(replica& by, const json_path& path, std::size_t positi
   }
   if (!detail::count_characters(characters))
     throw std::invalid_argument("document: a text has to be valid UTF-8");
-  document delta, marker;
+  document delta;
   if (count == 0 && characters.empty()) return delta;
-  if (count != 0 && !store_.is_marked(x, json_kind::text))
-    marker = change(*this, by, {}, [x](document_change& to) { to.keep(x); });
+  if (has_note(store_, x, detail::note::veil))
+    return change(*this, by, {}, [&](document_change& to) { to.splice(x, position, count, characters); });
+  const document marker =
+      build(*this, by, {}, [&](document_change& to) { to.prepare_splice(x, count != 0); });
+  if (!marker.is_bottom()) transaction::commit(*this, marker);
   const detail::slot_number text = marker.is_bottom() ? x : wanted.require(store_);  // a merge can renumber
   if (transaction::is_open(*this)) {
     causal_context dots = store_.dots_of(text, detail::path_store::kinds::only(json_kind::text));

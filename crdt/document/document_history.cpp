@@ -140,7 +140,7 @@ document document_history::together(document& x, replica& by, detail::function_r
 
 document document_history::record(document& x, replica& by, const json_path& path,
                                   detail::function_ref<void()> change) {
-  return together(x, by, [&] { detail::undoing::observe(x, path, change, parts_->running); });
+  return together(x, by, [&] { detail::undoing::observe(x, by, path, change, parts_->running); });
 }
 
 document document_history::patch(document& x, replica& by, const json& operations) {

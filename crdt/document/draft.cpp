@@ -5,6 +5,8 @@
 
 #include <stdexcept>
 
+#include "defaults.hpp"
+#include "path_view.hpp"
 #include "route.hpp"
 #include "values.hpp"
 
@@ -27,6 +29,27 @@ draft::draft(const document& state, replica& by, timestamp written, document& de
       delta_(causal_access::store(delta)),
       seen_(causal_access::context(delta)) {
   if (const std::uint64_t last = context_.max(by.author()); last != 0) pen_.used.insert({by.author(), last});
+}
+
+draft::pen draft::pen::after(dot last) {
+  pen made{last.by, {}};
+  if (last.counter != 0) made.used.insert(last);
+  return made;
+}
+
+bool draft::lacks_events() const {
+  bool has_gap = false;
+  context_.for_each_interval(
+      [&](replica_id by, interval run) { has_gap |= run.lo != 1 && derivation_of(by) == derivation::none; });
+  return has_gap;
+}
+
+std::uint64_t draft::dots_for(const nlohmann::json& value) const {
+  const document empty;
+  document delta;
+  draft trial(empty, by_, {}, delta);
+  trial.fill(trial.at(no_slot), value);
+  return delta.context().dots();
 }
 
 // Adds the path to the errors of a value.
@@ -81,6 +104,7 @@ draft::target draft::child(const target& parent, slot_number old, std::size_t in
 
 slot_number draft::reach(const target& to) {
   if (to.at != no_slot) return to.at;
+  if (to.old != no_slot && derivation_of(pen_.author) != derivation::default_value) touch(to.old);
   if (to.parent != nullptr) return to.at = delta_.reach(reach(*to.parent), to.step);
   return to.at = to.old == state_.root() ? delta_.reach_root() : delta_.reach(state_, to.old);
 }
@@ -95,11 +119,56 @@ void draft::add(const target& to, const path_store::content& what) {
 void draft::mark(const target& to, json_kind kind) {
   const json_item marker(json_item::marker, static_cast<std::uint64_t>(kind));
   add(to, &marker);
+  if (kind == json_kind::map && pen_.author == by_.author()) trace_map(to);
+}
+
+void draft::trace_map(const target& to) {
+  const slot_number parent = to.parent != nullptr ? to.parent->old
+                             : to.old != no_slot  ? state_[to.old].parent
+                                                  : no_slot;
+  if (parent != no_slot && parent != 0) traces_.maps.push_back({parent, to.old});
+}
+
+bool draft::write_note(const target& to, note sort, std::uint64_t number) {
+  if (to.steps == most_steps || to.bytes + sizeof notes_id > most_path_bytes) return false;
+  remove_notes(to.old, sort);
+  add_note(to, sort, number);
+  if (sort == note::claim) trace_map(to);
+  return true;
+}
+
+void draft::add_note(const target& to, note sort, std::uint64_t number) {
+  const json_item item = note_item(sort, number);
+  add({no_slot, &to, notes_step()}, &item);
+}
+
+void draft::remove_notes(slot_number x, note sort) {
+  for_each_note(state_, x, sort, [this](dot which, std::uint64_t) { seen_.insert(which); });
+}
+
+void draft::remove(slot_number x, path_store::kinds which) {
+  if (!which.has(json_kind::map) || state_.kind_of(x) != json_kind::map)
+    return state_.describe_removal(x, which, seen_, delta_);
+  // A hidden record may be waiting for its marker. That outlives this change, and needs the fields.
+  causal_context hidden, taken;
+  for_each_remnant(state_, x, [&](slot_number each) {
+    if (!state_[each].shown && !state_[each].is_element) hidden.merge(state_.dots_of(each, {}));
+  });
+  if (hidden.empty() || !lacks_events()) {
+    state_.describe_removal(x, which, seen_, delta_);
+  } else {
+    state_.describe_removal(x, which, taken, delta_);
+    seen_.merge(taken.minus(hidden));
+    delta_.for_each_dot([this](replica_id by, interval run) { seen_.insert(by, run); });  // erased sums
+  }
+  traces_.erases_map |= x != 0;
+  for (auto each = state_[x].first; each != no_slot && !traces_.erases_map; each = state_[each].next)
+    traces_.erases_map = state_.kind_of(each) == json_kind::map;
 }
 
 void draft::remove_markers(slot_number x) {
   state_[x].items.for_each([&](dot which, const json_item& each) {
-    if (each.what() == json_item::marker) seen_.insert(which);
+    if (each.what() == json_item::marker && !is_veiled(state_, x, which)) seen_.insert(which);
   });
 }
 

@@ -11,6 +11,8 @@
 
 #include <hearsay/document/document.hpp>
 
+#include "notes.hpp"
+
 namespace hearsay::detail {
 
 /// The delta of one change of a document, while it is built. This only reads the state, so a change that is
@@ -31,6 +33,19 @@ class draft {
     replica_id author;
     timestamp written;      ///< All scalars get it, so that of two concurrent values one wins as a whole.
     causal_context used{};  ///< has the last dot of the author
+
+    /// A derived writer that goes on after this dot, whose counter may be 0.
+    static pen after(dot last);
+  };
+  /// What the change does to the nodes of the state; see `upkeep`.
+  struct traces {
+    /// A map that the change makes or sets. `old` is `no_slot` for a new one.
+    struct written_map {
+      slot_number parent, old;
+    };
+    boost::container::small_vector<slot_number, 4> edited;  ///< nodes at or below which it writes
+    boost::container::small_vector<written_map, 2> maps;
+    bool erases_map = false;
   };
 
   draft(const document& state, replica& by, timestamp written, document& delta);
@@ -39,6 +54,13 @@ class draft {
   const causal_context& state_context() const noexcept { return context_; }
   /// The number of live dots, with those of the delta.
   std::uint64_t dots() const noexcept { return state_.dots() + delta_.dots(); }
+
+  /// The number of dots that `fill` needs for a value.
+  std::uint64_t dots_for(const nlohmann::json& value) const;
+  /// Whether the state has seen an event of some replica, and not all of its earlier ones.
+  bool lacks_events() const;
+  replica& writer() const noexcept { return by_; }
+  traces take_traces() { return std::exchange(traces_, {}); }
 
   target at(slot_number old) const;
   /// Throws if the path would be too long.
@@ -49,6 +71,7 @@ class draft {
   std::uint64_t hash_of(const target& of) const;
 
   dot next_dot() const { return {pen_.author, pen_.used.next(pen_.author)}; }
+  void write_at(timestamp time) noexcept { pen_.written = time; }
   /// Returns the earlier pen.
   pen take_pen(pen next) { return std::exchange(pen_, std::move(next)); }
 
@@ -58,6 +81,14 @@ class draft {
                    std::size_t index);
   void add_birth(const target& element, const std::string& place) { add(element, path_store::birth{place}); }
   void mark(const target& to, json_kind kind);
+  /// Gives a list, a text or a counter a claim; see `path_store::markers`.
+  void claim(const target& to, json_kind kind) { mark(to, kind), mark(to, kind); }
+  /// Writes a note in place of those of its sort. Returns false if the path has no room for it.
+  bool write_note(const target& to, note sort, std::uint64_t number = 0);
+  void add_note(const target& to, note sort, std::uint64_t number);
+  void remove_notes(slot_number x, note sort);
+  /// Counts a node as edited, although its leaves are in another delta.
+  void touch(slot_number x) { traces_.edited.push_back(x); }
   /// Gives a container its marker, if it has none, before something is taken out of it. Otherwise it would go
   /// with its last key, element or character.
   void keep(const target& container);
@@ -74,16 +105,21 @@ class draft {
   void move(const target& element, std::uint64_t more_moves, const std::string& place);
 
   void remove(dot event) { seen_.insert(event); }
-  /// See `path_store::describe_removal`.
-  void remove(slot_number x, path_store::kinds which = {}) {
-    state_.describe_removal(x, which, seen_, delta_);
+  /// Whether the change leaves nothing of a node.
+  bool erases(slot_number x) const {
+    return delta_.find(state_, x) == no_slot && seen_.covers(state_.dots_of(x, {}));
   }
+  /// See `path_store::describe_removal`.
+  void remove(slot_number x, path_store::kinds which = {});
   void remove_markers(slot_number x);
   /// Removes a key or an element.
-  void erase(slot_number x) { state_.describe_removal(x, state_[x].is_element, seen_, delta_); }
+  void erase(slot_number x) {
+    state_[x].is_element ? state_.describe_removal(x, true, seen_, delta_) : remove(x);
+  }
 
  private:
   slot_number reach(const target& to);
+  void trace_map(const target& to);
   void add(const target& to, const path_store::content& what);
   json_path path_of(const target& of) const;
   template <class Use>
@@ -95,6 +131,7 @@ class draft {
   pen pen_;
   path_store& delta_;
   causal_context& seen_;
+  traces traces_;
 };
 
 }  // namespace hearsay::detail

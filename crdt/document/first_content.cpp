@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "matching.hpp"
+#include "number_lists.hpp"
 #include "values.hpp"
 
 namespace hearsay::detail {
@@ -44,10 +45,6 @@ json frame_of(const json& map) {
 
 }  // namespace
 
-bool is_list_of_numbers(const json& value) {
-  return value.is_array() && !value.empty() && std::ranges::all_of(value, &json::is_number);
-}
-
 const nesting& first_content::where() {
   if (!where_) where_ = nested_change::nesting_of(draft_.state_context());
   return *where_;
@@ -60,42 +57,27 @@ bool first_content::has_room(derivation of) {
   return there + added_ < std::max<std::uint64_t>(least_writers, draft_.dots() / 3 + 1);
 }
 
-std::optional<replica_id> first_content::writer_for(const draft::target& at, std::uint64_t content) {
+replica_id first_content::writer_for(const draft::target& at, std::uint64_t content) {
   const std::uint64_t hash = stable_hash(content, stable_hash(draft_.hash_of(at), where().hash + version));
-  const replica_id writer =
-      derived_writer(derivation::first_content, where().is == nesting::state::named, hash);
-  return is_unused(writer) ? std::optional(writer) : std::nullopt;
+  return derived_writer(derivation::first_content, where().is == nesting::state::named, hash);
 }
 
+// A writer that is used goes on behind the last repetition of which this replica has seen any dot.
 void first_content::write_as(replica_id writer, const draft::target& to, const json& value) {
-  draft::pen own = draft_.take_pen({writer, {}});
+  const std::uint64_t last = draft_.state_context().max(writer),
+                      each = last == 0 ? 1 : draft_.dots_for(value);
+  draft::pen own = draft_.take_pen(draft::pen::after({writer, (last + each - 1) / each * each}));
   draft_.fill(to, value);
   draft_.take_pen(std::move(own));
   ++added_;
 }
 
-// The derived writer makes the elements, and the replica their values. So the later list wins as a whole.
-void first_content::write_numbers(replica_id writer, const draft::target& to, const json& numbers) {
-  draft::pen other = draft_.take_pen({writer, {}});
-  draft_.mark(to, json_kind::list);
-  std::string place;
-  for (std::size_t i = 0; i < numbers.size(); ++i) {
-    const dot id = draft_.next_dot();
-    const draft::target element = draft_.child(to, path_step::of(id), i);
-    draft_.add_birth(element, place = place_after(place, id));
-    other = draft_.take_pen(std::move(other));
-    draft_.fill(element, numbers[i]);
-    other = draft_.take_pen(std::move(other));
-  }
-  draft_.take_pen(std::move(other));
-  ++added_;
-}
-
-void first_content::create(const draft::target& to, const json& value, const causal_context& replaced) {
+void first_content::create(const draft::target& to, const json& value, const causal_context& replaced,
+                           bool is_field) {
   if (value.is_object()) {
     draft_.mark(to, json_kind::map);
     for (auto each = value.begin(); each != value.end(); ++each)
-      create(draft_.child(to, {false, each.key()}), *each);
+      create(draft_.child(to, {false, each.key()}), *each, {}, true);
     return;
   }
   if (!is_sequence(value) || !has_room(derivation::first_content)) return draft_.fill(to, value);
@@ -104,16 +86,16 @@ void first_content::create(const draft::target& to, const json& value, const cau
   replaced.for_each_interval([&](replica_id by, interval run) {
     hash = stable_hash(run.hi, stable_hash({by, run.lo}, hash));
   });
-  const auto writer = writer_for(to, hash);
-  if (!writer) return draft_.fill(to, value);
-  numbers ? write_numbers(*writer, to, value) : write_as(*writer, to, value);
+  const replica_id writer = writer_for(to, hash);
+  if (numbers) return write_numbers(draft_, writer, to, value) ? void(++added_) : draft_.fill(to, value);
+  write_as(writer, to, value);
+  // Somebody else may have written and erased the same repetition, and the record needs this field.
+  if (is_field && !is_unused(writer)) draft_.claim(to, kind_for(value));
 }
 
 void first_content::fill_empty(const draft::target& to, const json& value) {
-  const auto writer = is_sequence(value) && has_room(derivation::first_content)
-                          ? writer_for(to, content_hash(value, true))
-                          : std::nullopt;
-  writer ? write_as(*writer, to, value) : draft_.fill(to, value);
+  if (!is_sequence(value) || !has_room(derivation::first_content)) return draft_.fill(to, value);
+  write_as(writer_for(to, content_hash(value, true)), to, value);
 }
 
 bool first_content::create_in_place_of(slot_number element, const json& value) {
@@ -126,9 +108,9 @@ bool first_content::create_in_place_of(slot_number element, const json& value) {
   };
   if (shares_place(index - 1) || shares_place(index + 1) || !has_room(derivation::first_content))
     return false;
-  const auto writer = writer_for(draft_.at(element), stable_hash(place, content_hash(value, true)));
-  if (!writer) return false;
-  draft::pen own = draft_.take_pen({*writer, {}});
+  const replica_id writer = writer_for(draft_.at(element), stable_hash(place, content_hash(value, true)));
+  if (!is_unused(writer)) return false;
+  draft::pen own = draft_.take_pen({writer, {}});
   draft_.add_element(draft_.at(list), place, value, index);
   draft_.take_pen(std::move(own));
   return true;

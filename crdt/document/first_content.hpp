@@ -21,7 +21,8 @@ class first_content {
   explicit first_content(draft& to) : draft_(to) {}
 
   /// Writes a value where none of its kind is. `replaced` are the dots that the change removes there.
-  void create(const draft::target& to, const nlohmann::json& value, const causal_context& replaced = {});
+  void create(const draft::target& to, const nlohmann::json& value, const causal_context& replaced = {},
+              bool is_field = false);
   /// The same for a list or a text that is there, and empty. Numbers that two replicas put into it all stay.
   void fill_empty(const draft::target& to, const nlohmann::json& value);
   /// Writes an element with the place of another one, which the change erases. Returns false if the replica
@@ -34,17 +35,13 @@ class first_content {
   const nesting& where();
   bool has_room(derivation of);
   bool is_unused(replica_id writer) const { return draft_.state_context().max(writer) == 0; }
-  std::optional<replica_id> writer_for(const draft::target& at, std::uint64_t content);
+  replica_id writer_for(const draft::target& at, std::uint64_t content);
   void write_default(const draft::target& to, const nlohmann::json& value);
   void write_as(replica_id writer, const draft::target& to, const nlohmann::json& value);
-  void write_numbers(replica_id writer, const draft::target& to, const nlohmann::json& numbers);
 
   draft& draft_;
   std::optional<nesting> where_;
   std::size_t added_ = 0;  // writers
 };
-
-/// Whether a value is an array of one number or more.
-bool is_list_of_numbers(const nlohmann::json& value);
 
 }  // namespace hearsay::detail

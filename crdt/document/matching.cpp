@@ -59,17 +59,29 @@ bool is_record(const json& value) { return value.is_object() && !has_id(value); 
 // Many records agree in their flags and numbers.
 bool is_telling(const json& field) { return field.is_string() || field.is_binary() || field.is_structured(); }
 
-// Whether two records agree in half of their keys, and in one that tells something.
+// Whether two records or rows agree in half of their keys, and in one that tells something.
 bool are_alike(const json& a, const json& b) {
+  if (a.type() != b.type()) return false;
   std::size_t common = 0;
   bool tells = false;
   for (auto each = a.begin(); each != a.end(); ++each) {
-    const auto other = b.find(each.key());
+    const auto other =
+        a.is_object() ? b.find(each.key()) : b.begin() + std::min(each - a.begin(), b.end() - b.begin());
     if (other == b.end() || content_hash(*each, false) != content_hash(*other, false)) continue;
     ++common;
     tells = tells || is_telling(*each);
   }
   return tells && 2 * common >= std::max(a.size(), b.size());
+}
+
+// A row that has lost all its values is another one. Points and single cells have nothing to tell them by.
+bool may_be_same_row(const json& a, const json& b) {
+  const auto tells = [](const json& row) {
+    return row.size() > 1 && std::ranges::any_of(row, &json::is_string);
+  };
+  if (!tells(a) || !tells(b)) return true;
+  const auto common = match(a.get_ref<const json::array_t&>(), b.get_ref<const json::array_t&>(), false);
+  return std::ranges::any_of(common, [](std::size_t each) { return each != unmatched; });
 }
 
 class matcher {
@@ -97,7 +109,7 @@ class matcher {
     }
   }
 
-  // A record that was changed and moved still has a field that no other record has.
+  // A record or a row that was changed and moved still has a field that no other one has.
   void by_rare_fields() {
     struct owners {
       std::size_t from = 0, to = 0, last = 0;
@@ -105,8 +117,12 @@ class matcher {
     if (std::ranges::count(found_, unmatched) == 0 || std::ranges::count(used_, false) == 0) return;
     std::unordered_map<std::uint64_t, owners> all;
     const auto for_each_field = [&](const json& record, const auto& f) {
-      for (auto each = record.begin(); is_record(record) && each != record.end(); ++each) {
-        if (is_telling(*each)) f(all[stable_hash(each.key(), content_hash(*each, false))]);
+      for (auto each = record.begin(); (is_record(record) || record.is_array()) && each != record.end();
+           ++each) {
+        if (is_telling(*each))
+          f(all[record.is_array() ? stable_hash(content_hash(*each, false),
+                                                static_cast<std::uint64_t>(each - record.begin()))
+                                  : stable_hash(each.key(), content_hash(*each, false))]);
       }
     };
     for (std::size_t i = 0; i < from_.size(); ++i)
@@ -127,7 +143,7 @@ class matcher {
       if (found_[j] != unmatched || (j != 0 && found_[j - 1] == unmatched)) continue;
       const std::size_t i = j == 0 ? 0 : found_[j - 1] + 1;
       if (i == from_.size() || used_[i]) continue;
-      if ((from_[i].is_array() && to_[j].is_array()) ||
+      if ((from_[i].is_array() && to_[j].is_array() && may_be_same_row(from_[i], to_[j])) ||
           (is_record(from_[i]) && is_record(to_[j]) && are_alike(from_[i], to_[j])))
         join(i, j);
     }
@@ -149,6 +165,10 @@ std::uint64_t content_hash(const json& value, bool typed) { return hash_within(v
 bool is_same(const json& a, const json& b) { return same_within(a, b, most_levels); }
 bool have_other_ids(const json& a, const json& b) {
   return has_id(a) && has_id(b) && content_hash(a["id"], false) != content_hash(b["id"], false);
+}
+
+bool are_unlike(const json& a, const json& b) {
+  return std::ranges::any_of(a, is_telling) && !are_alike(a, b);
 }
 
 std::vector<std::size_t> match(std::span<const json> from, std::span<const json> to, bool guess) {

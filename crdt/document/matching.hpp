@@ -22,6 +22,9 @@ bool is_same(const nlohmann::json& a, const nlohmann::json& b);
 /// Whether both are maps with the key "id", and it differs.
 bool have_other_ids(const nlohmann::json& a, const nlohmann::json& b);
 
+/// Whether a record has a string or a container, and another one is not alike.
+bool are_unlike(const nlohmann::json& a, const nlohmann::json& b);
+
 /// For each element of `to`, its index in `from`. Unless `guess` is true, only equal ids and equal values
 /// match. O(n) for n values.
 std::vector<std::size_t> match(std::span<const nlohmann::json> from, std::span<const nlohmann::json> to,

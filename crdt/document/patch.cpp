@@ -47,7 +47,7 @@ void add(document& state, replica& by, const route& path, const nlohmann::json& 
   const path_store& store = causal_access::store(state);
   const bool into_list =
       !path.tokens.empty() && store.kind_of(path.parent().require(store)) == json_kind::list;
-  into_list ? state.insert(by, path.path(), value) : state.set(by, path.path(), value);
+  into_list ? void(state.insert(by, path.path(), value)) : set_keeping_kind(state, by, path.path(), value);
 }
 
 void move(document& state, replica& by, const route& from, const route& to) {
@@ -77,8 +77,8 @@ void carry_out(document& state, replica& by, const patch_operation& wanted) {
         fmt::format("document: a test of a patch fails: {} has another value", wanted.path.quoted()));
   }
   wanted.path.require(causal_access::store(state));
-  wanted.name == "remove" ? state.erase(by, wanted.path.path())
-                          : state.set(by, wanted.path.path(), *wanted.value);
+  wanted.name == "remove" ? void(state.erase(by, wanted.path.path()))
+                          : set_keeping_kind(state, by, wanted.path.path(), *wanted.value);
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 
 #include <hearsay/document/detail/path_store.hpp>
 
+#include "notes.hpp"
+
 namespace hearsay::detail {
 
 void path_store::describe_removal(slot_number x, bool element, causal_context& seen,
@@ -44,10 +46,16 @@ void path_store::remove(slot_number x, kinds which, bool with_place, bool with_s
     dot_sums(here.more->sums).cancel(seen, erased);
     delta.put(delta.reach(*this, x), erased);
   }
+  // The notes of the root concern the whole document. A veil stays while any kind does.
+  if (here.has_notes && x != 0 && which.has(json_kind::map)) {
+    (*this)[find(x, notes_step())].items.for_each([&](dot event, const json_item& each) {
+      if (which.bits == kinds().bits || each != note_item(note::veil)) seen.insert(event);
+    });
+  }
   if (!which.has(json_kind::list) && !which.has(json_kind::map)) return;
   for (auto child = here.first; child != no_slot; child = (*this)[child].next) {
     const bool is_element = (*this)[child].is_element;
-    if (which.has(is_element ? json_kind::list : json_kind::map))
+    if (which.has(is_element ? json_kind::list : json_kind::map) && !holds_notes((*this)[child]))
       remove(child, {}, true, with_sums || is_element, seen, delta);
   }
 }
@@ -55,6 +63,7 @@ void path_store::remove(slot_number x, kinds which, bool with_place, bool with_s
 void path_store::cancel(causal_context& seen, path_store& delta) {
   if (!body_) return;
   describe_removal(0, false, seen, delta);
+  if (at(0).has_notes) describe_removal(find(0, notes_step()), true, seen, delta);
   path_store left = delta;
   // Sums that were erased before are not in the delta.
   for (auto x = root(); x != no_slot; x = body_->nodes.next_alive(x + 1)) {

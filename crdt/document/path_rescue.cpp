@@ -5,10 +5,14 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include <hearsay/document/detail/path_store.hpp>
 
 #include "copies.hpp"
+#include "defaults.hpp"
+#include "number_lists.hpp"
+#include "path_view.hpp"
 
 namespace hearsay::detail {
 namespace {
@@ -29,6 +33,44 @@ void copy_leaves(const path_store& from, const causal_context& dots, path_store&
   });
 }
 
+bool has_scalar_before(const path_store& store, slot_number x, std::uint64_t time) {
+  const json_item* const own = holds_notes(store[x]) ? nullptr : store.scalar(x);
+  bool found = own != nullptr && own->written() != timestamp() && own->written().milliseconds() < time;
+  for (auto each = store[x].first; each != no_slot && !found; each = store[each].next)
+    found = !(store[each].is_element && is_copy(store[each].step().id().by)) &&
+            has_scalar_before(store, each, time);
+  return found;
+}
+
+// The names that so many copies give to some dots.
+causal_context later_names(causal_context dots, const renaming& names, std::uint64_t renamings) {
+  causal_context all;
+  for (; renamings > 0; --renamings) {
+    const causal_context last = std::exchange(dots, {});
+    add_renamed(last, last, names, dots);
+    all.merge(dots);
+  }
+  return all;
+}
+
+// The same for the sums of a counter. A writer can continue a sum after its copy, and the two then have
+// different parts of it.
+causal_context later_sums(const path_store::node& counter, const renaming& names, std::uint64_t renamings) {
+  std::map<dot, tally> sums;
+  if (counter.more)
+    counter.more->sums.for_each([&](dot which, const tally& each) { sums.emplace(which, each); });
+  causal_context all;
+  for (const auto& [first, sum] : sums) {
+    dot later = first;
+    for (std::uint64_t left = renamings; left > 0 && !sum.erased(); --left) {
+      const auto found = sums.find(later = names(later));
+      if (found != sums.end() && (found->second.up > sum.erased_up || found->second.down > sum.erased_down))
+        all.insert(later);
+    }
+  }
+  return all;
+}
+
 class rescuer {
  public:
   rescuer(const path_store& state, const causal_context& seen, const path_store& delta,
@@ -37,22 +79,80 @@ class rescuer {
 
   path_store::repair answer() {
     std::set<std::pair<slot_number, json_kind>> unmarked;
+    const auto is_gone = [this](dot event) { return removes(event) || is_removed(state_, seen_, event); };
+    number_rescue numbers(state_, seen_, is_gone, made_);
     delta_seen_.for_each_interval([&](replica_id by, interval within) {
       state_.for_each(by, within, [&](interval run, const path_store::leaf& each) {
         if (kept_kind(each) != json_kind::absent && removes({by, run.lo}))
           unmarked.emplace(each.at, kept_kind(each));
+        if (std::holds_alternative<path_store::birth>(each.inner)) numbers.rescue(each.at);
+        if (is_live_sum(each) && (removes({by, run.lo}) || erases_copy(each.at))) note_damage(each.at);
         return true;
       });
     });
     for (const auto& [x, kind] : unmarked) judge(x, kind);
+    for (const auto& [x, kind] : copied_containers(delta_, delta_seen_)) judge_copy(x, kind);
+    if (!state_.is_strict())
+      for_each_note(delta_, delta_.root(), note::strict,
+                    [this](dot which, std::uint64_t time) { exempt_remnants(which, time); });
     return std::move(made_);
   }
 
+  // A later copy proves that somebody has erased the content which this replica still has. Returns its dots.
+  causal_context overtaken() const {
+    causal_context found;
+    for (const auto& [other, kind] : copied_containers(delta_, delta_seen_)) {
+      const slot_number x = state_.find(delta_, other);
+      if (x == no_slot) continue;
+      const path_store::markers mine = state_.markers_of(x, kind);
+      const auto is_overtaken = [&, salt = names_for(x, kind).salt](dot base) {
+        const dot seal = as_seal(x, base, salt);
+        return !delta_seen_.contains(base) && delta_seen_.max(seal.by) > seal.counter;
+      };
+      if (mine.bases.empty() || !std::ranges::all_of(mine.bases, is_overtaken)) continue;
+      causal_context claims;
+      for (const dot each : mine.claims) claims.insert(each);
+      for (const dot each : mine.bases) found.insert(each);
+      if (kind == json_kind::list) found.merge(state_.dots_of(x, kinds::only(kind)).minus(claims));
+    }
+    return found;
+  }
+
+  container_copy copy_for_undo(slot_number x, json_kind kind) {
+    const std::uint64_t renamings = copy(x, kind, state_.markers_of(x, kind), false);
+    return {std::move(made_), names_for(x, kind), renamings};
+  }
+
  private:
-  bool removes(dot event) const {
-    return delta_seen_.contains(event) &&
-           delta_.for_each(event.by, {event.counter, event.counter},
-                           [](interval, const path_store::leaf&) { return false; });
+  bool removes(dot event) const { return is_removed(delta_, delta_seen_, event); }
+
+  // The replica that makes the document strict may not know the remnants that are stored here.
+  void exempt_remnants(dot strict, std::uint64_t time) {
+    for_each_remnant(state_, state_.root(), [&](slot_number x) {
+      if (footing_of(state_, x) != footing::remnant || has_note(state_, x, note::exempt) ||
+          is_erased_with_element(x))
+        return;
+      if (delta_.find(state_, x) == no_slot && has_scalar_before(state_, x, time))
+        add_note(state_, seen_, x, note::exempt, answer_to(strict, state_.hash_of(x)), made_);
+    });
+  }
+
+  // Whether the delta erases the copy of a sum that this replica has not seen.
+  bool erases_copy(slot_number x) const {
+    const slot_number other = delta_.find(state_, x);
+    bool found = false;
+    if (other == no_slot || !delta_[other].more) return false;
+    delta_[other].more->sums.for_each([&](dot which, const tally& each) {
+      found |= is_copy(which.by) && each.erased() && !seen_.contains(which);
+    });
+    return found;
+  }
+
+  // A second erase can overtake the first one, and so can the removal of the erased sums.
+  void note_damage(slot_number x) {
+    const path_store::markers marked = state_.markers_of(x, json_kind::counter);
+    if (!marked.claims.empty() && !marked.bases.empty() && !removes(marked.bases.front()))
+      add_note(state_, seen_, x, note::damaged, answer_to(marked.claims.back()), made_);
   }
 
   // The erase of an element wins against all that happens within it.
@@ -70,29 +170,54 @@ class rescuer {
         other != no_slot ? delta_.markers_of(other, kind) : path_store::markers();
     const auto stays = [this](dot each) { return !removes(each); };
     const auto is_new = [this](dot each) { return !seen_.contains(each); };
+    // A seal that has come with the copy of an element around it is an ordinary base.
+    const auto is_own_seal = [&](dot each) {
+      return is_seal(each) && before_seals(each) == before_seals(state_, x);
+    };
     // With such a base, the container is intact, or it was replaced and not erased.
     const bool has_base =
-        std::ranges::any_of(mine.bases, [&](dot each) { return !is_seal(each) && stays(each); }) ||
-        std::ranges::any_of(theirs.bases, [&](dot each) { return !is_seal(each) && is_new(each); });
+        std::ranges::any_of(mine.bases, [&](dot each) { return !is_own_seal(each) && stays(each); }) ||
+        std::ranges::any_of(theirs.bases, [&](dot each) { return !is_own_seal(each) && is_new(each); });
     // A replica that lacked this base has made a copy anyway. It removes the original elements, and with them
     // the edits that it has not seen.
     const bool is_copied = kind == json_kind::list && std::ranges::any_of(theirs.bases, [&](dot each) {
-                             return is_seal(each) && is_new(each);
+                             return is_own_seal(each) && is_new(each);
                            });
     if ((has_base && !is_copied) || is_erased_with_element(x)) return;
     if (std::ranges::any_of(mine.claims, stays) || std::ranges::any_of(theirs.claims, is_new)) {
-      if (!std::ranges::all_of(mine.bases, stays)) copy(x, kind, mine);
+      if (!std::ranges::all_of(mine.bases, stays) && !has_note(state_, x, note::damaged)) {
+        copy(x, kind, mine, kind != json_kind::counter);
+        repeat_claims(state_, x, x, kind), repeat_claims(delta_, other, x, kind);
+      }
     } else if (count_derived(seen_, derivation::rescue, false) != 0) {
       // The claim has only seemed to be concurrent with the erase, or somebody has erased it, too.
-      drop(copies_at(state_, x, kind));
+      drop(x, other, kind);
     }
   }
 
-  void drop(const causal_context& copies) {
-    if (copies.minus(delta_seen_).empty()) return;
-    made_.context.merge(copies);
-    add_dead_seals(state_, seen_, made_.context);
-    keep_copied_sums(state_, copies, made_.store);
+  // Removes a copy that arrives after the erase of its claim. That takes proof, a marker in the delta which
+  // is gone here, because the pieces of a large state arrive one by one, and a claim may be in a later piece.
+  void judge_copy(slot_number other, json_kind kind) {
+    const slot_number x = state_.find(delta_, other);
+    const auto is_gone = [this](dot each) { return removes(each) || is_removed(state_, seen_, each); };
+    const auto holds = [&](const path_store::markers& all) {
+      return !std::ranges::all_of(all.claims, is_gone) ||
+             std::ranges::any_of(all.bases, [&](dot each) { return !is_seal(each) && !is_gone(each); });
+    };
+    const path_store::markers theirs = delta_.markers_of(other, kind);
+    if (holds(theirs) || (x != no_slot && holds(state_.markers_of(x, kind)))) return;
+    if (!theirs.claims.empty() || std::ranges::any_of(theirs.bases, is_gone)) drop(x, other, kind);
+  }
+
+  // Removes the copies that would stay after the merge. `other` is the same node in the delta.
+  void drop(slot_number x, slot_number other, json_kind kind) {
+    const causal_context mine = copies_at(state_, x, kind), theirs = copies_at(delta_, other, kind);
+    if (delta_seen_.covers(mine) && seen_.covers(theirs) && mine.intersection(theirs).empty() &&
+        (kind != json_kind::counter || theirs.empty()))  // a sum can grow under its dot
+      return;
+    made_.context.merge(mine), made_.context.merge(theirs);
+    add_dead_seals(state_, seen_, made_.context), add_dead_seals(delta_, delta_seen_, made_.context);
+    keep_copied_sums(state_, mine, made_.store), keep_copied_sums(delta_, theirs, made_.store);
   }
 
   // The elements that the delta leaves need no copy.
@@ -107,10 +232,28 @@ class rescuer {
     return dots;
   }
 
+  // Whoever gets a copy can then tell if its claims are gone. Not so the claim of an undo: somebody could
+  // erase it without having seen the marker of its record.
+  void repeat_claims(const path_store& from, slot_number at, slot_number x, json_kind kind) {
+    if (at == no_slot) return;
+    for (const dot each : from.markers_of(at, kind).claims) {
+      bool of_undo = false;
+      for_each_note(from, from[at].parent, note::condition,
+                    [&](dot which, std::uint64_t) { of_undo |= which.by == each.by; });
+      if (!of_undo && !removes(each)) mark(x, kind, each);
+    }
+  }
+
   void mark(slot_number x, json_kind kind, dot which) {
     const json_item marker(json_item::marker, static_cast<std::uint64_t>(kind));
     made_.store.put(made_.store.reach(state_, x), which.by, {which.counter, which.counter}, &marker);
     made_.context.insert(which);
+  }
+
+  // An ordinary base counts as the generation 0 of its seals.
+  dot as_seal(slot_number x, dot base, std::uint64_t salt) const {
+    if (is_seal(base)) return base;
+    return {derived_writer(derivation::rescue, false, stable_hash(base, salt)), before_seals(state_, x)};
   }
 
   // Replaces the lost bases with seals. Returns how often the content has to be renamed to get past all
@@ -121,13 +264,13 @@ class rescuer {
     for (dot base : marked.bases) {
       if (!removes(base)) continue;
       made_.context.insert(base);  // so that a replica which has more of the content answers, too
-      if (!is_seal(base))
-        base = {derived_writer(derivation::rescue, false, stable_hash(base, salt)), before_seals(state_, x)};
+      base = as_seal(x, base, salt);
       const std::uint64_t last_seal = before_seals(base) + last_generation;
       lost[base.by] = std::max(lost[base.by], base.counter);
       const dot latest{base.by, std::clamp(std::max(seen_.max(base.by), delta_seen_.max(base.by)),
                                            base.counter, last_seal + 1)};
-      const bool is_used = latest.counter <= last_seal && (seen_.contains(latest) || removes(latest));
+      const bool is_used =
+          latest.counter <= last_seal && (is_removed(state_, seen_, latest) || removes(latest));
       steps = std::max(steps, latest.counter - base.counter + (is_used ? 1 : 0));
     }
     for (const auto& [by, counter] : lost) {
@@ -137,22 +280,54 @@ class rescuer {
     return steps;
   }
 
-  void copy(slot_number x, json_kind kind, const path_store::markers& marked) {
-    causal_context markers;
-    for (const dot each : marked.bases) markers.insert(each);
-    for (const dot each : marked.claims) {
-      markers.insert(each);
-      if (!removes(each)) mark(x, kind, each);  // whoever gets the copy can tell if its claims are gone
+  renaming names_for(slot_number x, json_kind kind) const {
+    return {renaming::scope::rescue,
+            stable_hash(state_.hash_of(x), salt_ + static_cast<std::uint64_t>(kind))};
+  }
+
+  // The writers of the content, and those whose leaves a copy within it has replaced. Another replica may
+  // still have these, and would bring them back beside that copy.
+  causal_context writers_around(causal_context content) const {
+    std::vector<renaming> inner;
+    content.for_each_interval([&](replica_id by, interval run) {
+      if (!is_seal({by, run.lo})) return;
+      state_.for_each(by, run, [&](interval, const path_store::leaf& each) {
+        return inner.push_back(names_for(each.at, kept_kind(each))), true;
+      });
+    });
+    for (const renaming& names : inner) {
+      seen_.for_each_replica([&](replica_id by) {
+        if (seen_.max(names(by)) != 0) content.insert({by, 1});
+      });
     }
+    return content;
+  }
+
+  // Returns the result of `seal`.
+  std::uint64_t copy(slot_number x, json_kind kind, const path_store::markers& marked, bool with_dead_dots) {
+    causal_context markers = veiled_characters(state_, x);
+    for (const dot each : marked.bases) markers.insert(each);
+    for (const dot each : marked.claims) markers.insert(each);
     const causal_context content = state_.dots_of(x, kinds::only(kind)).minus(markers);
-    const causal_context dots = dots_to_copy(x, kind, content), others = content.minus(dots);
-    const renaming names{renaming::scope::rescue,
-                         stable_hash(state_.hash_of(x), salt_ + static_cast<std::uint64_t>(kind))};
+    const renaming names = names_for(x, kind);
+    const std::uint64_t renamings = seal(x, kind, marked, names.salt);
+    // Later copies, and their erases, can overtake this erase. Renaming them would double the content, or use
+    // up the dots of its next copy.
+    const causal_context ahead = kind == json_kind::counter ? later_sums(state_[x], names, renamings)
+                                                            : later_names(content, names, renamings);
+    const causal_context dots = dots_to_copy(x, kind, content).minus(ahead);
+    const causal_context others = content.minus(dots);
     path_store::repair last;
     copy_leaves(state_, dots, last.store, &names, x);
-    add_renamed(seen_.minus(others), seen_.replicas() <= few_writers ? seen_ : content, names, last.context);
+    if (with_dead_dots) {
+      add_renamed(seen_.minus(others).minus(ahead),
+                  seen_.replicas() <= few_writers && renamings == 1 ? seen_ : writers_around(content), names,
+                  last.context);
+    } else {
+      add_renamed(dots, dots, names, last.context);
+    }
     erase(state_, x, kind, dots);
-    for (std::uint64_t steps = seal(x, kind, marked, names.salt); steps > 1; --steps) {
+    for (std::uint64_t steps = renamings; steps > 1; --steps) {
       const path_store::repair skipped = std::exchange(last, {});
       const slot_number top = skipped.store.find(state_, x);
       copy_leaves(skipped.store, skipped.context, last.store, &names, top);
@@ -162,18 +337,24 @@ class rescuer {
     made_.context.merge(last.context.minus(others));  // which can be earlier copies
     // A leaf that this replica has seen under its new name is an earlier copy. Only a sum can have grown
     // since.
-    if (kind != json_kind::counter) return copy_leaves(last.store, last.context.minus(seen_), made_.store);
-    if (const slot_number top = last.store.find(state_, x); top != no_slot)
+    if (kind != json_kind::counter) {
+      copy_leaves(last.store, last.context.minus(seen_), made_.store);
+    } else if (const slot_number top = last.store.find(state_, x); top != no_slot) {
       made_.store.put(made_.store.reach(state_, x), last.store[top].more->sums);
+    }
+    return renamings;
   }
 
   // Erases what has been copied. The sums of a counter stay, since their writers can continue them.
   void erase(const path_store& from, slot_number x, json_kind kind, const causal_context& dots) {
     if (kind != json_kind::counter) return made_.context.merge(dots);
     if (x == no_slot || !from[x].more || !from[x].more->sums.live()) return;
-    dot_sums erased;
-    dot_sums(from[x].more->sums).cancel(made_.context, erased);
-    made_.store.put(made_.store.reach(from, x), erased);
+    dot_sums copied, erased;
+    from[x].more->sums.for_each([&](dot which, const tally& each) {
+      if (dots.contains(which)) copied.insert(which, each);
+    });
+    copied.cancel(made_.context, erased);
+    if (!erased.empty()) made_.store.put(made_.store.reach(from, x), erased);
   }
 
   const path_store& state_;
@@ -186,11 +367,18 @@ class rescuer {
 
 }  // namespace
 
-bool path_store::may_need_rescue(const causal_context& removed) const {
-  bool found = false;
-  removed.for_each_interval([&](replica_id by, interval within) {
+container_copy copy_erased(const path_store& erased, const causal_context& taken, slot_number x,
+                           json_kind kind, const causal_context& seen) {
+  const path_store none;
+  return rescuer(erased, seen, none, taken, 0).copy_for_undo(x, kind);
+}
+
+bool path_store::may_need_rescue(const path_store& part, const causal_context& part_seen) const {
+  bool found = (part.is_strict() && !is_strict() && !empty()) ||
+               count_derived(part_seen, derivation::rescue, false) != 0;
+  part_seen.for_each_interval([&](replica_id by, interval within) {
     found = found || !for_each(by, within, [](interval, const leaf& each) {
-              return kept_kind(each) == json_kind::absent;
+              return kept_kind(each) == json_kind::absent && !is_live_sum(each);
             });
   });
   return found;
@@ -198,7 +386,9 @@ bool path_store::may_need_rescue(const causal_context& removed) const {
 
 path_store::repair path_store::rescue(const causal_context& seen, const path_store& delta,
                                       const causal_context& delta_seen, std::uint64_t salt) const {
-  return rescuer(*this, seen, delta, delta_seen, salt).answer();
+  causal_context erased = rescuer(*this, seen, delta, delta_seen, salt).overtaken();
+  if (!erased.empty()) erased.merge(delta_seen);
+  return rescuer(*this, seen, delta, erased.empty() ? delta_seen : erased, salt).answer();
 }
 
 }  // namespace hearsay::detail

@@ -6,6 +6,9 @@
 
 #include <hearsay/document/detail/path_store.hpp>
 
+#include "notes.hpp"
+#include "path_view.hpp"
+
 namespace hearsay::detail {
 namespace {
 
@@ -68,38 +71,16 @@ slot_number path_store::find(slot_number parent, path_step step) const {
   return x;
 }
 
-json_kind path_store::kind_of(slot_number x) const noexcept {
-  if (x == no_slot) return json_kind::absent;
-  const node& here = (*this)[x];
-  if (here.keys != 0) return json_kind::map;
-  // Tombstones and erased sums do not count. Otherwise a letter that is typed and taken back would revive a
-  // text.
-  json_kind best = here.elements != 0                                                 ? json_kind::list
-                   : here.more && here.more->text.size() != 0 && !has_long_strings(x) ? json_kind::text
-                   : here.more && here.more->sums.live()                              ? json_kind::counter
-                                                                                      : json_kind::absent;
-  here.items.for_each([&](dot, const json_item& each) {
-    if (each.is_scalar()) best = std::max(best, json_kind::scalar);
-    if (each.what() == json_item::marker) best = std::max(best, static_cast<json_kind>(each.number()));
-  });
-  return best;
-}
-
 bool path_store::is_marked(slot_number x, json_kind kind) const noexcept {
   bool found = false;
-  (*this)[x].items.for_each([&](dot, const json_item& each) {
-    found = found || (each.what() == json_item::marker && static_cast<json_kind>(each.number()) == kind);
-  });
+  for_each_marker(*this, x, kind, [&](dot) { found = true; });
   return found;
 }
 
 path_store::markers path_store::markers_of(slot_number x, json_kind kind) const {
   markers found;
   boost::container::small_vector<dot, 4> all;
-  (*this)[x].items.for_each([&](dot which, const json_item& each) {
-    if (each.what() == json_item::marker && static_cast<json_kind>(each.number()) == kind)
-      all.push_back(which);
-  });
+  for_each_marker(*this, x, kind, [&](dot which) { all.push_back(which); });
   for (auto each = all.rbegin(); each != all.rend(); ++each) {  // a claim can follow its base at once
     if (each + 1 == all.rend() || each[1] != dot{each->by, each->counter - 1}) {
       found.bases.insert(found.bases.begin(), *each);
@@ -231,7 +212,8 @@ slot_number path_store::reach(const path_store& other, slot_number x, const rena
   if (x == 0) return reach_root();
   if (x == top) names = nullptr;
   const slot_number parent = reach(other, other[x].parent, names, top);
-  if (names == nullptr || !other[x].is_element) return reach(parent, other[x].step());
+  if (names == nullptr || !other[x].is_element || holds_notes(other[x]))
+    return reach(parent, other[x].step());
   const dot id = (*names)(other[x].step().id());
   return reach(parent, path_step::of(id));
 }
@@ -273,15 +255,17 @@ void path_store::settle(slot_number x) noexcept {
   for (;;) {
     node& here = at(x);
     if (here.more && here.more->text.empty() && here.more->sums.empty()) here.more.reset();
-    const bool shown = here.is_element ? !here.birth.empty() : kind_of(x) != json_kind::absent;
-    const bool flips = std::exchange(here.shown, shown) != shown;
+    const bool changed = review(x), notes = holds_notes(here);
     const bool gone = here.first == no_slot && here.items.empty() && here.birth.empty() && !here.more;
     if (x == 0) return gone ? body_.reset() : void();
     const slot_number parent = here.parent;
-    if (flips && here.is_element) shown ? link(x) : unlink(x);
-    if (flips && !here.is_element) shown ? ++at(parent).keys : --at(parent).keys;
     if (gone) drop(x);
-    if (!flips && !gone) return;
+    if (notes) at(parent).has_notes = !gone;
+    if (notes && parent == 0 && body_->strict != has_note(*this, 0, note::strict)) {
+      body_->strict = !body_->strict;
+      review_below(0);
+    }
+    if (!changed && !gone && !notes) return;
     x = parent;
   }
 }

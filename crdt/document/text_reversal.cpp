@@ -5,6 +5,7 @@
 
 #include <hearsay/document/detail/transaction.hpp>
 
+#include "defaults.hpp"
 #include "draft.hpp"
 
 namespace hearsay::detail::undoing {
@@ -59,9 +60,8 @@ void restore_characters(draft& change, const draft::target& at, dot_text& text, 
 
 character_runs runs_at(const document& x, slot_number text) {
   character_runs all;
-  const auto& more = causal_access::store(x)[text].more;
-  if (!more) return all;
-  more->text.for_each_part(0, more->text.size(), [&](const text_piece& piece, interval part) {
+  const shown_text shown(causal_access::store(x), text);
+  shown->for_each_part(0, shown->size(), [&](const text_piece& piece, interval part) {
     if (all.empty() || all.back().by != piece.first.by || all.back().last + 1 != part.lo)
       all.push_back({piece.first.by, part.lo, part.hi});
     all.back().last = part.hi;

@@ -67,7 +67,7 @@ transaction* transaction::of(const document& state) noexcept {
   return innermost != nullptr && &innermost->state_ == &state ? innermost : nullptr;
 }
 
-document transaction::run(document& state, replica& by, function_ref<void()> change) {
+document transaction::run(document& state, replica& by, function_ref<void()> change, document* earlier) {
   transaction open(state, stamp(state, by));
   transaction* const outer = std::exchange(innermost, &open);
   try {
@@ -81,6 +81,7 @@ document transaction::run(document& state, replica& by, function_ref<void()> cha
   innermost = outer;
   if (transaction* const around = of(state)) around->remember(open.before_, open.touched_);
   report(state, open.delta_);
+  if (earlier != nullptr) *earlier = std::move(open.before_);
   return std::move(open.delta_);
 }
 

@@ -6,7 +6,11 @@
 #include <span>
 #include <utility>
 
+#include <hearsay/document/detail/transaction.hpp>
+
 #include "change.hpp"
+#include "path_view.hpp"
+#include "revival.hpp"
 #include "route.hpp"
 
 namespace hearsay::detail::undoing {
@@ -140,8 +144,13 @@ void compare(const std::string& path, const picture& before, const picture& afte
                         : after.kind == json_kind::text    ? json("")
                         : after.kind == json_kind::counter ? json(0)
                                                            : json()};
-    to.push_back({before.kind == json_kind::absent ? sort::made : sort::replaced, path, before, empty});
-    return compare(path, empty, after, to);
+    // But a record goes as a whole, or a field that somebody has changed would stay.
+    const bool is_record =
+        after.kind == json_kind::map &&
+        std::ranges::any_of(after.children, [](const picture& each) { return each.kind != json_kind::map; });
+    std::vector<action>& pieces = is_record ? to.emplace_back(action{sort::created, path, before}).parts : to;
+    pieces.push_back({before.kind == json_kind::absent ? sort::made : sort::replaced, path, before, empty});
+    return compare(path, empty, after, pieces);
   }
   if (before.kind == json_kind::map) return compare_maps(path, before, after, to);
   if (before.kind == json_kind::list) return compare_lists(path, before, after, to, focus);
@@ -159,7 +168,8 @@ void find_actions(const document& x, const json_path& given, function_ref<void()
   // A write creates missing parents, and cannot change a part of an atom.
   std::string path = given.str();
   x.kind(given);  // throws for a wrong syntax
-  while (!path.empty() && x.kind(parent_of(path)) < json_kind::list) path = parent_of(path);
+  std::size_t missing = 0;
+  for (; !path.empty() && x.kind(parent_of(path)) < json_kind::list; ++missing) path = parent_of(path);
   if (path.empty()) {
     const picture before = picture_of(x, path);
     return change(), compare(path, before, picture_of(x, path), to);
@@ -168,7 +178,17 @@ void find_actions(const document& x, const json_path& given, function_ref<void()
   if (x.kind(parent) == json_kind::map) {
     path = parent + '/' + last_step(path);
     const picture before = picture_of(x, path);
-    return change(), compare(path, before, picture_of(x, path), to);
+    change();
+    const picture whole = picture_of(x, path), *after = &whole;
+    // A parent that the write has made on its way is no record.
+    for (; missing != 0 && before.kind == json_kind::absent && after->kind == json_kind::map &&
+           after->children.size() == 1;
+         --missing) {
+      to.push_back({sort::made, path, before, {json_kind::map}});
+      after = &after->children.front();
+      path += '/' + after->step;
+    }
+    return compare(path, before, *after, to);
   }
   const std::string focus = x.contains(path) ? last_step(x.stable(path).str()) : "";
   const picture before = outline_of(x, parent, focus);
@@ -195,10 +215,15 @@ void for_each_item(const document& x, const std::string& path,
   if (const slot_number at = slot_at(x, path); at != no_slot) causal_access::store(x)[at].items.for_each(use);
 }
 
+void note_writes(const document& x, action& of) {
+  for_each_item(x, of.path, [&](dot write, const json_item&) { of.writes.push_back(write); });
+  for (action& each : of.parts) note_writes(x, each);
+}
+
 /// Takes one action back.
 struct reversal {
   void write(const std::string& path, function_ref<void()> change) const {
-    observe(x, path, change, inverse);
+    observe(x, by, path, change, inverse);
   }
 
   void put(const std::string& path, const picture& old) {
@@ -229,6 +254,39 @@ struct reversal {
     for (std::size_t i = 0; i < old.children.size(); ++i) {
       const picture& each = old.children[i];
       found == json_kind::map ? bring_back(path + '/' + each.step, each) : insert(path, i, each);
+    }
+  }
+
+  // Brings back what a key has held. With `replaces`, the value that is there now goes.
+  void restore(const action& done, bool replaces) {
+    const bool is_key = !done.path.empty() && x.kind(parent_of(done.path)) == json_kind::map;
+    if (!done.leaves || !is_key)
+      return replaces ? put(done.path, done.before) : bring_back(done.path, done.before);
+    write(done.path, [&] {
+      std::vector<action> ignored;
+      reversal rest{x, by, ignored};
+      if (replaces) x.erase(by, done.path);
+      revive(x, by, done.path, done.before, *done.leaves, renamed);
+      rest.bring_back(done.path, done.before);
+      renamed.merge(rest.renamed);
+    });
+  }
+
+  void remove_record(const action& done) {
+    bool own = false, shared = false;
+    const path_store& store = causal_access::store(x);
+    const slot_number at = slot_at(x, done.path);
+    // A marker with a condition is that of an undo, which has brought this very record back.
+    for_each_marker(store, at, json_kind::map, [&](dot marker) {
+      (is_news(done, marker) && !has_condition(store, at, marker) ? shared : own) = true;
+    });
+    if (shared && !own) return;  // somebody has erased it, and has written another one
+    if (shared) {                // somebody has created it at the same time
+      for (auto each = done.parts.rbegin(); each != done.parts.rend(); ++each) run(*each);
+    } else if (done.before.kind == json_kind::absent) {
+      write(done.path, [&] { x.erase(by, done.path); });
+    } else {
+      restore(done, true);
     }
   }
 
@@ -286,11 +344,14 @@ struct reversal {
       case sort::made:
         if (still_has(done)) write(path, [&] { x.erase(by, path); });
         return;
+      case sort::created:
+        if (found == json_kind::map && slot_at(x, path) != no_slot) remove_record(done);
+        return;
       case sort::gone:
-        if (x.kind(parent) == json_kind::map) bring_back(path, done.before);
+        if (x.kind(parent) == json_kind::map) restore(done, false);
         return;
       case sort::replaced:
-        if (still_has(done)) put(path, done.before);
+        if (still_has(done)) restore(done, true);
         return;
       case sort::counted:
         if (found != json_kind::counter || was_erased_since(done)) return;
@@ -328,7 +389,9 @@ struct reversal {
 }  // namespace
 
 std::size_t action::size_bytes() const {
-  return sizeof(*this) + path.size() + writes.size() * sizeof(dot) + bytes_of(before) + bytes_of(after);
+  std::size_t sum = sizeof(*this) + path.size() + writes.size() * sizeof(dot) + bytes_of(after);
+  for (const action& each : parts) sum += each.size_bytes();
+  return sum + bytes_of(before) * (leaves ? 2 : 1);
 }
 
 void action::rename(const new_ids& all) {
@@ -340,13 +403,20 @@ void action::rename(const new_ids& all) {
   }
   if (const auto found = all.find(follows); found != all.end()) follows = found->second;
   rename_steps(before, all);
+  for (action& each : parts) each.rename(all);
 }
 
-void observe(const document& x, const json_path& path, function_ref<void()> change, std::vector<action>& to) {
+void observe(document& x, replica& by, const json_path& path, function_ref<void()> change,
+             std::vector<action>& to) {
   const std::size_t first = to.size();
-  find_actions(x, path, change, to);
-  for (action& each : std::span(to).subspan(first))
-    for_each_item(x, each.path, [&](dot write, const json_item&) { each.writes.push_back(write); });
+  const auto removed = std::make_shared<document>();
+  find_actions(
+      x, path, [&] { transaction::run(x, by, change, removed.get()); }, to);
+  for (action& each : std::span(to).subspan(first)) {
+    note_writes(x, each);
+    const bool removes = each.is == sort::gone || each.is == sort::replaced || each.is == sort::created;
+    if (removes && each.before.kind > json_kind::scalar) each.leaves = removed;
+  }
 }
 
 new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,6 +33,7 @@ using new_ids = std::map<std::string, std::string>;
 struct action {
   enum class sort : std::uint8_t {
     made,      ///< a key was added: `after` has a scalar, or an empty value of another kind
+    created,   ///< `before` has become a record, whose pieces are in `parts`
     gone,      ///< a key was erased: `before`
     replaced,  ///< `before` has become `after`, which is a scalar, or an empty or equal value of another kind
     counted,   ///< a counter
@@ -47,6 +49,8 @@ struct action {
   std::string follows{};      ///< the step of the element behind which an erased or moved one was
   std::size_t index = 0;      ///< where it was, in case that one is gone
   std::vector<dot> writes{};  ///< the scalars, markers and moves that were at the path afterwards
+  std::vector<action> parts{};
+  std::shared_ptr<const document> leaves{};  ///< what the change has removed, if that includes `before`
 
   /// About its memory.
   std::size_t size_bytes() const;
@@ -55,7 +59,8 @@ struct action {
 };
 
 /// Calls `change()`, and appends what it has done at a path; see `document_history::record`.
-void observe(const document& x, const json_path& path, function_ref<void()> change, std::vector<action>& to);
+void observe(document& x, replica& by, const json_path& path, function_ref<void()> change,
+             std::vector<action>& to);
 
 /// Takes an action back as far as nobody has overwritten it. Appends what that does to `inverse`.
 new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse);

@@ -12,6 +12,8 @@
 #include <limits>
 #include <stdexcept>
 
+#include "defaults.hpp"
+
 namespace hearsay {
 namespace detail {
 namespace {
@@ -215,7 +217,7 @@ json json_of(const path_store& store, slot_number x, json_kind kind, bool typed)
   const path_store::node& here = store[x];
   if (kind == json_kind::counter) return counter_of(here, typed);
   if (kind == json_kind::text) {
-    std::string characters = here.more ? here.more->text.substr(0, here.more->text.size()) : "";
+    std::string characters = shown_text(store, x).str();
     return typed ? as_text(characters) : json(std::move(characters));
   }
   if (kind == json_kind::list) {

@@ -54,6 +54,8 @@ class golden_file {
     CHECK(lines_.empty());
   }
 
+  bool has(const std::string& line) const { return lines_.contains(line); }
+
   /// Returns the bytes of a line and marks it as used. Every line must be taken exactly once.
   bytes take(const std::string& line) {
     INFO("line \"" << line << "\" of " << name_);

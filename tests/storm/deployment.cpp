@@ -125,8 +125,8 @@ const handle& deployment::open(process& at, const subject& which) {
 void deployment::call(process& at, subject& which, const char* what,
                       change (workload::*function)(const turn&)) try {
   const std::uint64_t era = at.node->objects().era(which.name);
-  const bool can_repair = !destroys && at.disk != 0 && !fills_disks && clock_spread < 10s;
-  change made = ((*which.load).*function)({open(at, which), draw, now(), at.memory, era, can_repair});
+
+  change made = ((*which.load).*function)({open(at, which), draw, now(), at.memory, era});
   note(at.name, fmt::format("{} {}", what, which.name),
        fmt::format("+{} -{} again {}", made.adds, made.removes, made.revives));
   if (!at.reader) judge.did(at.memory, at.disk, which.label(), std::move(made));

@@ -6,7 +6,6 @@
 
 #include <hearsay/sim/invariants.hpp>
 
-#include "tests/storm/left_out.hpp"
 #include "tests/storm/workload.hpp"
 
 namespace storm {
@@ -15,38 +14,6 @@ namespace {
 void require_whole(bool whole, const json& record) {
   if (!whole) throw hearsay::sim::violation(fmt::format("{} is not a whole record", record.dump()));
 }
-
-// Remembers what users have done to each record, so that the storm can avoid the known faults.
-class conflicts {
- public:
-  enum deed : std::uint8_t { create_counter, erase, erase_and_undo, undo_creation, change_field, save };
-
-  /// Notes a deed, unless it would make a combination that is left out.
-  bool allow(mark record, deed next, const turn& at) {
-    std::multiset<deed> all = done_[record];
-    all.insert(next);
-    const std::size_t erasures = all.count(erase) + all.count(erase_and_undo);
-    // The manual says that two undos of an erasure bring the content back twice.
-    if (all.count(erase_and_undo) > 1) return false;
-    const bool edited = all.contains(change_field) || all.contains(save) || all.contains(erase_and_undo);
-    if (edited && all.contains(undo_creation) && leaves_out("undo_of_edited_record")) return false;
-    if (all.contains(change_field) && erasures != 0 && leaves_out("edit_of_erased_record")) return false;
-    if (all.contains(save) && all.contains(erase_and_undo) && leaves_out("undo_beside_repair")) return false;
-    if (all.contains(save) && erasures != 0 && all.contains(create_counter) &&
-        leaves_out("repair_of_counter"))
-      return false;
-    const bool repeated = erasures > 1 || (erasures != 0 && all.count(save) > 1);
-    const bool may_fail = (all.contains(save) && repeated) || (next == save && !at.can_repair);
-    if (may_fail && leaves_out("failing_repair")) return false;
-    // If the creation of a record is lost or erased, a change of it is all that remains.
-    if (next == change_field && !at.can_repair && leaves_out("edit_of_erased_record")) return false;
-    done_[record] = all;
-    return true;
-  }
-
- private:
-  std::map<mark, std::multiset<deed>> done_;
-};
 
 // Folders are only moved. Files are also erased, and have no children.
 class tree_workload final : public workload {
@@ -66,7 +33,7 @@ class tree_workload final : public workload {
     const json item = at.draw.any_of(all);
     const marks its = marks_in(item["value"]);
     const bool erases = item["value"].contains("file") && at.draw.one_in(2);
-    if (its.empty() || !done_.allow(*its.begin(), erases ? conflicts::erase : conflicts::save, at)) return {};
+    require_whole(!its.empty(), item);
     if (erases) {
       change made{.removes = its};
       at.apply({{"do", "erase"}, {"item", item["id"]}});
@@ -83,13 +50,21 @@ class tree_workload final : public workload {
     } catch (const std::invalid_argument&) {
       return {};  // into itself
     }
-    return {.revives = its};
+    return {.revives = marks_from(item, all)};
   }
   void check_whole(const json& value) const override {
     for (const json& item : value) require_whole(item["value"].size() == 1, item);
   }
 
  private:
+  // A move takes the items below it to safety, too.
+  static marks marks_from(const json& item, const json& all) {
+    marks found = marks_in(item["value"]);
+    for (const json& each : all) {
+      if (each.value("parent", json()) == item["id"]) found.merge(marks_from(each, all));
+    }
+    return found;
+  }
   static json any_folder(const turn& at) {
     json folders = {"root"};
     for (const json& item : at.object.value()) {
@@ -97,8 +72,6 @@ class tree_workload final : public workload {
     }
     return at.draw.any_of(folders);
   }
-
-  conflicts done_;
 };
 
 // Records in a map by id, each with a title, a list, a text and a counter. Merges of these cause repairs.
@@ -115,12 +88,9 @@ class records_workload final : public workload {
                          {"note", add_mark(made, {id})},
                          {"votes", votes}};
     json kinds = {{"/note", "text"}};
-    if (at.draw.one_in(3)) {
-      kinds["/votes"] = "counter";
-      done_.allow(id, conflicts::create_counter, at);
-    }
+    if (at.draw.one_in(3)) kinds["/votes"] = "counter";
     const json create = {{"do", "set"}, {"path", "/" + key}, {"value", record}, {"as", kinds}};
-    last_[at.process] = {id, at.era, at.object.apply_with_undo(create, at.now), {.removes = made.adds}};
+    last_[at.process] = {at.era, at.object.apply_with_undo(create, at.now), {.removes = made.adds}};
     return made;
   }
 
@@ -134,23 +104,18 @@ class records_workload final : public workload {
     auto [key, record] = outdated != all.end() ? *outdated : at.draw.any_of(all);
     const mark id = first_mark(key);
     const marks content = marks_in(json::array({key, record}));
-    const auto deed = at.draw.one_in(3)
-                          ? at.draw.any_of(std::array{conflicts::erase_and_undo, conflicts::change_field})
-                          : at.draw.any_of(std::array{conflicts::erase, conflicts::save});
-    // The rest of the record is still on its way, and would outlive an erase.
-    if (content.size() < 4 && leaves_out("edit_of_erased_record")) return {};
-    if (!done_.allow(id, deed, at)) return {};
-    if (deed != conflicts::erase_and_undo) old_titles_.insert(record.value("title", ""));
-    if (deed == conflicts::erase || deed == conflicts::erase_and_undo) {
+    if (content.size() < 4) return {};  // the note that hides it is still on its way
+    old_titles_.insert(record.value("title", ""));
+    if (at.draw.one_in(2)) {
       auto undo = at.object.apply_with_undo({{"do", "erase"}, {"path", "/" + key}}, at.now);
-      if (deed == conflicts::erase_and_undo) last_[at.process] = {id, at.era, undo, {.revives = content}};
+      if (at.draw.one_in(2)) last_[at.process] = {at.era, undo, {.revives = content}};
       return {.removes = content};
     }
     change made{.removes = marks_in(record["title"])};
     record["title"] = add_mark(made, {id, "title"});
     made.revives = marks_in(json::array({key, record}));
     made.revives.erase(first_mark(record["title"]));
-    at.apply({{"do", deed == conflicts::save ? "set" : "assign"}, {"path", "/" + key}, {"value", record}});
+    at.apply({{"do", at.draw.one_in(2) ? "set" : "assign"}, {"path", "/" + key}, {"value", record}});
     return made;
   }
 
@@ -162,7 +127,6 @@ class records_workload final : public workload {
  private:
   static constexpr int votes = 10;
   struct step {
-    mark record = 0;
     std::uint64_t era = 0;
     std::function<void(gossip::instant)> undo;
     change effect;
@@ -170,14 +134,11 @@ class records_workload final : public workload {
 
   change undo(const turn& at) {
     const step last = std::move(last_.extract(at.process).mapped());
-    const bool of_creation = !last.effect.removes.empty();
-    if (last.era != at.era || (of_creation && !done_.allow(last.record, conflicts::undo_creation, at)))
-      return {};
+    if (last.era != at.era) return {};
     last.undo(at.now);
     return last.effect;
   }
 
-  conflicts done_;
   std::set<std::string> old_titles_;
   std::map<copy, step> last_;  // of each process
 };
@@ -275,7 +236,7 @@ class lists_workload final : public workload {
       const std::string name = add_mark(made);
       append(at, "/rows", {name, add_mark(made, {first_mark(name), "cell"}), "end"});
     }
-    if (which == 2 && (at.can_repair || !leaves_out("edit_of_default"))) add_card(at, made);
+    if (which == 2) add_card(at, made);
     return made;
   }
 
@@ -288,11 +249,10 @@ class lists_workload final : public workload {
     if (key == "queue") {
       made.removes = {list[index].get<mark>()};
       list.erase(index);
-      if (!leaves_out("equally_long_numbers") && at.draw.one_in(2))
-        list.push_back(first_mark(add_mark(made)));
+      // Unless two numbers move, an equally long list changes in place, as a point does.
+      if (index + 2 <= list.size() && at.draw.one_in(2)) list.push_back(first_mark(add_mark(made)));
     } else {
       const mark row = first_mark(list[index][0]);
-      if (!changed_rows_.insert(row).second && leaves_out("same_cell")) return {};
       made.removes = marks_in(list[index][1]);
       list[index][1] = add_mark(made, {row, "cell"});
     }
@@ -322,12 +282,10 @@ class lists_workload final : public workload {
       const std::string card = add_mark(made, {id == "inbox" ? 0 : first_mark(id)});
       return at.apply({{"do", "insert"}, {"path", "/columns/0/cards/-"}, {"value", card}});
     }
-    const bool own = !leaves_out("edit_of_default") && at.draw.one_in(2);
+    const bool own = at.draw.one_in(2);
     const json column = {{"id", own ? add_mark(made) : "inbox"}, {"cards", json::array()}};
     at.apply({{"do", own ? "set" : "set_default"}, {"path", "/columns"}, {"value", json::array({column})}});
   }
-
-  marks changed_rows_;
 };
 
 }  // namespace

@@ -19,7 +19,6 @@ struct turn {
   gossip::instant now;
   copy process;       ///< its memory
   std::uint64_t era;  ///< of the object there
-  bool can_repair;    ///< the node has a disk that stays, and nobody erases objects
 
   void apply(const json& operation) const { object.apply(operation, now); }
 };

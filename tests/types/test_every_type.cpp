@@ -138,8 +138,17 @@ TEMPLATE_LIST_TEST_CASE("every type: the golden bytes", "[golden]", listed) {
   golden::golden_file file("types.txt", type_name<T>());
   file.check(type_name<T>(), TestType::sample());
   file.check(type_name<T>() + ", bottom", T{});
-  golden::golden_file("summaries.txt", type_name<T>())
-      .check(type_name<T>(), golden::summary_halves(TestType::sample()));
+  golden::golden_file summaries("summaries.txt", type_name<T>());
+  summaries.check(type_name<T>(), golden::summary_halves(TestType::sample()));
+  // The same calls once made other leaves. Their bytes keep their meaning.
+  if (const std::string earlier = type_name<T>() + ", earlier"; file.has(earlier)) {
+    const bytes stored = file.take(earlier);
+    const T read = wire::decode<T>(stored);
+    CHECK(wire::encode(read) == stored);
+    if constexpr (hearsay::detail::repairing<T>)
+      CHECK(fmt::to_string(read) == fmt::to_string(TestType::sample()));
+    summaries.check(earlier, golden::summary_halves(read));
+  }
 }
 
 TEMPLATE_LIST_TEST_CASE("every type: an update notices all changes, merges and assignments", "[report]",
@@ -400,5 +409,6 @@ void take_lines(golden::golden_file& file, const std::tuple<Entries...>&) {
 TEST_CASE("the golden file contains only types of the list", "[golden]") {
   golden::golden_file file("types.txt");
   take_lines(file, every_type::all);
+  file.take("document, earlier"), file.take("tree<ew_flag>, earlier");
 }
 #endif

@@ -130,22 +130,13 @@ inline constexpr std::tuple all{
     }),
     type<document>([](auto& x, auto& a, auto& b) {
       x.set(a, "/a", {{"n", -3}, {"r", 0.5}, {"s", "fig"}, {"p", as_atom({1, 2})}, {"u", ~std::uint64_t{0}}});
-      // The golden bytes have the list under Bob's own dots, which he takes after an equal one was erased.
-      const nlohmann::json items{true, as_text("pear"), nullptr};
-      document later = x;
-      replica carol;
-      later.set(carol, "/l", items), later.erase(carol, "/l");
-      x.merge(later.set(b, "/l", items)), x.move(a, "/l/2", 0), x.splice(a, "/l/2", 0, 1, "b");
+      x.set(b, "/l", {true, as_text("pear"), nullptr}), x.move(a, "/l/2", 0), x.splice(a, "/l/2", 0, 1, "b");
       x.increment(b, "/a/c", 300);
     }),
     type<tree<ew_flag>>([](auto& x, auto& a, auto& b) {
       for (replica* by : {&a, &b, &a}) x.push_back(*by, tree_root, [&](auto& flag) { flag.enable(*by); });
       const auto top = x.children();
       x.move(b, top[0], top[1]), x.erase(a, top[2]);
-      tree<ew_flag> first_edges;  // the release that has made the golden bytes removed them in a move
-      for (const auto each : {top[0], top[2]})
-        hearsay::detail::causal_access::context(first_edges).insert(each);
-      x.merge(first_edges);
     }),
 };
 

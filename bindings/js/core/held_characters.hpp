@@ -9,6 +9,7 @@
 
 #include <hearsay/document/document.hpp>
 
+#include "crdt/document/defaults.hpp"
 #include "crdt/document/route.hpp"
 #include "crdt/document/text_edits.hpp"
 
@@ -20,11 +21,9 @@ inline std::size_t characters_in(std::string_view bytes) {
 }
 
 /// The characters at a path, which has to have a text.
-inline const detail::dot_text& characters_at(const document& state, const json_path& path) {
-  static const detail::dot_text none;
+inline detail::shown_text characters_at(const document& state, const json_path& path) {
   const detail::path_store& store = detail::causal_access::store(state);
-  const auto& more = store[detail::route(path).require(store)].more;
-  return more ? more->text : none;
+  return {store, detail::route(path).require(store)};
 }
 
 /// The dots of the characters that an editor shows while it keeps the changes of others back. They lead its
@@ -51,19 +50,18 @@ class held_characters {
   void splice(document& state, replica& me, const json_path& path, std::size_t at, std::size_t count,
               std::string_view inserted) {
     std::vector<std::size_t> gone;
-    for (const dot each : std::span(dots_).subspan(at, count)) {
-      if (const auto found = find(characters_at(state, path), each); found && found->second)
-        gone.push_back(found->first);
+    for (const auto live = characters_at(state, path); const dot each : std::span(dots_).subspan(at, count)) {
+      if (const auto found = find(*live, each); found && found->second) gone.push_back(found->first);
     }
     for (std::size_t end = gone.size(), first = end; end != 0; end = first) {
       for (--first; first != 0 && gone[first - 1] + 1 == gone[first];) --first;
       state.splice(me, path, gone[first], end - first, {});
     }
-    const std::size_t position = place_between(characters_at(state, path), at, at + count);
+    const std::size_t position = place_between(*characters_at(state, path), at, at + count);
     state.splice(me, path, position, 0, inserted);
 
     std::vector<dot> edited(dots_.begin(), dots_.begin() + static_cast<std::ptrdiff_t>(at));
-    append(edited, characters_at(state, path), position, characters_in(inserted));
+    append(edited, *characters_at(state, path), position, characters_in(inserted));
     edited.insert(edited.end(), dots_.begin() + static_cast<std::ptrdiff_t>(at + count), dots_.end());
     dots_ = std::move(edited);
   }

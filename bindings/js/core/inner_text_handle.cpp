@@ -81,7 +81,7 @@ void inner_text_handle::write(std::string_view inserted, std::string_view, std::
   whole_.change_at(path_, keep_string, [&](document& state, replica& me) {
     make_text(state, me);
     if (!held_) return void(state.splice(me, path_, characters_in(front), characters_in(gone), inserted));
-    if (!view_.dots) view_.dots.emplace(view_.shown, characters_at(state, path_));
+    if (!view_.dots) view_.dots.emplace(view_.shown, *characters_at(state, path_));
     view_.dots->splice(state, me, path_, characters_in(front), characters_in(gone), inserted);
   });
   if (is_followed()) view_.steps.push_back({at, count, inserted});
@@ -94,7 +94,7 @@ void inner_text_handle::hold(bool held) {
   view_.dots.reset();
   whole_.read([&](const document& state) {
     if (held && state.kind(path_) == json_kind::text)
-      view_.dots.emplace(view_.shown, characters_at(state, path_));
+      view_.dots.emplace(view_.shown, *characters_at(state, path_));
   });
 }
 
@@ -112,7 +112,7 @@ json inner_text_handle::query(const json& question) {
     if (question["ask"] == "marks") return json::array();
     if (state.kind(path_) != json_kind::text || (held_ && string_in(state) != view_.shown)) return nullptr;
     text copy;
-    detail::causal_access::store(copy) = characters_at(state, path_);
+    detail::causal_access::store(copy) = *characters_at(state, path_);
     return question["ask"] == "anchors" ? anchors_of(copy, question)
                                         : positions_of(copy, question.at("anchors"));
   });

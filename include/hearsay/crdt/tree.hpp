@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <exception>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -41,10 +42,11 @@ namespace detail {
 /// An item of a tree: its concurrent edges, and its content.
 template <class T>
 struct tree_cell : dot_pair<dot_values<tree_edge>, T> {
-  /// The latest edge, with its dot. Null if there is none, or if a record lacks its required members.
+  /// The latest edge, with its dot. Null if the item has no anchor, or if a record lacks its required
+  /// members.
   std::pair<dot, const tree_edge*> edge() const noexcept {
     std::pair<dot, const tree_edge*> latest{};
-    if (only_shifts(this->first)) return latest;
+    if (only_shifts(this->first) || !has_anchor(this->first)) return latest;
     if constexpr (has_required<T>) {
       if (!causal_access::store(this->second).complete()) return latest;
     }
@@ -277,7 +279,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
                             by.time().now(floor)};
     tree pinned = pin(by);
     if (!shifts.empty()) shift(by, shifts, pinned);
-    tree delta = write(by, item, std::move(moved), true);
+    tree delta = write(by, item, std::move(moved));
     if (!pinned.is_bottom()) detail::causal_access::join(delta, pinned);
     return delta;
   }
@@ -287,7 +289,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
 
   /// Destroys all items in the trash, and the `orphans` whose parent was destroyed. Nothing of them remains.
   /// If another replica takes one of them out meanwhile, a node or `merge_and_repair` brings back its content
-  /// and the items below it. O(n), plus O(log n) for each destroyed item.
+  /// and the items below it. Until then, it does not show. O(n), plus O(log n) for each destroyed item.
   tree empty_trash(replica& by) {
     this->require_context();
     std::vector<dot> gone;
@@ -299,7 +301,7 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     }
     this->store_.entry_table().for_each(
         [&](const auto& each) {  // what others have written to destroyed items
-          if ((each.cell.first.empty() || detail::only_shifts(each.cell.first)) &&
+          if ((!detail::has_anchor(each.cell.first) || detail::only_shifts(each.cell.first)) &&
               this->context_.contains(each.key))
             add(each.key, 0);
         });
@@ -311,9 +313,10 @@ class tree : public causal<tree<T>, tree_contents<T>> {
 
   /// @name See hearsay::detail::repairing
   /// @{
-  /// Whether a part removes any leaf.
+  /// Whether a part removes any leaf, or has copies within an item.
   bool may_need_rescue(const tree& part) const {
-    return !detail::tree_rescue(*this, part).touched([](const auto&) { return true; }).empty();
+    return detail::count_derived(part.context_, detail::derivation::rescue, false) != 0 ||
+           !detail::tree_rescue(*this, part).touched([](const auto&) { return true; }).empty();
   }
   /// Copies the destroyed items that another replica has moved to safety.
   tree rescue(const tree& delta) const {
@@ -321,7 +324,10 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     detail::tree_rescue<tree> finder(*this, delta);
     [[maybe_unused]] const std::set<dot> done = finder.answer(answer);
     if constexpr (detail::repairing<T>) {
-      for (const dot item : finder.touched([&](const auto& leaf) { return !done.contains(leaf.at->key); })) {
+      std::set<dot> items = finder.touched([](const auto&) { return true; });
+      items.merge(finder.with_inner_copies());
+      for (const dot item : items) {
+        if (done.contains(item)) continue;
         const detail::slot_number theirs = delta.store_.find(item);
         const detail::store_of<T> none;
         add_answer(
@@ -333,17 +339,24 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     }
     return answer;
   }
-  /// Resolves the conflicts within items.
-  tree resolve([[maybe_unused]] const causal_context& arrived) const {
+  /// Resolves the conflicts within items, and seals the copies that version 0.4 has made.
+  tree resolve(const causal_context& arrived) const {
     tree answer;
-    if constexpr (detail::repairing<T>) {
-      arrived.for_each_interval([&](replica_id by, interval within) {
-        this->store_.for_each(by, within, [&](interval run, const auto& leaf) {
-          if (const auto* const inner = std::get_if<1>(&leaf.inner))
-            content(leaf.at->key).resolve({by, run.lo}, *inner, answer.context_);
-          return true;
-        });
+    std::map<dot, causal_context> by_item;
+    arrived.for_each_interval([&](replica_id by, interval within) {
+      const bool copied = by == detail::derived_writer(detail::derivation::rescue, true, by.value);
+      if (!copied && !detail::repairing<T>) return;
+      this->store_.for_each(by, within, [&](interval run, const auto& leaf) {
+        const dot item = leaf.at->key;
+        if (leaf.inner.index() == 1) by_item[item].insert(by, run);
+        if (copied && !detail::has_anchor(leaf.at->cell.first))
+          detail::add_seal(*this, item, detail::next_seal(item), answer);
+        return true;
       });
+    });
+    if constexpr (detail::repairing<T>) {
+      for (const auto& [item, dots] : by_item)
+        add_answer(item, content(item).resolve(this->context_, dots), answer);
     }
     return answer;
   }
@@ -403,16 +416,12 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   // The stamp of a shift is just after that of the edge, so it undoes no move that is still on its way.
   [[gnu::cold]] void shift(replica& by, const new_places& all, tree& delta) {
     detail::causal_access::join(delta, pin(by));
-    for (const auto& each : all) {
-      tree one;
-      this->store_.edit(each.first, one.context_, one.store_, [&](cell& at, cell& news) {
-        detail::tree_edge made = *at.edge().second;
-        made.place = each.second;
-        ++made.written.value;
-        detail::write_shift(at.first, this->context_, by.author(), std::move(made), one.context_, news.first);
-      });
-      detail::report_in_place(*this, one);
-      detail::causal_access::join(delta, one);
+    for (const auto& [item, place] : all) {
+      const auto [latest, old] = this->store_[this->store_.find(item)].cell.edge();
+      detail::tree_edge made = *old;
+      made.place = detail::as_shift(place, next_id(by));
+      ++made.written.value;
+      detail::causal_access::join(delta, write(by, item, std::move(made), latest));
     }
   }
 
@@ -422,11 +431,11 @@ class tree : public causal<tree<T>, tree_contents<T>> {
   tree pin(replica& by) {
     std::vector<std::pair<dot, detail::tree_edge>> all;
     for (const detail::slot_number slot : this->order().yielded()) {
-      const detail::tree_edge& old = *this->store_[slot].cell.edge().second;
+      const auto [which, old] = this->store_[slot].cell.edge();
       all.push_back({this->store_[slot].key,
                      {.parent = this->order().parent(slot),
-                      .place = std::string(this->order().place(slot, old)),
-                      .written = old.written}});
+                      .place = std::string(this->order().place(slot, *old)),
+                      .written = {old->written.value + (detail::is_anchor(*old, which) ? 1 : 0)}}});
     }
     std::ranges::sort(all, {}, [](const auto& each) { return each.first; });
     tree delta;
@@ -434,19 +443,20 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     return delta;
   }
 
-  // With `moves`, the oldest edge stays; see `detail::oldest_edge`. It must lose against the new one.
-  tree write(replica& by, dot item, detail::tree_edge edge, bool moves = false) {
+  // Replaces the edges of an item, except for the anchors that lose against the new one. A shift of the edge
+  // `shifted` replaces only shifts.
+  tree write(replica& by, dot item, detail::tree_edge edge, dot shifted = {}) {
     detail::journal::require_sendable<4>(this, edge);
     tree delta;
     this->store_.edit(item, delta.context_, delta.store_, [&](cell& at, cell& news) {
-      const dot oldest = moves ? detail::oldest_edge(at.first) : dot();
       const dot fresh{by.author(), this->context_.next(by.author())};
       detail::dot_values<detail::tree_edge> next;
       at.first.for_each([&](dot which, const detail::tree_edge& each) {
-        const bool stays =
-            which == oldest && each.written < edge.written && !detail::is_shift(each.place, which);
+        const bool stays = (detail::is_anchor(each, which) && each.written < edge.written) ||
+                           (shifted.counter != 0 && !detail::is_shift(each.place, which));
         stays ? void(next.insert(which, each)) : delta.context_.insert(which);
       });
+      if (detail::has_anchor(next)) detail::rest_on_anchor(edge, fresh, shifted);
       next.insert(fresh, edge);
       news.first.insert(fresh, std::move(edge));
       delta.context_.insert(fresh);
@@ -479,6 +489,11 @@ class tree : public causal<tree<T>, tree_contents<T>> {
     for (const dot item : items) {
       this->store_[this->store_.find(item)].cell.for_each_dot(
           [&](replica_id writer, interval run) { delta.context_.insert(writer, run); });
+      // This may overtake an earlier `empty_trash`, and a replica that can rescue the item needs all its
+      // content.
+      for (dot anchor = item, seal; this->context_.contains(anchor);
+           anchor = seal = detail::next_seal(item, seal))
+        delta.context_.insert(anchor);
     }
     detail::report_in_place(*this, delta);
     detail::causal_access::join(*this, delta);

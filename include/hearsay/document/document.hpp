@@ -52,8 +52,9 @@ class document_contents {
   /// The values that were written to a path concurrently with the one that shows, and have lost. The next
   /// `set` or `erase` removes them. Throws like `get`.
   std::vector<json> conflicts(const json_path& path) const;
-  /// The stable paths of the *remnants* at or below a path. A remnant is a map that somebody has erased while
-  /// somebody else wrote to it, so it has only the keys of that write. Throws like `get`. O(n).
+  /// The stable paths of the *remnants* at or below a path. A remnant is a map that somebody has erased, and
+  /// that still shows with only the keys of a concurrent write: a map of records, or a record that version
+  /// 0.4 has left. Throws like `get`. O(n).
   std::vector<json_path> remnants(const json_path& path = {}) const;
   /// The index of an element, whose path may have ids. Throws like `get`, and std::invalid_argument for a
   /// key.
@@ -86,10 +87,9 @@ class document_contents {
 ///     here.merge(there);  // here.get("/shop") is {"open": true, "price": 1.5}
 ///
 /// A map, list, text or counter is named by its path, so two that are created at once become one. Of
-/// concurrent scalars the latest one shows. The erase of a key removes what its replica has seen. The erase
-/// of an element also wins against concurrent changes. docs/guide/documents.md has all rules. The document
-/// keeps no history, and is a causal type: it can be a value of an or_map, a list or a tree, or a field of a
-/// record.
+/// concurrent scalars the latest one shows. An erase wins against concurrent changes of a record, and a `set`
+/// of a key wins against its erase. docs/guide/documents.md has all rules. The document keeps no history, and
+/// is a causal type: it can be a value of an or_map, a list or a tree, or a field of a record.
 ///
 /// **Limits.** A path has at most 128 steps and 16 KiB. A string has at most 8 MiB, and an atom 64 KiB; a
 /// text can be longer.
@@ -118,7 +118,7 @@ class document : public causal<document, document_contents> {
   /// save the whole state of a program.
   document assign(replica& by, const json_path& path, const json& value);
   /// Makes the changes that lead from `before` to `value`. So a copy that was read earlier undoes nothing
-  /// that has arrived since. Does nothing if the path has the id of an element that is gone.
+  /// that has arrived since. Changes of a record that is gone are dropped.
   document assign(replica& by, const json_path& path, const json& before, const json& value);
   /// Sets a value only if nothing is at the path, and so that every other write to it wins, also an earlier
   /// one that has not arrived yet. Equal defaults count once. Within an or_map whose keys are no strings or
@@ -141,8 +141,8 @@ class document : public causal<document, document_contents> {
   /// reads as a double.
   document increment(replica& by, const json_path& path, std::int64_t amount = 1);
   /// Applies a JSON Patch (RFC 6902): all of it, or nothing. A `test` that fails throws
-  /// std::invalid_argument. A `move` within one list is that of `move`; any other one erases the value and
-  /// writes a copy.
+  /// std::invalid_argument. Texts and counters keep their kind. A `move` within one list is that of `move`;
+  /// any other one erases the value and writes a copy.
   document patch(replica& by, const json& operations);
 
   /// Merges a delta, and returns the JSON Patch from the old value to the new one. It has the operations
@@ -154,12 +154,16 @@ class document : public causal<document, document_contents> {
 
   /// @name See hearsay::detail::repairing
   /// @{
-  /// Whether a part concerns a marker.
-  bool may_need_rescue(const document& part) const { return store_.may_need_rescue(part.context_); }
+  /// Whether a part gives cause for a rescue.
+  bool may_need_rescue(const document& part) const {
+    return store_.may_need_rescue(part.store_, part.context_);
+  }
   /// Copies the lists, texts and counters that a `set` has kept, and a concurrent erase destroys.
   document rescue(const document& delta) const;
-  /// Removes the defaults and the long strings that have lost.
+  /// Hides the defaults that have lost, and removes such long strings.
   document resolve(const causal_context& arrived) const;
+  /// Whether the state has changes of a record without that record. O(n).
+  bool has_partial_records() const;
   /// @}
 };
 

@@ -111,13 +111,50 @@ TEST_CASE("document: an old copy undoes nothing") {
   CHECK(x.size("/l") == 5);
 }
 
+TEST_CASE("document: an edit lands only on the element that its author saw") {
+  // The list, what Alice and Bob assign, and the result.
+  const json all = parsed(R"([
+    [[101, 102, 103], [102, 103, 104], [101, 103], [103, 104]],
+    [[5, 6, 0], [6, 7, 0], [1, 2, 3], [1, 2, 3]],
+    [[["Ann", 30, "Rome"]], [["Ann", 31, "Oslo"]], [["Ann", 32, "Rome"]], [["Ann", 32, "Oslo"]]],
+    [[["Ann", 30]], [["Bob", 41]], [["Ann", 31]], [["Bob", 41]]],
+    [[["Ann", 30, "x"], ["Bob", 41, "x"]], [["Bob", 42, "x"]], [["Ann", 31, "x"], ["Bob", 41, "x"]], [["Bob", 42, "x"]]],
+    [[["a", "b"]], [["b", "c"]], [["a"]], [["c"]]]
+  ])");
+  for (const json& each : all) {
+    two both({{"l", each[0]}});
+    both.a.assign(both.alice, "/l", each[1]), both.b.assign(both.bob, "/l", each[2]);
+    CHECK(both.met()["l"] == each[3]);
+  }
+  two both(parsed(R"({"l": [{"name": "Ann", "paid": false}]})"));
+  both.a.set(both.alice, "/l/0", {{"name", "Bob"}, {"paid", false}}), both.b.set(both.bob, "/l/0/paid", true);
+  CHECK(both.met()["l"][0]["paid"] == false);
+}
+
+TEST_CASE("document: equal lists count once each time, and the context does not grow") {
+  two both;
+  for (int morning = 0; morning < 5; ++morning) {
+    both.a.set(both.alice, "/l", json::array()), both.meet();
+    both.a.set(both.alice, "/l", {"cat", "plants"}), both.b.set(both.bob, "/l", {"cat", "plants"});
+    CHECK(both.met()["l"].size() == 2);
+    CHECK(both.a.context().intervals() == 2);
+  }
+}
+
+TEST_CASE("document: a patch keeps a text in which somebody types") {
+  two both({{"t", as_text("water")}});
+  both.a.splice(both.alice, "/t", 0, 0, "- ");
+  both.b.patch(both.bob, {{{"op", GENERATE("replace", "add")}, {"path", "/t"}, {"value", "water today"}}});
+  CHECK(both.met()["t"] == "- water today");
+}
+
 TEST_CASE("document: an old copy brings back nothing of a key that was erased") {
   two both(parsed(R"({"l": [{"id":"a"}, {"id":"b"}], "m": {"a": 1, "b": 2}, "n": ["x"]})"));
   const json before = both.a.get();
   both.a.set(both.bob, "", json::object());
   both.a.assign(both.alice, "", before,
                 parsed(R"({"l": [{"id":"a","t":1}, {"id":"b"}], "m": {"a": 3, "b": 2}, "n": ["x", "y"]})"));
-  CHECK(both.a.get() == parsed(R"({"m": {"a": 3}, "n": ["y"]})"));
+  CHECK(both.a.get() == parsed(R"({"n": ["y"]})"));
 }
 
 TEST_CASE("document: an old copy of a list of numbers undoes nothing") {

@@ -55,11 +55,11 @@ TEST_CASE("document: concurrent changes follow the rules") {
     a.erase(alice, "/t"), b.erase(bob, "/t/title"), b.erase(bob, "/t/done");
     CHECK_FALSE(both.met().contains("t"));
   }
-  SECTION("the erase of a key leaves what it has not seen, and that map stays without keys") {
+  SECTION("the erase of a record wins against a change of it") {
     a.erase(alice, "/t"), b.set(bob, "/t/done", true);
-    CHECK(both.met()["t"] == parsed(R"({"done": true})"));
-    a.erase(alice, "/t/done");
-    CHECK(a.get("/t") == json::object());
+    CHECK_FALSE(both.met().contains("t"));
+    a.set(alice, "/t/title", "new");
+    CHECK(a.get("/t") == json{{"title", "new"}});
   }
   SECTION("the highest kind shows, and the others are conflicts") {
     a.set(alice, "/k", 7), b.set(bob, "/k", {1});

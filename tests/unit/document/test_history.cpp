@@ -132,16 +132,17 @@ TEST_CASE("document_history: whatever others do meanwhile, undo throws nothing, 
   }
 }
 
-TEST_CASE("document_history: undo leaves what others have written") {
+TEST_CASE("document_history: undo leaves what others have written, except within a new record") {
   // The value at first, Ann's patch, Bob's patch after it, and the value after Ann's undo.
   const json all = parsed(R"([
     [{"t":1}, {"op":"add","path":"/t","value":2}, {"op":"add","path":"/t","value":3}, {"t":3}],
     [{"t":1}, {"op":"add","path":"/t","value":2}, {"op":"add","path":"/t","value":2}, {"t":2}],
     [{"t":1}, {"op":"remove","path":"/t"}, {"op":"add","path":"/t","value":3}, {"t":3}],
     [{"l":[1,2]}, {"op":"remove","path":"/l"}, {"op":"add","path":"/l","value":[1,2]}, {"l":[1,2]}],
-    [{"m":null}, {"op":"add","path":"/m","value":{"a":1}}, {"op":"add","path":"/m/b","value":2}, {"m":{"b":2}}],
+    [{"m":null}, {"op":"add","path":"/m","value":{"a":1}}, {"op":"add","path":"/m/b","value":2}, {"m":null}],
     [[1,2,3,4], {"op":"move","from":"/0","path":"/1"}, {"op":"move","from":"/1","path":"/3"}, [2,3,4,1]],
-    [{}, {"op":"add","path":"/m","value":{"a":1}}, {"op":"add","path":"/m/b","value":2}, {"m":{"b":2}}],
+    [{}, {"op":"add","path":"/m","value":{"a":1}}, {"op":"add","path":"/m/b","value":2}, {}],
+    [{}, {"op":"add","path":"/m","value":{"a":{"x":1}}}, {"op":"add","path":"/m/b","value":{}}, {"m":{"b":{}}}],
     [{"m":{"a":1}}, {"op":"remove","path":"/m"}, {"op":"add","path":"/m","value":{"b":2}}, {"m":{"a":1,"b":2}}],
     [{"m":{"a":1}}, {"op":"remove","path":"/m/a"}, {"op":"remove","path":"/m"}, {}],
     [[1,2,3], {"op":"remove","path":"/1"}, {"op":"add","path":"/0","value":0}, [0,1,2,3]],

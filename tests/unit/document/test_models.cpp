@@ -49,7 +49,7 @@ bool agree(Model model, unsigned histories) {
     std::vector<replica> writers;
     for (std::uint64_t i = 1; i <= 3; ++i)
       writers.emplace_back(replica_id{i}, hearsay::clock([&now] { return now; }));
-    std::vector<state> states(3), deltas;
+    std::vector<state> states(3, {Model::start(), {}}), deltas;
     for (now = 1; now <= 60; ++now) {
       const std::size_t who = random() % 3;
       auto& [real, naive] = states[who];
@@ -69,9 +69,9 @@ bool agree(Model model, unsigned histories) {
   return true;
 }
 
-/// Maps and scalars.
+/// Scalars, and records of scalars.
 struct document_model {
-  enum { none, marks_new_maps, keeps_maps, prefers_maps, prefers_latest } without = none;
+  enum { none, marks_new_maps, renews_empty_maps, needs_marker, prefers_maps, prefers_latest } without = none;
   using type = document;
   struct fact {
     std::string path;    // a letter for each key
@@ -79,57 +79,67 @@ struct document_model {
   };
   int last = 0;
 
+  // A document hides the rest of a record from the first erase on.
+  static document start() {
+    document made;
+    replica first(replica_id{9});
+    made.set(first, "/a/a", 0), made.erase(first, "/a");
+    return made;
+  }
+
   std::optional<json> value(const facts<fact>& all, const std::string& path) const {
-    std::optional<json> map, scalar;
+    std::optional<json> scalar;
+    json map = json::object();
+    bool is_map = path.empty();
     for (const auto& [number, each] : all.alive) {
       if (!each.path.starts_with(path)) continue;
-      if (each.path == path && each.time != 0) {
-        if (!scalar || (*scalar < each.time) == (without != prefers_latest)) scalar.emplace(each.time);
-        continue;
+      if (each.path != path) {
+        if (const auto inner = value(all, each.path.substr(0, path.size() + 1)))
+          map[each.path.substr(path.size(), 1)] = *inner;
+        is_map |= without == needs_marker;
+      } else if (each.time == 0) {
+        is_map = true;
+      } else if (!scalar || (*scalar < each.time) == (without != prefers_latest)) {
+        scalar.emplace(each.time);
       }
-      if (!map) map.emplace(json::object());
-      if (each.path != path)
-        (*map)[each.path.substr(path.size(), 1)] = *value(all, each.path.substr(0, path.size() + 1));
     }
-    return map && !(scalar && without == prefers_maps) ? map : scalar;
+    return is_map && !(scalar && without == prefers_maps) ? std::optional<json>(std::in_place, map) : scalar;
   }
-  bool equal(const document& real, const facts<fact>& naive) const {
-    return real.get() == value(naive, "").value_or(json::object());
-  }
+  bool equal(const document& real, const facts<fact>& naive) const { return real.get() == *value(naive, ""); }
 
   document change(document& real, replica& me, const facts<fact>& naive, facts<fact>& delta,
                   std::uint64_t now, std::mt19937& random) {
-    std::string path;
-    json_path pointer;
-    do {
-      path += static_cast<char>('a' + random() % 2);
-      pointer /= path.substr(path.size() - 1);
-    } while (path.size() < 3 && real.kind(pointer) != json_kind::scalar && random() % 2 == 0);
-    const auto add = [&](const std::string& at, std::uint64_t time) { delta.alive[++last] = {at, time}; };
-    naive.remove_into(delta, [&](const fact& each) { return each.path.starts_with(path); });
+    const auto any_key = [&] { return std::string(1, static_cast<char>('a' + random() % 2)); };
+    const std::string key = any_key();
+    const std::string field = real.kind("/" + key) != json_kind::scalar && random() % 2 == 0 ? any_key() : "";
+    const json_path pointer = field.empty() ? json_path() / key : json_path() / key / field;
+    const auto remove = [&](const std::string& top) {
+      naive.remove_into(delta, [&](const fact& each) { return each.path.starts_with(top); });
+    };
     const auto what = random() % 3;
-    if (what == 0) {
-      const std::string parent = path.substr(0, path.size() - 1);
-      const auto marks = [&](const auto& each) {
-        return each.second.path == parent && each.second.time == 0;
-      };
-      if (value(naive, path) && std::ranges::none_of(naive.alive, marks) && without != keeps_maps)
-        add(parent, 0);
-      return real.erase(me, pointer);
+    const std::optional<json> record = value(naive, key);
+    if (record || what != 0) remove(key + field);
+    if (what == 0) return real.erase(me, pointer);
+    if (!field.empty() &&
+        (record ? record->empty() && without != renews_empty_maps : without != marks_new_maps)) {
+      // With a gap in the context, the marker of a hidden record may still arrive.
+      bool has_gap = false;
+      real.context().for_each_interval([&](replica_id, interval run) { has_gap |= run.lo != 1; });
+      if (!record && !has_gap) remove(key);
+      naive.remove_into(delta, [&](const fact& each) { return each.path == key && each.time == 0; });
+      delta.alive[++last] = {key, 0};
     }
-    for (std::size_t i = 0; i < path.size() && without != marks_new_maps; ++i) {
-      if (!value(naive, path.substr(0, i))) add(path.substr(0, i), 0);
-    }
-    add(path, what == 1 ? now : 0);
-    return real.set(me, pointer, what == 1 ? json(now) : json::object());
+    const bool is_map = field.empty() && what == 1;
+    delta.alive[++last] = {key + field, is_map ? 0 : now};
+    return real.set(me, pointer, is_map ? json::object() : json(now));
   }
 };
 
 TEST_CASE("document: the value is that of a naive model, which needs each of its rules") {
   using model = document_model;
   CHECK(agree(model{}, testing::scaled(200u)));
-  for (const auto rule :
-       {model::marks_new_maps, model::keeps_maps, model::prefers_maps, model::prefers_latest})
+  for (const auto rule : {model::marks_new_maps, model::renews_empty_maps, model::needs_marker,
+                          model::prefers_maps, model::prefers_latest})
     CHECK_FALSE(agree(model{rule}, 200));
 }
 
@@ -141,15 +151,24 @@ struct tree_model {
     dot item, parent, former;
     std::uint64_t time;
     replica_id writer;
+    bool inserts = false;
   };
   int last = 0;
+
+  static type start() { return {}; }
 
   static std::map<dot, fact> latest(const facts<fact>& all) {
     std::map<dot, fact> edges;
     for (const auto& [number, each] : all.alive) {
       fact& known = edges.try_emplace(each.item, each).first->second;
-      if (std::tie(known.time, known.writer) <= std::tie(each.time, each.writer)) known = each;
+      if (std::tuple(known.time, !known.inserts, known.writer) <=
+          std::tuple(each.time, !each.inserts, each.writer))
+        known = each;
     }
+    std::erase_if(edges, [&](const auto& edge) {
+      return std::ranges::none_of(
+          all.alive, [&](const auto& each) { return each.second.inserts && each.second.item == edge.first; });
+    });
     return edges;
   }
   std::map<dot, dot> parents(const facts<fact>& all) const {
@@ -188,11 +207,11 @@ struct tree_model {
     const auto up = parents(naive);
     const auto any = [&] { return std::next(up.begin(), static_cast<long>(random() % up.size()))->first; };
     if (up.size() < 2) {
-      delta.alive[++last] = {real.next_id(me), tree_root, tree_root, now, me.id()};
+      delta.alive[++last] = {real.next_id(me), tree_root, tree_root, now, me.id(), true};
       return real.push_back(me, tree_root, [](ew_flag&) {});
     }
     const auto write = [&](const fact& edge) {
-      naive.remove_into(delta, [&](const fact& each) { return each.item == edge.item; });
+      naive.remove_into(delta, [&](const fact& each) { return each.item == edge.item && !each.inserts; });
       std::erase_if(delta.alive, [&](const auto& each) { return each.second.item == edge.item; });
       delta.alive[++last] = edge;
     };

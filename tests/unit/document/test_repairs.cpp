@@ -49,6 +49,43 @@ TEST_CASE("document: a default counts once, stays erased, and keeps its edits") 
   CHECK(both.met()["e"] == json{"mine"});
 }
 
+TEST_CASE("document: a default that has given way returns whole with its edit") {
+  const bool is_text = GENERATE(true, false);
+  two both;
+  both.a.set(both.alice, "/k", is_text ? as_text("Trip") : json("Trip"));
+  merge_and_repair(both.a, both.b.set_default(both.bob, "/k", as_text("Untitled")));
+  both.a.assign(both.alice, "/k", "Summer");
+  if (is_text) both.a.splice(both.alice, "/k", 0, 6, "Summer");
+  CHECK((both.a.get("/k") == "Summer" && both.a.conflicts("/k").empty()));
+  both.a.merge(both.b.splice(both.bob, "/k", 8, 0, "!"));
+  CHECK_THAT(both.a.get("/k").get<std::string>(), Catch::Contains("Untitled!"));
+}
+
+TEST_CASE("document: a new list of numbers shows where an equally long one was erased") {
+  const bool by_elements = GENERATE(true, false), at_writer = GENERATE(true, false);
+  two both;
+  for (int run = 0; run < 70; ++run) {
+    replica job;
+    document fresh;
+    fresh.set(job, "/l", {run, 41});
+    if (at_writer) merge_and_repair(fresh, both.a);
+    at_writer ? void(both.a.merge(fresh)) : void(merge_and_repair(both.a, fresh));
+    REQUIRE(both.a.get("/l") == json{run, 41});
+    by_elements ? both.a.assign(both.alice, "/l", json::array()) : both.a.erase(both.alice, "/l");
+    REQUIRE(both.met().value("l", json::array()).empty());
+  }
+  both.a.erase(both.alice, "/l"), both.a.set(both.alice, "/l", {1, 2});  // past the last generation
+  CHECK(both.met()["l"] == json{1, 2});
+}
+
+TEST_CASE("document: two first points are not joined where one was erased") {
+  two both({{"p", {1, 2}}});
+  both.a.erase(both.alice, "/p"), both.a.set(both.alice, "/p", {3, 4});
+  both.b = {};
+  both.b.set(both.bob, "/p", {5, 6});
+  CHECK(both.met()["p"] == json{5, 6});
+}
+
 TEST_CASE("document: a value that is set stays whole against an erase") {
   const json start = {{"l", {"a", {{"n", as_counter(1)}, {"in", {"b"}}}}},
                       {"t", as_text("hi")},
@@ -153,13 +190,6 @@ TEST_CASE("document: a container that has missed one repair gets the next one") 
   both.meet();
   both.a.erase(both.alice, "/l"), both.b.set(both.bob, "/l", {"b", "c"});
   CHECK(both.met()["l"] == json{"b", "c"});
-}
-
-TEST_CASE("document: remnants are the maps that an erase has left in part") {
-  two both({{"l", {{{"t", {{"title", "x"}}}}}}, {"whole", {{"a", 1}}}});
-  both.a.erase(both.alice, "/l/0/t"), both.b.set(both.bob, "/l/0/t/done", true);
-  both.meet();
-  CHECK(both.a.remnants() == std::vector{both.a.stable("/l/0/t")});
 }
 
 struct card {

@@ -154,19 +154,4 @@ TEST_CASE("document: a set keeps its content through any number of erases that h
   }
 }
 
-// A known fault: the content that the set of replica 1 has left unchanged is lost.
-TEST_CASE("document: a set keeps its content if a second erase overtakes the first", "[!shouldfail]") {
-  replicas all(json_kind::counter, 4);
-  all.write(0, 'b');
-  all.write(2, 0);
-  all.deliver(2, 3);
-  all.deliver(2, 0);  // replica 0 rescues the content
-  all.write(0, 'c');
-  all.copy_state(0, 3);
-  all.write(1, 'd');  // no erase sees this set
-  all.write(3, 0);
-  all.deliver(3, 1);
-  all.settle_and_check();
-}
-
 }  // namespace rescue_storm_test

@@ -219,6 +219,8 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
     if (!content.empty()) pending_.discarded |= joined(*kept, content)->merge_news(*all);
   }
   if (rescued) kept->merge(*rescued);
+  // The change of a field cannot stay without its record.
+  if (kept->has_partial_records() && joined(*kept, content)->has_partial_records()) return nullptr;
   return kept;
 } catch (...) {  // from the type; the erasure has to happen anyway
   return nullptr;

@@ -25,6 +25,27 @@ dot oldest_edge(const auto& edges) {
   return oldest;
 }
 
+/// See `is_anchor`.
+bool has_anchor(const auto& edges) noexcept {
+  bool found = false;
+  edges.for_each([&](dot which, const tree_edge& each) { found = found || is_anchor(each, which); });
+  return found;
+}
+
+/// Adds the seal with this dot to an answer, unless the state has seen it.
+template <class Tree>
+void add_seal(const Tree& state, dot item, dot seal, Tree& to) {
+  if (state.context().contains(seal) || to.context().contains(seal)) return;
+  Tree one, ignored;
+  causal_access::context(one).insert(seal);
+  causal_access::store(one).edit(item, causal_access::context(one), causal_access::store(ignored),
+                                 [&](auto& at, auto& news) {
+                                   at.first.insert(seal, seal_edge(seal));
+                                   news.first.insert(seal, seal_edge(seal));
+                                 });
+  causal_access::join(to, one);
+}
+
 /// Finds the answer of a tree to a delta that destroys items; see `repairing`.
 ///
 /// An item that still has an edge gets a copy of its content and of the destroyed items below it. That edge
@@ -46,12 +67,26 @@ class tree_rescue {
     return items;
   }
 
+  /// The items of the state for whose content the delta has the result of a rescue.
+  std::set<dot> with_inner_copies() const {
+    std::set<dot> items;
+    delta_.context().for_each_interval([&](replica_id by, interval within) {
+      if (by != derived_writer(derivation::rescue, false, by.value)) return;
+      store(delta_).for_each(by, within, [&](interval, const auto& leaf) {
+        if (store(state_).find(leaf.at->key) != no_slot) items.insert(leaf.at->key);
+        return true;
+      });
+    });
+    return items;
+  }
+
   /// Returns the items that the delta destroys.
   std::set<dot> answer(Tree& to) {
     const std::set<dot> items = touched([](const auto& leaf) { return leaf.inner.index() == 0; });
     for (const dot item : items) {
       const fate its = fate_of(item);
-      if (!its.destroyed || !its.keeps_edge || !loses_content(item)) continue;
+      if (!its.destroyed || !its.keeps_edge || !has_anchor(cell(item).first) || !loses_content(item))
+        continue;
       for_each_below(item, [&](dot each) {
         const fate own = fate_of(each);
         return (each == item || (own.destroyed && !own.keeps_edge)) && (copy(each, each != item, to), true);
@@ -59,7 +94,8 @@ class tree_rescue {
     }
     const bool has_copies = count_derived(state_.context(), derivation::rescue, true) != 0;
     for (const dot item : items) {
-      if (const fate its = fate_of(item); !its.destroyed || its.keeps_edge) continue;
+      if (const fate its = fate_of(item); its.keeps_edge || !(its.destroyed || seal_of(item) != dot()))
+        continue;
       if (has_copies) for_each_below(item, [&](dot each) { return drop_copies(each, to); });
       done_.insert(item);
     }
@@ -80,6 +116,15 @@ class tree_rescue {
     return delta_.context().contains(event) &&
            store(delta_).for_each(event.by, {event.counter, event.counter},
                                   [](interval, const auto&) { return false; });
+  }
+
+  // The seal of an item, or the dot 0.
+  dot seal_of(dot item) const {
+    dot found;
+    cell(item).first.for_each([&](dot which, const tree_edge& each) {
+      if (is_seal(each, which)) found = which;
+    });
+    return found;
   }
 
   fate fate_of(dot item) const {
@@ -127,13 +172,17 @@ class tree_rescue {
 
   void copy(dot item, bool with_edges, Tree& to) const {
     causal_context dots;
-    const auto add = [&](replica_id by, interval run) { dots.insert(by, run); };
+    const dot seal = seal_of(item);
+    const auto add = [&](replica_id by, interval run) {
+      if (by != seal.by) dots.insert(by, run);
+    };
     with_edges ? cell(item).for_each_dot(add) : causal_access::store(cell(item).second).for_each_dot(add);
     const renaming names{renaming::scope::nested_rescue, stable_hash(item)};
     copy_renamed(store(state_), dots, names, causal_access::store(to));
     add_renamed(state_.context(), dots, names, causal_access::context(to));
     dots.insert(oldest_edge(cell(item).first));  // so that a replica which has more of the item answers, too
     causal_access::context(to).merge(dots);
+    add_seal(state_, item, next_seal(item, seal), to);
   }
 
   // Returns false if somebody has put the item where it is.

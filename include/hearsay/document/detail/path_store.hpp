@@ -66,9 +66,13 @@ class path_store {
     slot_number first = no_slot, next = no_slot, before = no_slot;  ///< its children, and its siblings
     slot_number front = no_slot;                                    ///< the first element that shows
     std::uint32_t keys = 0, elements = 0;                           ///< the numbers of children that show
+    std::uint32_t carriers = 0, torn = 0;  ///< the numbers of keys with `carries` and `is_torn`
     bool is_element = false;
-    /// An element shows while its birth is alive, and any other node while it has a kind.
+    /// An element shows while its birth is alive and not veiled, and any other node while it has a kind.
     bool shown = false;
+    bool carries : 1 = false;    ///< it is a whole record, which keeps a collection around it alive
+    bool is_torn : 1 = false;    ///< it has a claim without a base, so an erase has taken its content
+    bool has_notes : 1 = false;  ///< see docs/internals/documents.md
     short_string name;
     short_string birth;  ///< the first place of an element, or empty
     dot_values<json_item> items;
@@ -114,8 +118,10 @@ class path_store {
   std::uint64_t hash_of(slot_number x) const noexcept {
     return x == root() ? 0 : (*this)[x].step().hash(hash_of((*this)[x].parent));
   }
-  /// The highest kind that has a marker or content.
+  /// The highest kind that has a marker or content, except for a part of a record and a veiled default.
   json_kind kind_of(slot_number x) const noexcept;
+  /// Whether the remnants of erased maps are hidden.
+  bool is_strict() const noexcept { return body_ && body_->strict; }
   /// Whether a node has the marker of this kind.
   bool is_marked(slot_number x, json_kind kind) const noexcept;
   markers markers_of(slot_number x, json_kind kind) const;
@@ -164,11 +170,10 @@ class path_store {
 
   /// @name See `repairing`. `seen` are the contexts of the stores, and `salt` names a nested one.
   /// @{
-  bool may_need_rescue(const causal_context& removed) const;
+  bool may_need_rescue(const path_store& part, const causal_context& part_seen) const;
   repair rescue(const causal_context& seen, const path_store& delta, const causal_context& delta_seen,
                 std::uint64_t salt = 0) const;
-  /// Adds to `removed` the dots that have lost at the node of a new leaf.
-  void resolve(dot event, const leaf& arrived, causal_context& removed) const;
+  repair resolve(const causal_context& seen, const causal_context& arrived) const;
   /// @}
 
   /// @name See `dot_store`
@@ -329,6 +334,7 @@ class path_store {
     // The last node that has changed, and whether another one may have leaves. Most deltas have only one.
     slot_number edited = no_slot;
     bool several = false;
+    bool strict = false;  // the root has that note
   };
 
   node& at(slot_number x) noexcept { return body_->nodes[x]; }
@@ -336,6 +342,8 @@ class path_store {
   void edit(slot_number x, const Change& change);
   void take_text(slot_number x, dot_text&& text);
   void settle(slot_number x) noexcept;
+  bool review(slot_number x) noexcept;
+  void review_below(slot_number x) noexcept;
   void drop(slot_number x) noexcept;
   void link(slot_number element) noexcept;
   void unlink(slot_number element) noexcept;

@@ -12,8 +12,9 @@ namespace hearsay::detail {
 class transaction {
  public:
   /// Calls `change()`, and returns the delta of all its changes. Their scalars have one timestamp. If it
-  /// throws, nothing has changed. It must change the state only by mutators.
-  static document run(document& state, replica& by, function_ref<void()> change);
+  /// throws, nothing has changed. It must change the state only by mutators. `earlier` gets the leaves that
+  /// it has removed or changed.
+  static document run(document& state, replica& by, function_ref<void()> change, document* earlier = nullptr);
 
   /// The timestamp for a change of this state.
   static timestamp stamp(const document& state, replica& by);

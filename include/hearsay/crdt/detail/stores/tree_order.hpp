@@ -52,6 +52,21 @@ struct tree_edge {
   }
 };
 
+/// @name Anchors
+/// An item shows only while it has an *anchor*: the edge of its insertion, or the *seal* of a rescue. Later
+/// edges leave it in place, and say so in their `former_place`. So an item whose content `empty_trash` has
+/// destroyed does not show for a concurrent move alone. All edges of version 0.4 count as anchors.
+/// @{
+bool is_anchor(const tree_edge& edge, dot which) noexcept;
+/// Makes the edge with this dot one that is no anchor. It may be a copy of the one with the dot `copied`.
+void rest_on_anchor(tree_edge& edge, dot which, dot copied = {});
+/// A shift with the timestamp 0, which never decides where its item is.
+tree_edge seal_edge(dot which);
+bool is_seal(const tree_edge& edge, dot which) noexcept;
+/// The dot of the seal that follows the seal `last` of an item, or of its first one.
+dot next_seal(dot item, dot last = {}) noexcept;
+/// @}
+
 /// The `Order` of a tree in its dot_map: the parent under which each item shows, and the order of the
 /// children. `edge()` of a cell returns its latest edge with the dot of that, or null if the item is not in
 /// the tree.

@@ -120,6 +120,7 @@ class any_value {
   virtual value_ptr resolve(const causal_context& arrived) const = 0;
   /// The answer to a delta that removes all events but those of `kept`.
   virtual value_ptr rescue_from_erasure(const any_value& kept) const = 0;
+  virtual bool has_partial_records() const = 0;
   /// @}
 };
 
@@ -265,6 +266,12 @@ class value_of final : public any_value {
       return unless_bottom(value.rescue(removal));
     }
     return nullptr;
+  }
+
+  bool has_partial_records() const override {
+    if constexpr (facts.repairs && requires { value.has_partial_records(); })
+      return value.has_partial_records();
+    return false;
   }
 
   T value{};

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Records show whole or not at all.
+#include <hearsay/crdt/detail/slice.hpp>
+#include <hearsay/crdt/tree.hpp>
+
+#include "tests/unit/document/document_test.hpp"
+
+namespace records_test {
+
+using namespace hearsay;
+using namespace document_test;
+
+json trip(const char* title = "Rome") {
+  return {{"title", title}, {"tags", {"may"}}, {"note", as_text("Book")}, {"votes", as_counter(10)}};
+}
+json plain_trip(const char* title = "Rome") { return two(trip(title)).a.get(); }
+
+// What version 0.4 makes of a change that only removes: it writes no notes.
+document without_notes(const document& delta, const document& before) {
+  document removal;
+  detail::causal_access::context(removal) = delta.context().intersection(before.context());
+  return removal;
+}
+
+TEST_CASE("document: beside the erase of a map, only whole records stay") {
+  // The map, the path within it that Bob sets, his value, and what stays.
+  const json all = parsed(R"([
+    [{"title": "x"}, "/due", 3, null],
+    [{"title": "x", "at": {"x": 1}}, "/at", {"x": 2}, null],
+    [{"title": "x"}, "/at", {"x": 2}, null],
+    [{"at": {"x": 1}, "size": {"w": 1}}, "/at", {"x": 2}, null],
+    [{"name": "x", "tasks": {}}, "/tasks/t1", {"a": 1}, null],
+    [{"t1": {"a": 1, "b": 1}}, "/t1/a", 2, null],
+    [{"t1": {"a": 1}}, "/t2", {"b": 2}, {"t2": {"b": 2}}],
+    [{"t1": {"a": 1}, "t2": {"a": 1}}, "/t2", {"a": 2}, {"t2": {"a": 2}}],
+    [{"ann": {"t1": {"a": 1}}, "bob": {}}, "/ann/t2", {"a": 2}, {"ann": {"t2": {"a": 2}}}],
+    [{}, "/first", 1, {"first": 1}]
+  ])");
+  for (const json& each : all) {
+    CAPTURE(each.dump());
+    two both({{"m", each[0]}});
+    both.a.erase(both.alice, "/m"), both.b.set(both.bob, "/m" + each[1].get<std::string>(), each[2]);
+    CHECK(both.met()["m"] == each[3]);
+  }
+}
+
+TEST_CASE("document: an old copy adds its new records to an erased collection") {
+  two both(parsed(R"({"m": {"t1": {"a": 1, "b": 1}}})"));
+  const json before = both.a.get();
+  both.a.erase(both.bob, "/m");
+  both.a.assign(both.alice, "/m/t1/a", 1, 2);
+  both.a.assign(both.alice, "", before, parsed(R"({"m": {"t1": {"a": 2, "b": 1}, "t2": {"a": 3}}})"));
+  CHECK(both.a.get() == parsed(R"({"m": {"t2": {"a": 3}}})"));
+}
+
+TEST_CASE("document: without its repair, a set loses against an erase of the record, but not of a field") {
+  two both({{"t", trip()}});
+  const bool whole = GENERATE(true, false);
+  both.a.erase(both.alice, whole ? "/t" : "/t/tags");
+  both.a.merge(both.b.set(both.bob, "/t", trip("Naples")));
+  CHECK(both.a.contains("/t/title") != whole);
+  CHECK(both.met()["t"] == plain_trip("Naples"));
+}
+
+TEST_CASE("document: a record that has outlived an erase can lose keys") {
+  two both({{"t", trip()}});
+  both.a.erase(both.alice, "/t"), both.b.set(both.bob, "/t", trip()), both.b.erase(both.bob, "/t/note");
+  both.meet();
+  both.a.erase(both.alice, "/t/tags"), both.b.erase(both.bob, "/t/votes");
+  CHECK(both.met()["t"] == json{{"title", "Rome"}});
+  both.a.erase(both.alice, "/t"), both.b.erase(both.bob, "/t/title");
+  CHECK(both.met() == json::object());
+}
+
+TEST_CASE("document: a second erase that overtakes the first leaves no record without its votes") {
+  two both({{"t", trip()}});
+  replica carol;
+  const document first = document(both.a).erase(carol, "/t");
+  both.a.set(both.alice, "/t", trip()), merge_and_repair(both.a, first),
+      both.a.increment(both.alice, "/t/votes");
+  both.b.set(both.bob, "/t", trip());
+  merge_and_repair(both.b, both.a.erase(both.alice, "/t"));
+  merge_and_repair(both.b, first);
+  CHECK(both.b.find("/t/votes").value_or(10) >= 10);
+}
+
+TEST_CASE("document: a stored remnant stays, whoever makes the document strict") {
+  two both({{"t", {{"title", "x"}}}});
+  const document erase = without_notes(document(both.a).erase(both.bob, "/t"), both.a);
+  both.a.set(both.alice, "/t/done", true), both.a.merge(erase);
+  both.b = GENERATE(true, false) ? both.a : document();
+  both.b.set(both.bob, "/other/key", 1), both.b.erase(both.bob, "/other");
+  CHECK(both.met() == parsed(R"({"t": {"done": true}})"));
+  CHECK(both.a.remnants() == std::vector<json_path>{"/t"});
+}
+
+TEST_CASE("document: a change that arrives before its record is hidden, and not destroyed") {
+  two both;
+  replica carol;
+  both.a.set(both.alice, "/m/other", json::object()), both.a.erase(both.alice, "/m/other");
+  document late = both.a;
+  both.b = both.a;
+  const document creation = both.b.set(both.bob, "/m/t", trip());
+  late.merge(both.b.set(both.alice, "/m/t/title", "Naples"));
+  CHECK_FALSE(late.contains("/m/t"));
+  const std::string by = GENERATE("set", "erase", "default");
+  CAPTURE(by);
+  if (by == "set") late.set(carol, "", late.get());
+  if (by == "erase") late.erase(carol, "/m");
+  if (by == "default") late.set_default(carol, "/m/t", {{"title", ""}});
+  late.merge(creation);
+  CHECK(late.get("/m/t") == plain_trip("Naples"));
+}
+
+TEST_CASE("document: a map at the longest path gets no notes") {
+  two both;
+  const json_path path = json_path() / std::string(detail::most_path_bytes - 1, 'k');
+  both.a.set(both.alice, path, {{"a", 1}}), both.meet();
+  both.a.set(both.alice, path, {{"a", 2}}), both.b.erase(both.bob, path), both.meet();
+  CHECK(both.b.get(path / "a") == 2);
+}
+
+TEST_CASE("document: undo and a repair bring a record back once, with its new title") {
+  two both({{"t", trip()}});
+  document_history mine;
+  both.b.set(both.bob, "/t", trip());
+  merge_and_repair(both.b, GENERATE(true, false) ? mine.erase(both.a, both.alice, "/t")
+                                                 : mine.set(both.a, both.alice, "/t", nullptr));
+  mine.undo(both.a, both.alice);
+  both.b.set(both.bob, "/t/title", "Naples");
+  CHECK(both.met()["t"] == plain_trip("Naples"));
+  for (int round = 0; round < 70; ++round)
+    mine.redo(both.a, both.alice), mine.undo(both.a, both.alice);  // past the last seal
+  CHECK(both.a.get("/t") == plain_trip("Naples"));
+}
+
+TEST_CASE("document: the undo of an erase loses against an earlier change that it has not seen") {
+  two both({{"t", trip()}});
+  document_history mine;
+  both.b.set(both.bob, "/t/title", "Naples");
+  mine.erase(both.a, both.alice, "/t"), mine.undo(both.a, both.alice);
+  CHECK(both.met()["t"] == plain_trip("Naples"));
+}
+
+TEST_CASE("document: a copy stays if it arrives in an earlier piece of the state than its claim") {
+  two both(trip());
+  document_history mine;
+  for (const char* key : {"/tags", "/note", "/votes"})
+    mine.erase(both.a, both.alice, key), mine.undo(both.a, both.alice);
+  causal_context own;
+  own.insert(both.alice.id(), {1, both.a.context().max(both.alice.id())});
+  document fresh;
+  for (const causal_context& piece : {both.a.context().minus(own), own})
+    merge_and_repair(fresh, wire::decode<document>(wire::encode(detail::slice<document>{both.a, piece})));
+  CHECK(fresh.get() == plain_trip());
+}
+
+TEST_CASE("document: a second copy that overtakes the first erase doubles nothing") {
+  two both({{"t", trip()}});
+  document_history mine;
+  const document first = mine.erase(both.a, both.alice, "/t");
+  mine.undo(both.a, both.alice), mine.redo(both.a, both.alice);
+  if (GENERATE(true, false)) {
+    merge_and_repair(both.b, mine.undo(both.a, both.alice));
+    CHECK(both.b.get("/t") == plain_trip());
+  } else {
+    both.b.merge(mine.undo(both.a, both.alice));
+  }
+  merge_and_repair(both.b, first);
+  CHECK(both.met()["t"] == plain_trip());
+}
+
+TEST_CASE("document: a set of all fields of an element keeps its texts and counters") {
+  two both({{"l", {{{"note", as_text("Book")}, {"votes", as_counter(10)}}}}});
+  both.a.set(both.alice, "/l/0", {{"note", "Book it"}, {"votes", 11}}),
+      both.b.increment(both.bob, "/l/0/votes");
+  CHECK(both.met()["l"] == parsed(R"([{"note": "Book it", "votes": 12}])"));
+}
+
+TEST_CASE("document: undo leaves the keys of others in a parent that it has made on its way") {
+  two both;
+  document_history mine;
+  mine.set(both.a, both.alice, "/likes/alice", true), both.a.set(both.bob, "/likes/bob", true);
+  mine.undo(both.a, both.alice);
+  CHECK(both.a.get("/likes") == json{{"bob", true}});
+}
+
+TEST_CASE("document: the repairs of a list and of a list within it bring the content back once") {
+  two both(parsed(R"({"l": [{"in": ["a"]}]})"));
+  for (int writers = GENERATE(0, 20); writers > 0; --writers) {
+    replica other;
+    both.a.set(other, "/x", 1);
+  }
+  both.meet();
+  replica carol, dave;
+  both.a.set(carol, "/l/0/in/-", "b"), both.meet();
+  const document inner = document(both.a).erase(dave, "/l/0/in"), outer = document(both.a).erase(dave, "/l");
+  both.a.set(both.alice, "/l/0/in", {"a", "b"}), both.a.set(both.alice, "/l", both.a.get("/l")),
+      both.b.set(both.bob, "/l", both.b.get("/l"));
+  merge_and_repair(both.a, inner), merge_and_repair(both.a, outer), merge_and_repair(both.b, outer);
+  CHECK(both.met()["l"] == parsed(R"([{"in": ["a", "b"]}])"));
+}
+
+TEST_CASE("tree: without its repair, a moved item does not show, and its children are orphans") {
+  pair_of<tree<document>> both;
+  const dot item = both.a.next_id(both.alice);
+  both.a.push_back(both.alice, tree_root, [&](document& to) { to.set(both.alice, "", trip()); });
+  both.meet();
+  both.a.erase(both.alice, item), both.a.empty_trash(both.alice);
+  both.b.move(both.bob, item, tree_root), both.b.push_back(both.bob, item, [](document&) {});
+  both.a.merge(both.b);
+  CHECK((both.a.get(item) == nullptr && both.a.orphans().size() == 1));
+  SECTION("the repair comes") {
+    both.meet();
+    CHECK(both.a.get(item)->get() == plain_trip());
+  }
+  SECTION("it never does") {
+    both.a.empty_trash(both.alice);
+    CHECK(both.a.metrics().dots == 0);
+  }
+}
+
+}  // namespace records_test
