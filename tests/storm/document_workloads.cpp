@@ -279,6 +279,7 @@ class lists_workload final : public workload {
     const json columns = at.object.value().value("columns", json::array());
     if (!columns.empty()) {
       const json& id = columns[0]["id"];
+      made.edits_default = id == "inbox";
       const std::string card = add_mark(made, {id == "inbox" ? 0 : first_mark(id)});
       return at.apply({{"do", "insert"}, {"path", "/columns/0/cards/-"}, {"value", card}});
     }

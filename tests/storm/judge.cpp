@@ -130,7 +130,10 @@ bool judge::may_be_gone(const history& of, const act& write, const promise& said
   }
   return std::ranges::any_of(of.acts, [&](const act& other) {
     // An erasure takes all that does not follow it, except for what it restores.
-    if (other.erases) return !other.adds.contains(which) && !follows(write, said, other);
+    // The edit of an element goes with that element, unless its writer knew of the erasure.
+    const bool takes_element = write.edits_default && other.memory != write.memory &&
+                               (other.settled == 0 || other.settled > write.begun);
+    if (other.erases) return !other.adds.contains(which) && (takes_element || !follows(write, said, other));
     // Somebody has removed it. A restore undoes that, and a view proves that the removal was lost.
     // With wrong clocks, a restore is sure to undo only what its own node had.
     const promise at_restorer{promise::held_by::each, {write.memory, write.disk}};

@@ -31,9 +31,10 @@ struct place {
 /// What a user means to do to an object with one call.
 struct change {
   marks adds{};
-  marks removes{};      ///< the user has seen these
-  marks revives{};      ///< may come back, if somebody else removes them
-  marks repeats{};      ///< may come back, if somebody else erases the object
+  bool edits_default = false;  ///< it writes into an element that has no mark, and that an erasure takes
+  marks removes{};             ///< the user has seen these
+  marks revives{};             ///< may come back, if somebody else removes them
+  marks repeats{};             ///< may come back, if somebody else erases the object
   marks purges{};       ///< were removed before, so they may go even if a restore has brought them back
   bool erases = false;  ///< a drop or a restore, which also takes what the user has not seen
   std::map<mark, place> places{};
