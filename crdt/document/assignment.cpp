@@ -63,6 +63,13 @@ std::size_t count_moved(const json& from, const json& to) {
   return different.size() == from.size() ? moved : 0;
 }
 
+// Whether a list of numbers only gets another order, or moves on like a queue.
+bool is_sorted_or_shifted(const json& from, const json& to) {
+  if (to.size() < 3 || count_moved(from, to) < 2) return false;
+  std::vector<std::size_t> found = match(elements_in(from), elements_in(to), false);
+  return std::erase(found, unmatched) == 0 || std::ranges::is_sorted(found);
+}
+
 // Whether two equally long lists differ only in plain values, of which none has gone to another index.
 bool changes_cells(const json& from, const json& to) {
   json::array_t gone, come;
@@ -74,14 +81,19 @@ bool changes_cells(const json& from, const json& to) {
   return std::ranges::all_of(match(gone, come, false), [](std::size_t each) { return each == unmatched; });
 }
 
+// Copying a deeper value could overflow the stack.
+void require_depth(const json& value, std::size_t levels) {
+  if (!nests_within(value, levels))
+    throw std::length_error(fmt::format("document: a value can lie at most {} levels deep", most_steps));
+}
+
 // What stays of a change of a map beside its erase: the new records of a collection, or the keys of an empty
 // map.
 json added_records(const json& before, const json& value, std::size_t levels) {
   json added = json::object();
   if (!before.is_object() || !value.is_object() || !std::ranges::all_of(before, &json::is_object))
     return added;
-  if (!nests_within(value, levels))
-    throw std::length_error(fmt::format("document: a value can lie at most {} levels deep", most_steps));
+  require_depth(value, levels);
   for (auto each = value.begin(); each != value.end(); ++each) {
     if (!before.contains(each.key())) {
       if (each->is_object() || before.empty()) added[each.key()] = *each;
@@ -151,6 +163,10 @@ void assignment::write_target(const target& to, const json* before, const json& 
       throw std::invalid_argument("document: a counter cannot hold " + value.dump() + "; erase it first");
     return replace(to, as_counter(*amount));
   }
+  // The program may have read a value of its own in place of a missing one, so this change must not be
+  // dropped.
+  if (kind == json_kind::absent && to.steps != 0 && before != nullptr)
+    return write_missing(to, *before, value);
   resets && !keeps_ ? replace(to, value) : write(to, before, value, !assigns_);
 }
 
@@ -179,6 +195,19 @@ void assignment::write(const target& to, const json* before, const json& value, 
 void assignment::create(const target& to, const json& value) {
   if (to.old != no_slot) draft_.remove(to.old, kinds::only(json_kind::map));  // what is left of a record
   first_.create(to, value);
+}
+
+// Writes the changed records whole.
+void assignment::write_missing(const target& to, const json& before, const json& value) {
+  if (!before.is_object() || !value.is_object()) return write(to, &before, value, !assigns_);
+  require_depth(value, most_steps);
+  json changed = value;
+  if (std::ranges::all_of(before, &json::is_object)) {
+    for (auto each = before.begin(); each != before.end(); ++each) {
+      if (value.contains(each.key()) && is_same(*each, value[each.key()])) changed.erase(each.key());
+    }
+  }
+  if (!changed.empty()) create(to, changed);
 }
 
 // The result is the same as if the erase had arrived after this change.
@@ -315,8 +344,7 @@ bool assignment::write_in_place(const target& to, const std::vector<slot_number>
   const json present = json_of(state_, to.old);
   if (!again && is_same(present, value)) return true;
   const bool outdated = !again && was_list && !is_same(present, *before);
-  if (count_moved(was_list ? *before : present, value) >= 2 && value.size() > 2)
-    return false;  // it is sorted, or a queue
+  if (is_sorted_or_shifted(was_list ? *before : present, value)) return false;
   if (outdated && count_moved(*before, present) != 0) return false;
   for (std::size_t i = 0; i < now.size(); ++i) {
     if (!outdated || !is_same((*before)[i], value[i])) replace(draft_.child(to, now[i], i), value[i]);

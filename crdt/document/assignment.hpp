@@ -35,6 +35,7 @@ class assignment {
   // With `again`, scalars are written even if they are equal, and the content that stays gets a claim.
   void write(const target& to, const json* before, const json& value, bool again);
   void create(const target& to, const json& value);
+  void write_missing(const target& to, const nlohmann::json& before, const nlohmann::json& value);
   void write_erased(const target& to, const json& before, const json& value);
   void replace(const target& to, const json& value);
   void write_scalar(const target& to, const json& value, bool again);

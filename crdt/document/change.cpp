@@ -68,12 +68,11 @@ void document_change::add_key(const route& path, route::spot reached, function_r
   create(way.back());
 }
 
-bool document_change::is_other_record(slot_number x, const nlohmann::json* before,
-                                      const nlohmann::json& value) const {
+bool document_change::is_other_record(slot_number x, const nlohmann::json& value, bool guess) const {
   if (state_.kind_of(x) != json_kind::map || !value.is_object()) return false;
   if (const slot_number id = state_.find(x, {false, "id"}); id != no_slot && state_[id].shown)
     return have_other_ids({{"id", json_of(state_, id)}}, value);
-  return before == nullptr && !edits_in_place(state_, x, value) && are_unlike(json_of(state_, x), value);
+  return guess && !edits_in_place(state_, x, value) && are_unlike(json_of(state_, x), value);
 }
 
 void document_change::write(const route& path, const nlohmann::json* before, const nlohmann::json& value,
@@ -81,10 +80,8 @@ void document_change::write(const route& path, const nlohmann::json* before, con
   if (how == assignment::mode::assign && before != nullptr && is_same(*before, value)) return;
   const auto reached = path.follow(state_);
   const auto rest = std::span(path.tokens.data(), path.tokens.size()).subspan(reached.steps);
-  // The erase of an element or a record wins against the changes of a copy.
-  if (how == assignment::mode::assign && before != nullptr &&
-      (std::ranges::any_of(rest, &route::token::is_id) ||
-       (rest.size() > 1 && !before->empty() && has_note(state_, state_.root(), note::erased))))
+  // The erase of an element wins against the changes of a copy.
+  if (how == assignment::mode::assign && before != nullptr && std::ranges::any_of(rest, &route::token::is_id))
     return;
   const auto write_to = [&](const target& to) { assignment(draft_, how).write_target(to, before, value); };
   const auto mark = [&](target& to) {
@@ -94,9 +91,18 @@ void document_change::write(const route& path, const nlohmann::json* before, con
   };
   if (reached.steps == path.tokens.size()) {
     const slot_number x = reached.at;
+    // The index of a record may have changed since the program has read it.
+    if (before != nullptr && x != no_slot && state_[x].is_element && is_other_record(x, *before, false) &&
+        !have_other_ids(*before, value)) {
+      for (const slot_number each : elements_of(state_, state_[x].parent)) {
+        if (state_.find(each, {false, "id"}) != no_slot && !is_other_record(each, *before, false))
+          return write_to(draft_.at(each));
+      }
+      return;
+    }
     // What others do to the record that was here must not land on another one.
     if (x == no_slot || !state_[x].is_element || path.tokens.back().is_id() ||
-        !is_other_record(x, before, value))
+        !is_other_record(x, value, how != assignment::mode::assign))
       return write_to(draft_.at(x));
     if (!first_content(draft_).create_in_place_of(x, value)) insert(path, value);
     return draft_.erase(x);
@@ -155,6 +161,13 @@ void document_change::erase(const route& path) {
     state_[x].is_element ? draft_.keep(parent) : keep_map(draft_, parent, 1);
   }
   draft_.erase(x);
+}
+
+void document_change::erase_but_show(const route& path) {
+  const slot_number x = path.require(state_);
+  erase(path);
+  if (x != 0 && state_.kind_of(x) == json_kind::map && !state_[x].is_element)
+    draft_.write_note(draft_.at(x), note::exempt);
 }
 
 void document_change::move(const route& element, std::size_t to) {

@@ -30,6 +30,8 @@ class document_change {
   void set_default(const route& path, const nlohmann::json& value);
   void insert(const route& path, const nlohmann::json& value);
   void erase(const route& path);
+  /// The same, but a map goes on showing the keys that others write into it meanwhile.
+  void erase_but_show(const route& path);
   void move(const route& element, std::size_t to);
   void reorder(const route& list, const std::vector<std::size_t>& order);
   void increment(const route& path, std::int64_t amount);
@@ -47,7 +49,7 @@ class document_change {
   /// are missing on the way.
   void add_key(const route& path, route::spot reached, function_ref<void(target&)> mark,
                function_ref<void(const target&)> create);
-  bool is_other_record(slot_number x, const nlohmann::json* before, const nlohmann::json& value) const;
+  bool is_other_record(slot_number x, const nlohmann::json& value, bool guess) const;
   std::string place_before(slot_number list, std::size_t position, slot_number moving);
 
   draft draft_;

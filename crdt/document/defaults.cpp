@@ -58,7 +58,9 @@ void veil_default(const path_store& store, const causal_context& seen, slot_numb
         is_untouched(store, x, kinds::only(kind)))
       veil(x, marker);
   } else if (kind == json_kind::counter) {  // what users add is in sums of their own
-    to.context.merge(defaults_among(store.dots_of(x, kinds::only(kind))));
+    causal_context kept;                    // so that the field stays if the other counter is erased
+    kept.insert(marker);
+    to.context.merge(defaults_among(store.dots_of(x, kinds::only(kind))).minus(kept));
   } else if (kind == json_kind::text) {
     const causal_context characters = characters_by(store, x, marker.by);
     if (characters.empty()) return void(to.context.insert(marker));
@@ -97,25 +99,32 @@ causal_context veiled_characters(const path_store& store, slot_number x) {
   return found;
 }
 
-shown_text::shown_text(const path_store& store, slot_number x) {
-  if (!store[x].more) return;
-  const dot_text& all = store[x].more->text;
-  const causal_context veiled = veiled_characters(store, x);
-  if (veiled.empty()) {
-    stored_ = &all;
-    return;
-  }
-  copy_ = all;
-  veiled.for_each_interval([&](replica_id by, interval run) {
+std::map<std::size_t, std::size_t> veiled_ranges(const path_store& store, slot_number x) {
+  std::map<std::size_t, std::size_t> found;
+  veiled_characters(store, x).for_each_interval([&](replica_id by, interval run) {
+    const dot_text& all = store[x].more->text;
     all.for_each_piece(by, run, [&](const text_piece&, interval part) {
-      causal_context context, seen;
-      dot_text delta;
-      if (const auto place = copy_.find({by, part.lo}); place && place->second)
-        copy_.replace(context, by, place->first, static_cast<std::size_t>(part.hi - part.lo + 1), {}, seen,
-                      delta);
+      if (const auto place = all.find({by, part.lo}); place && place->second)
+        found[place->first] = static_cast<std::size_t>(part.hi - part.lo + 1);
       return true;
     });
   });
+  return found;
+}
+
+shown_text::shown_text(const path_store& store, slot_number x) {
+  if (!store[x].more) return;
+  const auto veiled = veiled_ranges(store, x);
+  if (veiled.empty()) {
+    stored_ = &store[x].more->text;
+    return;
+  }
+  copy_ = store[x].more->text;
+  for (auto each = veiled.rbegin(); each != veiled.rend(); ++each) {
+    causal_context context, seen;
+    dot_text delta;
+    copy_.replace(context, notes_id.by, each->first, each->second, {}, seen, delta);
+  }
 }
 
 bool is_intact(const dot_text& text, const causal_context& characters) {

@@ -5,7 +5,8 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <map>
+#include <string>
 
 #include <hearsay/document/detail/path_store.hpp>
 
@@ -23,6 +24,8 @@ inline bool is_veiled(const path_store& store, slot_number x, dot event) noexcep
 path_store::kinds veiled_kinds(const path_store& store, slot_number x) noexcept;
 /// The characters of the defaults that have given way to another text at this node.
 causal_context veiled_characters(const path_store& store, slot_number x);
+/// Their numbers, by their positions in the stored text.
+std::map<std::size_t, std::size_t> veiled_ranges(const path_store& store, slot_number x);
 
 /// The text of a node, in which veiled characters count as erased. It is a copy only if there are any.
 class shown_text {

@@ -113,7 +113,13 @@ document document::splice(replica& by, const json_path& path, std::size_t positi
                           std::string_view characters) {
   const detail::route wanted(path);
   const detail::slot_number x = wanted.require(store_, json_kind::text);
-  const std::size_t length = detail::shown_text(store_, x)->size();
+  std::size_t length = store_[x].more ? store_[x].more->text.size() : 0, stored_position = position;
+  bool spans_veil = false;
+  for (const auto& [first, size] : detail::veiled_ranges(store_, x)) {
+    length -= size;
+    spans_veil |= first > stored_position && first - stored_position < count;
+    if (first < stored_position || (first == stored_position && count != 0)) stored_position += size;
+  }
   if (position > length || count > length - position) {
     throw std::out_of_range(
         fmt::format("document: cannot replace {} characters at position {} of {}, which has {}", count,
@@ -123,7 +129,7 @@ document document::splice(replica& by, const json_path& path, std::size_t positi
     throw std::invalid_argument("document: a text has to be valid UTF-8");
   document delta;
   if (count == 0 && characters.empty()) return delta;
-  if (has_note(store_, x, detail::note::veil))
+  if (spans_veil)
     return change(*this, by, {}, [&](document_change& to) { to.splice(x, position, count, characters); });
   const document marker =
       build(*this, by, {}, [&](document_change& to) { to.prepare_splice(x, count != 0); });
@@ -136,7 +142,7 @@ document document::splice(replica& by, const json_path& path, std::size_t positi
     transaction::prepare(*this, dots);
   }
   detail::dot_text typed;
-  store_.splice(text, context_, by.author(), position, count, characters, delta.context_, typed);
+  store_.splice(text, context_, by.author(), stored_position, count, characters, delta.context_, typed);
   delta.store_.put(delta.store_.reach(store_, text), typed);
   detail::journal::limits_of(this).count(characters.size());
   transaction::report(*this, delta);

@@ -25,7 +25,7 @@ draft::draft(const document& state, replica& by, timestamp written, document& de
     : state_(causal_access::store(state)),
       context_(state.context()),
       by_(by),
-      pen_{by.author(), written},
+      pen_{by.author(), flagged(written)},
       delta_(causal_access::store(delta)),
       seen_(causal_access::context(delta)) {
   if (const std::uint64_t last = context_.max(by.author()); last != 0) pen_.used.insert({by.author(), last});

@@ -59,6 +59,8 @@ bool is_record(const json& value) { return value.is_object() && !has_id(value); 
 // Many records agree in their flags and numbers.
 bool is_telling(const json& field) { return field.is_string() || field.is_binary() || field.is_structured(); }
 
+bool is_name(const json& field) { return field.is_string() && !field.get_ref<const std::string&>().empty(); }
+
 // Whether two records or rows agree in half of their keys, and in one that tells something.
 bool are_alike(const json& a, const json& b) {
   if (a.type() != b.type()) return false;
@@ -76,9 +78,7 @@ bool are_alike(const json& a, const json& b) {
 
 // A row that has lost all its values is another one. Points and single cells have nothing to tell them by.
 bool may_be_same_row(const json& a, const json& b) {
-  const auto tells = [](const json& row) {
-    return row.size() > 1 && std::ranges::any_of(row, &json::is_string);
-  };
+  const auto tells = [](const json& row) { return row.size() > 1 && std::ranges::any_of(row, is_name); };
   if (!tells(a) || !tells(b)) return true;
   const auto common = match(a.get_ref<const json::array_t&>(), b.get_ref<const json::array_t&>(), false);
   return std::ranges::any_of(common, [](std::size_t each) { return each != unmatched; });
@@ -168,6 +168,9 @@ bool have_other_ids(const json& a, const json& b) {
 }
 
 bool are_unlike(const json& a, const json& b) {
+  for (auto each = a.begin(); each != a.end(); ++each) {
+    if (is_name(*each) && b.contains(each.key()) && b[each.key()] == *each) return false;
+  }
   return std::ranges::any_of(a, is_telling) && !are_alike(a, b);
 }
 

@@ -14,7 +14,7 @@ namespace hearsay::detail {
 
 /// The lowest four bits of a note. The others have its number. These values are part of the format.
 enum class note : std::uint8_t {
-  strict,     ///< at the root: remnants are hidden. It has the time in ms
+  strict,     ///< at the root: remnants are hidden
   erased,     ///< at the root: somebody has erased a map
   exempt,     ///< this remnant shows anyway
   claim,      ///< a `set` has written this map, with so many keys

@@ -33,12 +33,10 @@ void copy_leaves(const path_store& from, const causal_context& dots, path_store&
   });
 }
 
-bool has_scalar_before(const path_store& store, slot_number x, std::uint64_t time) {
-  const json_item* const own = holds_notes(store[x]) ? nullptr : store.scalar(x);
-  bool found = own != nullptr && own->written() != timestamp() && own->written().milliseconds() < time;
-  for (auto each = store[x].first; each != no_slot && !found; each = store[each].next)
-    found = !(store[each].is_element && is_copy(store[each].step().id().by)) &&
-            has_scalar_before(store, each, time);
+// The content of derived writers usually arrives in another piece of a state than its record.
+bool has_own_writer(const causal_context& dots) {
+  bool found = false;
+  dots.for_each_replica([&](replica_id by) { found |= derivation_of(by) == derivation::none; });
   return found;
 }
 
@@ -86,15 +84,22 @@ class rescuer {
         if (kept_kind(each) != json_kind::absent && removes({by, run.lo}))
           unmarked.emplace(each.at, kept_kind(each));
         if (std::holds_alternative<path_store::birth>(each.inner)) numbers.rescue(each.at);
-        if (is_live_sum(each) && (removes({by, run.lo}) || erases_copy(each.at))) note_damage(each.at);
+        if (is_live_sum(each) && (removes({by, run.lo}) || erases_copy(each.at, {by, run.lo})))
+          note_damage(each.at);
         return true;
       });
     });
     for (const auto& [x, kind] : unmarked) judge(x, kind);
     for (const auto& [x, kind] : copied_containers(delta_, delta_seen_)) judge_copy(x, kind);
-    if (!state_.is_strict())
-      for_each_note(delta_, delta_.root(), note::strict,
-                    [this](dot which, std::uint64_t time) { exempt_remnants(which, time); });
+    if (!state_.is_strict() && !state_.empty()) {
+      for_each_note(delta_, delta_.root(), delta_.is_strict() ? note::strict : note::erased,
+                    [this](dot which, std::uint64_t) {
+                      exempt_remnants(which);
+                      if (!delta_.is_strict())
+                        add_note(state_, seen_, 0, note::strict, answer_to(which, 1),
+                                 made_);  // see `make_strict`
+                    });
+    }
     return std::move(made_);
   }
 
@@ -127,25 +132,31 @@ class rescuer {
   bool removes(dot event) const { return is_removed(delta_, delta_seen_, event); }
 
   // The replica that makes the document strict may not know the remnants that are stored here.
-  void exempt_remnants(dot strict, std::uint64_t time) {
+  void exempt_remnants(dot strict) {
     for_each_remnant(state_, state_.root(), [&](slot_number x) {
       if (footing_of(state_, x) != footing::remnant || has_note(state_, x, note::exempt) ||
           is_erased_with_element(x))
         return;
-      if (delta_.find(state_, x) == no_slot && has_scalar_before(state_, x, time))
+      if (delta_.find(state_, x) == no_slot && may_be_stored_remnant(state_, x) &&
+          has_own_writer(state_.dots_of(x, {})))
         add_note(state_, seen_, x, note::exempt, answer_to(strict, state_.hash_of(x)), made_);
     });
   }
 
-  // Whether the delta erases the copy of a sum that this replica has not seen.
-  bool erases_copy(slot_number x) const {
+  // Whether the delta erases a copy of this sum, which this replica has not seen.
+  bool erases_copy(slot_number x, dot sum) const {
     const slot_number other = delta_.find(state_, x);
-    bool found = false;
     if (other == no_slot || !delta_[other].more) return false;
+    std::set<dot> unseen;
     delta_[other].more->sums.for_each([&](dot which, const tally& each) {
-      found |= is_copy(which.by) && each.erased() && !seen_.contains(which);
+      if (is_copy(which.by) && each.erased() && !seen_.contains(which)) unseen.insert(which);
     });
-    return found;
+    if (unseen.empty()) return false;
+    const renaming names = names_for(x, json_kind::counter);
+    for (std::uint64_t left = last_generation; left > 0; --left) {
+      if (unseen.contains(sum = names(sum))) return true;
+    }
+    return false;
   }
 
   // A second erase can overtake the first one, and so can the removal of the erased sums.
@@ -374,8 +385,9 @@ container_copy copy_erased(const path_store& erased, const causal_context& taken
 }
 
 bool path_store::may_need_rescue(const path_store& part, const causal_context& part_seen) const {
-  bool found = (part.is_strict() && !is_strict() && !empty()) ||
-               count_derived(part_seen, derivation::rescue, false) != 0;
+  bool found =
+      ((part.is_strict() || has_note(part, part.root(), note::erased)) && !is_strict() && !empty()) ||
+      count_derived(part_seen, derivation::rescue, false) != 0;
   part_seen.for_each_interval([&](replica_id by, interval within) {
     found = found || !for_each(by, within, [](interval, const leaf& each) {
               return kept_kind(each) == json_kind::absent && !is_live_sum(each);

@@ -4,12 +4,16 @@
 #include <algorithm>
 #include <bit>
 #include <utility>
+#include <vector>
 
 #include "defaults.hpp"
 #include "notes.hpp"
 
 namespace hearsay::detail {
 namespace {
+
+// Each change of a hidden map searches its keys.
+constexpr std::size_t most_searched_keys = 256;
 
 // Like `markers_of`, which may need memory: a claim has two markers with consecutive dots.
 bool has_only_claims(const path_store& store, slot_number x, json_kind kind) noexcept {
@@ -24,8 +28,18 @@ bool has_only_claims(const path_store& store, slot_number x, json_kind kind) noe
   return any && !has_base && unpaired.counter == 0;
 }
 
+// Version 0.4 writes no marker when it fills a remnant again, as its undo does. That may be a whole record,
+// unless it has only one key.
 bool is_carried(const path_store& store, slot_number x) noexcept {
-  return store[x].carriers != 0 && store[x].torn == 0 && !has_note(store, x, note::record);
+  const path_store::node& here = store[x];
+  if (here.carriers == 0) return false;
+  const bool is_collection = here.torn == 0 && !has_note(store, x, note::record);
+  if (here.keys > 1 && is_collection) return true;
+  if (here.keys > most_searched_keys) return false;
+  for (auto each = here.first; each != no_slot; each = store[each].next) {
+    if (store[each].carries && (has_older_scalar(store, each) ? here.keys > 1 : is_collection)) return true;
+  }
+  return false;
 }
 
 // A default loses against every other write, and so against the erase of its collection.
@@ -64,6 +78,18 @@ void for_each_remnant(const path_store& store, slot_number x, function_ref<void(
   if (x == no_slot) return;
   if (store[x].keys != 0 && footing_of(store, x) <= footing::remnant) f(x);
   for (auto each = store[x].first; each != no_slot; each = store[each].next) for_each_remnant(store, each, f);
+}
+
+bool may_be_stored_remnant(const path_store& store, slot_number x) {
+  bool older = false, newer = false;
+  for (std::vector<slot_number> left{x}; !left.empty();) {
+    const slot_number at = left.back();
+    left.pop_back();
+    if (const json_item* const own = store.scalar(at); own != nullptr && own->written() != timestamp())
+      (has_older_scalar(store, at) ? older : newer) = true;
+    for (auto each = store[at].first; each != no_slot; each = store[each].next) left.push_back(each);
+  }
+  return older || !newer;
 }
 
 bool is_partial(const path_store& store, const causal_context& seen, slot_number x) {
@@ -117,7 +143,10 @@ bool path_store::review(slot_number x) noexcept {
   };
   const bool is_map = kind == json_kind::map;
   here.shown = count(&node::keys, here.shown, kind != json_kind::absent);
-  here.carries = count(&node::carriers, here.carries, is_map && carries_collection(*this, x));
+  here.carries = count(&node::carriers, here.carries,
+                       (is_map && carries_collection(*this, x)) || has_older_scalar(*this, x));
+  // A node can carry its parent in two ways, which the flag does not tell apart.
+  changed |= here.carries;
   here.is_torn =
       count(&node::torn, here.is_torn, !is_map && here.items.size() > 1 && has_only_claims(*this, x, kind));
   return changed;

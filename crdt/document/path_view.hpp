@@ -16,11 +16,19 @@ void for_each_marker(const path_store& store, slot_number x, json_kind kind, con
   });
 }
 
+/// Writers that keep records whole set the highest bit of the logical counter in their timestamps.
+inline timestamp flagged(timestamp time) noexcept { return {time.value == 0 ? 0 : time.value | 0x8000}; }
+/// Whether version 0.4 or an earlier one has written the scalar of a node.
+inline bool has_older_scalar(const path_store& store, slot_number x) noexcept {
+  const json_item* const own = store.scalar(x);
+  return own != nullptr && own->written() != flagged(own->written());
+}
+
 /// Why a node is a map.
 enum class footing : std::uint8_t {
   none,     ///< it is none, or only a part of a record
   remnant,  ///< it has keys, and the document is not strict, or it is exempt
-  carried,  ///< it is a collection to which somebody has added a record
+  carried,  ///< it is a collection to which somebody has added a record, or version 0.4 has refilled it
   claimed,  ///< a `set` has outlived an erase, and all that it has written is there
   marked,
 };
@@ -29,7 +37,9 @@ footing footing_of(const path_store& store, slot_number x) noexcept;
 
 /// Calls `f(node)` for each node below `x` that has keys, but is at most a remnant. Parents come first.
 void for_each_remnant(const path_store& store, slot_number x, function_ref<void(slot_number)> f);
-/// Whether there is such a map at or below a node, or the change of an element whose birth was never `seen`.
+/// False if only this version has written scalars into a map. Its marker is then on its way, or erased.
+bool may_be_stored_remnant(const path_store& store, slot_number x);
+/// Whether there is a remnant at or below a node, or the change of an element whose birth was never `seen`.
 bool is_partial(const path_store& store, const causal_context& seen, slot_number x);
 
 }  // namespace hearsay::detail

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "defaults.hpp"
 #include "path_view.hpp"
@@ -66,14 +67,17 @@ bool has_other_writers(const draft& change) {
   return known < seen.replicas();
 }
 
-// The remnants that show now go on showing.
+// The remnants that show now go on showing. A piece of a record must not, and a local change must not hide it
+// either. So the document then waits for the note of a peer.
 void make_strict(draft& change) {
   const path_store& store = change.state();
+  std::vector<slot_number> shown;
   for_each_remnant(store, 0, [&](slot_number x) {
-    if (footing_of(store, x) == footing::remnant && !change.erases(x))
-      change.write_note(change.at(x), note::exempt);
+    if (footing_of(store, x) == footing::remnant && !change.erases(x)) shown.push_back(x);
   });
-  change.write_note(change.at(0), note::strict, change.writer().time().wall());
+  if (!std::ranges::all_of(shown, [&](slot_number x) { return may_be_stored_remnant(store, x); })) return;
+  for (const slot_number x : shown) change.write_note(change.at(x), note::exempt);
+  change.write_note(change.at(0), note::strict);
 }
 
 // A change could overtake the note of another writer.
@@ -84,7 +88,7 @@ void repeat_note(draft& change, note sort) {
                 [&](dot which, std::uint64_t) { own |= which.by == change.writer().author(), ++count; });
   if (own) return;
   if (count >= most_repeated_notes) change.remove_notes(0, sort);
-  change.add_note(change.at(0), sort, least_note(change.state(), 0, sort).value_or(0));
+  change.add_note(change.at(0), sort, 0);
 }
 
 }  // namespace

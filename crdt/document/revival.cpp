@@ -7,6 +7,7 @@
 #include <hearsay/document/detail/transaction.hpp>
 
 #include "copies.hpp"
+#include "path_view.hpp"
 #include "records.hpp"
 #include "route.hpp"
 #include "values.hpp"
@@ -42,9 +43,10 @@ class revival {
   // around it returns, so what others have written there must outlive their erases, too.
   bool add(const draft::target& to, const picture& old, slot_number from, bool again) {
     const json_kind found = change_.state().kind_of(to.old);
-    if (again && found == json_kind::scalar) repeat(to, change_.state(), to.old);
+    if (again && found == json_kind::scalar)
+      repeat(to, change_.state().scalar(to.old), json_of(change_.state(), to.old, true));
     if (found == json_kind::absent && old.kind == json_kind::scalar && from != no_slot)
-      repeat(to, erased_, from);
+      repeat(to, erased_.scalar(from), old.value.is_structured() ? as_atom(old.value) : old.value);
     if (old.kind == json_kind::scalar || (found != json_kind::absent && found != old.kind)) return true;
     if (from == no_slot) return false;
     if (old.kind != json_kind::map) return add_container(to, old, from, again);
@@ -68,11 +70,10 @@ class revival {
   }
 
   // A scalar keeps its timestamp, so it loses against a later write that has not arrived yet.
-  void repeat(const draft::target& to, const path_store& from, slot_number x) {
-    const json_item* const scalar = from.scalar(x);
+  void repeat(const draft::target& to, const json_item* scalar, const json& value) {
     if (scalar == nullptr) return;
-    change_.write_at(scalar->written());
-    change_.fill(to, json_of(from, x, true));
+    change_.write_at(flagged(scalar->written()));
+    change_.fill(to, value);
     change_.write_at({});
   }
 

@@ -9,6 +9,7 @@
 #include <hearsay/document/detail/transaction.hpp>
 
 #include "change.hpp"
+#include "defaults.hpp"
 #include "path_view.hpp"
 #include "revival.hpp"
 #include "route.hpp"
@@ -268,8 +269,30 @@ struct reversal {
       if (replaces) x.erase(by, done.path);
       revive(x, by, done.path, done.before, *done.leaves, renamed);
       rest.bring_back(done.path, done.before);
+      reorder_texts(done.path, done.before);
       renamed.merge(rest.renamed);
     });
+  }
+
+  // The ids of writers order the characters that were typed at one place, and a copy has other writers.
+  void reorder_texts(const std::string& path, const picture& old) {
+    if (old.kind < json_kind::text || x.kind(path) != old.kind) return;
+    for (const picture& each : old.children) {
+      const auto found = renamed.find(each.step);
+      reorder_texts(path + '/' + (found != renamed.end() ? found->second : each.step), each);
+    }
+    const auto sorted = [](std::string text) { return std::ranges::sort(text), text; };
+    if (old.kind == json_kind::text && x.get(path) != old.value && sorted(x.get(path)) == sorted(old.value))
+      x.assign(by, path, old.value);
+  }
+
+  // What others put into such a map meanwhile is no part of a record, and stays.
+  void remove_empty(const std::string& path) {
+    document delta;
+    document_change change(x, by, {}, delta);
+    change.erase_but_show(route(json_path(path)));
+    change.finish();
+    transaction::commit(x, delta);
   }
 
   void remove_record(const action& done) {
@@ -279,7 +302,12 @@ struct reversal {
     // A marker with a condition is that of an undo, which has brought this very record back.
     for_each_marker(store, at, json_kind::map, [&](dot marker) {
       (is_news(done, marker) && !has_condition(store, at, marker) ? shared : own) = true;
+      shared |= is_default(marker);
     });
+    bool saved = false;  // by somebody else, and a `set` wins against an erase
+    for_each_note(store, at, note::claim,
+                  [&](dot which, std::uint64_t) { saved |= which.by != by.author(); });
+    if (saved) return;
     if (shared && !own) return;  // somebody has erased it, and has written another one
     if (shared) {                // somebody has created it at the same time
       for (auto each = done.parts.rbegin(); each != done.parts.rend(); ++each) run(*each);
@@ -342,7 +370,7 @@ struct reversal {
     const json_kind found = x.kind(path);
     switch (done.is) {
       case sort::made:
-        if (still_has(done)) write(path, [&] { x.erase(by, path); });
+        if (still_has(done)) write(path, [&] { remove_empty(path); });
         return;
       case sort::created:
         if (found == json_kind::map && slot_at(x, path) != no_slot) remove_record(done);

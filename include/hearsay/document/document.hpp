@@ -118,7 +118,7 @@ class document : public causal<document, document_contents> {
   /// save the whole state of a program.
   document assign(replica& by, const json_path& path, const json& value);
   /// Makes the changes that lead from `before` to `value`. So a copy that was read earlier undoes nothing
-  /// that has arrived since. Changes of a record that is gone are dropped.
+  /// that has arrived since. Changes of an erased element, or of an erased record below `path`, are dropped.
   document assign(replica& by, const json_path& path, const json& before, const json& value);
   /// Sets a value only if nothing is at the path, and so that every other write to it wins, also an earlier
   /// one that has not arrived yet. Equal defaults count once. Within an or_map whose keys are no strings or

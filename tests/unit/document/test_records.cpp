@@ -16,11 +16,22 @@ json trip(const char* title = "Rome") {
 }
 json plain_trip(const char* title = "Rome") { return two(trip(title)).a.get(); }
 
-// What version 0.4 makes of a change that only removes: it writes no notes.
-document without_notes(const document& delta, const document& before) {
-  document removal;
-  detail::causal_access::context(removal) = delta.context().intersection(before.context());
-  return removal;
+// What version 0.4 makes of a change: it writes no notes, and no flag into its timestamps.
+document as_older(const document& delta) {
+  document older;
+  detail::causal_access::context(older) = delta.context();
+  delta.context().for_each_interval([&](replica_id by, interval within) {
+    detail::causal_access::store(delta).for_each(
+        by, within, [&](interval run, detail::path_store::leaf each) {
+          if ((*each.in)[each.at].is_element && (*each.in)[each.at].birth.empty()) return true;
+          const detail::json_item yes(detail::json_item::yes, 0, {}, timestamp::from_milliseconds(1));
+          if (auto* item = std::get_if<const detail::json_item*>(&each.inner);
+              item && (*item)->what() == yes.what())
+            *item = &yes;
+          return detail::causal_access::store(older).insert(by, run, each), true;
+        });
+  });
+  return older;
 }
 
 TEST_CASE("document: beside the erase of a map, only whole records stay") {
@@ -49,7 +60,6 @@ TEST_CASE("document: an old copy adds its new records to an erased collection") 
   two both(parsed(R"({"m": {"t1": {"a": 1, "b": 1}}})"));
   const json before = both.a.get();
   both.a.erase(both.bob, "/m");
-  both.a.assign(both.alice, "/m/t1/a", 1, 2);
   both.a.assign(both.alice, "", before, parsed(R"({"m": {"t1": {"a": 2, "b": 1}, "t2": {"a": 3}}})"));
   CHECK(both.a.get() == parsed(R"({"m": {"t2": {"a": 3}}})"));
 }
@@ -86,13 +96,114 @@ TEST_CASE("document: a second erase that overtakes the first leaves no record wi
 }
 
 TEST_CASE("document: a stored remnant stays, whoever makes the document strict") {
-  two both({{"t", {{"title", "x"}}}});
-  const document erase = without_notes(document(both.a).erase(both.bob, "/t"), both.a);
-  both.a.set(both.alice, "/t/done", true), both.a.merge(erase);
+  two both({{"t", trip()}});
+  const document erase = document(both.a).erase(both.bob, "/t");
+  GENERATE(true, false) ? both.a.set(both.alice, "/t/done", true)
+                        : both.a.splice(both.alice, "/t/note", 0, 0, "!");
+  both.a.merge(erase), both.a = as_older(both.a);
+  const json shown = both.a.get();
   both.b = GENERATE(true, false) ? both.a : document();
-  both.b.set(both.bob, "/other/key", 1), both.b.erase(both.bob, "/other");
-  CHECK(both.met() == parsed(R"({"t": {"done": true}})"));
+  replica carol;
+  both.b.set(carol, "/other/key", 1), both.b.erase(carol, "/other");
+  CHECK(both.met() == shown);
   CHECK(both.a.remnants() == std::vector<json_path>{"/t"});
+}
+
+TEST_CASE("document: a record shows if version 0.4 has filled its remnant again") {
+  two both({{"m", {{"t", trip()}}}});
+  both.a.erase(both.alice, GENERATE("/m", "/m/t"));
+  both.a.merge(as_older(both.b.set(both.bob, "/m/t/done", true)));
+  CHECK_FALSE(both.a.contains("/m/t"));
+  both.a.merge(as_older(both.b.set(both.bob, "/m/t/urgent", true)));
+  CHECK(both.a.get("/m/t") == json{{"done", true}, {"urgent", true}});
+  CHECK(sent(both.a).get() == both.a.get());
+}
+
+TEST_CASE("document: a field that arrives in an earlier piece than its notes is no stored remnant") {
+  two both({{"t", trip()}});
+  causal_context field;
+  field.insert({both.bob.id(), 1});
+  both.b.set(both.bob, "/t/done", true), both.a.erase(both.alice, "/t"), both.meet();
+  both.b = wire::decode<document>(wire::encode(detail::slice<document>{both.a, field}));
+  replica carol;
+  if (GENERATE(true, false)) both.b.set(carol, "/other/key", 1), both.b.erase(carol, "/other");
+  CHECK(both.met() == json::object());
+}
+
+TEST_CASE(
+    "document: assign writes a missing target whole, since the program may have read its own fallback") {
+  two both({{"t", trip()}});
+  both.a.erase(both.alice, "/t");
+  both.a.assign(both.alice, "/look", {{"theme", "light"}, {"size", 9}}, {{"theme", "dark"}, {"size", 9}});
+  both.a.assign(both.alice, "/scores/ann", 0, 5);
+  CHECK(both.met() == parsed(R"({"look": {"theme": "dark", "size": 9}, "scores": {"ann": 5}})"));
+}
+
+TEST_CASE("document: assign follows the id of a record whose index has changed") {
+  two both(parsed(R"({"l": [{"id": 2}, {"id": 1}]})"));
+  for (const int id : {1, 3}) both.a.assign(both.alice, "/l/0", {{"id", id}}, {{"id", id}, {"done", true}});
+  CHECK(both.met()["l"] == parsed(R"([{"id": 2}, {"id": 1, "done": true}])"));
+}
+
+TEST_CASE("document: ordinary edits of records, colours and blank rows keep their elements") {
+  two both(parsed(R"({"l": [{"title": "milk", "done": false}, {"name": "box", "x": 1, "y": 1}],
+                      "colour": [255, 128, 0], "rows": [["", ""]]})"));
+  both.a.assign(both.alice, "/l/0", {{"title", "oats"}, {"done", false}}),
+      both.b.set(both.bob, "/l/0/done", true);
+  both.a.set(both.alice, "/l/1", {{"name", "box"}, {"x", 2}, {"y", 2}});
+  both.b.set(both.bob, "/l/1", {{"name", "box"}, {"x", 3}, {"y", 3}});
+  both.a.set(both.alice, "/colour", {0, 255, 64}), both.b.set(both.bob, "/colour", {10, 20, 30});
+  both.a.set(both.alice, "/rows", parsed(R"([["a", "b"]])")),
+      both.b.set(both.bob, "/rows", parsed(R"([["c", "d"]])"));
+  CHECK(both.met() == parsed(R"({"l": [{"title": "oats", "done": true}, {"name": "box", "x": 3, "y": 3}],
+                                 "colour": [10, 20, 30], "rows": [["c", "d"]]})"));
+}
+
+TEST_CASE("document: undo brings a text back in its order, and a scalar in place of hidden fields") {
+  two both({{"t", {{"l", {as_text("a")}}, {"k", {{"x", 1}}}}}});
+  const document start = both.a;
+  for (std::uint64_t id = 3; id < 10; ++id) {
+    replica other(replica_id{id});
+    both.a.merge(document(start).splice(other, "/t/l/0", 1, 0, std::to_string(id)));
+  }
+  both.a.set(both.alice, "/t/k", nullptr), both.b.set(both.bob, "/t/k/x", 2);
+  const json before = both.met();
+  document_history mine;
+  mine.erase(both.a, both.alice, "/t"), mine.undo(both.a, both.alice);
+  CHECK(both.met() == before);
+}
+
+TEST_CASE(
+    "document: the undo of a creation leaves what others have put into a parent or a default, or have "
+    "saved") {
+  two both;
+  document_history mine;
+  const json board = parsed(R"({"name": "", "tasks": {}})");
+  mine.set(both.a, both.alice, "/chat/lines/-", "hi"), mine.set(both.a, both.alice, "/t", trip());
+  mine.record(both.a, both.alice, "/board", [&] { both.a.set_default(both.alice, "/board", board); }),
+      both.meet();
+  both.b.set(both.bob, "/t", trip()), both.meet();
+  both.b.set(both.bob, "/chat/lines/-", "essay"), both.b.set(both.bob, "/board/tasks/u", trip());
+  while (mine.can_undo()) mine.undo(both.a, both.alice);
+  json end = both.met();
+  CHECK(end["chat"]["lines"] == json{"essay"});
+  CHECK(end["board"]["tasks"]["u"] == plain_trip());
+  CHECK(end["t"] == plain_trip());
+}
+
+TEST_CASE("document: typing skips a default that has given way") {
+  two both;
+  both.a.set_default(both.alice, "/note", as_text("Untitled"));
+  std::string wanted = fmt::format("trip {}", GENERATE(1, 2, 3, 4, 5, 6, 7, 8));
+  both.b.set(both.bob, "/note", as_text(wanted)), both.meet();
+  both.b.merge(document().set(both.alice, "/note", as_text("more"))), wanted = both.met()["note"];
+  for (std::size_t at = 0; at <= wanted.size(); ++at) {
+    for (std::size_t count = 0; at + count <= wanted.size(); ++count) {
+      document edited = both.b;
+      edited.splice(both.bob, "/note", at, count, "x");
+      CHECK(edited.get("/note") == std::string(wanted).replace(at, count, "x"));
+    }
+  }
 }
 
 TEST_CASE("document: a change that arrives before its record is hidden, and not destroyed") {
