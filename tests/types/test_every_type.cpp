@@ -136,18 +136,19 @@ TEMPLATE_LIST_TEST_CASE("every type: a comparison with another state yields thei
 TEMPLATE_LIST_TEST_CASE("every type: the golden bytes", "[golden]", listed) {
   using T = typename TestType::type;
   golden::golden_file file("types.txt", type_name<T>());
-  file.check(type_name<T>(), TestType::sample());
+  const std::string later = type_name<T>() + ", version 0.5", line = file.has(later) ? later : type_name<T>();
+  file.check(line, TestType::sample());
   file.check(type_name<T>() + ", bottom", T{});
   golden::golden_file summaries("summaries.txt", type_name<T>());
-  summaries.check(type_name<T>(), golden::summary_halves(TestType::sample()));
+  summaries.check(line, golden::summary_halves(TestType::sample()));
   // The same calls once made other leaves. Their bytes keep their meaning.
-  if (const std::string earlier = type_name<T>() + ", earlier"; file.has(earlier)) {
-    const bytes stored = file.take(earlier);
+  if (line == later) {
+    const bytes stored = file.take(type_name<T>());
     const T read = wire::decode<T>(stored);
     CHECK(wire::encode(read) == stored);
     if constexpr (hearsay::detail::repairing<T>)
       CHECK(fmt::to_string(read) == fmt::to_string(TestType::sample()));
-    summaries.check(earlier, golden::summary_halves(read));
+    summaries.check(type_name<T>(), golden::summary_halves(read));
   }
 }
 
@@ -409,6 +410,6 @@ void take_lines(golden::golden_file& file, const std::tuple<Entries...>&) {
 TEST_CASE("the golden file contains only types of the list", "[golden]") {
   golden::golden_file file("types.txt");
   take_lines(file, every_type::all);
-  file.take("document, earlier"), file.take("tree<ew_flag>, earlier");
+  file.take("document, version 0.5"), file.take("tree<ew_flag>, version 0.5");
 }
 #endif
