@@ -59,6 +59,7 @@ causal_context later_sums(const path_store::node& counter, const renaming& names
     counter.more->sums.for_each([&](dot which, const tally& each) { sums.emplace(which, each); });
   causal_context all;
   for (const auto& [first, sum] : sums) {
+    if (renamings > 1 && sum.erased()) all.insert(first);
     dot later = first;
     for (std::uint64_t left = renamings; left > 0 && !sum.erased(); --left) {
       const auto found = sums.find(later = names(later));
@@ -220,8 +221,21 @@ class rescuer {
     if (!theirs.claims.empty() || std::ranges::any_of(theirs.bases, is_gone)) drop(x, other, kind);
   }
 
+  // Whether a copy has its seal, and nothing is known of its claim. That may be in a later piece of a state.
+  bool awaits_claim(slot_number x, slot_number other, json_kind kind) const {
+    bool sealed = false;
+    for (const auto& [store, at] : {std::pair(&state_, x), std::pair(&delta_, other)}) {
+      if (at == no_slot) continue;
+      const path_store::markers all = store->markers_of(at, kind);
+      if (!all.claims.empty()) return false;
+      for (const dot each : all.bases) sealed |= !removes(each) && !is_removed(state_, seen_, each);
+    }
+    return sealed;
+  }
+
   // Removes the copies that would stay after the merge. `other` is the same node in the delta.
   void drop(slot_number x, slot_number other, json_kind kind) {
+    if (awaits_claim(x, other, kind)) return;
     const causal_context mine = copies_at(state_, x, kind), theirs = copies_at(delta_, other, kind);
     if (delta_seen_.covers(mine) && seen_.covers(theirs) && mine.intersection(theirs).empty() &&
         (kind != json_kind::counter || theirs.empty()))  // a sum can grow under its dot

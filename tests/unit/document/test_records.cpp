@@ -257,11 +257,12 @@ TEST_CASE("document: the undo of an erase loses against an earlier change that i
 TEST_CASE("document: a copy stays if it arrives in an earlier piece of the state than its claim") {
   two both(trip());
   document_history mine;
+  mine.erase(both.a, both.alice, "/votes"), mine.undo(both.a, both.alice);
+  document fresh = GENERATE(true, false) ? both.a : document();
   for (const char* key : {"/tags", "/note", "/votes"})
     mine.erase(both.a, both.alice, key), mine.undo(both.a, both.alice);
   causal_context own;
   own.insert(both.alice.id(), {1, both.a.context().max(both.alice.id())});
-  document fresh;
   for (const causal_context& piece : {both.a.context().minus(own), own})
     merge_and_repair(fresh, wire::decode<document>(wire::encode(detail::slice<document>{both.a, piece})));
   CHECK(fresh.get() == plain_trip());
