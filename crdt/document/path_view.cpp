@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "copies.hpp"
 #include "defaults.hpp"
 #include "notes.hpp"
 
@@ -87,6 +88,7 @@ bool may_be_stored_remnant(const path_store& store, slot_number x) {
     left.pop_back();
     if (const json_item* const own = store.scalar(at); own != nullptr && own->written() != timestamp())
       (has_older_scalar(store, at) ? older : newer) = true;
+    store[at].items.for_each([&](dot which, const json_item&) { newer |= is_seal(which); });
     for (auto each = store[at].first; each != no_slot; each = store[each].next) left.push_back(each);
   }
   return older || !newer;

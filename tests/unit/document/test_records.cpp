@@ -139,6 +139,17 @@ TEST_CASE(
   CHECK(both.met() == parsed(R"({"look": {"theme": "dark", "size": 9}, "scores": {"ann": 5}})"));
 }
 
+TEST_CASE("document: a repair that overtakes its record is no stored remnant") {
+  two both({{"t", trip()}});
+  both.b.set(both.bob, "/t", trip());
+  const document erase = both.a.erase(both.alice, "/t");
+  document fresh = merge_and_repair(both.b, erase);
+  replica carol;
+  merge_and_repair(fresh, both.a.set(carol, "/other/key", 1));
+  merge_and_repair(fresh, both.a.erase(carol, "/other"));
+  CHECK(fresh.get() == json::object());
+}
+
 TEST_CASE("document: assign follows the id of a record whose index has changed") {
   two both(parsed(R"({"l": [{"id": 2}, {"id": 1}]})"));
   for (const int id : {1, 3}) both.a.assign(both.alice, "/l/0", {{"id", id}}, {{"id", id}, {"done", true}});
