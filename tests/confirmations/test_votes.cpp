@@ -41,6 +41,20 @@ TEST_CASE("jobs are no heirs of each other while all disks are down") {
   CHECK_FALSE(all.leave(second));
 }
 
+TEST_CASE("a restarted member counts the disks that have left, although their last frames still reach it") {
+  with_jobs all(3);
+  std::vector<hearsay::bytes> late;
+  all.on_frame = [&](std::size_t, std::size_t to, const hearsay::bytes& frame) {
+    if (to == 0) late.push_back(frame);
+  };
+  all.terminate(2);
+  all.terminate(1);
+  all.on_frame = nullptr;
+  all.restart_with_data(0, all.options);
+  for (const hearsay::bytes& each : late) all[0].receive(each, all.now());
+  CHECK(all.voters(0) == 3);
+}
+
 TEST_CASE("a job that meets only an earlier job is no majority") {
   with_jobs all(2);
   const std::size_t early = all.add_job();

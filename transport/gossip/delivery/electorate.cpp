@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/delivery/electorate.hpp"
 
+#include <algorithm>
+#include <chrono>
+
 #include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
 
-void electorate::heard(const membership::members& list, replica_id who) {
+void electorate::heard(const membership::members& list, replica_id who, instant now) {
+  // The last frames of a member that has ended before the restart may still arrive.
+  first_heard_ = std::min(first_heard_, now);
+  if (now - first_heard_ < std::chrono::seconds(1)) return;
   if (heard_.insert(who).second && heard_.size() > 2 * list.all().size())
     std::erase_if(heard_, [&](replica_id each) { return list.find(each) == nullptr; });
 }

@@ -29,7 +29,7 @@ class electorate {
   /// was running, whatever their clocks say.
   void on_restart(timestamp started) { restarted_ = started; }
   /// Notes that a member has been running beside this process.
-  void heard(const membership::members& list, replica_id who);
+  void heard(const membership::members& list, replica_id who, instant now);
   /// Notes that the horizon has passed a live member, because the node that raised it did not know this
   /// member. It counts until this time, by which it has announced itself again.
   void on_vanished(const std::string& name, instant until) { vanished_.insert_or_assign(name, until); }
@@ -40,6 +40,7 @@ class electorate {
 
  private:
   timestamp restarted_;
+  instant first_heard_ = instant::max();
   std::set<replica_id> heard_;  // at most twice as many as there are members
   std::map<std::string, instant> vanished_;
 };

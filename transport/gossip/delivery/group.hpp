@@ -107,7 +107,7 @@ class group {
   /// Reports any frame of a peer but a hello.
   void heard(replica_id peer, instant now) {
     detector_.heard(peer, now);
-    electorate_.heard(known(), peer);
+    electorate_.heard(known(), peer, now);
   }
   /// See `membership::detector::arrived`.
   void arrived(replica_id peer, bool dialled, bool through_nat, instant now) {
