@@ -3,6 +3,7 @@
 // With which peers a node catches up.
 #include "tests/confirmations/members.hpp"
 #include "transport/gossip/peers/seed_names.hpp"
+#include "transport/gossip/peers/standing.hpp"
 
 namespace confirmation_scenes::sources {
 
@@ -58,6 +59,32 @@ TEST_CASE("an empty node that misses most seeds gets ready, but nobody catches u
   all.restart_with_data(0, all.options);  // the other one stays away
   REQUIRE(all.catches_up(seeded::job, 1min));
   CHECK(all.read(seeded::job, set) == token_set{0});
+}
+
+TEST_CASE("a late vector from before a seed has caught up does not replace the goal of another seed") {
+  namespace wire = hearsay::wire;
+  seeded all;
+  all.start_job({seeded::name(0), seeded::name(1)});
+  const auto send = [&](std::uint64_t seed, const auto& body) {
+    all[seeded::job].receive(wire::seal(static_cast<std::uint8_t>(body.id), wire::cluster_tag("hearsay"),
+                                        hearsay::replica_id{100 + seed}, wire::encode(body)),
+                             all.now());
+    all.run_for(10ms);
+  };
+  const auto tell = [&](std::size_t seed, bool caught_up) {
+    gossip::hello body{seeded::name(seed), true};
+    body.abilities |= gossip::standing{.told = true, .caught_up = caught_up}.bits();
+    send(seed, body);
+  };
+  tell(0, true);
+  tell(1, false);
+  constexpr auto wishes = static_cast<std::uint8_t>(gossip::wish::request);
+  const bool has_goal = GENERATE(true, false);
+  if (has_goal) send(0, gossip::full_vector{.wishes = wishes, .entries = {{hearsay::replica_id{100}, 5}}});
+  tell(1, true);
+  all.run_for(2s);
+  send(1, gossip::full_vector{.wishes = wishes, .entries = {}});
+  CHECK(all.catches_up(seeded::job, 500ms) != has_goal);
 }
 
 TEST_CASE("a job waits while its only seed copies the data") {

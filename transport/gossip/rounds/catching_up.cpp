@@ -35,7 +35,13 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_vector(from, theirs);
   with_.joining.on_vector(from, theirs);
   const auto found = sources_.find(from.id);
-  if (found == sources_.end() || from.last_heard < with_.standings.overtaken_until(from.id)) return;
+  const instant overtaken = with_.standings.overtaken_until(from.id);
+  if (found == sources_.end() || from.last_heard < overtaken) return;
+  // A frame can be much later than usual. So while another source has set a goal, this one gets more time.
+  const auto is_other_goal = [&](const auto& each) { return each.first != from.id && each.second.wanted; };
+  if (!verdict_.founds && overtaken != instant{0} && from.last_heard < overtaken + standings::patience &&
+      std::ranges::any_of(sources_, is_other_goal))
+    return;
   std::optional<goal>& wanted = found->second.wanted;
   if (!wanted || wanted->is_outdated_by(theirs)) wanted.emplace(theirs);
 }
