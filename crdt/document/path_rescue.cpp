@@ -138,7 +138,7 @@ class rescuer {
       if (footing_of(state_, x) != footing::remnant || has_note(state_, x, note::exempt) ||
           is_erased_with_element(x))
         return;
-      if (delta_.find(state_, x) == no_slot && may_be_stored_remnant(state_, x) &&
+      if (delta_.find(state_, x) == no_slot && may_be_stored_remnant(state_, seen_, x) &&
           has_own_writer(state_.dots_of(x, {})))
         add_note(state_, seen_, x, note::exempt, answer_to(strict, state_.hash_of(x)), made_);
     });

@@ -81,14 +81,18 @@ void for_each_remnant(const path_store& store, slot_number x, function_ref<void(
   for (auto each = store[x].first; each != no_slot; each = store[each].next) for_each_remnant(store, each, f);
 }
 
-bool may_be_stored_remnant(const path_store& store, slot_number x) {
+bool may_be_stored_remnant(const path_store& store, const causal_context& seen, slot_number x) {
   bool older = false, newer = false;
   for (std::vector<slot_number> left{x}; !left.empty();) {
     const slot_number at = left.back();
     left.pop_back();
     if (const json_item* const own = store.scalar(at); own != nullptr && own->written() != timestamp())
       (has_older_scalar(store, at) ? older : newer) = true;
-    store[at].items.for_each([&](dot which, const json_item&) { newer |= is_seal(which); });
+    store[at].items.for_each([&](dot which, const json_item&) {
+      causal_context earlier;
+      if (derivation_of(which.by) == derivation::none) earlier.insert(which.by, {1, which.counter});
+      newer |= !seen.covers(earlier) || (is_seal(which) && store[at].items.size() == 1);
+    });
     for (auto each = store[at].first; each != no_slot; each = store[each].next) left.push_back(each);
   }
   return older || !newer;

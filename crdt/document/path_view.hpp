@@ -37,8 +37,9 @@ footing footing_of(const path_store& store, slot_number x) noexcept;
 
 /// Calls `f(node)` for each node below `x` that has keys, but is at most a remnant. Parents come first.
 void for_each_remnant(const path_store& store, slot_number x, function_ref<void(slot_number)> f);
-/// False if a map has newer scalars or a copy, and no older scalar. Its marker is then on its way, or erased.
-bool may_be_stored_remnant(const path_store& store, slot_number x);
+/// False if a map has no older scalar, and is a piece of a record: it has newer scalars, a copy without its
+/// claim, or a claim that a repair has brought ahead of the other writes of its replica.
+bool may_be_stored_remnant(const path_store& store, const causal_context& seen, slot_number x);
 /// Whether there is a remnant at or below a node, or the change of an element whose birth was never `seen`.
 bool is_partial(const path_store& store, const causal_context& seen, slot_number x);
 

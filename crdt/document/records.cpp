@@ -75,7 +75,9 @@ void make_strict(draft& change) {
   for_each_remnant(store, 0, [&](slot_number x) {
     if (footing_of(store, x) == footing::remnant && !change.erases(x)) shown.push_back(x);
   });
-  if (!std::ranges::all_of(shown, [&](slot_number x) { return may_be_stored_remnant(store, x); })) return;
+  if (!std::ranges::all_of(
+          shown, [&](slot_number x) { return may_be_stored_remnant(store, change.state_context(), x); }))
+    return;
   for (const slot_number x : shown) change.write_note(change.at(x), note::exempt);
   change.write_note(change.at(0), note::strict);
 }

@@ -98,9 +98,11 @@ TEST_CASE("document: a second erase that overtakes the first leaves no record wi
 TEST_CASE("document: a stored remnant stays, whoever makes the document strict") {
   two both({{"t", trip()}});
   const document erase = document(both.a).erase(both.bob, "/t");
-  GENERATE(true, false) ? both.a.set(both.alice, "/t/done", true)
-                        : both.a.splice(both.alice, "/t/note", 0, 0, "!");
-  both.a.merge(erase), both.a = as_older(both.a);
+  const std::string by = GENERATE("tick", "key", "set");
+  if (by == "tick") both.a.set(both.alice, "/t/done", true);
+  if (by == "key") both.a.splice(both.alice, "/t/note", 0, 0, "!");
+  if (by == "set") both.a.set(both.alice, "/t/note", as_text("Book it"));
+  merge_and_repair(both.a, erase), both.a = as_older(both.a);
   const json shown = both.a.get();
   both.b = GENERATE(true, false) ? both.a : document();
   replica carol;
@@ -143,7 +145,11 @@ TEST_CASE("document: a repair that overtakes its record is no stored remnant") {
   two both({{"t", trip()}});
   both.b.set(both.bob, "/t", trip());
   const document erase = both.a.erase(both.alice, "/t");
-  document fresh = merge_and_repair(both.b, erase);
+  document fresh = merge_and_repair(both.b, erase), without_copies;
+  fresh.context().for_each_interval([&](replica_id by, interval run) {
+    if (by != both.bob.id()) detail::causal_access::context(without_copies).insert(by, run);
+  });
+  if (GENERATE(true, false)) fresh.merge(without_copies);
   replica carol;
   merge_and_repair(fresh, both.a.set(carol, "/other/key", 1));
   merge_and_repair(fresh, both.a.erase(carol, "/other"));
