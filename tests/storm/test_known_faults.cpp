@@ -239,6 +239,24 @@ void write_after_unsaved_restore(bool trigger) {
   all.settle();
 }
 
+// A node gets a restore by a comparison, writes, and crashes before its next checkpoint.
+void write_after_copied_restore(bool trigger) {
+  three all;
+  const backup file = all.export_from(all.a).value();
+  all.turn_logs_off();
+  all.settle();
+  all.isolate(all.b);
+  all.import(all.a, all.object, file, true);
+  REQUIRE(all.run(10s, [&] { return all.c.node->objects().era(all.object.name) != 0; }));
+  all.isolate(all.c);
+  if (!trigger) all.run(1s);
+  all.write(all.c, all.object);
+  REQUIRE(all.sync(all.c, 1));
+  all.start(all.c);
+  require(all.read(all.c, all.object).contains(1001), "the content is gone");
+  all.settle();
+}
+
 void old_machine_after_erasure(bool trigger) {
   three all;
   if (trigger) all.drop(all.a, all.object);
@@ -482,6 +500,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},
     {"write_after_lost_restore", write_after_lost_restore, "the content is gone"},
     {"write_after_unsaved_restore", write_after_unsaved_restore, "<1001> of 'set' is lost"},
+    {"write_after_copied_restore", write_after_copied_restore, "the content is gone"},
     {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
     {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
     {"second_move", second_move, "was deleted"},

@@ -45,7 +45,7 @@ void copies::enter_era(const object_key& key, instant now) {
     }
     const auto held = copies_.find(each);
     if (held == copies_.end()) continue;
-    content.push_back({each, {}, {{}, held->second.parts.decoded}});
+    content.push_back({each, {}, held->second.parts});
     std::ranges::copy(held->second.removals, std::back_inserter(content.back().parts.decoded));
   }
   const restore& found = restores_.at({key.name, 0, key.era});

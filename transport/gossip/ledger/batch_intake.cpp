@@ -10,6 +10,26 @@
 #include <vector>
 
 namespace hearsay::gossip {
+namespace {
+
+bool begins_restore(const whole_delta& first, const object_table& objects) {
+  const object_key& key = first.object;
+  return key.type == 0 && key.era > objects.era(key.name) && valid_era(key.name, key.era) &&
+         erasure::decode(first.parts.encoded.front(), key.era).restores;
+}
+
+// A merge takes the deltas out of a train.
+std::vector<whole_delta> decode_again(const train& merged) {
+  std::vector<whole_delta> all;
+  for (dot name = merged.first; const bytes& body : merged.batches) {
+    for (object_delta& each : decode_batch(body, name, wire::limits::none()).deltas)
+      add_part(all, std::move(each));
+    ++name.counter;
+  }
+  return all;
+}
+
+}  // namespace
 
 namespace {
 
@@ -102,12 +122,19 @@ void batch_intake::commit(train whole, instant now) {
   const bool erases =
       std::ranges::any_of(whole.deltas, [](const auto& each) { return each.object.type == 0; });
   const std::uint64_t touches = with_.flushes.touches();
+  const bool restores = erases && begins_restore(whole.deltas.front(), with_.objects);
   for (std::span left(whole.deltas); !left.empty(); left = left.subspan(1)) {
     object_key key = left.front().object;
     if (with_.deltas
             .apply(std::move(left.front()), whole.first, delta_intake::source::peer, now, left.subspan(1))
             .refused)
       refused.push_back(std::move(key));
+  }
+  // Otherwise a crash could leave a write in the new era on the disk, without the restore.
+  if (restores && with_.recorder && origin != with_.identity.id() &&
+      (!next || with_.direct.has_repeats() || with_.flushes.touches() != touches)) {
+    const std::vector<whole_delta> again = decode_again(whole);
+    with_.direct.save_restore(again.front().object.name, std::span(again).subspan(1), now);
   }
   with_.direct.repeat_writes(now);  // before the disk gets the erasure
   // The same holds for a repair, which no later process would make. A batch of the own origin has to take its

@@ -87,6 +87,16 @@ void delta_intake::keep_early(whole_delta delta, dot batch, instant now) {
   early_bytes_ += size;
 }
 
+std::vector<const whole_delta*> delta_intake::waiting_for(const object_key& erased) const {
+  std::vector<const whole_delta*> found;
+  for (const object_key& key : keys_named(early_, erased.name)) {
+    for (const auto& [delta, batch] : early_.at(key).all) {
+      if (delta.object.era == erased.era) found.push_back(&delta);
+    }
+  }
+  return found;
+}
+
 void delta_intake::take_early(instant now) {
   const auto is_over = [this](const auto& each) { return with_.gaps.of(each.first).awaited_era() == 0; };
   for (auto next = early_.begin(); (next = std::ranges::find_if(early_, is_over)) != early_.end();) {

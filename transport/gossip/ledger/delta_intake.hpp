@@ -64,6 +64,8 @@ class delta_intake {
   /// The same after following the era and the name of the type in a batch. `rest` are the later deltas of
   /// that batch or train.
   taken apply(whole_delta delta, dot batch, source from, instant now, std::span<whole_delta> rest = {});
+  /// The deltas that wait for this erasure. They are valid until the next call of another function.
+  std::vector<const whole_delta*> waiting_for(const object_key& erased) const;
   /// Merges the deltas whose erasure has arrived.
   void take_early(instant now);
 

@@ -92,8 +92,29 @@ bool direct_writes::enter_era(const object_key& key, replica_id by, instant now,
     if (with_.recorder) with_.recorder->copied();
   }
   const bool current = with_.erased.enter_era(key, by, now, told, content);
-  repeat_writes(now);
+  if (current && with_.recorder && !content.empty()) {
+    save_restore(key.name, content, now);
+  } else {
+    repeat_writes(now);
+  }
   return current;
+}
+
+void direct_writes::save_restore(const std::string& name, std::span<const whole_delta> content, instant now) {
+  const object_key erased{name, 0, with_.objects.era(name)};
+  std::vector<object_delta> parts{{erased, {}, erasure_of(with_.objects, name)}};
+  const auto add = [&](const whole_delta& delta) {
+    if (delta.object != object_key{name, delta.object.type, erased.era}) return;
+    for (const bytes& each : delta.parts.encoded)
+      parts.push_back({delta.object, with_.objects.type_name(delta.object.type), each});
+  };
+  std::ranges::for_each(content, add);
+  // A copy can have half of each of these updates.
+  for (const whole_delta* const each : with_.deltas.waiting_for(erased)) add(*each);
+  with_.recorder->note_restore(std::move(parts));
+  repeat_writes(now);
+  with_.own.flush(now);
+  with_.recorder->write_notes();
 }
 
 void direct_writes::repeat_writes(instant now) {

@@ -24,6 +24,7 @@ namespace hearsay::gossip {
 /// of `surviving_writes`. It keeps no state.
 ///
 /// > Writes that outlive an erasure are sent again before the storage gets the erasure.
+/// > The storage gets the content of a restore no later than a write in its era.
 class direct_writes {
  public:
   struct needs {
@@ -61,6 +62,9 @@ class direct_writes {
   /// Sends the writes again that have outlived the erasures since the last call, and merges the deltas that
   /// have waited for these.
   void repeat_writes(instant now);
+  bool has_repeats() const { return with_.survivors.has_repeats(); }
+  /// The same after a restore of another node, which the storage gets together with the first such write.
+  void save_restore(const std::string& name, std::span<const whole_delta> content, instant now);
 
  private:
   void check_restore(whole_delta& content, instant now);

@@ -112,6 +112,12 @@ std::vector<object_delta> restore_train(ledger& into, train saved, const records
   // Damage has torn this train, and a half could remove old values without their replacements. Otherwise, a
   // half is what a node of version 0.2 has merged.
   const bool torn = found.damaged != 0 && (saved.headless || !saved.finished);
+  if (origin == records::copied_restores) {
+    if (torn) return {};
+    for (whole_delta& each : saved.deltas)
+      into.deltas.apply(std::move(each), {}, delta_intake::source::storage, now);
+    return {};
+  }
   const bool orphan = torn || first > into.origins.reached(origin) + 1;
   std::vector<object_delta> again;
   for (whole_delta& each : saved.deltas) {

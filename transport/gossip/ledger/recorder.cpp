@@ -13,6 +13,7 @@
 #include <hearsay/wire/codec.hpp>
 
 #include "transport/gossip/ledger/erased_copy.hpp"
+#include "transport/gossip/ledger/trains.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -37,8 +38,11 @@ records::content recorder::load() {
   offline_ = found.offline;
   for (const auto& [batch, objects] : found.refused) annotated_.insert(batch.by);
   for (const auto& [batch, key] : found.tidyings) annotated_.insert(batch.by);
-  for (const auto& [name, body] : found.batches)
+  for (const auto& [name, body] : found.batches) {
     offline_bytes_ += offline_.contains(name.by) ? body.size() : 0;
+    if (name.by == records::copied_restores) last_restore_ = name.counter;
+  }
+  if (last_restore_ != 0) copied();
   if (found.damaged != 0) {
     ++copies_;  // a checkpoint soon writes what is left
     for (const auto& [object, parts] : found.objects) objects_.changed(object.key);
@@ -123,6 +127,16 @@ void recorder::note_tidying(dot batch, const object_key& key) {
   noted_.records.push_back(
       {records::key(records::kind::tidying, batch.by.value, batch.counter) + key.name, wire::encode(key)});
   annotated_.insert(batch.by);
+}
+
+void recorder::note_restore(std::vector<object_delta> parts) {
+  ++last_restore_;  // after a gap, an earlier version also keeps these batches out of its version vector
+  for (const batch& each : make_batches(std::move(parts), limits_)) {
+    const dot name{records::copied_restores, ++last_restore_};
+    noted_.records.push_back({records::key(records::kind::batch, name.by.value, name.counter),
+                              wire::encode(records::logged_batch{encode_batch(each, name), {}})});
+  }
+  copied();
 }
 
 void recorder::note(records::kind which, bytes value) {
@@ -231,6 +245,7 @@ void recorder::finish(timestamp last, timestamp accepted, bool expects_peers, co
   if (run.folds != 0)
     changes.erased.push_back(
         {records::key(records::kind::fold), records::key(records::kind::fold, run.folds)});
+  if (last_restore_ != 0) run.replaced.push_back({records::copied_restores, std::exchange(last_restore_, 0)});
   for (const records::saved_version& each : run.replaced) {
     if (offline_.contains(each.origin)) continue;
     for (const records::kind notes : {records::kind::refused, records::kind::tidying}) {

@@ -63,6 +63,8 @@ class recorder {
   void note_refused(dot batch, const std::vector<object_key>& objects);
   /// The delta of an object in an own batch is no update of the program, but a sweep, a repair or a receipt.
   void note_tidying(dot batch, const object_key& key);
+  /// An erasure with its content; see `records::copied_restores`. The next checkpoint replaces it.
+  void note_restore(std::vector<object_delta> parts);
   /// Replaces the only record of a kind.
   void note(records::kind which, bytes value);
   /// The `write_times` of an object have changed, or the object is gone.
@@ -161,6 +163,7 @@ class recorder {
   std::uint64_t copies_ = 0;
   std::uint64_t saved_copies_ = 0;
   std::vector<storage_write::range> orphans_;
+  std::uint64_t last_restore_ = 0;  // the last sequence of `records::copied_restores`
   std::uint64_t writes_;
   std::list<std::pair<dot, std::uint64_t>> unconfirmed_;  // batches, and the writes that contain them
   std::map<replica_id, std::uint64_t> skipped_;

@@ -84,7 +84,8 @@ content read(const std::function<void(const storage::reader&)>& load) {
   const auto drop = [&](std::string_view key) { found.useless.erased.push_back(only(std::string(key))); };
   load([&](std::string_view key, std::optional<std::span<const std::byte>> value) {
     const auto is = [&](kind which) { return key.starts_with(static_cast<char>(which)); };
-    if (is(kind::batch) && key.size() == 1 + 2 * 8) logged.raise({number_in(key, 0)}, number_in(key, 1));
+    if (is(kind::batch) && key.size() == 1 + 2 * 8 && number_in(key, 0) != copied_restores.value)
+      logged.raise({number_in(key, 0)}, number_in(key, 1));
     try {
       if (!value) throw decode_error("damaged");
       const std::uint64_t number = key.size() > 1 ? number_in(key, 0) : 0;

@@ -75,6 +75,9 @@ enum class kind : char {
 /// The parts of a state are numbered from 0. Then come its receipts, and then the deltas that are set aside.
 inline constexpr std::uint64_t after_state = std::uint64_t{1} << 32;
 
+/// The origin under which a storage keeps a restore that is in none of its batches. No replica has this id.
+inline constexpr replica_id copied_restores{};
+
 /// The key of a record.
 template <class... Numbers>
 std::string key(kind which, Numbers... numbers) {

@@ -57,6 +57,7 @@ class surviving_writes {
                         const erasure& cause, bool overruled);
   /// Removes and returns the writes that have to be sent again, object by object.
   std::vector<std::vector<object_delta>> take() { return std::exchange(to_repeat_, {}); }
+  bool has_repeats() const { return !to_repeat_.empty(); }
   /// True if the node has writes whose eras it should learn before it merges a batch. Otherwise, erased
   /// content would mix with them, and could push them out of the log.
   bool needs_eras(instant now);
