@@ -61,30 +61,37 @@ TEST_CASE("an empty node that misses most seeds gets ready, but nobody catches u
   CHECK(all.read(seeded::job, set) == token_set{0});
 }
 
-TEST_CASE("a late vector from before a seed has caught up does not replace the goal of another seed") {
+TEST_CASE("a vector from before a seed has caught up is no goal, however late it arrives") {
   namespace wire = hearsay::wire;
   seeded all;
-  all.start_job({seeded::name(0), seeded::name(1)});
-  const auto send = [&](std::uint64_t seed, const auto& body) {
-    all[seeded::job].receive(wire::seal(static_cast<std::uint8_t>(body.id), wire::cluster_tag("hearsay"),
-                                        hearsay::replica_id{100 + seed}, wire::encode(body)),
-                             all.now());
-    all.run_for(10ms);
+  all.restart(0, all.options);
+  all.cut({0});
+  all.start_job({seeded::name(0)});
+  const auto deliver = [&](std::size_t from, std::size_t to, const auto& body) {
+    all[to].receive(wire::seal(static_cast<std::uint8_t>(body.id), wire::cluster_tag("hearsay"),
+                               all[from].self().id(), wire::encode(body)),
+                    all.now());
   };
-  const auto tell = [&](std::size_t seed, bool caught_up) {
-    gossip::hello body{seeded::name(seed), true};
-    body.abilities |= gossip::standing{.told = true, .caught_up = caught_up}.bits();
-    send(seed, body);
-  };
-  tell(0, true);
-  tell(1, false);
-  constexpr auto wishes = static_cast<std::uint8_t>(gossip::wish::request);
-  const bool has_goal = GENERATE(true, false);
-  if (has_goal) send(0, gossip::full_vector{.wishes = wishes, .entries = {{hearsay::replica_id{100}, 5}}});
-  tell(1, true);
-  all.run_for(2s);
-  send(1, gossip::full_vector{.wishes = wishes, .entries = {}});
-  CHECK(all.catches_up(seeded::job, 500ms) != has_goal);
+  deliver(seeded::job, 0,
+          gossip::hello{seeded::name(seeded::job), true, wire::wire_version,
+                        gossip::standing{.told = true}.bits()});
+  deliver(seeded::job, 0, gossip::digest{.hash = 1, .wishes = 1});
+  std::optional<gossip::full_vector> early;
+  while (const auto sent = all[0].poll()) {
+    const auto [frame, fault] = wire::open(sent->frame, wire::cluster_tag("hearsay"), {});
+    if (frame.kind == static_cast<std::uint8_t>(gossip::kind::vector))
+      early = gossip::read<gossip::full_vector>(frame.body, {});
+  }
+  early.value().entries.clear();
+  for (int seconds = 0; seconds < 10; ++seconds) {
+    deliver(0, seeded::job,
+            gossip::hello{seeded::name(0), true, wire::wire_version,
+                          gossip::standing{.told = true, .caught_up = true}.bits()});
+    deliver(0, seeded::job, *early);
+    REQUIRE_FALSE(all.catches_up(seeded::job, 1s));
+  }
+  deliver(0, seeded::job, gossip::full_vector{.wishes = 2, .entries = {}});
+  CHECK(all.catches_up(seeded::job, 500ms));
 }
 
 TEST_CASE("a job waits while its only seed copies the data") {

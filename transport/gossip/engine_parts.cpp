@@ -50,8 +50,9 @@ bool engine_parts::forgotten(replica_id who) {
   return group && !group->known().find(who) && !peers.find(who);
 }
 
-void engine_parts::on_shown(const peer& by, std::span<const version_vector::entry> entries) {
-  if (by.attached != role::sibling) catching_up.on_vector(by, entries);
+void engine_parts::on_shown(const peer& by, std::span<const version_vector::entry> entries,
+                            std::uint8_t caveats) {
+  if (by.attached != role::sibling) catching_up.on_vector(by, entries, caveats);
   if (by.answers_inquiries == false) ledger.survivors.on_old_peer();
   if (entries.empty() && !by.attached) ledger.copied.announce_leftovers(identity.id(), by.last_heard);
   holders.on_vector(by, entries, joining.done());

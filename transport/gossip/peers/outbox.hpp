@@ -15,6 +15,8 @@
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/gossip/peers/standing.hpp"
+
 namespace hearsay::gossip {
 
 /// The queue of frames that wait for the transport. When it holds `options::outbox_frames` frames, the oldest
@@ -38,9 +40,12 @@ class outbox {
   }
   /// Queues a hello, with the abilities and the standing of this engine.
   void send(const std::string& endpoint, hello body) {
-    body.abilities |= hello::of_engine | standing_;
+    body.abilities |= hello::of_engine | standing_.bits();
     send(endpoint, hello::id, wire::encode(body));
   }
+  /// Queues a digest or a vector, with the `standing::caveats` of this engine.
+  void send(const std::string& endpoint, digest body) { send_with_caveats(endpoint, body); }
+  void send(const std::string& endpoint, full_vector body) { send_with_caveats(endpoint, body); }
   /// Queues the answer to a hello.
   void answer(const std::string& endpoint, const hello& body) {
     send(endpoint, body);
@@ -51,17 +56,22 @@ class outbox {
 
   /// Changes the sender of all later frames.
   void set_sender(replica_id sender) { sender_ = sender; }
-  /// Changes the `standing::bits` in all later hellos.
-  void set_standing(std::uint64_t bits) { standing_ = bits; }
+  /// Changes the standing in all later frames.
+  void set_standing(const standing& own) { standing_ = own; }
 
   /// Removes and returns the oldest frame. Returns nothing if the queue is empty.
   std::optional<outgoing> poll();
 
  private:
+  void send_with_caveats(const std::string& endpoint, auto& body) {
+    if (standing_.told) body.wishes |= standing_.caveats();
+    send(endpoint, body.id, wire::encode(body));
+  }
+
   const options& options_;
   std::uint32_t cluster_;
   replica_id sender_;
-  std::uint64_t standing_ = 0;
+  standing standing_;
   counters& stats_;
   std::deque<outgoing> frames_;
 };

@@ -32,7 +32,11 @@ struct standing {
     return all;
   }
 
-  /// Reads these bits. An older node counts as caught up, as it always has.
+  /// Bits in the wishes of a digest or a vector, which can be older than the latest hello of its sender.
+  static constexpr std::uint8_t not_caught_up = 4, not_settled = 8, all_caveats = not_caught_up | not_settled;
+  std::uint8_t caveats() const { return caught_up ? 0 : settled ? not_caught_up : all_caveats; }
+
+  /// Reads the result of `bits`. An older node counts as caught up, as it always has.
   static standing in(std::uint64_t bits) {
     standing found;
     for (unsigned place = hello::standing_shift; const auto each : fields())

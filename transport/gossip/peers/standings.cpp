@@ -13,21 +13,13 @@ standings::record& standings::record_of(replica_id who) {
   return records_[who];
 }
 
-bool standings::on_hello(const peer& from, const hello& body, instant now) {
+bool standings::on_hello(const peer& from, const hello& body) {
   // The transport makes the greeting of a connection, and knows nothing about the data.
   if ((body.abilities & hello::reads_connection) != 0) return false;
   const std::optional<standing> before = of(from);
   const standing said = standing::in(body.abilities);
-  const bool changed = before && (before->caught_up != said.caught_up || before->settled != said.settled);
-  record& known = record_of(from.id);
-  known = {.said = said,
-           .overtaken_until = changed ? now + with_.peers.wait_for(from) : known.overtaken_until};
-  return !before || changed;
-}
-
-instant standings::overtaken_until(replica_id who) const {
-  const auto found = records_.find(who);
-  return found != records_.end() ? found->second.overtaken_until : instant{0};
+  record_of(from.id) = {.said = said};
+  return !before || before->caveats() != said.caveats();
 }
 
 std::optional<standing> standings::of(const peer& remote) const {
@@ -51,7 +43,7 @@ bool standings::is_silent(const peer& remote, instant now) const {
 
 void standings::announce(const standing& own) {
   if (std::exchange(own_, own) == own) return;
-  with_.out.set_standing(own.bits());
+  with_.out.set_standing(own);
   // The others learn of it when they ask again.
   std::size_t room = with_.options.outbox_frames / 4;
   for (const auto& [endpoint, each] : with_.peers.all()) {

@@ -27,9 +27,7 @@ class standings {
   explicit standings(const needs& with) : with_(with) {}
 
   /// Takes a hello. Returns true if it has changed whether the peer has caught up, or is settled.
-  bool on_hello(const peer& from, const hello& body, instant now);
-  /// Until this time, a frame of the peer may be older than the hello with its last such change.
-  instant overtaken_until(replica_id who) const;
+  bool on_hello(const peer& from, const hello& body);
   /// Nothing if the peer has not told it yet.
   std::optional<standing> of(const peer& remote) const;
   /// Sends a hello, whose answer has the standing of the peer.
@@ -44,7 +42,6 @@ class standings {
   struct record {
     std::optional<standing> said{};
     instant asked = instant::min();  // for the first time since its last frame
-    instant overtaken_until{0};
   };
 
   record& record_of(replica_id who);

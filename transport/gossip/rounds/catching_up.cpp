@@ -21,7 +21,7 @@ void catching_up::on_attached(const peer& remote, instant now) {
 }
 
 void catching_up::on_hello(const peer& from, const hello& body, instant now) {
-  const bool changed = with_.standings.on_hello(from, body, now);
+  const bool changed = with_.standings.on_hello(from, body);
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_hello(from, changed, now);
   if (const auto said = with_.standings.of(from)) met_abstainer_ |= said->abstains && !is_child(from, *said);
   if (!changed || vouches_) return;
@@ -31,17 +31,14 @@ void catching_up::on_hello(const peer& from, const hello& body, instant now) {
   next_ = std::min(next_, now + pause_);
 }
 
-void catching_up::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
+void catching_up::on_vector(const peer& from, std::span<const version_vector::entry> theirs,
+                            std::uint8_t caveats) {
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_vector(from, theirs);
   with_.joining.on_vector(from, theirs);
   const auto found = sources_.find(from.id);
-  const instant overtaken = with_.standings.overtaken_until(from.id);
-  if (found == sources_.end() || from.last_heard < overtaken) return;
-  // A frame can be much later than usual. So while another source has set a goal, this one gets more time.
-  const auto is_other_goal = [&](const auto& each) { return each.first != from.id && each.second.wanted; };
-  if (!verdict_.founds && overtaken != instant{0} && from.last_heard < overtaken + standings::patience &&
-      std::ranges::any_of(sources_, is_other_goal))
-    return;
+  const std::optional<standing> said = with_.standings.of(from);
+  // The hello may have overtaken a vector from the time when the peer was empty.
+  if (found == sources_.end() || !said || (caveats & ~said->caveats()) != 0) return;
   std::optional<goal>& wanted = found->second.wanted;
   if (!wanted || wanted->is_outdated_by(theirs)) wanted.emplace(theirs);
 }
@@ -96,22 +93,18 @@ void catching_up::choose(const source_facts& is) {
   vouches_ = verdict_.vouches;
   if (!vouches_) return;
   sources_.clear();
-  next_ = next_vector_ = instant::max();
+  next_ = instant::max();
   with_.durability.note_caught_up();
 }
 
 // Peers announce each change of their standing, so these questions only make up for lost frames.
 void catching_up::ask(const source_facts& is, instant now) {
   const bool due = next_ <= now;
-  next_vector_ = instant::max();
   for (auto& [who, each] : sources_) {
     // Until the node has joined, its rounds bring the vector of some peer anyway.
     if (!with_.joining.done() && !verdict_.founds) break;
     const std::optional<goal>& wanted = each.wanted;
-    if (const instant later = with_.standings.overtaken_until(who); now < later) {
-      next_vector_ = std::min(next_vector_, later);
-    } else if (wanted ? due && !wanted->lacking.empty() && with_.goals.is_outdated(*wanted)
-                      : due || !each.asked) {
+    if (wanted ? due && !wanted->lacking.empty() && with_.goals.is_outdated(*wanted) : due || !each.asked) {
       each.asked = true;
       with_.rounds.ask_vector(*with_.peers.find(who), now);
     }

@@ -17,7 +17,7 @@ namespace hearsay::gossip {
 /// Knows whether this node has the data of its cluster, in every role, and tells its peers. `judge_sources`
 /// chooses the peers whose data it needs, and for a server, `partner_copies` does.
 ///
-/// > A vector is a goal only if its peer has shown it after the hello that has made this peer a source.
+/// > A vector is a goal only if its peer has made it with the standing for which this peer is a source.
 class catching_up {
  public:
   struct needs {
@@ -46,10 +46,10 @@ class catching_up {
   void on_attached(const peer& remote, instant now);
   void on_hello(const peer& from, const hello& body, instant now);
   /// Notes the entries in which the version vector of a peer may differ from this node's.
-  void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
+  void on_vector(const peer& from, std::span<const version_vector::entry> theirs, std::uint8_t caveats);
   /// Looks whether the node has caught up, and asks its peers if that is due. Call it after each frame, too.
   void tick(instant now);
-  instant next() const { return outdated_ ? next_look_ : std::min(next_, next_vector_); }
+  instant next() const { return outdated_ ? next_look_ : next_; }
   /// Makes a `tick` due, because the transport has learned something about a seed.
   void reconsider() { outdated_ = !vouches_; }
 
@@ -85,7 +85,7 @@ class catching_up {
   bool waits_for_time_ = false;  // it has the data of a source, but does not show all of it
   bool outdated_ = false;        // see `reconsider`
   duration pause_;               // between two questions
-  instant next_ = instant::max(), next_vector_ = instant::max();
+  instant next_ = instant::max();
   instant next_look_{0};
 };
 

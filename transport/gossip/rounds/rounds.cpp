@@ -231,7 +231,7 @@ void rounds::compare(replica_id with, std::uint32_t hash, instant now) {
   if (hash == short_hash()) {
     remote->agreed = acked_hash_ = with_.versions.hash();
     acked_at_ = now;
-    shown_(*remote, {});
+    shown_(*remote, {}, standing::all_caveats);  // an ack has no room for them
   } else {
     remote->agreed = 0;
     with_.peers.prefer(with);
@@ -272,7 +272,7 @@ void rounds::serve(peer& to, full_vector body, instant now) {
 
 void rounds::on_digest(peer& from, const digest& body, instant now) {
   if (body.hash == with_.versions.hash()) {
-    shown_(from, {});
+    shown_(from, {}, body.wishes & standing::all_caveats);
     return on_equal_digest(from, body, now);
   }
   if (const auto theirs = with_.digests.understand(body, now)) {
@@ -380,7 +380,8 @@ exchange rounds::batches_for(peer& to, const std::vector<version_vector::entry>&
 // differ only in origins that an older member has dropped.
 bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                      const demand& demand, bool ranked, instant now) {
-  if (ranked || has(wishes, wish::request)) shown_(to, theirs);  // else see `send_vector`
+  if (ranked || has(wishes, wish::request))
+    shown_(to, theirs, wishes & standing::all_caveats);  // else see `send_vector`
   std::vector<version_vector::entry> lacking;
   bool equal = to.handles_churn == false;
   for (const auto& [origin, known] : theirs) {

@@ -66,8 +66,10 @@ class rounds {
     const gossip::newcomers& newcomers;
   };
 
-  /// Receives the entries in which the version vector of a peer may differ from this node's.
-  using vector_observer = std::function<void(const peer& of, std::span<const version_vector::entry> entries)>;
+  /// Receives the entries in which the version vector of a peer may differ from this node's, and the
+  /// `standing::caveats` of that vector.
+  using vector_observer = std::function<void(const peer& of, std::span<const version_vector::entry> entries,
+                                             std::uint8_t caveats)>;
 
   /// Begins with a round at the time `now`. `forgotten(origin)` is true if no member remembers that origin.
   rounds(const needs& with, vector_observer shown, writer_test forgotten, instant now);
