@@ -257,6 +257,28 @@ void write_after_copied_restore(bool trigger) {
   all.settle();
 }
 
+// A write overtakes its erasure while a new node copies for more than five seconds.
+void export_during_slow_copy(bool trigger) {
+  three all;
+  const handle large(*all.a.node, kind::map, "large", all.now());
+  for (int key = 0; key < 1000; ++key)
+    large.apply({{"do", "put"}, {"key", std::to_string(key)}, {"value", std::string(1000, 'x')}}, all.now());
+  all.drop(all.a, all.object);
+  all.settle();
+  all.turn_logs_off();
+  all.settle();
+  all.keep_logs();
+  all.write(all.a, all.object);
+  all.settle();
+  all.network.set({.bytes_per_second = 128 * 1024});
+  process& fresh = all.job(0);
+  all.replace(fresh);
+  all.start(fresh);
+  all.run(1s, [&] { return fresh.knows(all.a); });
+  if (trigger) all.hand_batches(all.a, all.a, fresh);
+  require(all.export_from(fresh).has_value(), "the export fails");
+}
+
 void old_machine_after_erasure(bool trigger) {
   three all;
   if (trigger) all.drop(all.a, all.object);
@@ -501,6 +523,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"write_after_lost_restore", write_after_lost_restore, "the content is gone"},
     {"write_after_unsaved_restore", write_after_unsaved_restore, "<1001> of 'set' is lost"},
     {"write_after_copied_restore", write_after_copied_restore, "the content is gone"},
+    {"export_during_slow_copy", export_during_slow_copy, "the export fails"},
     {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
     {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
     {"second_move", second_move, "was deleted"},

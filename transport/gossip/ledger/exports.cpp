@@ -15,10 +15,12 @@ bool export_wait::ready(instant now) {
     const auto& all = with_.gaps.all();
     const auto lacking = std::ranges::find_if(
         all, [](const auto& each) { return !each.first.name.starts_with(reserved_names); });
-    const bool joining = lacking == all.end() && joining_();
+    const bool joining = joining_();
     const bool moves = std::exchange(vector_hash_, with_.versions.hash()) != with_.versions.hash() ||
                        with_.origins.beyond_vector();
-    if (joining && moves) repair_until_ = now + repair_time;
+    // Batches go on arriving at a node whose gap never ends, but a copy can close it.
+    if (joining && (lacking == all.end() ? moves : !with_.origins.ahead().empty()))
+      repair_until_ = now + repair_time;
     if ((joining || lacking != all.end()) && now < repair_until_) return false;
     if (joining) flaw_ = "this node has not got all data of its peers yet. Try again when they answer";
     if (lacking != all.end()) {
