@@ -245,13 +245,17 @@ void write_after_copied_restore(bool trigger) {
   const backup file = all.export_from(all.a).value();
   all.turn_logs_off();
   all.settle();
-  all.isolate(all.b);
+  all.isolate(all.a);
   all.import(all.a, all.object, file, true);
+  all.run(1s);
+  all.write(all.a, all.object);
+  all.run(1s);
+  all.network.disk_of(all.c.number).filled = trigger;  // this delays the checkpoint
+  all.network.heal();
   REQUIRE(all.run(10s, [&] { return all.c.node->objects().era(all.object.name) != 0; }));
   all.isolate(all.c);
-  if (!trigger) all.run(1s);
   all.write(all.c, all.object);
-  REQUIRE(all.sync(all.c, 1));
+  all.run(1s);
   all.start(all.c);
   require(all.read(all.c, all.object).contains(1001), "the content is gone");
   all.settle();
@@ -262,7 +266,7 @@ void export_during_slow_copy(bool trigger) {
   three all;
   const handle large(*all.a.node, kind::map, "large", all.now());
   for (int key = 0; key < 1000; ++key)
-    large.apply({{"do", "put"}, {"key", std::to_string(key)}, {"value", std::string(1000, 'x')}}, all.now());
+    large.apply({{"do", "set"}, {"key", std::to_string(key)}, {"value", std::string(1000, 'x')}}, all.now());
   all.drop(all.a, all.object);
   all.settle();
   all.turn_logs_off();
