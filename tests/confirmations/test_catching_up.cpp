@@ -94,6 +94,41 @@ TEST_CASE("a vector from before a seed has caught up is no goal, however late it
   CHECK(all.catches_up(seeded::job, 500ms));
 }
 
+TEST_CASE("a node catches up after a day although its peer does not look for its erased keys") {
+  namespace wire = hearsay::wire;
+  hearsay::sim::cluster all(1);
+  gossip::options options;
+  options.log_bytes = 0;
+  options.seeds = {all.name(0), all.name(1)};
+  all.add(options);
+  all.use_disks(1ms);
+  all.add(options);
+  tokens::write(all[0], map, 0, all.now());
+  all.run_for(5s);
+  all.crash(1);
+  for (const tokens::token each : {1U, 2U}) tokens::write(all[0], map, each, all.now()), all.run_for(1s);
+  all.sleep_for(30h);
+  all.cut({1});
+  all.restart_with_data(1, options);
+  unsigned requests = 0;
+  for (auto now = all.now(); now < all.now() + 1min && !all[1].caught_up(); now += 10ms) {
+    for (const std::size_t from : {0U, 1U}) {
+      all[from].tick(now);
+      while (const auto sent = all[from].poll()) {
+        const auto [frame, fault] = wire::open(sent->frame, wire::cluster_tag("hearsay"), {});
+        const bool is_offer = frame.kind == static_cast<std::uint8_t>(gossip::kind::offer);
+        if (is_offer && gossip::read<gossip::offer>(frame.body, {}).number != 0) {
+          ++requests;
+        } else {
+          all[1 - from].receive(sent->frame, now);
+        }
+      }
+    }
+  }
+  CHECK(all[1].caught_up());
+  CHECK(requests == 15);
+}
+
 TEST_CASE("a job waits while its only seed copies the data") {
   seeded all;
   all.start_all();

@@ -128,7 +128,7 @@ bool cluster::has_joined(const process& seed) const {
 void cluster::leave(process& at) {
   note(at.name, "leaves");
   const moment call = judge.now();
-  const bool for_good = !at.lasting || (avoids_known_faults && draw.one_in(4));
+  const bool for_good = !at.lasting || (is_storm && draw.one_in(4));
   // No restart brings back the vote of a member that has left for good.
   if (at.lasting)
     departures_[at.number] =

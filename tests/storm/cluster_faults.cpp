@@ -165,7 +165,7 @@ void cluster::export_at_new_node() {
   start(at);
   const std::optional<backup> file = export_from(at);
   require(file.has_value(), "an export fails in a healthy cluster");
-  for (const subject* each : to_check({}))
+  for (const subject* each : subjects_of({}))
     judge.check_caught_up(each->label(), view_in(*file, *each), at.memory, lasting_copies({}));
   replace(at, false);
 }
@@ -236,7 +236,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
       old_disk_.reset();
       recover(*export_);
       meanwhile();
-      if (lasting_ == 1 || to_check({}).size() != subjects.size()) return;
+      if (lasting_ == 1) return;
       note("an old machine", "returns");
       put_back(processes.at(lasting_ - 1), old_machine);
       settle();

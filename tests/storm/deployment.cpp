@@ -7,7 +7,6 @@
 #include <hearsay/sim/disk.hpp>
 #include <hearsay/sim/invariants.hpp>
 
-#include "tests/storm/left_out.hpp"
 #include "transport/gossip/backup_import.hpp"
 
 namespace storm {
@@ -48,10 +47,6 @@ void require(bool holds, const std::string& otherwise) {
   if (!holds) throw hearsay::sim::violation(otherwise);
 }
 
-bool deployment::avoids(std::string_view combination) const {
-  return avoids_known_faults && leaves_out(combination);
-}
-
 void deployment::note(const std::string& who, const std::string& what, const std::string& detail) {
   ++counts[what];
   story.push_back(fmt::format("{} ms: {} {} {}", now() / 1ms, who, what, detail));
@@ -70,13 +65,6 @@ std::vector<subject*> deployment::subjects_of(const std::string& space) {
   for (subject& each : subjects) {
     if (each.space == space) found.push_back(&each);
   }
-  return found;
-}
-
-std::vector<subject*> deployment::to_check(const std::string& space) {
-  std::vector<subject*> found = subjects_of(space);
-  if (now() > 24h && avoids("catch_up_after_a_day"))
-    std::erase_if(found, [](const subject* each) { return each->load->type == kind::map; });
   return found;
 }
 
@@ -207,7 +195,7 @@ void deployment::catch_up(process& at) {
     }
     if (at.space.empty() && std::ranges::find_first_of(others, sources) == others.end())
       sources.merge(others);
-    for (const subject* each : to_check(at.space))
+    for (const subject* each : subjects_of(at.space))
       judge.check_caught_up(each->label(), read(at, *each), at.memory, sources);
     return true;
   });
@@ -228,7 +216,7 @@ std::optional<backup> deployment::export_from(process& at) {
 }
 
 void deployment::check_copy(gossip::engine& node, const std::string& space, copy which) {
-  for (const subject* each : to_check(space))
+  for (const subject* each : subjects_of(space))
     judge.check_copy(each->label(), view_at(node, *each, now()), which);
 }
 

@@ -142,9 +142,9 @@ class deployment {
   storm::judge judge;
   std::deque<subject> subjects;
   std::deque<process> processes;
-  bool avoids_known_faults = false;  ///< true in a storm, false in a scene
-  bool destroys = true;              ///< false if no disk is ever lost, and no object is erased
-  bool fills_disks = false;          ///< true if a disk of a cluster may be full for a while
+  bool is_storm = false;     ///< false in a scene
+  bool destroys = true;      ///< false if no disk is ever lost, and no object is erased
+  bool fills_disks = false;  ///< true if a disk of a cluster may be full for a while
   /// An old copy of a disk has returned since the last `settle`. A node cannot tell it from its own disk, so
   /// others may catch up with it while they miss a seed.
   bool has_old_disk = false;
@@ -156,9 +156,6 @@ class deployment {
 
  protected:
   bool has_discarded(process& at, const gossip::wait_start& since);
-  bool avoids(std::string_view combination) const;
-  /// The objects of which a single node has to show the right content.
-  std::vector<subject*> to_check(const std::string& space);
   /// Call these after the start of a process, and before its end.
   void on_start(process& at, gossip::engine& node);
   void on_end(process& at);

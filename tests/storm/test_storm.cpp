@@ -15,7 +15,7 @@ constexpr std::array deployments{"cluster", "folders", "cluster", "spaces"};
 
 // Any 40 seeds in a row have each workload in each deployment.
 void prepare(deployment& all, std::uint64_t seed, const std::vector<std::string>& spaces) {
-  all.avoids_known_faults = true;
+  all.is_storm = true;
   all.destroys = !all.draw.one_in(3);
   std::set<std::string_view> names{workload_names.at(seed / deployments.size() % workload_names.size())};
   for (std::size_t left = all.draw.below(3); left > 0; --left) names.insert(all.draw.any_of(workload_names));

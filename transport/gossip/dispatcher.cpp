@@ -288,6 +288,7 @@ void dispatcher::on_digest(peer& from, const digest& body, instant now) {
 
 void dispatcher::on_fetch(peer& from, fetch body, instant now) {
   with_.delivery.progressed(now);
+  with_.dead.on_fetch(from, now);
   with_.comparison.on_fetch(from, body, now);
   with_.answers.on_fetch(from, std::move(body), now);
 }
@@ -295,6 +296,7 @@ void dispatcher::on_fetch(peer& from, fetch body, instant now) {
 void dispatcher::on_offer(peer& from, const offer& body, instant now) {
   with_.rounds.answered_by(from);
   with_.comparison.on_offer(from, body, now);
+  with_.dead.on_offer(body);
   with_.folds.on_vector(from, body.vector, now);
 }
 

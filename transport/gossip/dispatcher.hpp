@@ -57,6 +57,7 @@ class dispatcher {
     gossip::comparison& comparison;
     const gossip::joining& joining;
     gossip::catching_up& catching_up;
+    dead_entries& dead;
     fold_gossip& folds;
     gossip::rounds& rounds;
     ticket_exchange& tickets;

@@ -55,10 +55,13 @@ struct engine_parts {
   gossip::questions questions{{options, ledger.objects, ledger.retention, copies}};
   gap_review review{
       {ledger.origins, ledger.objects, ledger.gaps, ledger.opener, ledger.copied, copies, questions}};
-  gossip::comparison comparison{{options, random, stats, identity, ledger.origins, ledger.versions,
-                                 ledger.objects, ledger.gaps, ledger.postponed, ledger.opener, ledger.direct,
-                                 ledger.copied, peers, out, fragments, copies, compaction, questions,
-                                 review}};
+  gossip::comparison comparison{{options,        random,         stats,
+                                 identity,       ledger.origins, ledger.versions,
+                                 ledger.objects, ledger.gaps,    ledger.postponed,
+                                 ledger.opener,  ledger.own,     ledger.direct,
+                                 ledger.copied,  peers,          out,
+                                 fragments,      copies,         compaction,
+                                 questions,      review}};
 
   // rounds/
   gossip::goals goals{{options, ledger.origins, ledger.objects, ledger.postponed}};
@@ -75,6 +78,7 @@ struct engine_parts {
   gossip::rounds rounds;
   gossip::pushes pushes{{options, ledger.versions, peers, rounds, sender}};
   partner_copies partners{{ledger.durability, peers, standings, goals, rounds}};
+  dead_entries dead{{identity, out, comparison, goals}};
   gossip::catching_up catching_up;
 
   // delivery/
@@ -126,10 +130,11 @@ struct engine_parts {
                                      ledger.retention, ledger.durability, peers, seeds, contacts, comparison,
                                      folds, joining, holders, group, delivery, policy},
                                     [this](replica_id who) { return forgotten(who); }};
-  gossip::dispatcher dispatcher{
-      {options,    stats,    events,    identity,   ledger.origins, peers,       out,    fragments, seeds,
-       presences,  contacts, answers,   comparison, joining,        catching_up, folds,  rounds,    tickets,
-       succession, group,    inquiries, delivery,   clocks,         ids,         policy, limits,    survey}};
+  gossip::dispatcher dispatcher{{options,    stats,      events,      identity,  ledger.origins, peers,
+                                 out,        fragments,  seeds,       presences, contacts,       answers,
+                                 comparison, joining,    catching_up, dead,      folds,          rounds,
+                                 tickets,    succession, group,       inquiries, delivery,       clocks,
+                                 ids,        policy,     limits,      survey}};
 
  private:
   loaded load_storage(start how, instant now);

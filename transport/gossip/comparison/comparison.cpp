@@ -25,6 +25,23 @@ constexpr duration hold_time = std::chrono::seconds(10);      // see `hold_back`
 constexpr duration least_hold = std::chrono::seconds(1);
 constexpr duration old_audit_pause = std::chrono::minutes(1);
 
+// The receipts of a peer that an object with content lacks, or may lack.
+causal_context missed_receipts(const object_table::entry& mine, const causal_context& theirs) {
+  if (!mine.state)
+    return mine.waiting.all().empty() ? causal_context() : theirs.minus(mine.waiting.receipts());
+  const object::turn state = mine.state->try_turn();
+  if (!state) return theirs;
+  return state->empty() ? causal_context() : theirs.minus(state->all_receipts());
+}
+
+bool has_stamp_before(const causal_context& receipts, timestamp time) {
+  constexpr std::uint64_t least_stamp = std::uint64_t{1} << 40;  // lower numbers count the deltas with sums
+  bool found = false;
+  receipts.for_each_interval(
+      [&](replica_id, interval each) { found |= each.lo >= least_stamp && each.lo < time.value; });
+  return found;
+}
+
 }  // namespace
 
 void comparison::offer_to(peer& to, instant now) {
@@ -56,14 +73,17 @@ void comparison::hold_back(instant now) {
 void comparison::on_offer(const peer& from, const offer& body, instant now) {
   version_vector::check(body.vector);
   if (body.answer) return with_.compaction.on_merged(from, body, now);
+  if (body.turn) {
+    std::erase_if(reverse_checks_,
+                  [this](const auto& each) { return with_.peers.find(each.first) == nullptr; });
+    const bool has_begun = body.number != 0 && partner() == from.id && run_->kind == scope::reverse;
+    std::uint32_t& request = has_begun ? run_->request : reverse_checks_[from.id];
+    if (body.number != 0) request = body.number;
+    return;
+  }
   if (body.number != 0) {
     std::erase_if(merges_, [this](const auto& each) { return with_.peers.find(each.first) == nullptr; });
     if (!run_ || run_->request != body.number) merges_.insert_or_assign(from.id, body);
-    return;
-  }
-  if (body.turn) {
-    std::erase_if(reverse_checks_, [this](replica_id who) { return with_.peers.find(who) == nullptr; });
-    reverse_checks_.insert(from.id);
     return;
   }
   const auto ahead = [&](const auto& each) { return each.sequence > with_.origins.reached(each.origin); };
@@ -113,10 +133,10 @@ bool comparison::follows_audit(const peer& of, instant now) {
 void comparison::begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects) {
   // It may have been a writer when it gave the reason for this.
   if (with_.peers.is_reader(peer)) return;
-  if (run_ && run_->kind == scope::reverse) reverse_checks_.insert(run_->peer);  // it has to wait
-  if (kind == scope::reverse) reverse_checks_.erase(peer);
+  if (run_ && run_->kind == scope::reverse) reverse_checks_[run_->peer] = run_->request;  // it has to wait
+  const std::uint32_t request = kind == scope::reverse ? reverse_checks_.extract(peer).mapped() : 0;
   stop();
-  run_ = run{.peer = peer, .kind = kind, .objects = std::move(objects)};
+  run_ = run{.peer = peer, .kind = kind, .request = request, .objects = std::move(objects)};
   pass(now);
 }
 
@@ -421,9 +441,11 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
   if (!asked.receipts || !found.receipts) return false;
   const auto& [receipts, next] = *found.receipts;
   with_.copies.add(found.object, receipts);
-  if (const object_table::entry* const mine = with_.objects.find(found.object); mine && mine->state) {
-    const object::turn state = mine->state->try_turn();
-    run_->missed |= !state || (!state->empty() && !state->all_receipts().covers(receipts));
+  if (const object_table::entry* const mine = with_.objects.find(found.object)) {
+    const causal_context missed = missed_receipts(*mine, receipts);
+    run_->missed |= mine->state && !missed.empty();
+    has_missed_tombstones_ |=
+        has_stamp_before(missed, tombstones_before(with_.identity.wall(), with_.options.keep_removals));
   }
   const bool more = next.counter != 0 && asked.receipts->from < next && !with_.copies.refused(found.object);
   with_.questions.notes_on(found.object).has_receipts = !more;
@@ -456,6 +478,7 @@ void comparison::finish(instant now) {
     return with_.out.send(
         with->endpoint, offer{.vector = {}, .number = done.request, .objects = done.objects, .answer = true});
   with->strays = done.first->strays;
+  if (done.request != 0) answer_turn(*with, done.request, now);
   if (now < held_until_ && done.kind == scope::all && compared_with_ == replica_id{}) {
     // The peer's comparison takes about as long as this one. Then the other peers get their offers.
     const duration took = now - (held_until_ - hold_time);
@@ -466,6 +489,17 @@ void comparison::finish(instant now) {
   // This node may hold an entry whose tombstone is gone everywhere. Only a peer that sees the entry can tell.
   if (done.kind == scope::check || (done.kind == scope::all && done.missed))
     with_.out.send(with->endpoint, offer{.vector = {}, .turn = true});
+}
+
+// Names the batches with the tombstones that this node has made for the peer; see `dead_entries`.
+void comparison::answer_turn(const peer& to, std::uint32_t request, instant now) {
+  if (with_.postponed.is_merging()) return;  // the peer asks again
+  with_.own.flush(now);
+  version_vector all = with_.versions;
+  if (!with_.own.is_folded() && !with_.own.is_stalled()) all.raise(with_.identity.id(), with_.own.needed());
+  with_.out.send(
+      to.endpoint,
+      offer{.vector = {all.entries().begin(), all.entries().end()}, .number = request, .answer = true});
 }
 
 void comparison::on_batches(instant now) {
@@ -527,7 +561,7 @@ void comparison::tick(instant now) {
   if (auto job = run_ ? std::nullopt : with_.compaction.take_job(now))
     begin(job->peer, scope::compact, now, std::move(job->objects));
   if (!run_ && !reverse_checks_.empty() && held_until_ <= now)
-    begin(*reverse_checks_.begin(), scope::reverse, now);
+    begin(reverse_checks_.begin()->first, scope::reverse, now);
 }
 
 instant comparison::next() const {

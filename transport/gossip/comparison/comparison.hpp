@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <vector>
 
@@ -54,6 +53,7 @@ class comparison {
     gossip::gaps& gaps;
     const postponed_deltas& postponed;
     gossip::opener& opener;
+    own_batches& own;
     direct_writes& direct;
     copy_intake& copied;
     peer_table& peers;
@@ -72,6 +72,9 @@ class comparison {
   bool active() const { return run_.has_value(); }
   /// The peer of that comparison, or 0.
   replica_id partner() const { return run_ ? run_->peer : replica_id{}; }
+  /// True if this process has copied writes so old that their tombstones may be gone, into a map with
+  /// content.
+  bool has_missed_tombstones() const { return has_missed_tombstones_; }
   /// Takes nothing more from a peer that has gone, or has become a reader.
   void leave(replica_id peer);
   /// Repairs incomplete objects at once, because the program has opened one.
@@ -145,7 +148,7 @@ class comparison {
     bool missed = false;   // the peer has receipts that an object with content lacks here
     bool is_replacement = false;  // see `is_deserted`
     phase now_in = phase::asking;
-    std::uint32_t request = 0;               // in the scope merge; see `offer::number`
+    std::uint32_t request = 0;               // in the scopes merge and reverse; see `offer::number`
     std::vector<object_key> objects{};       // in the scopes repair, compact and merge
     causal_context unlisted{};               // see `chunk::unlisted`
     std::optional<claims> first{}, last{};   // of the peer, before its first answer and after the last one
@@ -183,6 +186,7 @@ class comparison {
   duration patience() const;
   void start_over(instant now);
   void finish(instant now);
+  void answer_turn(const peer& to, std::uint32_t request, instant now);
   bool is_snapshot(const object_key& key) const;
   bool is_open(const object_key& key) const;
   void pull(instant now);
@@ -190,14 +194,15 @@ class comparison {
 
   const needs with_;
   std::optional<run> run_;
-  std::map<replica_id, offer> merges_;   // requests of peers; at most one for each peer
-  std::set<replica_id> reverse_checks_;  // peers that have asked for one; at most one entry for each peer
-  std::uint32_t questions_ = 0;          // so far
-  std::size_t incomplete_ = 0;           // number of incomplete objects at the last tick
+  std::map<replica_id, offer> merges_;                  // requests of peers; at most one for each peer
+  std::map<replica_id, std::uint32_t> reverse_checks_;  // likewise, with `run::request`
+  std::uint32_t questions_ = 0;                         // so far
+  std::size_t incomplete_ = 0;                          // number of incomplete objects at the last tick
   duration repair_pause_{0};
   instant repair_at_{0};
   instant next_listing_{0};  // when a node with too many objects looks whether the others are gone
   bool stays_behind_ = false;
+  bool has_missed_tombstones_ = false;
   instant held_until_{0};       // see `hold_back`
   replica_id compared_with_{};  // the peer in the last comparison of all objects
   instant next_old_audit_{0};   // see `follows_audit`

@@ -65,7 +65,7 @@ bool catching_up::holds_back() const {
          with_.postponed.waits_for_time(/*reserved=*/false);
 }
 
-void catching_up::choose(const source_facts& is) {
+void catching_up::choose(const source_facts& is, instant now) {
   verdict_ = judge_sources(is);
   std::erase_if(sources_,
                 [this](const auto& each) { return std::ranges::count(verdict_.peers, each.first) == 0; });
@@ -73,7 +73,9 @@ void catching_up::choose(const source_facts& is) {
     if (verdict_.founds || sources_.size() < most_sources) sources_.try_emplace(who);
   }
   std::size_t reached = 0;
+  const peer* judge = nullptr;
   waits_for_time_ = false;
+  next_turn_.reset();
   for (auto& [who, each] : sources_) {
     const bool is_reached = each.wanted && with_.goals.reach(*each.wanted);
     // With a slow clock, this node hides updates that the source shows.
@@ -81,6 +83,7 @@ void catching_up::choose(const source_facts& is) {
     const bool hides = is_reached && said.told && !said.holds_back && holds_back();
     waits_for_time_ |= hides;
     reached += is_reached && !hides ? 1 : 0;
+    if (is_reached) judge = with_.peers.find(who);
     each.reached_once |= is_reached;
     // An earlier goal is enough for this, or two seeds would unsettle each other for ever.
     if (verdict_.founds && !each.reached_once) verdict_.settled = false;
@@ -89,6 +92,9 @@ void catching_up::choose(const source_facts& is) {
   if (reached == 0 || (verdict_.founds && reached < sources_.size())) return;
   with_.joining.on_other_goal();
   if (!with_.joining.done()) return;
+  // A new node has only the entries that its peers have just sent.
+  if (with_.durability.had_caught_up()) next_turn_ = with_.dead.wait(*judge, now);
+  if (next_turn_) return;
   done_ = true;
   vouches_ = verdict_.vouches;
   if (!vouches_) return;
@@ -138,7 +144,7 @@ void catching_up::tick(instant now) {
     next_look_ = now + crowd * std::chrono::milliseconds(4);
     outdated_ = false;
     const source_facts is = gather(now);
-    choose(is);
+    choose(is, now);
     if (!vouches_) ask(is, now);
   }
   const bool has_disk = with_.options.storage != nullptr;

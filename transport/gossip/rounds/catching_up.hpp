@@ -7,6 +7,7 @@
 #include <span>
 
 #include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/rounds/dead_entries.hpp"
 #include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/partner_copies.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
@@ -31,6 +32,7 @@ class catching_up {
     gossip::joining& joining;
     gossip::rounds& rounds;
     partner_copies& partners;
+    dead_entries& dead;
   };
 
   /// See `is_ready`.
@@ -49,7 +51,7 @@ class catching_up {
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs, std::uint8_t caveats);
   /// Looks whether the node has caught up, and asks its peers if that is due. Call it after each frame, too.
   void tick(instant now);
-  instant next() const { return outdated_ ? next_look_ : next_; }
+  instant next() const { return outdated_ ? next_look_ : std::min(next_, next_turn_.value_or(next_)); }
   /// Makes a `tick` due, because the transport has learned something about a seed.
   void reconsider() { outdated_ = !vouches_; }
 
@@ -71,7 +73,7 @@ class catching_up {
   source_facts gather(instant now) const;
   bool is_stuck() const;
   bool holds_back() const;
-  void choose(const source_facts& is);
+  void choose(const source_facts& is, instant now);
   void ask(const source_facts& is, instant now);
 
   const needs with_;
@@ -87,6 +89,7 @@ class catching_up {
   duration pause_;               // between two questions
   instant next_ = instant::max();
   instant next_look_{0};
+  std::optional<instant> next_turn_;  // see `dead_entries::wait`
 };
 
 }  // namespace hearsay::gossip

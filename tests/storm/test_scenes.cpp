@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A scene for each combination in left_out.hpp. Each runs twice. Without its `trigger`, it has to pass. With
-// it, it has to fail in the known way while the combination is listed, and to pass afterwards.
-#include <hearsay/sim/invariants.hpp>
-
+// Situations that the storm meets too rarely to guard them. Each scene also runs without its `trigger`, which
+// tells whether a failure comes from that situation.
 #include "tests/catch.hpp"
 #include "tests/storm/cluster.hpp"
-#include "tests/storm/left_out.hpp"
 #include "tests/storm/spaces.hpp"
 
-namespace storm::known_faults {
+namespace storm::scene_test {
 
 // Three members with default options, which agree on an object with one write.
 struct three : cluster {
@@ -321,6 +318,7 @@ void catch_up_beside_empty_node(bool trigger) {
   all.settle();
 }
 
+template <bool OpensFirst>
 void catch_up_after_a_day(bool trigger) {
   three all("map");
   all.kill(all.c);
@@ -330,8 +328,8 @@ void catch_up_after_a_day(bool trigger) {
   all.network.sleep_for(trigger ? 30h : 1h);
   all.run(1min);
   all.start(all.c);
-  all.open(all.c, all.object);
-  REQUIRE(all.run(1min, [&] { return all.c.node->caught_up(); }));
+  if (OpensFirst) all.open(all.c, all.object);
+  REQUIRE(all.run(5s, [&] { return all.c.node->caught_up(); }));
   require(all.read(all.c, all.object).empty(), "an erased key shows");
 }
 
@@ -511,67 +509,53 @@ void same_cell(bool trigger) {
 struct scene {
   std::string_view name;
   void (*play)(bool trigger);
-  std::string_view failure;
 };
 
 constexpr auto scenes = std::to_array<scene>({
-    {"write_after_missed_erasure", write_after_missed_erasure, "<1002> of 'set' is lost"},
-    {"count_after_missed_restore", count_after_missed_restore, "of 'counter' is lost"},
-    {"removal_after_missed_restore", removal_after_missed_restore, "<1001> of 'set' is back"},
-    {"set_after_missed_restore", set_after_missed_restore, R"(["<1003>","<1003>"])"},
-    {"set_of_new_job_after_erasure", set_of_new_job_after_erasure, "the write is discarded"},
-    {"offline_set_beside_erased_count", offline_set_beside_erased_count, "an erased count is back"},
-    {"erasure_behind_a_clock", erasure_behind_a_clock, "<1002> of 'set' is back"},
-    {"late_erasure", late_erasure, "<1002> of 'set' is back"},
-    {"disturbed_restore", disturbed_restore, "<1001> of 'set' is lost"},
-    {"write_after_lost_restore", write_after_lost_restore, "the content is gone"},
-    {"write_after_unsaved_restore", write_after_unsaved_restore, "<1001> of 'set' is lost"},
-    {"write_after_copied_restore", write_after_copied_restore, "the content is gone"},
-    {"export_during_slow_copy", export_during_slow_copy, "the export fails"},
-    {"old_machine_after_erasure", old_machine_after_erasure, "<1003> of 'set' is lost"},
-    {"client_of_undeleted_space", client_of_undeleted_space, "<1001> of 'a set' is lost"},
-    {"second_move", second_move, "was deleted"},
-    {"catch_up_beside_empty_node", catch_up_beside_empty_node, "<1001> of 'set' is lost"},
-    {"catch_up_after_a_day", catch_up_after_a_day, "an erased key shows"},
-    {"snapshot_after_a_day", snapshot_after_a_day, "an erased key is back"},
-    {"move_by_status", move_by_status, "<1001> of 'a set' is lost"},
-    {"majority_of_jobs", majority_of_jobs, "takes 0 of 3 machines for a majority"},
-    {"majority_after_shutdown", majority_after_shutdown, "takes 1 of 3 machines for a majority"},
-    {"majority_of_new_nodes", majority_of_new_nodes, "takes 1 of 3 machines for a majority"},
-    {"majority_beside_killed_jobs", majority_beside_killed_jobs, "three members are no majority"},
-    {"edit_of_erased_record", edit_of_erased_record, R"({"t":{"done":true}})"},
-    {"undo_of_edited_record", undo_of_edited_record, R"({"s":{"x":50}})"},
-    {"undo_beside_repair", undo_beside_repair, R"("votes":20)"},
-    {"failing_repair", failing_repair, R"("tags":[])"},
-    {"repair_of_counter", repair_of_counter, R"("votes":0)"},
-    {"set_beside_import", set_beside_import, "the tag is gone"},
-    {"set_of_rescued_list", set_of_rescued_list, "an item is there twice"},
-    {"edit_of_default", edit_of_default, R"({"title":"!"})"},
-    {"equally_long_numbers", equally_long_numbers, "[102,104]"},
-    {"same_cell", same_cell, R"(["Ann",3)"},
+    {"write_after_missed_erasure", write_after_missed_erasure},
+    {"count_after_missed_restore", count_after_missed_restore},
+    {"removal_after_missed_restore", removal_after_missed_restore},
+    {"set_after_missed_restore", set_after_missed_restore},
+    {"set_of_new_job_after_erasure", set_of_new_job_after_erasure},
+    {"offline_set_beside_erased_count", offline_set_beside_erased_count},
+    {"erasure_behind_a_clock", erasure_behind_a_clock},
+    {"late_erasure", late_erasure},
+    {"disturbed_restore", disturbed_restore},
+    {"write_after_lost_restore", write_after_lost_restore},
+    {"write_after_unsaved_restore", write_after_unsaved_restore},
+    {"write_after_copied_restore", write_after_copied_restore},
+    {"export_during_slow_copy", export_during_slow_copy},
+    {"old_machine_after_erasure", old_machine_after_erasure},
+    {"client_of_undeleted_space", client_of_undeleted_space},
+    {"second_move", second_move},
+    {"catch_up_beside_empty_node", catch_up_beside_empty_node},
+    {"catch_up_after_a_day", catch_up_after_a_day<true>},
+    {"open_after_a_day", catch_up_after_a_day<false>},
+    {"snapshot_after_a_day", snapshot_after_a_day},
+    {"move_by_status", move_by_status},
+    {"majority_of_jobs", majority_of_jobs},
+    {"majority_after_shutdown", majority_after_shutdown},
+    {"majority_of_new_nodes", majority_of_new_nodes},
+    {"majority_beside_killed_jobs", majority_beside_killed_jobs},
+    {"edit_of_erased_record", edit_of_erased_record},
+    {"undo_of_edited_record", undo_of_edited_record},
+    {"undo_beside_repair", undo_beside_repair},
+    {"failing_repair", failing_repair},
+    {"repair_of_counter", repair_of_counter},
+    {"set_beside_import", set_beside_import},
+    {"set_of_rescued_list", set_of_rescued_list},
+    {"edit_of_default", edit_of_default},
+    {"equally_long_numbers", equally_long_numbers},
+    {"same_cell", same_cell},
 });
 
-std::string failure_of(const scene& which, bool trigger) try {
-  which.play(trigger);
-  return {};
-} catch (const hearsay::sim::violation& found) {
-  return found.what();
-}
-
-TEST_CASE("a scene fails as long as the storm leaves its combination out") {
+TEST_CASE("all promises hold in each scene") {
   for (const scene& each : scenes) {
-    const std::string control = failure_of(each, false), failure = failure_of(each, true);
-    CAPTURE(each.name, control, failure);
-    CHECK(control.empty());
-    CHECK((is_known_fault(each.name) ? failure.find(each.failure) != std::string::npos : failure.empty()));
+    for (const bool trigger : {false, true}) {
+      CAPTURE(each.name, trigger);
+      CHECK_NOTHROW(each.play(trigger));
+    }
   }
 }
 
-TEST_CASE("each combination that the storm leaves out has a scene") {
-  for (const std::string_view name : left_out) {
-    CAPTURE(name);
-    CHECK(std::ranges::count(scenes, name, &scene::name) == 1);
-  }
-}
-
-}  // namespace storm::known_faults
+}  // namespace storm::scene_test
