@@ -31,6 +31,12 @@ inline bool is_seal(dot base) {
          base.counter <= before_seals(base) + last_generation;
 }
 
+/// The writer with which a replica claims its first content. Unlike other claims, that keeps no default.
+inline replica_id first_claimant(replica_id author) {
+  return derived_writer(derivation::first_content, true, stable_hash(author.value, 0xc1a1'0000));
+}
+inline bool is_first_content(dot event) { return derivation_of(event.by) == derivation::first_content; }
+
 /// Whether a state or a delta has seen an event, and has no leaf for it.
 inline bool is_removed(const path_store& store, const causal_context& seen, dot event) {
   return seen.contains(event) && store.for_each(event.by, {event.counter, event.counter},

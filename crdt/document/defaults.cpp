@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "copies.hpp"
 #include "path_view.hpp"
 
 namespace hearsay::detail {
@@ -52,7 +53,7 @@ void veil_default(const path_store& store, const causal_context& seen, slot_numb
   const auto veil = [&](slot_number at, dot event) {
     add_note(store, seen, at, note::veil, veil_of(event), to);
   };
-  if (!store.markers_of(x, kind).claims.empty()) return;
+  if (!std::ranges::all_of(store.markers_of(x, kind).claims, is_first_content)) return;
   if (!has_rival_base(store, x, kind)) {
     if (!seen.contains(veil_of(marker)) && hides_other_write(store, x, kind) &&
         is_untouched(store, x, kinds::only(kind)))
@@ -78,6 +79,17 @@ void veil_default(const path_store& store, const causal_context& seen, slot_numb
 }
 
 }  // namespace
+
+bool is_hollow(const path_store& store, slot_number x, dot marker) noexcept {
+  bool hollow = false;
+  for_each_note(store, x, note::need, [&](dot need, std::uint64_t field) {
+    if (need.by != marker.by) return;
+    bool met = false;
+    for_each_note(store, x, note::witness, [&](dot, std::uint64_t each) { met |= each == field; });
+    hollow |= !met;
+  });
+  return hollow;
+}
 
 kinds veiled_kinds(const path_store& store, slot_number x) noexcept {
   unsigned veiled = 0, others = 0;

@@ -20,6 +20,8 @@ inline dot veil_of(dot event) noexcept { return {event.by, event.counter | std::
 inline bool is_veiled(const path_store& store, slot_number x, dot event) noexcept {
   return has_note(store, x, note::veil, veil_of(event));
 }
+/// Whether a default has marked a map whose content was erased with an earlier version of that default.
+bool is_hollow(const path_store& store, slot_number x, dot marker) noexcept;
 /// The kinds that have markers at a node, but only veiled ones.
 path_store::kinds veiled_kinds(const path_store& store, slot_number x) noexcept;
 /// The characters of the defaults that have given way to another text at this node.

@@ -116,6 +116,11 @@ void draft::add(const target& to, const path_store::content& what) {
   delta_.put(reach(to), fresh.by, {fresh.counter, fresh.counter}, what);
 }
 
+void draft::put(const target& to, dot which, const json_item& item) {
+  seen_.insert(which);
+  delta_.put(reach(to), which.by, {which.counter, which.counter}, &item);
+}
+
 void draft::mark(const target& to, json_kind kind) {
   const json_item marker(json_item::marker, static_cast<std::uint64_t>(kind));
   add(to, &marker);
@@ -130,7 +135,7 @@ void draft::trace_map(const target& to) {
 }
 
 bool draft::write_note(const target& to, note sort, std::uint64_t number) {
-  if (to.steps == most_steps || to.bytes + sizeof notes_id > most_path_bytes) return false;
+  if (!has_room_for_notes(to)) return false;
   remove_notes(to.old, sort);
   add_note(to, sort, number);
   if (sort == note::claim) trace_map(to);

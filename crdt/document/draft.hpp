@@ -3,6 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -71,6 +72,8 @@ class draft {
   std::uint64_t hash_of(const target& of) const;
 
   dot next_dot() const { return {pen_.author, pen_.used.next(pen_.author)}; }
+  /// The last dot of a writer in the state or in this change.
+  dot last_dot(replica_id of) const { return {of, std::max(context_.max(of), seen_.max(of))}; }
   void write_at(timestamp time) noexcept { pen_.written = time; }
   /// Returns the earlier pen.
   pen take_pen(pen next) { return std::exchange(pen_, std::move(next)); }
@@ -81,8 +84,13 @@ class draft {
                    std::size_t index);
   void add_birth(const target& element, const std::string& place) { add(element, path_store::birth{place}); }
   void mark(const target& to, json_kind kind);
+  /// Writes a leaf whose dot is not the next one of the pen.
+  void put(const target& to, dot which, const json_item& item);
   /// Gives a list, a text or a counter a claim; see `path_store::markers`.
   void claim(const target& to, json_kind kind) { mark(to, kind), mark(to, kind); }
+  static bool has_room_for_notes(const target& to) {
+    return to.steps < most_steps && to.bytes + sizeof notes_id <= most_path_bytes;
+  }
   /// Writes a note in place of those of its sort. Returns false if the path has no room for it.
   bool write_note(const target& to, note sort, std::uint64_t number = 0);
   void add_note(const target& to, note sort, std::uint64_t number);

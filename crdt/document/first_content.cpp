@@ -2,10 +2,12 @@
 #include "first_content.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <stdexcept>
 #include <string>
 #include <utility>
 
+#include "copies.hpp"
 #include "matching.hpp"
 #include "number_lists.hpp"
 #include "values.hpp"
@@ -19,6 +21,9 @@ using nlohmann::json;
 constexpr std::uint64_t version = 1;
 // How often the same default can be erased and set again, before it gets the dots of its replica.
 constexpr std::uint64_t most_repeats = 16;
+// An erase of a record takes all its witnesses, so one field that two defaults share is enough.
+constexpr std::size_t most_witnesses = 8;
+constexpr std::uint64_t witness_bit = std::uint64_t{1} << 42;  // in the counters of these notes
 
 bool has_content(const json& value, std::size_t levels = most_steps) {
   if (value.is_object())
@@ -72,12 +77,11 @@ void first_content::write_as(replica_id writer, const draft::target& to, const j
   ++added_;
 }
 
-void first_content::create(const draft::target& to, const json& value, const causal_context& replaced,
-                           bool is_field) {
+void first_content::create(const draft::target& to, const json& value, const causal_context& replaced) {
   if (value.is_object()) {
     draft_.mark(to, json_kind::map);
     for (auto each = value.begin(); each != value.end(); ++each)
-      create(draft_.child(to, {false, each.key()}), *each, {}, true);
+      create(draft_.child(to, {false, each.key()}), *each);
     return;
   }
   if (!is_sequence(value) || !has_room(derivation::first_content)) return draft_.fill(to, value);
@@ -89,13 +93,22 @@ void first_content::create(const draft::target& to, const json& value, const cau
   const replica_id writer = writer_for(to, hash);
   if (numbers) return write_numbers(draft_, writer, to, value) ? void(++added_) : draft_.fill(to, value);
   write_as(writer, to, value);
-  // Somebody else may have written and erased the same repetition, and the record needs this field.
-  if (is_field && !is_unused(writer)) draft_.claim(to, kind_for(value));
+  claim_field(to, kind_for(value));
 }
 
 void first_content::fill_empty(const draft::target& to, const json& value) {
   if (!is_sequence(value) || !has_room(derivation::first_content)) return draft_.fill(to, value);
   write_as(writer_for(to, content_hash(value, true)), to, value);
+  claim_field(to, kind_for(value));
+}
+
+// Somebody else may have written the same content, and have erased it with the record that needs it here.
+void first_content::claim_field(const draft::target& to, json_kind kind) {
+  if (to.steps < 2 || to.step.is_element) return;
+  const replica_id writer = first_claimant(draft_.writer().author());
+  draft::pen own = draft_.take_pen(draft::pen::after(draft_.last_dot(writer)));
+  draft_.claim(to, kind);
+  draft_.take_pen(std::move(own));
 }
 
 bool first_content::create_in_place_of(slot_number element, const json& value) {
@@ -119,19 +132,39 @@ bool first_content::create_in_place_of(slot_number element, const json& value) {
 // Each content has a writer of its own, so it counts once even if another part of the default differs.
 void first_content::create_default(const draft::target& to, const json& value) {
   if (!value.is_object() || !has_content(value) || !nests_within(value, most_steps))
-    return write_default(to, value);
-  write_default(to, frame_of(value));
-  const auto write_contents = [this](const auto& self, const draft::target& at, const json& map) -> void {
-    for (auto each = map.begin(); each != map.end(); ++each) {
-      if (!has_content(*each)) continue;
-      const draft::target child = draft_.child(at, {false, each.key()});
-      each->is_object() ? self(self, child, *each) : write_default(child, *each);
-    }
-  };
-  write_contents(write_contents, to, value);
+    return void(write_default(to, value));
+  write_contents(write_default(to, frame_of(value)), to, value);
 }
 
-void first_content::write_default(const draft::target& to, const json& value) {
+// Returns the first fields with content that a record has, also within the records in it.
+std::vector<first_content::field> first_content::write_contents(replica_id frame, const draft::target& to,
+                                                                const json& map) {
+  std::vector<field> fields;
+  for (auto each = map.begin(); each != map.end(); ++each) {
+    if (!has_content(*each)) continue;
+    const draft::target child = draft_.child(to, {false, each.key()});
+    if (each->is_object()) {
+      std::ranges::copy(write_contents(frame, child, *each), std::back_inserter(fields));
+    } else {
+      fields.push_back({write_default(child, *each), draft_.hash_of(child)});
+    }
+  }
+  if (to.steps == 0 || !draft::has_room_for_notes(to) || std::ranges::all_of(map, &json::is_object))
+    return {};
+  fields.resize(std::min(fields.size(), most_witnesses));
+  // Another version of this default has another frame and the same content, which may be erased.
+  const draft::target notes{no_slot, &to, notes_step()};
+  for (const auto& [writer, path] : fields) {
+    const std::uint64_t number = stable_hash(path, to.steps) >> 24, counter = witness_bit | number;
+    if (frame != replica_id{}) draft_.put(notes, {frame, counter}, note_item(note::need, number));
+    writer != replica_id{} ? draft_.put(notes, {writer, counter}, note_item(note::witness, number))
+                           : draft_.add_note(to, note::witness, number);
+  }
+  return fields;
+}
+
+// Returns the derived writer, or 0 if the replica has written the value.
+replica_id first_content::write_default(const draft::target& to, const json& value) {
   const bool filled = has_content(value);
   if (filled && where().is == nesting::state::unknown) {
     throw std::invalid_argument(
@@ -145,10 +178,12 @@ void first_content::write_default(const draft::target& to, const json& value) {
     const replica_id writer = derived_writer(derivation::default_value, where().is == nesting::state::named,
                                              stable_hash(repeat, hash));
     if (!is_unused(writer)) continue;
-    if (has_room(derivation::default_value) || (filled && repeat == 0)) return write_as(writer, to, value);
+    if (has_room(derivation::default_value) || (filled && repeat == 0))
+      return write_as(writer, to, value), writer;
     break;
   }
   draft_.fill(to, value);
+  return {};
 }
 
 }  // namespace hearsay::detail

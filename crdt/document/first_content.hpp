@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "draft.hpp"
 
@@ -21,8 +22,7 @@ class first_content {
   explicit first_content(draft& to) : draft_(to) {}
 
   /// Writes a value where none of its kind is. `replaced` are the dots that the change removes there.
-  void create(const draft::target& to, const nlohmann::json& value, const causal_context& replaced = {},
-              bool is_field = false);
+  void create(const draft::target& to, const nlohmann::json& value, const causal_context& replaced = {});
   /// The same for a list or a text that is there, and empty. Numbers that two replicas put into it all stay.
   void fill_empty(const draft::target& to, const nlohmann::json& value);
   /// Writes an element with the place of another one, which the change erases. Returns false if the replica
@@ -32,11 +32,18 @@ class first_content {
   void create_default(const draft::target& to, const nlohmann::json& value);
 
  private:
+  struct field {
+    replica_id writer;
+    std::uint64_t path;  // its hash
+  };
+
   const nesting& where();
   bool has_room(derivation of);
   bool is_unused(replica_id writer) const { return draft_.state_context().max(writer) == 0; }
   replica_id writer_for(const draft::target& at, std::uint64_t content);
-  void write_default(const draft::target& to, const nlohmann::json& value);
+  std::vector<field> write_contents(replica_id frame, const draft::target& to, const nlohmann::json& map);
+  replica_id write_default(const draft::target& to, const nlohmann::json& value);
+  void claim_field(const draft::target& to, json_kind kind);
   void write_as(replica_id writer, const draft::target& to, const nlohmann::json& value);
 
   draft& draft_;

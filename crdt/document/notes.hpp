@@ -23,6 +23,8 @@ enum class note : std::uint8_t {
   record,     ///< the maps within this one are its fields
   veil,       ///< a default has given way; see `veil_of`
   damaged,    ///< this counter has lost a sum, so a copy would be wrong
+  need,       ///< the marker of this default counts only beside a `witness` with the same number
+  witness,    ///< this map was not erased since a default has written content into it
 };
 
 inline constexpr std::uint64_t note_sorts = 16;

@@ -70,6 +70,34 @@ causal_context later_sums(const path_store::node& counter, const renaming& names
   return all;
 }
 
+// The dots of the same first content before these bases. Otherwise the copies of two repetitions would each
+// declare the other one dead.
+causal_context earlier_repetitions(const path_store::markers& marked) {
+  causal_context found;
+  for (replica_id last{}; const dot base : marked.bases) {
+    if (std::exchange(last, base.by) != base.by && is_first_content(base) && base.counter > 1)
+      found.insert(base.by, {1, base.counter - 1});
+  }
+  return found;
+}
+
+using containers = std::set<std::pair<slot_number, json_kind>>;
+
+// The containers to which a delta brings first content that the state has erased before.
+containers dead_on_arrival(const path_store& state, const causal_context& seen, const path_store& delta,
+                           const causal_context& delta_seen) {
+  containers found;
+  delta_seen.for_each_interval([&](replica_id by, interval within) {
+    if (!is_first_content({by, within.lo}) || seen.max(by) < within.lo) return;
+    delta.for_each(by, within, [&](interval run, const path_store::leaf& each) {
+      if (kept_kind(each) != json_kind::absent && is_removed(state, seen, {by, run.lo}))
+        found.emplace(each.at, kept_kind(each));
+      return true;
+    });
+  });
+  return found;
+}
+
 class rescuer {
  public:
   rescuer(const path_store& state, const causal_context& seen, const path_store& delta,
@@ -77,7 +105,7 @@ class rescuer {
       : state_(state), seen_(seen), delta_(delta), delta_seen_(delta_seen), salt_(salt) {}
 
   path_store::repair answer() {
-    std::set<std::pair<slot_number, json_kind>> unmarked;
+    containers unmarked;
     const auto is_gone = [this](dot event) { return removes(event) || is_removed(state_, seen_, event); };
     number_rescue numbers(state_, seen_, is_gone, made_);
     delta_seen_.for_each_interval([&](replica_id by, interval within) {
@@ -122,6 +150,15 @@ class rescuer {
       if (kind == json_kind::list) found.merge(state_.dots_of(x, kinds::only(kind)).minus(claims));
     }
     return found;
+  }
+
+  // For a rescuer whose state is a delta, and the other way round: the writer may never learn of the erase.
+  path_store::repair answer_for_writer(const containers& dead) {
+    const auto is_new = [this](dot claim) { return is_first_content(claim) && !delta_seen_.contains(claim); };
+    for (const auto& [x, kind] : dead) {
+      if (std::ranges::any_of(state_.markers_of(x, kind).claims, is_new)) judge(x, kind);
+    }
+    return std::move(made_);
   }
 
   container_copy copy_for_undo(slot_number x, json_kind kind) {
@@ -345,7 +382,7 @@ class rescuer {
     path_store::repair last;
     copy_leaves(state_, dots, last.store, &names, x);
     if (with_dead_dots) {
-      add_renamed(seen_.minus(others).minus(ahead),
+      add_renamed(seen_.minus(others).minus(ahead).minus(earlier_repetitions(marked).minus(content)),
                   seen_.replicas() <= few_writers && renamings == 1 ? seen_ : writers_around(content), names,
                   last.context);
     } else {
@@ -401,7 +438,9 @@ container_copy copy_erased(const path_store& erased, const causal_context& taken
 bool path_store::may_need_rescue(const path_store& part, const causal_context& part_seen) const {
   bool found =
       ((part.is_strict() || has_note(part, part.root(), note::erased)) && !is_strict() && !empty()) ||
-      count_derived(part_seen, derivation::rescue, false) != 0;
+      count_derived(part_seen, derivation::rescue, false) != 0 ||
+      (is_strict() &&
+       count_derived(part_seen, derivation::first_content, true) != 0);  // see `first_claimant`
   part_seen.for_each_interval([&](replica_id by, interval within) {
     found = found || !for_each(by, within, [](interval, const leaf& each) {
               return kept_kind(each) == json_kind::absent && !is_live_sum(each);
@@ -414,7 +453,12 @@ path_store::repair path_store::rescue(const causal_context& seen, const path_sto
                                       const causal_context& delta_seen, std::uint64_t salt) const {
   causal_context erased = rescuer(*this, seen, delta, delta_seen, salt).overtaken();
   if (!erased.empty()) erased.merge(delta_seen);
-  return rescuer(*this, seen, delta, erased.empty() ? delta_seen : erased, salt).answer();
+  repair made = rescuer(*this, seen, delta, erased.empty() ? delta_seen : erased, salt).answer();
+  const repair more = rescuer(delta, delta_seen, *this, seen, salt)
+                          .answer_for_writer(dead_on_arrival(*this, seen, delta, delta_seen));
+  copy_leaves(more.store, more.context.minus(made.context), made.store);
+  made.context.merge(more.context);
+  return made;
 }
 
 }  // namespace hearsay::detail

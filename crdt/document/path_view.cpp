@@ -59,7 +59,7 @@ footing footing_of(const path_store& store, slot_number x) noexcept {
   for_each_marker(store, x, json_kind::map, [&](dot which) {
     if (has_condition(store, x, which)) {
       claimed = 0;
-    } else {
+    } else if (!is_hollow(store, x, which)) {
       marked = true;
     }
   });

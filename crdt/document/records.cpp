@@ -105,7 +105,9 @@ void claim_map(draft& change, const draft::target& map, std::size_t keys) {
   // One old marker stays, so that the view can tell whether somebody has erased the map, or only a key.
   bool first = true;
   for_each_marker(store, map.old, json_kind::map, [&](dot which) {
-    if (has_condition(store, map.old, which) || !std::exchange(first, false)) change.remove(which);
+    if (has_condition(store, map.old, which) || is_hollow(store, map.old, which) ||
+        !std::exchange(first, false))
+      change.remove(which);
   });
 }
 

@@ -9,6 +9,7 @@
 #include <hearsay/document/detail/transaction.hpp>
 
 #include "change.hpp"
+#include "copies.hpp"
 #include "defaults.hpp"
 #include "path_view.hpp"
 #include "revival.hpp"
@@ -295,6 +296,19 @@ struct reversal {
     transaction::commit(x, delta);
   }
 
+  // Whether a path is at or within first content that somebody else has written, too.
+  bool is_in_shared_content(const std::string& path) const {
+    const path_store& store = causal_access::store(x);
+    const auto is_foreign = [&](dot claim) {
+      return is_first_content(claim) && claim.by != first_claimant(by.author());
+    };
+    for (slot_number at = slot_at(x, path); at != no_slot; at = store[at].parent) {
+      const path_store::markers all = store.markers_of(at, store.kind_of(at));
+      if (all.bases.size() == 1 && std::ranges::any_of(all.claims, is_foreign)) return true;
+    }
+    return false;
+  }
+
   void remove_record(const action& done) {
     bool own = false, shared = false;
     const path_store& store = causal_access::store(x);
@@ -310,7 +324,9 @@ struct reversal {
     if (saved) return;
     if (shared && !own) return;  // somebody has erased it, and has written another one
     if (shared) {                // somebody has created it at the same time
-      for (auto each = done.parts.rbegin(); each != done.parts.rend(); ++each) run(*each);
+      for (auto each = done.parts.rbegin(); each != done.parts.rend(); ++each) {
+        if (!is_in_shared_content(each->path)) run(*each);
+      }
     } else if (done.before.kind == json_kind::absent) {
       write(done.path, [&] { x.erase(by, done.path); });
     } else {

@@ -331,6 +331,49 @@ TEST_CASE("document: the repairs of a list and of a list within it bring the con
   CHECK(both.met()["l"] == parsed(R"([{"in": ["a", "b"]}])"));
 }
 
+TEST_CASE("document: a new record stays whole beside the erase of one with equal fields") {
+  two both({{"m", json::object()}});
+  const int way = GENERATE(0, 1, 2);
+  const auto create = [&](document& in, replica& by, const json& record) {
+    if (way == 0) return void(in.set(by, "/m/t", record));
+    if (way == 1) in.set(by, "/m/t", {{"tags", json::array()}, {"note", as_text()}});
+    for (const auto& each : record.items()) in.set(by, "/m/t/" + each.key(), each.value());
+  };
+  create(both.a, both.alice, trip()), both.a.erase(both.alice, "/m/t");
+  create(both.b, both.bob, trip("Naples"));
+  document without_bob = both.a;  // he may have been a job that has ended
+  merge_and_repair(without_bob, sent(both.b));
+  CHECK(without_bob.get("/m/t") == plain_trip("Naples"));
+  CHECK(both.met()["m"]["t"] == plain_trip("Naples"));
+  both.a.erase(both.alice, "/m/t");
+  CHECK(both.met()["m"] == json::object());
+}
+
+TEST_CASE("document: undo leaves the equal fields of a record that two people have created") {
+  two both;
+  document_history history;
+  history.set(both.a, both.alice, "/t", trip()), both.b.set(both.bob, "/t", trip("Naples"));
+  both.meet();
+  history.undo(both.a, both.alice);
+  CHECK(both.met()["t"] == plain_trip("Naples"));
+}
+
+TEST_CASE("document: a changed default brings no part of an erased record back") {
+  const bool nested = GENERATE(false, true), whole = GENERATE(true, false);
+  const auto defaults = [&](int version) {
+    return json{{"version", version}, {"t", nested ? json{{"title", "x"}, {"plan", trip()}} : trip()}};
+  };
+  pair_of<document> both;
+  both.a.set_default(both.alice, "", defaults(1));
+  both.a.erase(both.alice, whole ? "/t" : nested ? "/t/plan/tags" : "/t/tags");
+  both.b.set_default(both.bob, "", defaults(2));
+  both.meet();
+  REQUIRE(both.a.contains("/t") != whole);
+  both.a.erase(both.alice, "/t"), both.a.set_default(both.alice, "/t", defaults(2)["t"]);
+  both.meet();
+  CHECK(both.b.get(nested ? "/t/plan" : "/t") == plain_trip());
+}
+
 TEST_CASE("tree: without its repair, a moved item does not show, and its children are orphans") {
   pair_of<tree<document>> both;
   const dot item = both.a.next_id(both.alice);

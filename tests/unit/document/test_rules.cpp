@@ -154,6 +154,26 @@ TEST_CASE("document: a record shows whole and once, or not at all") {
   }
 }
 
+// The seed 29692 shows the same limit.
+TEST_CASE("document: records that devices create under one key have all their fields") {
+  for (const std::uint64_t seed : sim::seeds(testing::scaled(1000U), 5000)) {
+    if (seed % 2 != 0) continue;  // an equal list needs a repair
+    editors all(seed);
+    const auto act = [&](editors::device& at) {
+      auto& [me, repairs, state, history, log, merged] = at;
+      const json card = {{"title", all.new_name()}, {"tags", {"first"}}, {"note", as_text("Hi")}};
+      if (state.contains("/today")) return all.did(at, "erases", state.erase(me, "/today"));
+      all.did(at, "creates",
+              seed % 4 == 0 ? state.set(me, "/today", card) : state.set_default(me, "/today", card));
+    };
+    all.run(act, [](const document& end) {
+      if (auto card = end.find("/today"))
+        CHECK(((*card)["title"].is_string() && !(*card)["tags"].empty() &&
+               card->value("note", "").starts_with("Hi")));
+    });
+  }
+}
+
 TEST_CASE("document: what users write into a default stays beside other content") {
   const auto board = [](const std::string& name) {
     return json{{"columns", {{{"id", name}, {"cards", json::array()}}}}, {"note", as_text(name)}};
