@@ -4,10 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
-#include <numeric>
 #include <optional>
-#include <set>
-#include <span>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -27,12 +24,6 @@ namespace {
 using nlohmann::json;
 using kinds = path_store::kinds;
 
-// What the program has read of a key or an element that it did not know.
-const json& unseen() {
-  static const auto& none = *new json(json::value_t::discarded);
-  return none;
-}
-
 std::optional<std::string_view> characters_of(const json& value) {
   if (value.is_string()) return value.get_ref<const std::string&>();
   return is_wrapped(value, json_kind::text) ? std::optional(characters_in(value)) : std::nullopt;
@@ -47,39 +38,6 @@ std::optional<std::int64_t> amount_of(const json& value) {
 
 // The sums of a counter would overflow after a few such numbers.
 bool is_huge(const json& number) { return number.is_number() && std::abs(number.get<double>()) > 0x1p53; }
-
-std::span<const json> elements_in(const json& value) {
-  return value.is_array() ? std::span(value.get_ref<const json::array_t&>()) : std::span<const json>();
-}
-
-// How many elements of a list without equal ones have another index in a second list.
-std::size_t count_moved(const json& from, const json& to) {
-  const std::vector<std::size_t> found = match(elements_in(from), elements_in(to), false);
-  std::size_t moved = 0;
-  for (std::size_t j = 0; j < found.size(); ++j) moved += found[j] != unmatched && found[j] != j ? 1 : 0;
-  std::set<std::uint64_t> different;
-  for (const json& each : moved != 0 ? elements_in(from) : std::span<const json>())
-    different.insert(content_hash(each, false));
-  return different.size() == from.size() ? moved : 0;
-}
-
-// Whether a list of numbers only gets another order, or moves on like a queue.
-bool is_sorted_or_shifted(const json& from, const json& to) {
-  if (to.size() < 3 || count_moved(from, to) < 2) return false;
-  std::vector<std::size_t> found = match(elements_in(from), elements_in(to), false);
-  return std::erase(found, unmatched) == 0 || std::ranges::is_sorted(found);
-}
-
-// Whether two equally long lists differ only in plain values, of which none has gone to another index.
-bool changes_cells(const json& from, const json& to) {
-  json::array_t gone, come;
-  for (std::size_t i = 0; i < from.size(); ++i) {
-    if (content_hash(from[i], false) == content_hash(to[i], false)) continue;
-    if (from[i].is_structured() || to[i].is_structured()) return false;
-    gone.push_back(from[i]), come.push_back(to[i]);
-  }
-  return std::ranges::all_of(match(gone, come, false), [](std::size_t each) { return each == unmatched; });
-}
 
 // Copying a deeper value could overflow the stack.
 void require_depth(const json& value, std::size_t levels) {
@@ -104,26 +62,13 @@ json added_records(const json& before, const json& value, std::size_t levels) {
   return added;
 }
 
-// Matches the equal elements at both ends by `equal(i, j)`, and only the others by their values, which
-// `between(from, to)` returns.
-std::vector<std::size_t> match_ends(std::size_t count, std::span<const json> to, const auto& equal,
-                                    const auto& between) {
-  std::size_t front = 0, back = 0;
-  const std::size_t most = std::min(count, to.size());
-  while (front < most && equal(front, front)) ++front;
-  while (front + back < most && equal(count - 1 - back, to.size() - 1 - back)) ++back;
-  std::vector<std::size_t> found(to.size(), unmatched);
-  for (std::size_t j = 0; j < front; ++j) found[j] = j;
-  for (std::size_t j = 1; j <= back; ++j) found[to.size() - j] = count - j;
-  if (front + back == most) return found;
-  const std::vector<std::size_t> middle =
-      match(between(front, count - back), to.subspan(front, to.size() - back - front));
-  for (std::size_t j = 0; j < middle.size(); ++j)
-    found[front + j] = middle[j] == unmatched ? unmatched : front + middle[j];
-  return found;
-}
-
 }  // namespace
+
+// What the program has read of a key or an element that it did not know.
+const json& assignment::unseen() {
+  static const auto& none = *new json(json::value_t::discarded);
+  return none;
+}
 
 // Whether writing the value would change neither the value of the node nor a kind.
 bool assignment::holds(slot_number x, const json& value) const {
@@ -224,7 +169,8 @@ void assignment::write_erased(const target& to, const json& before, const json& 
             before.contains(each.key()) ? &before[each.key()] : &unseen(), *each, false);
   } else if (before.is_array() && value.is_array() &&
              !(before.size() == value.size() && is_list_of_numbers(value))) {
-    const std::vector<std::size_t> source = match(elements_in(before), elements_in(value));
+    const std::vector<std::size_t> source =
+        match(before.get_ref<const json::array_t&>(), value.get_ref<const json::array_t&>());
     std::string place;
     for (std::size_t j = 0; j < source.size(); ++j) {
       if (source[j] == unmatched)
@@ -295,107 +241,6 @@ void assignment::claim(const target& to, json_kind kind) {
   // If an erase has taken the base, and no copy has brought a seal, one marker of the claim becomes the base.
   for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) draft_.remove(old.claims[i]);
   draft_.claim(to, kind);
-}
-
-void assignment::write_list(const target& to, const json* before, const json& value, bool again) {
-  const std::vector<slot_number> now = elements_of(state_, to.old);
-  for (auto each = state_[to.old].first; again && each != no_slot; each = state_[each].next) {
-    // What others have written to an erased element. One whose birth has not arrived yet is hidden, too.
-    if (state_[each].is_element && state_[each].birth.empty() &&
-        draft_.state_context().contains(state_[each].step().id()))
-      draft_.erase(each);
-  }
-  if (now.empty() && (before == nullptr || elements_in(*before).empty())) {
-    if (!again && value.empty()) return;
-    draft_.remove_markers(to.old);
-    return first_.fill_empty(to, value);
-  }
-  if (again) claim(to, json_kind::list);
-  if (!again && value.size() < std::max(now.size(), before != nullptr ? before->size() : 0)) draft_.keep(to);
-  if (!write_in_place(to, now, before, value, again)) write_elements(to, now, before, value);
-}
-
-// A point, a colour, a list of flags or a row of a table keeps its elements. The numbers of a point get one
-// timestamp, and each flag or cell counts.
-bool assignment::write_in_place(const target& to, const std::vector<slot_number>& now, const json* before,
-                                const json& value, bool again) {
-  const auto all_between = [&](json_item::tag least, json_item::tag most) {
-    return std::ranges::all_of(now, [&](slot_number x) {
-      const json_item* const item = state_.kind_of(x) == json_kind::scalar ? state_.scalar(x) : nullptr;
-      return item != nullptr && item->what() >= least && item->what() <= most;
-    });
-  };
-  const bool was_list = before != nullptr && before->is_array();
-  if (value.size() != now.size() || (was_list && before->size() != now.size())) return false;
-  const bool numbers = is_list_of_numbers(value) && all_between(json_item::integer, json_item::real);
-  const auto is_row = [&] {
-    if (numbers || !state_[to.old].is_element) return false;
-    const json present = json_of(state_, to.old);
-    return changes_cells(was_list ? *before : present, value) &&
-           (!was_list || changes_cells(*before, present));
-  };
-  if ((std::ranges::all_of(value, &json::is_boolean) && all_between(json_item::no, json_item::yes)) ||
-      is_row()) {
-    for (std::size_t i = 0; i < now.size(); ++i)
-      write(draft_.child(to, now[i], i), was_list ? &(*before)[i] : nullptr, value[i], false);
-    return true;
-  }
-  if (!numbers) return false;
-  const json present = json_of(state_, to.old);
-  if (!again && is_same(present, value)) return true;
-  const bool outdated = !again && was_list && !is_same(present, *before);
-  if (is_sorted_or_shifted(was_list ? *before : present, value)) return false;
-  if (outdated && count_moved(*before, present) != 0) return false;
-  for (std::size_t i = 0; i < now.size(); ++i) {
-    if (!outdated || !is_same((*before)[i], value[i])) replace(draft_.child(to, now[i], i), value[i]);
-  }
-  return true;
-}
-
-// The index in `now` of each value.
-std::vector<std::size_t> assignment::find(const std::vector<slot_number>& now, const json& values) const {
-  const std::span<const json> all = elements_in(values);
-  const auto between = [&](std::size_t from, std::size_t to) {
-    json::array_t read;
-    for (; from < to; ++from) read.push_back(json_of(state_, now[from]));
-    return read;
-  };
-  return match_ends(
-      now.size(), all, [&](std::size_t i, std::size_t j) { return holds(now[i], all[j]); }, between);
-}
-
-void assignment::write_elements(const target& to, const std::vector<slot_number>& now, const json* before,
-                                const json& value) {
-  const std::span<const json> wanted = elements_in(value),
-                              read = elements_in(before != nullptr ? *before : unseen());
-  // For each element that the program wants, its index in what it has read. For each of those, its index now.
-  std::vector<std::size_t> source, current(now.size());
-  if (before == nullptr) {
-    source = find(now, value);
-    std::iota(current.begin(), current.end(), std::size_t{0});
-  } else {
-    source = match_ends(
-        read.size(), wanted, [&](std::size_t i, std::size_t j) { return is_same(read[i], wanted[j]); },
-        [&](std::size_t from, std::size_t end) { return read.subspan(from, end - from); });
-    current = find(now, *before);
-  }
-  list_plan plan(now, current);
-  const std::vector<std::size_t> twins =
-      before != nullptr ? plan.find_twins(state_, source, wanted) : std::vector<std::size_t>();
-  const std::vector<bool> in_order = longest_ascent(source);
-  for (std::size_t j = 0; j < wanted.size(); ++j) {
-    const bool was_read = source[j] != unmatched;
-    const std::size_t at = was_read ? current[source[j]] : twins.empty() ? unmatched : twins[j];
-    if (at == unmatched) {
-      if (!was_read) plan.insert(wanted[j]);  // or else somebody has erased it
-      continue;
-    }
-    in_order[j] || !was_read ? plan.pass(at) : plan.move(at);
-    const json* const earlier = before == nullptr ? nullptr : was_read ? &read[source[j]] : &unseen();
-    if (earlier != nullptr || !holds(now[at], wanted[j]))
-      write(draft_.child(to, now[at], j), earlier, wanted[j], false);
-  }
-  plan.finish(draft_, to);
 }
 
 void assignment::write_text(const target& to, const json* before, const json& value, bool again) {

@@ -49,6 +49,7 @@ class assignment {
   void write_counter(const target& to, const json* before, const json& value, bool again);
   void claim(const target& to, json_kind kind);
 
+  static const nlohmann::json& unseen();
   bool holds(slot_number x, const json& value) const;
   std::vector<std::size_t> find(const std::vector<slot_number>& now, const json& values) const;
 
