@@ -374,6 +374,28 @@ TEST_CASE("document: a changed default brings no part of an erased record back")
   CHECK(both.b.get(nested ? "/t/plan" : "/t") == plain_trip());
 }
 
+TEST_CASE("document: records stay whole beyond the limits of their notes") {
+  json wide = json::object();
+  for (int key = 0; key < 300; ++key) wide[std::to_string(key)] = {"x"};
+  pair_of<document> both;
+  both.a.set_default(both.alice, "", {{"t", wide}, {"u", wide}});
+  both.a.erase(both.alice, "/t");
+  both.b.set_default(both.bob, "", {{"t", wide}, {"u", wide}, {"version", 2}});
+  both.meet();
+  CHECK_FALSE(both.a.contains("/t"));
+
+  const auto dots = [&] { return detail::causal_access::store(both.b).dots(); };
+  const std::uint64_t before = dots();
+  for (std::uint64_t id = 10; id < 110; ++id) {
+    replica writer(replica_id{id});
+    both.b.set(writer, "/u/at/x", id);
+  }
+  CHECK(dots() < before + 20);
+  both.a.erase(both.alice, "/u");
+  both.meet();
+  CHECK(both.a.get() == json{{"version", 2}});
+}
+
 TEST_CASE("tree: without its repair, a moved item does not show, and its children are orphans") {
   pair_of<tree<document>> both;
   const dot item = both.a.next_id(both.alice);
