@@ -166,9 +166,22 @@ void draft::remove(slot_number x, path_store::kinds which) {
     seen_.merge(taken.minus(hidden));
     delta_.for_each_dot([this](replica_id by, interval run) { seen_.insert(by, run); });  // erased sums
   }
+  dismiss_markers(x);
   traces_.erases_map |= x != 0;
   for (auto each = state_[x].first; each != no_slot && !traces_.erases_map; each = state_[each].next)
     traces_.erases_map = state_.kind_of(each) == json_kind::map;
+}
+
+// A `set` shows its whole record even if it has overtaken the marker, which would outlive this erase.
+void draft::dismiss_markers(slot_number map) {
+  if (footing_of(state_, map) == footing::claimed) {
+    for_each_note(state_, map, note::claim, [&](dot, std::uint64_t claim) {
+      if (tag_in(claim) != 0) add_note(at(map), note::dismissal, tag_in(claim));
+    });
+  }
+  for (auto each = state_[map].first; each != no_slot; each = state_[each].next) {
+    if (state_[each].keys != 0 && !state_[each].is_element) dismiss_markers(each);
+  }
 }
 
 void draft::remove_markers(slot_number x) {

@@ -127,6 +127,7 @@ class draft {
 
  private:
   slot_number reach(const target& to);
+  void dismiss_markers(slot_number map);
   void trace_map(const target& to);
   void add(const target& to, const path_store::content& what);
   json_path path_of(const target& of) const;

@@ -17,7 +17,7 @@ enum class note : std::uint8_t {
   strict,     ///< at the root: remnants are hidden
   erased,     ///< at the root: somebody has erased a map
   exempt,     ///< this remnant shows anyway
-  claim,      ///< a `set` has written this map, with so many keys
+  claim,      ///< a `set` has written this map; see `claimed_keys`
   allowance,  ///< somebody has erased keys since, and so many are left. With 0, any claim holds
   condition,  ///< the marker with the dot before counts only as a claim
   record,     ///< the maps within this one are its fields
@@ -25,6 +25,7 @@ enum class note : std::uint8_t {
   damaged,    ///< this counter has lost a sum, so a copy would be wrong
   need,       ///< the marker of this default counts only beside a `witness` with the same number
   witness,    ///< this map was not erased since a default has written content into it
+  dismissal,  ///< the marker with this `tag_of` does not count: the map was erased, perhaps before it arrived
 };
 
 inline constexpr std::uint64_t note_sorts = 16;
@@ -48,6 +49,15 @@ inline bool has_note(const path_store& store, slot_number x, note sort) noexcept
 }
 /// Whether the note with this dot is alive.
 bool has_note(const path_store& store, slot_number x, note sort, dot which) noexcept;
+/// The lowest bits of a claim are the tag of the marker that its `set` has left, or 0.
+inline constexpr unsigned tag_bits = 28;
+inline std::uint64_t tag_of(dot marker) noexcept { return stable_hash(marker, 0) >> (64 - tag_bits) | 1; }
+inline std::uint64_t tag_in(std::uint64_t claim) noexcept { return claim % (1U << tag_bits); }
+/// The other bits count the keys that it has written. Returns the lowest count.
+inline std::optional<std::uint64_t> claimed_keys(const path_store& store, slot_number x) noexcept {
+  const auto least = least_note(store, x, note::claim);
+  return least ? std::optional(*least >> tag_bits) : least;
+}
 inline bool has_condition(const path_store& store, slot_number x, dot marker) noexcept {
   return has_note(store, x, note::condition, {marker.by, marker.counter + 1});
 }

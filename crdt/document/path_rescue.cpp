@@ -294,15 +294,15 @@ class rescuer {
     return dots;
   }
 
-  // Whoever gets a copy can then tell if its claims are gone. Not so the claim of an undo: somebody could
-  // erase it without having seen the marker of its record.
+  // Whoever gets a copy can then tell if its claims are gone. Not so the claim of an undo or of first
+  // content: somebody could erase it without having seen the marker of its record.
   void repeat_claims(const path_store& from, slot_number at, slot_number x, json_kind kind) {
     if (at == no_slot) return;
     for (const dot each : from.markers_of(at, kind).claims) {
       bool of_undo = false;
       for_each_note(from, from[at].parent, note::condition,
                     [&](dot which, std::uint64_t) { of_undo |= which.by == each.by; });
-      if (!of_undo && !removes(each)) mark(x, kind, each);
+      if (!of_undo && !is_first_content(each) && !removes(each)) mark(x, kind, each);
     }
   }
 

@@ -52,6 +52,13 @@ bool carries_collection(const path_store& store, slot_number x) noexcept {
 
 }  // namespace
 
+bool is_void(const path_store& store, slot_number x, dot marker) noexcept {
+  bool dismissed = false;
+  for_each_note(store, x, note::dismissal,
+                [&](dot, std::uint64_t tag) { dismissed |= tag == tag_of(marker); });
+  return dismissed || is_hollow(store, x, marker);
+}
+
 footing footing_of(const path_store& store, slot_number x) noexcept {
   const path_store::node& here = store[x];
   std::optional<std::uint64_t> claimed;
@@ -59,12 +66,12 @@ footing footing_of(const path_store& store, slot_number x) noexcept {
   for_each_marker(store, x, json_kind::map, [&](dot which) {
     if (has_condition(store, x, which)) {
       claimed = 0;
-    } else if (!is_hollow(store, x, which)) {
+    } else if (!is_void(store, x, which)) {
       marked = true;
     }
   });
   if (marked || (x == 0 && here.keys != 0)) return footing::marked;
-  if (!claimed) claimed = least_note(store, x, note::claim);
+  if (!claimed) claimed = claimed_keys(store, x);
   if (claimed) {
     const auto left = least_note(store, x, note::allowance);
     if (left == 0U || (here.torn == 0 && here.keys >= std::min(*claimed, left.value_or(*claimed))))

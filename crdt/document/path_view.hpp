@@ -24,6 +24,9 @@ inline bool has_older_scalar(const path_store& store, slot_number x) noexcept {
   return own != nullptr && own->written() != flagged(own->written());
 }
 
+/// Whether a note says that this marker of a map does not count.
+bool is_void(const path_store& store, slot_number x, dot marker) noexcept;
+
 /// Why a node is a map.
 enum class footing : std::uint8_t {
   none,     ///< it is none, or only a part of a record

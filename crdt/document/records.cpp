@@ -100,15 +100,18 @@ void claim_map(draft& change, const draft::target& map, std::size_t keys) {
   for (const note sort : {note::claim, note::allowance, note::condition, note::exempt})
     change.remove_notes(map.old, sort);
   if (keys == 0 || !is_keyed(store, map.old) || footing_of(store, map.old) < footing::claimed ||
-      !change.write_note(map, note::claim, keys))
+      !draft::has_room_for_notes(map))
     return renew_marker(change, map);
   // One old marker stays, so that the view can tell whether somebody has erased the map, or only a key.
-  bool first = true;
+  std::optional<dot> kept;
   for_each_marker(store, map.old, json_kind::map, [&](dot which) {
-    if (has_condition(store, map.old, which) || is_hollow(store, map.old, which) ||
-        !std::exchange(first, false))
-      change.remove(which);
+    if (kept || has_condition(store, map.old, which) || is_void(store, map.old, which))
+      return change.remove(which);
+    kept = which;
   });
+  const std::uint64_t tag =
+      kept ? tag_of(*kept) : tag_in(least_note(store, map.old, note::claim).value_or(0));
+  change.write_note(map, note::claim, std::uint64_t{keys} << tag_bits | tag);
 }
 
 void keep_map(draft& change, const draft::target& map, std::size_t erased) {
@@ -116,7 +119,7 @@ void keep_map(draft& change, const draft::target& map, std::size_t erased) {
   // A marker would bring the rest of the record back beside a second erase.
   if (footing_of(store, map.old) == footing::claimed) return void(change.write_note(map, note::allowance, 0));
   const std::uint64_t left = store[map.old].keys - erased;
-  if (left < least_note(store, map.old, note::claim).value_or(0) &&
+  if (left < claimed_keys(store, map.old).value_or(0) &&
       left < least_note(store, map.old, note::allowance).value_or(UINT64_MAX))
     change.write_note(map, note::allowance, left);
   change.keep(map);

@@ -396,6 +396,19 @@ TEST_CASE("document: records stay whole beyond the limits of their notes") {
   CHECK(both.a.get() == json{{"version", 2}});
 }
 
+TEST_CASE("document: erasing a record whose set has overtaken its creation leaves no empty one") {
+  two both({{"t", {{"title", "x"}, {"at", {{"x", 1}}}}}});
+  replica carol;
+  document third = both.b.set(both.bob, "/t", {{"title", "y"}, {"at", {{"x", 2}}}});
+  both.a.merge(third.erase(carol, "/t"));
+  CHECK(both.met() == json::object());
+  const json state = {{"other", 1}};
+  both.a.set(both.alice, "", state);
+  CHECK(both.met() == state);
+  both.a.set(both.alice, "/t/at", json::object());
+  CHECK(both.met()["t"] == json{{"at", json::object()}});
+}
+
 TEST_CASE("tree: without its repair, a moved item does not show, and its children are orphans") {
   pair_of<tree<document>> both;
   const dot item = both.a.next_id(both.alice);

@@ -100,25 +100,32 @@ class devices {
 
 using editors = devices<document>;
 
-void change_card(editors& all, editors::device& at) {
+void change_card(editors& all, editors::device& at, bool plain) {
   auto& [me, repairs, state, history, log, merged] = at;
   history.end_step();
   const json cards = state.find("/cards").value_or(json::object());
   if (history.can_undo() && all.below(5) == 0) return all.did(at, "undoes", history.undo(state, me));
   if (cards.empty()) {
-    const json card = {{"title", all.new_name()},
-                       {"tags", {"first"}},
-                       {"note", as_text("Hi")},
-                       {"votes", as_counter(1500)},
-                       {"at", {{"x", 1}, {"y", 2}}}};
+    json card = {{"title", all.new_name()},
+                 {"tags", {"first"}},
+                 {"note", as_text("Hi")},
+                 {"votes", as_counter(1500)},
+                 {"at", {{"x", 1}, {"y", 2}}}};
+    if (plain) card.update({{"tags", as_atom({"first"})}, {"note", "Hi"}, {"votes", 1500}});
     if (all.below(3) == 0) all.did(at, "creates", history.set(state, me, "/cards/" + all.new_name(), card));
     return;
   }
   const std::string path = "/cards/" + cards.begin().key();
   json card = cards.front();
-  if (card.size() != 5) return;  // the note that hides it is still on its way
+  // While changes are on their way, a card can show in part. A user who saves or restores that has written
+  // it.
+  if (std::ranges::any_of(cards, [](const json& each) { return each.size() != 5 || each["at"].size() != 2; }))
+    return;
+  if (plain) card["tags"] = as_atom({"first"});
   card["title"] = all.new_name();
-  switch (all.below(11)) {
+  const std::size_t what = all.below(11);
+  if (plain && (what == 1 || what == 7)) return;
+  switch (what) {
     case 0:
       return all.did(at, "assigns", history.assign(state, me, path, card));
     case 1:
@@ -138,12 +145,10 @@ void change_card(editors& all, editors::device& at) {
   }
 }
 
-// It takes no new seeds, because of the known limit in docs/internals/documents.md, which the seeds 6390 and
-// 24713 show.
 TEST_CASE("document: a record shows whole and once, or not at all") {
-  for (const std::uint64_t seed : sim::seeds(testing::scaled(1000U), 5000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(1000U), 5000)) {
     editors all(seed);
-    all.run([&](editors::device& at) { change_card(all, at); },
+    all.run([&](editors::device& at) { change_card(all, at, seed % 5 == 4); },
             [](const document& end) {
               for (json card : end.find("/cards").value_or(json::object())) {
                 const auto firsts = std::count(card["tags"].begin(), card["tags"].end(), "first");
@@ -154,9 +159,8 @@ TEST_CASE("document: a record shows whole and once, or not at all") {
   }
 }
 
-// The seed 29692 shows the same limit.
 TEST_CASE("document: records that devices create under one key have all their fields") {
-  for (const std::uint64_t seed : sim::seeds(testing::scaled(1000U), 5000)) {
+  for (const std::uint64_t seed : testing::seeds(testing::scaled(1000U), 5000)) {
     if (seed % 2 != 0) continue;  // an equal list needs a repair
     editors all(seed);
     const auto act = [&](editors::device& at) {
