@@ -61,7 +61,7 @@ TEST_CASE("an empty node that misses most seeds gets ready, but nobody catches u
   CHECK(all.read(seeded::job, set) == token_set{0});
 }
 
-TEST_CASE("a vector from before a seed has caught up is no goal, however late it arrives") {
+TEST_CASE("a late vector is no goal if its seed was empty then, or has meant an earlier process") {
   namespace wire = hearsay::wire;
   seeded all;
   all.restart(0, all.options);
@@ -83,14 +83,20 @@ TEST_CASE("a vector from before a seed has caught up is no goal, however late it
       early = gossip::read<gossip::full_vector>(frame.body, {});
   }
   early.value().entries.clear();
+  if (GENERATE(false, true)) {
+    early->caveats = 0;
+    all.start_job({seeded::name(0)});
+  }
   for (int seconds = 0; seconds < 10; ++seconds) {
     deliver(0, seeded::job,
             gossip::hello{seeded::name(0), true, wire::wire_version,
                           gossip::standing{.told = true, .caught_up = true}.bits()});
     deliver(0, seeded::job, *early);
+    deliver(0, seeded::job, gossip::digest{.hash = all[seeded::job].versions().hash()});
     REQUIRE_FALSE(all.catches_up(seeded::job, 1s));
   }
-  deliver(0, seeded::job, gossip::full_vector{.wishes = 2, .entries = {}});
+  const auto reader = static_cast<std::uint32_t>(all[seeded::job].self().id().value | 1);
+  deliver(0, seeded::job, gossip::full_vector{.wishes = 2, .entries = {}, .reader = reader});
   CHECK(all.catches_up(seeded::job, 500ms));
 }
 

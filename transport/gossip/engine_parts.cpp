@@ -28,8 +28,8 @@ engine_parts::engine_parts(gossip::options& settings, gossip::identity& node, st
               audit,           search,         digests, sender, requests,  folds,         newcomers},
              std::bind_front(&engine_parts::on_shown, this), std::bind_front(&engine_parts::forgotten, this),
              now),
-      catching_up({options, ledger.postponed, ledger.durability, peers, standings, seeds, goals, joining,
-                   rounds, partners, dead},
+      catching_up({options, identity, ledger.postponed, ledger.durability, peers, standings, seeds, goals,
+                   joining, rounds, partners, dead},
                   now),
       ids({options, random, events, identity, ledger.objects, ledger.gaps, ledger.flushes, ledger.written,
            ledger.own, ledger.stamps, ledger.retention, peers, comparison, rounds, succession},
@@ -51,8 +51,8 @@ bool engine_parts::forgotten(replica_id who) {
 }
 
 void engine_parts::on_shown(const peer& by, std::span<const version_vector::entry> entries,
-                            std::uint8_t caveats) {
-  if (by.attached != role::sibling) catching_up.on_vector(by, entries, caveats);
+                            const full_vector* whole) {
+  if (by.attached != role::sibling) catching_up.on_vector(by, entries, whole);
   if (by.answers_inquiries == false) ledger.survivors.on_old_peer();
   if (entries.empty() && !by.attached) ledger.copied.announce_leftovers(identity.id(), by.last_heard);
   holders.on_vector(by, entries, joining.done());

@@ -139,7 +139,7 @@ struct engine_parts {
  private:
   loaded load_storage(start how, instant now);
   bool forgotten(replica_id who);
-  void on_shown(const peer& by, std::span<const version_vector::entry> entries, std::uint8_t caveats);
+  void on_shown(const peer& by, std::span<const version_vector::entry> entries, const full_vector* whole);
   void introduce(instant now);
 };
 

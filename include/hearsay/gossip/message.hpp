@@ -248,11 +248,15 @@ struct full_vector {
   std::uint8_t wishes = 0;                     ///< see `wish`
   std::vector<version_vector::entry> entries;  ///< in ascending order of origins
   gossip::demand demand{};                     ///< for the batches that the sender lacks
+  /// The lowest bits of the id of the reader, since a frame can reach a later process at the same endpoint.
+  std::uint32_t reader = 0;
+  std::uint8_t caveats = 0;  ///< not 0 if the sender has not caught up; see docs/internals/wire.md
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(wishes, entries, demand);
+    appended(archive, reader, caveats);
   }
 };
 

@@ -43,9 +43,11 @@ class outbox {
     body.abilities |= hello::of_engine | standing_.bits();
     send(endpoint, hello::id, wire::encode(body));
   }
-  /// Queues a digest or a vector, with the `standing::caveats` of this engine.
-  void send(const std::string& endpoint, digest body) { send_with_caveats(endpoint, body); }
-  void send(const std::string& endpoint, full_vector body) { send_with_caveats(endpoint, body); }
+  /// Queues a vector. One that names its reader gets the caveats of this engine.
+  void send(const std::string& endpoint, full_vector body) {
+    if (body.reader != 0) body.caveats = standing_.caveats();
+    send(endpoint, full_vector::id, wire::encode(body));
+  }
   /// Queues the answer to a hello.
   void answer(const std::string& endpoint, const hello& body) {
     send(endpoint, body);
@@ -63,11 +65,6 @@ class outbox {
   std::optional<outgoing> poll();
 
  private:
-  void send_with_caveats(const std::string& endpoint, auto& body) {
-    if (standing_.told) body.wishes |= standing_.caveats();
-    send(endpoint, body.id, wire::encode(body));
-  }
-
   const options& options_;
   std::uint32_t cluster_;
   replica_id sender_;

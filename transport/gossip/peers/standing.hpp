@@ -32,9 +32,8 @@ struct standing {
     return all;
   }
 
-  /// Bits in the wishes of a digest or a vector, which can be older than the latest hello of its sender.
-  static constexpr std::uint8_t not_caught_up = 4, not_settled = 8, all_caveats = not_caught_up | not_settled;
-  std::uint8_t caveats() const { return caught_up ? 0 : settled ? not_caught_up : all_caveats; }
+  /// For `full_vector::caveats`, since a vector can be older than the latest hello of its sender.
+  std::uint8_t caveats() const { return caught_up ? 0 : settled ? 1 : 2; }
 
   /// Reads the result of `bits`. An older node counts as caught up, as it always has.
   static standing in(std::uint64_t bits) {

@@ -32,15 +32,27 @@ void catching_up::on_hello(const peer& from, const hello& body, instant now) {
 }
 
 void catching_up::on_vector(const peer& from, std::span<const version_vector::entry> theirs,
-                            std::uint8_t caveats) {
+                            const full_vector* whole) {
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_vector(from, theirs);
-  with_.joining.on_vector(from, theirs);
-  const auto found = sources_.find(from.id);
+  if (vouches_) return;
+  if (whole != nullptr && with_.goals.is_own(theirs)) theirs = {};
   const std::optional<standing> said = with_.standings.of(from);
+  const auto found = sources_.find(from.id);
+  const bool sets_goal =
+      found != sources_.end() && (!found->second.wanted || found->second.wanted->is_outdated_by(theirs));
+  // A frame for an earlier process at this endpoint can be of any age, and only a vector names its reader.
+  // An older peer gives no such proof, and the frames of an attached one end with their connection.
+  if (whole != nullptr && whole->reader != 0 && whole->reader != rounds::reader_tag(with_.identity.id()))
+    return;
+  if (whole == nullptr && said && said->told && !from.attached) {
+    if (with_.joining.done() ? sets_goal : with_.joining.takes_vector(from, theirs))
+      with_.rounds.ask_vector(from, from.last_heard);
+    return;
+  }
+  with_.joining.on_vector(from, theirs);
   // The hello may have overtaken a vector from the time when the peer was empty.
-  if (found == sources_.end() || !said || (caveats & ~said->caveats()) != 0) return;
-  std::optional<goal>& wanted = found->second.wanted;
-  if (!wanted || wanted->is_outdated_by(theirs)) wanted.emplace(theirs);
+  if (sets_goal && said && (whole == nullptr || whole->caveats <= said->caveats()))
+    found->second.wanted.emplace(theirs);
 }
 
 source_facts catching_up::gather(instant now) const {

@@ -18,11 +18,12 @@ namespace hearsay::gossip {
 /// Knows whether this node has the data of its cluster, in every role, and tells its peers. `judge_sources`
 /// chooses the peers whose data it needs, and for a server, `partner_copies` does.
 ///
-/// > A vector is a goal only if its peer has made it with the standing for which this peer is a source.
+/// > A vector is a goal only if its peer has made it for this process, and as the source that it is now.
 class catching_up {
  public:
   struct needs {
     const gossip::options& options;
+    const gossip::identity& identity;
     const postponed_deltas& postponed;
     gossip::durability& durability;
     peer_table& peers;
@@ -48,7 +49,7 @@ class catching_up {
   void on_attached(const peer& remote, instant now);
   void on_hello(const peer& from, const hello& body, instant now);
   /// Notes the entries in which the version vector of a peer may differ from this node's.
-  void on_vector(const peer& from, std::span<const version_vector::entry> theirs, std::uint8_t caveats);
+  void on_vector(const peer& from, std::span<const version_vector::entry> theirs, const full_vector* whole);
   /// Looks whether the node has caught up, and asks its peers if that is due. Call it after each frame, too.
   void tick(instant now);
   instant next() const { return outdated_ ? next_look_ : std::min(next_, next_turn_.value_or(next_)); }

@@ -38,6 +38,11 @@ bool goals::is_outdated(const goal& wanted) const {
   return own != 0 && own != wanted.folds;
 }
 
+bool goals::is_own(std::span<const version_vector::entry> vector) const {
+  return std::ranges::equal(vector, with_.origins.versions().entries()) &&
+         with_.postponed.waiting_for_program().empty();
+}
+
 std::uint64_t goals::visible(replica_id origin) const {
   return unlocked_batches(with_.origins, with_.postponed.waiting_for_program(), origin);
 }

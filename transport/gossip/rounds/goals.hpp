@@ -41,6 +41,8 @@ class goals {
   bool reach(goal& wanted) const;
   /// True if this node has to ask the peer for its vector again, since folds have replaced some entries.
   bool is_outdated(const goal& wanted) const;
+  /// True if this node has the same version vector, and shows all its batches.
+  bool is_own(std::span<const version_vector::entry> vector) const;
   /// How many batches of an origin a reader sees.
   std::uint64_t visible(replica_id origin) const;
 

@@ -17,8 +17,8 @@ const peer* joining::has_new_goal() const {
 }
 
 void joining::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
-  const bool folded = !done_ && from.id == first_peer_ && goal_.is_outdated_by(theirs);
-  if (!needs_vector(from.last_heard) && !folded) return;
+  if (!takes_vector(from, theirs)) return;
+  const bool folded = is_folded(from, theirs);
   first_peer_ = from.id;
   goal_ = goal(theirs);
   // The vector may be older than a confirmation of this mirror. What other peers have asked for is in it, or

@@ -34,6 +34,10 @@ class joining {
 
   /// Notes the entries in which the version vector of a peer may differ from this node's.
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
+  /// True if that call would change the goal.
+  bool takes_vector(const peer& from, std::span<const version_vector::entry> theirs) const {
+    return needs_vector(from.last_heard) || is_folded(from, theirs);
+  }
   /// True if the node has to ask for a vector. A peer with the same one answers no digest.
   bool needs_vector(instant now) const;
   /// The first peer, if this node has to ask it for its vector again; see `goals::is_outdated`.
@@ -50,6 +54,9 @@ class joining {
   bool done() const { return done_; }
 
  private:
+  bool is_folded(const peer& from, std::span<const version_vector::entry> theirs) const {
+    return !done_ && from.id == first_peer_ && goal_.is_outdated_by(theirs);
+  }
   void finish();
 
   const needs with_;

@@ -231,7 +231,7 @@ void rounds::compare(replica_id with, std::uint32_t hash, instant now) {
   if (hash == short_hash()) {
     remote->agreed = acked_hash_ = with_.versions.hash();
     acked_at_ = now;
-    shown_(*remote, {}, standing::all_caveats);  // an ack has no room for them
+    shown_(*remote, {}, nullptr);
   } else {
     remote->agreed = 0;
     with_.peers.prefer(with);
@@ -272,10 +272,11 @@ void rounds::serve(peer& to, full_vector body, instant now) {
 
 void rounds::on_digest(peer& from, const digest& body, instant now) {
   if (body.hash == with_.versions.hash()) {
-    shown_(from, {}, body.wishes & standing::all_caveats);
+    shown_(from, {}, nullptr);
     return on_equal_digest(from, body, now);
   }
   if (const auto theirs = with_.digests.understand(body, now)) {
+    shown_(from, *theirs, nullptr);
     respond(from, *theirs, body.wishes, body.demand, true, now);
     return;
   }
@@ -298,7 +299,8 @@ void rounds::send_vector(const peer& to, std::uint8_t wishes, instant now) {
   constexpr auto batches = static_cast<std::uint8_t>(wish::batches);
   const auto tell = [&](std::uint8_t wanted, std::vector<version_vector::entry> entries) {
     if (wanted != 0)
-      with_.out.send(to.endpoint, full_vector{wanted, std::move(entries), peer_table::demand_for(to, now)});
+      with_.out.send(to.endpoint, full_vector{wanted, std::move(entries), peer_table::demand_for(to, now),
+                                              to.attached ? 0 : reader_tag(to.id)});
   };
   const bool ahead = with_.origins.beyond_vector();
   if (ahead) tell(wishes & batches, with_.origins.received());
@@ -326,6 +328,7 @@ void rounds::read_vector(peer& from, full_vector& body, instant now) {
 void rounds::on_vector(peer& from, full_vector body, instant now) {
   const bool same = std::ranges::equal(body.entries, with_.versions.entries());  // since the digest
   read_vector(from, body, now);
+  if (has(body.wishes, wish::request)) shown_(from, body.entries, &body);  // else see `send_vector`
   if (respond(from, body.entries, body.wishes, body.demand, false, now) && !same)
     with_.audit.compare(from, now);
 }
@@ -380,8 +383,6 @@ exchange rounds::batches_for(peer& to, const std::vector<version_vector::entry>&
 // differ only in origins that an older member has dropped.
 bool rounds::respond(peer& to, const std::vector<version_vector::entry>& theirs, std::uint8_t wishes,
                      const demand& demand, bool ranked, instant now) {
-  if (ranked || has(wishes, wish::request))
-    shown_(to, theirs, wishes & standing::all_caveats);  // else see `send_vector`
   std::vector<version_vector::entry> lacking;
   bool equal = to.handles_churn == false;
   for (const auto& [origin, known] : theirs) {

@@ -67,9 +67,12 @@ class rounds {
   };
 
   /// Receives the entries in which the version vector of a peer may differ from this node's, and the
-  /// `standing::caveats` of that vector.
+  /// message with that whole vector, if there was one.
   using vector_observer = std::function<void(const peer& of, std::span<const version_vector::entry> entries,
-                                             std::uint8_t caveats)>;
+                                             const full_vector* whole)>;
+
+  /// For `full_vector::reader`.
+  static std::uint32_t reader_tag(replica_id of) { return static_cast<std::uint32_t>(of.value) | 1; }
 
   /// Begins with a round at the time `now`. `forgotten(origin)` is true if no member remembers that origin.
   rounds(const needs& with, vector_observer shown, writer_test forgotten, instant now);
