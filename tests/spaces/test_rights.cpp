@@ -2,6 +2,8 @@
 //
 // What a token allows, and what a client cannot do in spite of it.
 
+#include <hearsay/crdt/lww_map.hpp>
+
 #include "tests/spaces/one_server.hpp"
 
 namespace spaces_test::rights_test {
@@ -231,6 +233,44 @@ TEST_CASE_METHOD(one_server, "the writes of one user never arrive with the token
   CHECK_THROWS_WITH(shared.add("from bob"), Catch::Contains("another user"));
   all.run(1min);
   CHECK(server.stored_items("list").empty());
+}
+
+TEST_CASE("a reader that was away for a day loses the erased keys of a map, and no others") {
+  using map = hearsay::lww_map<int, int>;
+  const int size = GENERATE(1, 2, 20'000);
+  const bool opens_first = GENERATE(true, false);
+  CAPTURE(size, opens_first);
+  world all;
+  all.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
+    return name == "map" ? std::make_shared<gossip::replicated<map>>(name, most) : nullptr;
+  };
+  all.add_server();
+  device &ann = all.add_device({"ann"}), &bob = all.add_device({"bob", "list", right::read});
+  const auto open = [&](device& at) { return at.engine->open<map>("map", all.now); };
+  const auto keys = [&] {
+    return open(bob)->read([](const map& each) { return static_cast<int>(each.size()); });
+  };
+  const auto write = [&](const auto& change) {
+    ann.engine->update(open(ann), change, all.now);
+    ann.serve();
+    REQUIRE(ann.sync());
+    all.run(5s);
+  };
+  write([&](map& to, hearsay::replica& me) {
+    for (int key = 0; key < size; ++key) to.put(me, key, key);
+  });
+  REQUIRE(keys() == size);
+  bob.crash();
+  write([](map& to, hearsay::replica& me) { to.erase(me, 0); });
+  all.run(30h);
+  for (int starts = 0; starts < 2; ++starts) {
+    bob.start();
+    if (opens_first) open(bob), bob.serve();
+    REQUIRE(all.run(1min, [&] { return bob.engine->caught_up(); }));
+    CHECK(keys() == size - 1);
+    all.run(5s);
+    bob.crash();
+  }
 }
 
 }  // namespace spaces_test::rights_test

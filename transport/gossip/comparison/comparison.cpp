@@ -425,7 +425,12 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
 }
 
 void comparison::advance(const question& asked, const piece* found) {
-  if (with_.questions.advance(asked, found)) with_.copies.complete(asked.object, is_snapshot(asked.object));
+  if (!with_.questions.advance(asked, found)) return;
+  with_.copies.complete(asked.object, is_snapshot(asked.object));
+  const auto known = with_.questions.all_notes().find(asked.object);
+  if (known != with_.questions.all_notes().end() && known->second.needs_all && known->second.lacks.empty() &&
+      asked.tells == question::about::events && asked.seen.empty())
+    with_.copies.mark_whole(asked.object);
 }
 
 bool comparison::is_snapshot(const object_key& key) const {
@@ -444,8 +449,12 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
   if (const object_table::entry* const mine = with_.objects.find(found.object)) {
     const causal_context missed = missed_receipts(*mine, receipts);
     run_->missed |= mine->state && !missed.empty();
-    has_missed_tombstones_ |=
-        has_stamp_before(missed, tombstones_before(with_.identity.wall(), with_.options.keep_removals));
+    if (has_stamp_before(missed, tombstones_before(with_.identity.wall(), with_.options.keep_removals))) {
+      has_missed_tombstones_ = true;
+      // No server looks at the entries of a reader, which could make it erase any key in that way.
+      with_.questions.notes_on(found.object).needs_all |=
+          with_.identity.reads_only() && mine->state && asked.tells == question::about::sum;
+    }
   }
   const bool more = next.counter != 0 && asked.receipts->from < next && !with_.copies.refused(found.object);
   with_.questions.notes_on(found.object).has_receipts = !more;

@@ -18,6 +18,24 @@ constexpr std::size_t parts_at_once = 4;     // that are decoded before other fr
 constexpr std::size_t objects_at_once = 32;  // that take their parts, likewise
 constexpr std::size_t most_undecoded = 64;   // parts; beyond that, no more are requested
 
+// Tombstones for the entries that a peer has merged, and no longer has. Each only beats its own entry.
+value_ptr dead_entries_of(const object_state& mine, const decoded_parts& parts, const causal_context& seen) {
+  constexpr std::size_t step_bytes = 64 * 1024;
+  value_ptr theirs, found;
+  gossip::receipts judge(false);
+  judge.add(seen);
+  const auto rule = [&](const auto& pair) { return judge.judge(pair, true, {}); };
+  for (cursor at; !at.end;) {
+    const value_ptr some = mine.part(at, step_bytes);
+    if (!theirs) {
+      theirs = some->blank(), found = some->blank();
+      for (const auto& each : parts) theirs->merge(*each);
+    }
+    if (const value_ptr more = theirs->restamped(*some, rule)) found->merge(*more);
+  }
+  return found;
+}
+
 }  // namespace
 
 std::size_t copies::limit() const {
@@ -107,6 +125,10 @@ void copies::complete(const object_key& key, bool snapshot) {
   if (held == copies_.end()) return;
   held->second.snapshot = snapshot;
   complete_.insert(key);
+}
+
+void copies::mark_whole(const object_key& key) {
+  if (const auto held = copies_.find(key); held != copies_.end()) held->second.whole = !held->second.halved;
 }
 
 void copies::on_claims(replica_id peer, const claims& before, const claims& after, std::uint64_t calm,
@@ -207,6 +229,12 @@ bool copies::hand_over(const object_key& key, const snapshot_source* whole, inst
   copy& held = found->second;
   const std::size_t live = held.parts.decoded.size();
   if (whole != nullptr) std::ranges::copy(held.removals, std::back_inserter(held.parts.decoded));
+  if (const object_table::entry* const mine = with_.objects.find(key);
+      whole != nullptr && held.whole && mine != nullptr && mine->state) {
+    const object::turn state = mine->state->try_turn();
+    if (!state) return held.parts.decoded.resize(live), false;
+    held.parts.decoded.push_back(dead_entries_of(*state, held.parts.decoded, held.receipts));
+  }
   // An object that could not merge its first half is incomplete.
   const bool all_parts = whole != nullptr && (!held.halved || !with_.gaps.all().contains(key));
   held.parts.receipt = all_parts ? held.receipts : causal_context();

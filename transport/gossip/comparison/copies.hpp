@@ -69,6 +69,9 @@ class copies {
   /// Notes that the last part of an object has arrived. `snapshot` is true if the parts are the peer's state,
   /// with all batches in its first claims.
   void complete(const object_key& key, bool snapshot);
+  /// Notes that the parts of a complete object have all entries of the peer. The object then loses those that
+  /// the peer's receipts cover, and whose keys the peer lacks.
+  void mark_whole(const object_key& key);
   /// True if a complete object waits for the peer's claims.
   bool want_claims() const { return !complete_.empty(); }
   /// The complete objects take their parts as soon as this node has the batches in `after`. `before` are the
@@ -114,6 +117,7 @@ class copies {
     decoded_parts removals{};   // of the decoded parts
     causal_context receipts{};  // count only with the last part
     bool snapshot = false;      // see `complete`
+    bool whole = false;         // see `mark_whole`
     causal_context missed{};    // batches whose deltas are among the parts; see `add_missed`
     bool halved = false;        // the object has taken some parts already
     std::size_t size = 0;       // of the encoded parts

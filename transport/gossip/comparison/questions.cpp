@@ -113,6 +113,7 @@ bool questions::advance(const question& asked, const piece* found) {
     next = {.object = asked.object, .seen = asked.seen, .at = found->next, .open = found->open};
   } else if (asked.tells == about::sum) {
     if (found && found->has == piece::extent::more) next = {.object = asked.object};
+    if (known != about_.end() && known->second.needs_all) next = everything;
   } else if (found && found->has == piece::extent::more && split(asked)) {
     // Its halves are asked next.
   } else if (asked.seen.replicas() > strips::most_pieces || (found && found->has == piece::extent::more) ||
