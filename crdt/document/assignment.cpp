@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "copies.hpp"
 #include "defaults.hpp"
 #include "list_plan.hpp"
 #include "matching.hpp"
@@ -239,7 +240,10 @@ void assignment::claim(const target& to, json_kind kind) {
   const path_store::markers old = state_.markers_of(to.old, kind);
   if (old.bases.empty() && old.claims.empty()) return draft_.mark(to, kind);
   // If an erase has taken the base, and no copy has brought a seal, one marker of the claim becomes the base.
-  for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) draft_.remove(old.claims[i]);
+  for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) {
+    // The claim of the creation stays, or an erase that overtakes this change would seem not to have seen it.
+    if (old.bases.empty() || !is_first_content(old.claims[i])) draft_.remove(old.claims[i]);
+  }
   draft_.claim(to, kind);
 }
 

@@ -19,7 +19,7 @@ using nlohmann::json;
 
 // It has to rise whenever `draft::fill` would make other leaves or places of a value.
 constexpr std::uint64_t version = 1;
-// How often the same default can be erased and set again, before it gets the dots of its replica.
+// How often the same default or field can be erased and set again, before it gets the dots of its replica.
 constexpr std::uint64_t most_repeats = 16;
 // An erase of a record takes all its witnesses, so one field that two defaults share is enough.
 constexpr std::size_t most_witnesses = 8;
@@ -90,24 +90,27 @@ void first_content::create(const draft::target& to, const json& value, const cau
   replaced.for_each_interval([&](replica_id by, interval run) {
     hash = stable_hash(run.hi, stable_hash({by, run.lo}, hash));
   });
-  const replica_id writer = writer_for(to, hash);
-  if (numbers) return write_numbers(draft_, writer, to, value) ? void(++added_) : draft_.fill(to, value);
-  write_as(writer, to, value);
-  claim_field(to, kind_for(value));
+  if (numbers)
+    return write_numbers(draft_, writer_for(to, hash), to, value) ? void(++added_) : draft_.fill(to, value);
+  write_sequence(hash, to, value);
 }
 
 void first_content::fill_empty(const draft::target& to, const json& value) {
   if (!is_sequence(value) || !has_room(derivation::first_content)) return draft_.fill(to, value);
-  write_as(writer_for(to, content_hash(value, true)), to, value);
-  claim_field(to, kind_for(value));
+  write_sequence(content_hash(value, true), to, value);
 }
 
-// Somebody else may have written the same content, and have erased it with the record that needs it here.
-void first_content::claim_field(const draft::target& to, json_kind kind) {
-  if (to.steps < 2 || to.step.is_element) return;
-  const replica_id writer = first_claimant(draft_.writer().author());
-  draft::pen own = draft_.take_pen(draft::pen::after(draft_.last_dot(writer)));
-  draft_.claim(to, kind);
+void first_content::write_sequence(std::uint64_t hash, const draft::target& to, const json& value) {
+  if (to.steps < 2 || to.step.is_element) return write_as(writer_for(to, hash), to, value);
+  // The copies of two repetitions under one writer could each declare the other one dead.
+  for (std::uint64_t repeat = 1; repeat < most_repeats && !is_unused(writer_for(to, hash)); ++repeat)
+    hash = stable_hash(repeat, hash);
+  if (!is_unused(writer_for(to, hash))) return draft_.fill(to, value);
+  write_as(writer_for(to, hash), to, value);
+  // Somebody else may have written the same content, and have erased it with the record that needs it here.
+  draft::pen own =
+      draft_.take_pen(draft::pen::after(draft_.last_dot(first_claimant(draft_.writer().author()))));
+  draft_.claim(to, kind_for(value));
   draft_.take_pen(std::move(own));
 }
 

@@ -43,7 +43,7 @@ class first_content {
   replica_id writer_for(const draft::target& at, std::uint64_t content);
   std::vector<field> write_contents(replica_id frame, const draft::target& to, const nlohmann::json& map);
   replica_id write_default(const draft::target& to, const nlohmann::json& value);
-  void claim_field(const draft::target& to, json_kind kind);
+  void write_sequence(std::uint64_t hash, const draft::target& to, const nlohmann::json& value);
   void write_as(replica_id writer, const draft::target& to, const nlohmann::json& value);
 
   draft& draft_;

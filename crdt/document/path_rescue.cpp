@@ -70,17 +70,6 @@ causal_context later_sums(const path_store::node& counter, const renaming& names
   return all;
 }
 
-// The dots of the same first content before these bases. Otherwise the copies of two repetitions would each
-// declare the other one dead.
-causal_context earlier_repetitions(const path_store::markers& marked) {
-  causal_context found;
-  for (replica_id last{}; const dot base : marked.bases) {
-    if (std::exchange(last, base.by) != base.by && is_first_content(base) && base.counter > 1)
-      found.insert(base.by, {1, base.counter - 1});
-  }
-  return found;
-}
-
 using containers = std::set<std::pair<slot_number, json_kind>>;
 
 // The containers to which a delta brings first content that the state has erased before.
@@ -365,6 +354,24 @@ class rescuer {
     return content;
   }
 
+  // All writers, except those of other first content. Its copy may be the one that another claim needs.
+  causal_context writers_beside(const causal_context& content, const causal_context& markers) const {
+    causal_context all = writers_around(content);
+    seen_.for_each_replica([&](replica_id by) {
+      if (!is_first_content({by, 1}) || markers.max(by) != 0) all.insert({by, 1});
+    });
+    return all;
+  }
+
+  // A document can have thousands of writers, and one erase can cause as many copies.
+  causal_context seen_of(const causal_context& writers) const {
+    causal_context all;
+    writers.for_each_replica([&](replica_id by) {
+      if (seen_.max(by) != 0) all.insert(by, {1, seen_.max(by)});
+    });
+    return all.intersection(seen_);
+  }
+
   // Returns the result of `seal`.
   std::uint64_t copy(slot_number x, json_kind kind, const path_store::markers& marked, bool with_dead_dots) {
     causal_context markers = veiled_characters(state_, x);
@@ -382,9 +389,10 @@ class rescuer {
     path_store::repair last;
     copy_leaves(state_, dots, last.store, &names, x);
     if (with_dead_dots) {
-      add_renamed(seen_.minus(others).minus(ahead).minus(earlier_repetitions(marked).minus(content)),
-                  seen_.replicas() <= few_writers && renamings == 1 ? seen_ : writers_around(content), names,
-                  last.context);
+      const causal_context known = seen_.replicas() <= few_writers && renamings == 1
+                                       ? seen_of(writers_beside(content, markers))
+                                       : seen_of(writers_around(content));
+      add_renamed(known.minus(others).minus(ahead), known, names, last.context);
     } else {
       add_renamed(dots, dots, names, last.context);
     }

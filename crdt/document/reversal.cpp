@@ -11,6 +11,7 @@
 #include "defaults.hpp"
 #include "path_view.hpp"
 #include "pictures.hpp"
+#include "records.hpp"
 #include "revival.hpp"
 #include "route.hpp"
 
@@ -113,6 +114,20 @@ struct reversal {
     return false;
   }
 
+  // So a record goes when the last of its creators takes it back.
+  void withdraw_marker(const std::string& path) {
+    const slot_number at = slot_at(x, path);
+    if (at == no_slot) return;
+    document delta;
+    draft change(x, by, {}, delta);
+    for_each_marker(change.state(), at, json_kind::map, [&](dot marker) {
+      if (marker.by == by.author()) change.remove(marker);
+    });
+    change.touch(at);
+    upkeep(change);
+    transaction::commit(x, delta);
+  }
+
   void remove_record(const action& done) {
     bool own = false, shared = false;
     const path_store& store = causal_access::store(x);
@@ -131,6 +146,7 @@ struct reversal {
       for (auto each = done.parts.rbegin(); each != done.parts.rend(); ++each) {
         if (!is_in_shared_content(each->path)) run(*each);
       }
+      withdraw_marker(done.path);
     } else if (done.before.kind == json_kind::absent) {
       write(done.path, [&] { x.erase(by, done.path); });
     } else {

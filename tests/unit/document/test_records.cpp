@@ -349,13 +349,25 @@ TEST_CASE("document: a new record stays whole beside the erase of one with equal
   CHECK(both.met()["m"] == json::object());
 }
 
-TEST_CASE("document: undo leaves the equal fields of a record that two people have created") {
+TEST_CASE("document: a record that two people have created stays whole until both undo that") {
   two both;
-  document_history history;
-  history.set(both.a, both.alice, "/t", trip()), both.b.set(both.bob, "/t", trip("Naples"));
+  document_history of_alice, of_bob;
+  of_alice.set(both.a, both.alice, "/t", trip()), of_bob.set(both.b, both.bob, "/t", trip("Naples"));
   both.meet();
-  history.undo(both.a, both.alice);
-  CHECK(both.met()["t"] == plain_trip("Naples"));
+  of_alice.undo(both.a, both.alice);
+  if (GENERATE(true, false)) CHECK(both.met()["t"] == plain_trip("Naples"));
+  of_bob.undo(both.b, both.bob);
+  CHECK(both.met() == json::object());
+}
+
+TEST_CASE("document: an erase that overtakes a set does not bring the first content back") {
+  two both({{"t", trip()}});
+  document third = both.a;
+  const document saved = both.b.set(both.bob, "/t", trip());
+  both.a.merge(saved);
+  for (const document& each : {both.a.erase(both.alice, "/t"), both.a.set(both.alice, "/t", trip()), saved})
+    merge_and_repair(third, each);
+  CHECK(third.get("/t") == plain_trip());
 }
 
 TEST_CASE("document: a changed default brings no part of an erased record back") {
