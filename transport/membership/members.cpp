@@ -245,6 +245,8 @@ std::map<std::string_view, const members::map::value_type*> members::by_name() c
   for (const auto& each : members_) {
     // The horizon has passed the profile of such a member, and will pass its status.
     if (each.second.profile_time == timestamp() && each.second.status >= status::dead) continue;
+    // Or the other way round, after a change of its tags. Nobody would ever declare it dead again.
+    if (each.second.incarnation == timestamp()) continue;
     const map::value_type*& latest = found[each.second.profile.name];
     if (latest == nullptr || rank(latest->second) < rank(each.second)) latest = &each;
   }

@@ -173,6 +173,20 @@ TEST_CASE("damaged bytes are refused, or are the canonical encoding of another s
   CHECK(refused > 0);
 }
 
+TEST_CASE("a member whose status the horizon has passed does not count again by its later tags",
+          "[members]") {
+  world w;
+  members list;
+  list.announce(w.a, w.profile);
+  const timestamp joined = list.newest();
+  list.retag(w.a, {{"zone", "x"}});
+  list.declare_dead(w.b, w.a.id());
+  list.declare_left(w.b, w.a.id());
+  list.prune(w.b, joined, {});
+  REQUIRE(list.find(w.a.id()) != nullptr);
+  CHECK(list.by_name().empty());
+}
+
 }  // namespace
 
 }  // namespace members_test
