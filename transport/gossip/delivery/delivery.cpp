@@ -360,7 +360,8 @@ void delivery::proceed_stop(instant now) {
   if (verdict.confirmed) confirmed_ = std::max(confirmed_, my.own->writes);
   if (verdict.settled) with_.succession.on_delivered(now);
   if (!stop_has_timeout_) {
-    my.patience = verdict.patient ? stop_patience : stop_courtesy;
+    // On a slow link, one answer can take a second, and a repeated one can be ahead of it.
+    my.patience = verdict.patient ? stop_patience + 2 * slowest_step_ : stop_courtesy;
     if (verdict.confirmed) my.limit = std::min(my.limit, now + stop_patience);
   }
   if (verdict.done && !heirs.empty() && std::exchange(stop_leaves_, false)) {
@@ -416,7 +417,9 @@ bool delivery::has_late_updates() const {
 
 void delivery::progressed(instant now) {
   if (leave_ && !left(now)) leave_->moved = now;
-  if (stop_) stop_->moved = now;
+  if (!stop_) return;
+  slowest_step_ = std::clamp(now - stop_->moved, slowest_step_, 2 * stop_patience);
+  stop_->moved = now;
 }
 
 // Asks few nodes at first, and those that were heard last: their connections are open.

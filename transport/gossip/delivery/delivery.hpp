@@ -180,6 +180,7 @@ class delivery {
   std::vector<roll_wait> rolls_;
   std::optional<last_wait> leave_, stop_;
   wait_start leave_start_;
+  duration slowest_step_{0};  // between two calls of `progressed` during `stop`
   bool stop_has_timeout_ = false;
   bool stop_leaves_ = false;              // true until `stop` has announced that
   bool knows_eras_ = false;               // see `awaits_eras`
