@@ -191,7 +191,12 @@ void deployment::catch_up(process& at) {
     // A node that meets no lasting one may catch up from any folder that had once caught up.
     copies sources = lasting_copies(at.space), others;
     for (const process& each : processes) {
-      if (at.knows(each)) others.insert(each.keeper());
+      // The list of members also makes peers of those that have never said hello.
+      const auto has_greeted = [&](const auto& peer) {
+        return peer.second.id == each.node->self().id() && peer.second.answers_inquiries.has_value();
+      };
+      if (at.knows(each) && std::ranges::any_of(at.node->peers().all(), has_greeted))
+        others.insert(each.keeper());
     }
     if (at.space.empty() && std::ranges::find_first_of(others, sources) == others.end())
       sources.merge(others);
