@@ -35,7 +35,8 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
                             const full_vector* whole) {
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_vector(from, theirs);
   if (vouches_) return;
-  if (whole != nullptr && with_.goals.is_own(theirs)) theirs = {};
+  const bool is_equal = whole != nullptr && with_.goals.is_own(theirs);
+  if (is_equal) theirs = {};
   const std::optional<standing> said = with_.standings.of(from);
   const auto found = sources_.find(from.id);
   const bool sets_goal =
@@ -49,6 +50,7 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
       with_.rounds.ask_vector(from, from.last_heard);
     return;
   }
+  if (is_equal) with_.joining.forget_folded(from, whole->entries);
   with_.joining.on_vector(from, theirs);
   // The hello may have overtaken a vector from the time when the peer was empty.
   if (sets_goal && said && (whole == nullptr || whole->caveats <= said->caveats()))

@@ -30,6 +30,14 @@ void joining::on_vector(const peer& from, std::span<const version_vector::entry>
   check();
 }
 
+void joining::forget_folded(const peer& by, std::span<const version_vector::entry> theirs) {
+  const auto found = promised_.find(by.id);
+  if (found == promised_.end() || std::ranges::none_of(theirs, &version_vector::entry::is_fold)) return;
+  version_vector listed;
+  for (const version_vector::entry& each : theirs) listed.raise(each.origin, found->second.at(each.origin));
+  found->second = listed;
+}
+
 std::uint64_t joining::show(const version_vector::entry& batches, replica_id via) {
   if (done_) {
     const std::uint64_t merged = with_.goals.visible(batches.origin);

@@ -38,6 +38,8 @@ class joining {
   bool takes_vector(const peer& from, std::span<const version_vector::entry> theirs) const {
     return needs_vector(from.last_heard) || is_folded(from, theirs);
   }
+  /// Drops the promises of `show` for the origins that a peer with this whole vector has folded.
+  void forget_folded(const peer& by, std::span<const version_vector::entry> theirs);
   /// True if the node has to ask for a vector. A peer with the same one answers no digest.
   bool needs_vector(instant now) const;
   /// The first peer, if this node has to ask it for its vector again; see `goals::is_outdated`.
