@@ -93,6 +93,30 @@ TEST_CASE("jobs count exactly, and share a writer id, under bad conditions") {
   CHECK(all.writers(0) <= most_writers);
 }
 
+TEST_CASE("a new mirror joins although it has confirmed a batch whose origin is folded") {
+  namespace wire = hearsay::wire;
+  gossip::options limits;
+  limits.log_bytes = 0;  // so the mirror never learns what the fold stands for
+  site all(true, limits);
+  const hearsay::replica_id writer = all.start_job().self().id(), keeper = all[0].self().id();
+  all.count(site::job);
+  all.end(site::job);
+  all.run_jobs(40);
+  all.run_for(5min);
+  REQUIRE(all[0].versions().at(writer) == 0);
+  gossip::options own = all.options_for("mirror");
+  own.mirror = true;
+  own.seeds = {site::name(0)};
+  gossip::engine& mirror = all.restart_without_disk(site::job, own);
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return mirror.peers().known() != 0; }));
+  const gossip::inquiry late{
+      .number = 1, .asker = keeper, .holder = mirror.self().id(), .batches = {{writer, 1}}};
+  mirror.receive(wire::seal(static_cast<std::uint8_t>(gossip::kind::inquiry), wire::cluster_tag("hearsay"),
+                            keeper, wire::encode(late)),
+                 all.now());
+  CHECK(all.run_until(all.now() + 1min, [&] { return mirror.has_joined(); }));
+}
+
 TEST_CASE("jobs share one writer id among 200 members", "[longest]") {
   site all(true);
   for (std::size_t i = site::job + 1; i <= 200; ++i) all.add(all.options_for(site::name(i))), all.hits(i);
