@@ -135,6 +135,46 @@ TEST_CASE("a node catches up after a day although its peer does not look for its
   CHECK(requests == 15);
 }
 
+TEST_CASE("a job that catches up shows no key whose put is still in a log, a day after its erase") {
+  namespace wire = hearsay::wire;
+  hearsay::sim::cluster all(1);
+  gossip::options options;
+  options.seeds = {all.name(0), all.name(1)};
+  all.add(options);
+  options.log_bytes = 0;
+  all.add(options);
+  all.run_for(5s);
+  tokens::write(all[0], map, 0, all.now());
+  std::vector<hearsay::bytes> with_put{wire::seal(static_cast<std::uint8_t>(gossip::kind::hello),
+                                                  wire::cluster_tag("hearsay"), all[0].self().id(),
+                                                  wire::encode(gossip::hello{all.name(0), true}))};
+  for (auto now = all.now(); now < all.now() + 1s; now += 10ms) {
+    for (const std::size_t from : {0U, 1U}) {
+      all[from].tick(now);
+      while (const auto sent = all[from].poll()) {
+        const auto [frame, fault] = wire::open(sent->frame, wire::cluster_tag("hearsay"), {});
+        if (from == 0 && frame.kind == static_cast<std::uint8_t>(gossip::kind::exchange))
+          with_put.push_back(sent->frame);
+        all[1 - from].receive(sent->frame, now);
+      }
+    }
+  }
+  all.sleep_for(1s);
+  all.crash(0);
+  all[1].update(
+      all[1].open<tokens::map>("map", all.now()), [](auto& keys, auto& me) { keys.erase(me, 0); }, all.now());
+  for (const tokens::token each : {1U, 2U}) all.run_for(1s), tokens::write(all[1], map, each, all.now());
+  all.run_for(1s);
+  all.sleep_for(30h);
+  all.run_for(2min);
+  all.add(options);
+  all[2].open<tokens::map>("map", all.now());
+  for (const hearsay::bytes& each : with_put) all[2].receive(each, all.now());
+  REQUIRE(tokens::read(all[2], map, 3, all.now()) == tokens::token_set{0});
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return all[2].caught_up(); }));
+  CHECK(tokens::read(all[2], map, 3, all.now()) == tokens::token_set{1, 2});
+}
+
 TEST_CASE("a job waits while its only seed copies the data") {
   seeded all;
   all.start_all();

@@ -48,8 +48,8 @@ struct engine_parts {
   gossip::answers answers{{options, stats, events, identity, ledger.origins, ledger.versions, ledger.objects,
                            ledger.unbatched, ledger.own, ledger.postponed, ledger.retention, peers, out,
                            fragments}};
-  gossip::copies copies{{options, events, ledger.origins, ledger.objects, ledger.gaps, ledger.logged,
-                         ledger.postponed, ledger.direct, ledger.copied}};
+  gossip::copies copies{{options, events, identity, ledger.origins, ledger.objects, ledger.gaps,
+                         ledger.logged, ledger.postponed, ledger.direct, ledger.copied}};
   gossip::compaction compaction{
       {options, random, ledger.versions, ledger.objects, ledger.gaps, ledger.postponed, peers, out}};
   gossip::questions questions{{options, ledger.objects, ledger.retention, copies}};
@@ -78,7 +78,7 @@ struct engine_parts {
   gossip::rounds rounds;
   gossip::pushes pushes{{options, ledger.versions, peers, rounds, sender}};
   partner_copies partners{{ledger.durability, peers, standings, goals, rounds}};
-  dead_entries dead{{identity, out, comparison, goals}};
+  dead_entries dead{{identity, out, ledger.durability, copies, goals}};
   gossip::catching_up catching_up;
 
   // delivery/

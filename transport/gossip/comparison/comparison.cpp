@@ -25,23 +25,6 @@ constexpr duration hold_time = std::chrono::seconds(10);      // see `hold_back`
 constexpr duration least_hold = std::chrono::seconds(1);
 constexpr duration old_audit_pause = std::chrono::minutes(1);
 
-// The receipts of a peer that an object with content lacks, or may lack.
-causal_context missed_receipts(const object_table::entry& mine, const causal_context& theirs) {
-  if (!mine.state)
-    return mine.waiting.all().empty() ? causal_context() : theirs.minus(mine.waiting.receipts());
-  const object::turn state = mine.state->try_turn();
-  if (!state) return theirs;
-  return state->empty() ? causal_context() : theirs.minus(state->all_receipts());
-}
-
-bool has_stamp_before(const causal_context& receipts, timestamp time) {
-  constexpr std::uint64_t least_stamp = std::uint64_t{1} << 40;  // lower numbers count the deltas with sums
-  bool found = false;
-  receipts.for_each_interval(
-      [&](replica_id, interval each) { found |= each.lo >= least_stamp && each.lo < time.value; });
-  return found;
-}
-
 }  // namespace
 
 void comparison::offer_to(peer& to, instant now) {
@@ -447,14 +430,11 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
   const auto& [receipts, next] = *found.receipts;
   with_.copies.add(found.object, receipts);
   if (const object_table::entry* const mine = with_.objects.find(found.object)) {
-    const causal_context missed = missed_receipts(*mine, receipts);
-    run_->missed |= mine->state && !missed.empty();
-    if (has_stamp_before(missed, tombstones_before(with_.identity.wall(), with_.options.keep_removals))) {
-      has_missed_tombstones_ = true;
-      // No server looks at the entries of a reader, which could make it erase any key in that way.
-      with_.questions.notes_on(found.object).needs_all |=
-          with_.identity.reads_only() && mine->state && asked.tells == question::about::sum;
-    }
+    const missed_receipts missed(*mine, receipts, with_.identity.wall(), with_.options);
+    run_->missed |= mine->state && missed.any;
+    // No server looks at the entries of a reader, which could make it erase any key in that way.
+    with_.questions.notes_on(found.object).needs_all |=
+        missed.old && with_.identity.reads_only() && mine->state && asked.tells == question::about::sum;
   }
   const bool more = next.counter != 0 && asked.receipts->from < next && !with_.copies.refused(found.object);
   with_.questions.notes_on(found.object).has_receipts = !more;

@@ -72,9 +72,6 @@ class comparison {
   bool active() const { return run_.has_value(); }
   /// The peer of that comparison, or 0.
   replica_id partner() const { return run_ ? run_->peer : replica_id{}; }
-  /// True if this process has copied writes so old that their tombstones may be gone, into a map with
-  /// content.
-  bool has_missed_tombstones() const { return has_missed_tombstones_; }
   /// Takes nothing more from a peer that has gone, or has become a reader.
   void leave(replica_id peer);
   /// Repairs incomplete objects at once, because the program has opened one.
@@ -202,7 +199,6 @@ class comparison {
   instant repair_at_{0};
   instant next_listing_{0};  // when a node with too many objects looks whether the others are gone
   bool stays_behind_ = false;
-  bool has_missed_tombstones_ = false;
   instant held_until_{0};       // see `hold_back`
   replica_id compared_with_{};  // the peer in the last comparison of all objects
   instant next_old_audit_{0};   // see `follows_audit`

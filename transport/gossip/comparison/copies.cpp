@@ -229,8 +229,8 @@ bool copies::hand_over(const object_key& key, const snapshot_source* whole, inst
   copy& held = found->second;
   const std::size_t live = held.parts.decoded.size();
   if (whole != nullptr) std::ranges::copy(held.removals, std::back_inserter(held.parts.decoded));
-  if (const object_table::entry* const mine = with_.objects.find(key);
-      whole != nullptr && held.whole && mine != nullptr && mine->state) {
+  const object_table::entry* const mine = with_.objects.find(key);
+  if (whole != nullptr && held.whole && mine != nullptr && mine->state) {
     const object::turn state = mine->state->try_turn();
     if (!state) return held.parts.decoded.resize(live), false;
     held.parts.decoded.push_back(dead_entries_of(*state, held.parts.decoded, held.receipts));
@@ -238,12 +238,16 @@ bool copies::hand_over(const object_key& key, const snapshot_source* whole, inst
   // An object that could not merge its first half is incomplete.
   const bool all_parts = whole != nullptr && (!held.halved || !with_.gaps.all().contains(key));
   held.parts.receipt = all_parts ? held.receipts : causal_context();
+  const auto lacked = mine != nullptr
+                          ? missed_receipts(*mine, held.parts.receipt, with_.identity.wall(), with_.options)
+                          : missed_receipts();
   const delta_intake::taken result =
       with_.copied.take_parts(key, held.parts, now, held.snapshot ? whole : nullptr);
   if (result.busy) {
     held.parts.decoded.resize(live);
     return false;
   }
+  if (lacked.old && !worst_missed_.beside_old_writes) worst_missed_ = lacked;
   if (!result.refused && whole != nullptr) with_.gaps.close(key, held.missed);
   assert(held.size <= size_);
   size_ -= held.size;

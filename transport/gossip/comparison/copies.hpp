@@ -17,6 +17,7 @@
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/comparison/missed_receipts.hpp"
 #include "transport/gossip/ledger/copy_intake.hpp"
 #include "transport/gossip/ledger/direct_writes.hpp"
 #include "transport/gossip/ledger/log_reader.hpp"
@@ -36,6 +37,7 @@ class copies {
   struct needs {
     const gossip::options& options;
     event_list& events;
+    const gossip::identity& identity;
     const gossip::origins& origins;
     const object_table& objects;
     gossip::gaps& gaps;
@@ -91,6 +93,8 @@ class copies {
   bool empty() const { return copies_.empty(); }
   /// True if no complete object waits any more.
   bool handed_over() const { return complete_.empty() && due_.empty(); }
+  /// The worst that any object of this process has turned out to lack when it took a copy.
+  const missed_receipts& worst_missed() const { return worst_missed_; }
 
   /// The parts with unseen events of an object, all decoded. Decodes one part in each call, and returns
   /// nothing until it is done.
@@ -149,6 +153,7 @@ class copies {
   std::set<object_key> complete_;
   std::map<object_key, std::shared_ptr<const condition>> due_;
   std::map<object_key, gap_cause> refused_;
+  missed_receipts worst_missed_;
   bool has_last_batches_ = false;
   instant next_ = instant::max();
   unsigned drops_ = 0;

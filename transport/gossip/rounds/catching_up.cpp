@@ -106,8 +106,7 @@ void catching_up::choose(const source_facts& is, instant now) {
   if (reached == 0 || (verdict_.founds && reached < sources_.size())) return;
   with_.joining.on_other_goal();
   if (!with_.joining.done()) return;
-  // A new node has only the entries that its peers have just sent.
-  if (with_.durability.had_caught_up()) next_turn_ = with_.dead.wait(*judge, now);
+  next_turn_ = with_.dead.wait(*judge, now);
   if (next_turn_) return;
   done_ = true;
   vouches_ = verdict_.vouches;

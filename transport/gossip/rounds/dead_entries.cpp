@@ -4,7 +4,11 @@
 namespace hearsay::gossip {
 
 std::optional<instant> dead_entries::wait(const peer& source, instant now) {
-  if (!with_.comparison.has_missed_tombstones() || with_.identity.reads_only()) return std::nullopt;
+  // A disk can have entries without receipts. A new node has old entries only from the log of a peer, which
+  // may have a put and lack its erase.
+  const missed_receipts& missed = with_.copies.worst_missed();
+  const bool may_have_any = with_.durability.had_caught_up() ? missed.old : missed.beside_old_writes;
+  if (!may_have_any || with_.identity.reads_only()) return std::nullopt;
   if (tombstones_ && with_.goals.reach(*tombstones_)) return std::nullopt;
   if (now < next_) return next_;
   if (requests_ == most_requests) return std::nullopt;

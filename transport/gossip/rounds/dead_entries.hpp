@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "transport/gossip/comparison/comparison.hpp"
+#include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/rounds/goals.hpp"
 
 namespace hearsay::gossip {
@@ -18,7 +19,8 @@ class dead_entries {
   struct needs {
     const gossip::identity& identity;
     outbox& out;
-    const gossip::comparison& comparison;
+    const gossip::durability& durability;
+    const gossip::copies& copies;
     const gossip::goals& goals;
   };
 

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/comparison/missed_receipts.hpp"
+
+namespace hearsay::gossip {
+namespace {
+
+bool has_stamp_before(const causal_context& receipts, timestamp time) {
+  constexpr std::uint64_t least_stamp = std::uint64_t{1} << 40;  // lower numbers count the deltas with sums
+  bool found = false;
+  receipts.for_each_interval(
+      [&](replica_id, interval each) { found |= each.lo >= least_stamp && each.lo < time.value; });
+  return found;
+}
+
+}  // namespace
+
+missed_receipts::missed_receipts(const object_table::entry& mine, const causal_context& theirs,
+                                 std::uint64_t wall, const options& settings) {
+  if (theirs.empty()) return;
+  const timestamp expired = tombstones_before(wall, settings.keep_removals);
+  const auto judge = [&](const causal_context& missed, const causal_context& own) {
+    any = !missed.empty();
+    old = has_stamp_before(missed, expired);
+    beside_old_writes = old && has_stamp_before(own, expired);
+  };
+  const auto compare = [&](const causal_context& own) { judge(theirs.minus(own), own); };
+  if (!mine.state) {
+    if (!mine.waiting.all().empty()) compare(mine.waiting.receipts());
+  } else if (const object::turn state = mine.state->try_turn()) {
+    if (!state->empty()) compare(state->all_receipts());
+  } else {
+    judge(theirs, theirs);
+  }
+}
+
+}  // namespace hearsay::gossip
