@@ -143,6 +143,22 @@ bool judge::may_be_gone(const history& of, const act& write, const promise& said
   });
 }
 
+// A write to a key wins against a removal that has not seen it.
+bool judge::revives(const history& of, const act& write, const act& removal, mark which, const view& shown) {
+  // A view without the key also lacks the new value, although no user has removed that.
+  const bool was_hidden = removal.is_view() && write.adds.contains(which) && !write.revives.empty() &&
+                          std::ranges::includes(removal.removes, write.revives);
+  if (!write.revives.contains(which) && !was_hidden) return false;
+  const auto has_seen = [&](const act& by) {
+    return !write.adds.empty() && by.removes.contains(which) && std::ranges::includes(by.removes, write.adds);
+  };
+  // A view joins the removals of several users, so one of those must have seen it.
+  const auto is_witness = [&](const act& by) { return by.erases || (!by.is_view() && has_seen(by)); };
+  // The value before that write wins, too, at a node which has the removal and lacks the write.
+  const bool is_missing = std::ranges::any_of(write.removes, [&](mark old) { return shown.contains(old); });
+  return !has_seen(removal) || std::ranges::none_of(of.acts, is_witness) || is_missing;
+}
+
 // The rules by which a mark may show after its confirmed removal.
 bool judge::may_be_back(const history& of, const act& removal, const promise& said, mark which,
                         const view& shown) {
@@ -151,11 +167,7 @@ bool judge::may_be_back(const history& of, const act& removal, const promise& sa
   for (const act& other : of.acts) {
     settled |= other.is_view() && other.adds.contains(which);
     if (&other == &removal || other.is_view()) continue;
-    // A write to a key wins against a removal that has not seen it.
-    const bool was_seen = !other.adds.empty() && std::ranges::includes(removal.removes, other.adds);
-    // So does the value before that write, at a node which has the removal and lacks the write.
-    const bool is_missing = std::ranges::any_of(other.removes, [&](mark old) { return shown.contains(old); });
-    if (other.revives.contains(which) && (!was_seen || is_missing)) return true;
+    if (revives(of, other, removal, which, shown)) return true;
     if (follows(removal, said, other)) continue;
     // A restore, an import or a `set` writes it again, and an erasure has taken the record of its removal.
     const bool added_again = other.adds.contains(which) && other.begun != of.written.at(which);

@@ -116,6 +116,7 @@ class judge {
   static bool follows(const act& later, const promise& said, const act& earlier);
   bool may_be_gone(const history& of, const act& write, const promise& said, mark which,
                    const view& shown) const;
+  static bool revives(const history& of, const act& write, const act& removal, mark which, const view& shown);
   static bool may_be_back(const history& of, const act& removal, const promise& said, mark which,
                           const view& shown);
   void check(const std::string& object, const view& shown, const selection& is_owed) const;

@@ -51,6 +51,16 @@ TEST_CASE_METHOD(court, "the judge lets a removed key show an older value whose 
   CHECK_FALSE(accepts({1, 3}));
 }
 
+TEST_CASE_METHOD(court, "the judge lets a write win late only against a removal that has not seen it") {
+  const bool seen = GENERATE(false, true);
+  tell({.adds = {1, 2}}, {a});
+  tell({.adds = {3}, .removes = {2}, .revives = {1}, .places = {{3, {1, "title"}}}}, {a});
+  settle("x", {1, 3}, {a}, {a});
+  tell({.removes = seen ? marks{1, 3} : marks{1, 2}}, {a});
+  settle("x", {}, {a}, {a});
+  CHECK(accepts({1, 3}) != seen);
+}
+
 TEST_CASE_METHOD(court, "the judge lets a removal outlive a restore only if it is unseen and clocks differ") {
   clocks_differ = GENERATE(false, true);
   const copy restorer = GENERATE(false, true) ? a : b;
