@@ -67,7 +67,10 @@ void detector::observe(const members& all, replica_id who, instant now) {
 void detector::sweep(const members& all, instant now) {
   std::vector<replica_id> gone;
   for (const auto& [who, seen] : seen_) {
-    if (!all.find(who)) gone.push_back(who);
+    // The horizon can also pass the status alone, or the profile alone.
+    const member* const entry = all.find(who);
+    if (!entry || (seen.here && (entry->incarnation.value == 0 || entry->profile_time.value == 0)))
+      gone.push_back(who);
   }
   for (const replica_id who : gone) observe(all, who, now);
   observe(all, self_, now);

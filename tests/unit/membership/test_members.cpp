@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <hearsay/laws/catch2.hpp>
+#include <hearsay/membership/detail/detector.hpp>
 #include <hearsay/membership/members.hpp>
 
 #include "tests/catch.hpp"
@@ -185,6 +186,24 @@ TEST_CASE("a member whose status the horizon has passed does not count again by 
   list.prune(w.b, joined, {});
   REQUIRE(list.find(w.a.id()) != nullptr);
   CHECK(list.by_name().empty());
+}
+
+TEST_CASE("a member whose status the horizon has passed gives up its name", "[members]") {
+  world w;
+  members list;
+  list.announce(w.a, w.profile);
+  const timestamp joined = list.newest();
+  list.retag(w.a, {{"zone", "x"}});
+  replica successor = w.one(4, 2000);
+  list.announce(successor, {"a", "inproc://a", joined, {}});
+  const hearsay::membership::options options;
+  hearsay::membership::detector watching(options, w.c.id(), "inproc://c", 1, {});
+  for (const auto& [who, each] : list.all()) watching.observe(list, who, {});
+  REQUIRE(watching.refused(list, successor.id()));
+  list.declare_dead(w.b, w.a.id());
+  list.prune(w.b, joined, {});
+  watching.sweep(list, {});
+  CHECK_FALSE(watching.refused(list, successor.id()));
 }
 
 }  // namespace

@@ -384,7 +384,7 @@ void group::report(const membership::intent& wanted, instant now) {
   }
   const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
   const membership::member* const member = known().find(wanted.who);
-  if (lost && member == nullptr)
+  if (lost && (member == nullptr || (member->incarnation == timestamp() && membership::has_vote(*member))))
     electorate_.on_vanished(wanted.text, now + vanishing_timeouts * own_.probe_timeout);
   // Hellos cannot reach a member that only dials out, and one that abstains finds back through its seeds.
   if (lost && (member == nullptr || membership::has_vote(*member)))
