@@ -160,4 +160,25 @@ TEST_CASE_METHOD(with_list, "the status names a limited number of damaged spaces
   CHECK(stats().damaged.size() == 100);
 }
 
+TEST_CASE_METHOD(one_server, "a client that is gone between a write and its erasure leaves no gap") {
+  device &ann = joined(), &bob = joined({"bob"});
+  bob.add("milk");
+  REQUIRE(shows(ann, {"milk"}));
+  ann.link->set_online(false, all.now);
+  ann.engine->erase("items", all.now), ann.serve(), all.run(1s);
+  ann.crash(), ann.start();
+  ann.link->set_online(false, all.now);
+  ann.add("tea"), all.run(1s);
+  const replica_id origin = ann.engine->self().id();
+  forge(bob, bob.engine->self().id(),
+        gossip::exchange{
+            .runs = {{origin, 1, {*ann.engine->log().find(origin, 1)}}}, .request = {}, .missing = {}});
+  all.run(10s);
+  CHECK(bob.engine->health(all.now).empty());
+  sleep();
+  CHECK(stats().loaded == 1);
+  ann.link->set_online(true, all.now), ann.serve();
+  CHECK(shows(bob, {"tea"}));
+}
+
 }  // namespace spaces_test::missing_data_test

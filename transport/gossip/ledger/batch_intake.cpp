@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -28,10 +30,6 @@ std::vector<whole_delta> decode_again(const train& merged) {
   }
   return all;
 }
-
-}  // namespace
-
-namespace {
 
 // No writer with the same options sends a larger train. A restore that exceeds the log travels as a copy.
 std::size_t largest(const train& begun, const options& limits) {
@@ -82,21 +80,26 @@ batch_intake::outcome batch_intake::add(replica_id origin, std::uint64_t sequenc
   if (!more && !continues) {
     train single{.first = {origin, sequence}};
     single.add(std::move(body), std::move(contents));
-    commit(std::move(single), now);
-    return outcome::added;
+    return add_whole(std::move(single), now);
   }
   if (!continues) with_.trains.take(origin);  // a comparison has overtaken it
   const std::size_t room = with_.options.set_aside_bytes -
                            std::min(with_.options.set_aside_bytes, with_.objects.set_aside_bytes());
   if (more && !with_.trains.make_room(origin, body.size(), room, now)) return outcome::no_room;
   train& held = with_.trains.add({origin, sequence}, std::move(body), std::move(contents), now);
-  if (held.finished) {
-    commit(with_.trains.take(origin), now);
-  } else if (held.size > largest(held, with_.options)) {
+  if (held.finished) return add_whole(with_.trains.take(origin), now);
+  if (held.size > largest(held, with_.options)) {
     commit_part(with_.trains.take(origin), "it exceeds the option update_bytes", now);
   } else if (!held.deltas.empty()) {
     with_.merger.prepare(held.deltas.back(), now);
   }
+  return outcome::added;
+}
+
+batch_intake::outcome batch_intake::add_whole(train whole, instant now) {
+  if (role_rules(with_.options).takes_erasures_first && with_.deltas.await_erasures(whole.deltas, now))
+    return outcome::no_room;
+  commit(std::move(whole), now);
   return outcome::added;
 }
 

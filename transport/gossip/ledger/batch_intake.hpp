@@ -71,6 +71,7 @@ class batch_intake {
 
  private:
   /// Merges, saves and logs the next batches of an origin.
+  outcome add_whole(train whole, instant now);
   void commit(train whole, instant now);
   void commit_part(train part, const char* why, instant now);
 

@@ -69,6 +69,21 @@ bool delta_intake::is_early(const object_key& key, instant now) {
   return mine != nullptr && mine->own_since != 0 && with_.gaps.of(here).awaited_era() != 0;
 }
 
+bool delta_intake::await_erasures(std::span<const whole_delta> deltas, instant now) {
+  std::map<std::string_view, std::uint64_t> erased;
+  for (const whole_delta& each : deltas) {
+    const object_key& key = each.object;
+    if (key.type == 0) erased[key.name] = std::max(erased[key.name], key.era);
+  }
+  return std::ranges::any_of(deltas, [&](const whole_delta& each) {
+    const object_key& key = each.object;
+    if (key.era <= with_.objects.era(key.name) || key.era <= erased[key.name] || !is_early(key, now))
+      return false;
+    with_.gaps.await(in_current_era(with_.objects, key), key.era, now);
+    return true;
+  });
+}
+
 // The gap keeps this node from confirming the batch. If there is no room, peers will send the delta again.
 void delta_intake::keep_early(whole_delta delta, dot batch, instant now) {
   constexpr std::size_t overhead = 256;

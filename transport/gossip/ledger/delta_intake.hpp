@@ -66,6 +66,8 @@ class delta_intake {
   taken apply(whole_delta delta, dot batch, source from, instant now, std::span<whole_delta> rest = {});
   /// The deltas that wait for this erasure. They are valid until the next call of another function.
   std::vector<const whole_delta*> waiting_for(const object_key& erased) const;
+  /// Returns true if these deltas have overtaken an erasure. Their object then waits for it.
+  bool await_erasures(std::span<const whole_delta> deltas, instant now);
   /// Merges the deltas whose erasure has arrived.
   void take_early(instant now);
 

@@ -41,6 +41,9 @@ class role_rules {
   bool starts_caught_up = server_;
   /// A server forgets its peers when it sleeps. Most origins that are no peers of it have ended.
   bool takes_strangers_for_ended = server_;
+  /// A client can be gone for good between a write and the erasure before it. With that batch, the object
+  /// would stay incomplete for all other clients.
+  bool takes_erasures_first = server_;
   /// The timers of a hidden tab are too slow to renew its presence in time.
   bool reminds_of_presence = server_;
 
