@@ -175,6 +175,31 @@ TEST_CASE("a job that catches up shows no key whose put is still in a log, a day
   CHECK(tokens::read(all[2], map, 3, all.now()) == tokens::token_set{1, 2});
 }
 
+TEST_CASE("a copy is whole although the node drops its empty object before the last parts") {
+  hearsay::sim::cluster all(1);
+  gossip::options options;
+  options.seeds = {all.name(0)};
+  options.log_bytes = 0;
+  options.chunk_bytes = 1024;
+  options.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
+    return std::make_shared<gossip::replicated<tokens::set>>(name, most);
+  };
+  all.add(options);
+  // The second erasure comes last in the comparison, and makes the node look for objects without a handle.
+  for (const char* const name : {"set", "zone"}) all[0].erase(name, all.now());
+  constexpr tokens::token count = 3000;
+  const auto fill = [](tokens::set& items, hearsay::replica& me) {
+    for (tokens::token each = 0; each < count; ++each) items.add(me, each);
+    for (tokens::token each = 0; each < count; each += 3) items.remove(me, each);
+  };
+  all[0].update(all[0].open<tokens::set>("set", all.now()), fill, all.now());
+  all.run_for(5s);
+  all.add(options);
+  all[1].open<tokens::set>("set", all.now());
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return all[1].caught_up(); }));
+  CHECK(tokens::read(all[1], set, count, all.now()).size() == count / 3 * 2);
+}
+
 TEST_CASE("a job waits while its only seed copies the data") {
   seeded all;
   all.start_all();

@@ -149,8 +149,14 @@ void copies::on_claims(replica_id peer, const claims& before, const claims& afte
 bool copies::decode_next(const object_key& key) {
   const auto held = copies_.find(key);
   const object* const type = type_of(key);
-  if (held == copies_.end() || type == nullptr) return false;
+  if (held == copies_.end()) return false;
   delta_parts& parts = held->second.parts;
+  if (type == nullptr) {
+    // The node may have dropped the object, which was still empty. The next one has to decode all parts,
+    // or it would take the removals for the parts that are left.
+    if (parts.decoded.size() < parts.encoded.size()) parts.decoded.clear(), held->second.removals.clear();
+    return false;
+  }
   try {
     if (!parts.decode_next(*type, with_.options.wire)) return false;
     if (auto removals = type->take_removals(*parts.decoded.back()))
