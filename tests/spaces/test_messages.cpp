@@ -21,7 +21,9 @@ TEST_CASE("the messages keep their bytes, and later kinds and fields are ignored
                                            {"list", list{"a"}},
                                            {"listed", listed{{{"a", std::nullopt, 9}}}},
                                            {"relayed", relayed{"a", frame}},
-                                           {"rested", rested{"a", {7}}}};
+                                           {"rested", rested{"a", {7}}},
+                                           {"probe", probe{}},
+                                           {"pulse", pulse{300, true}}};
   CHECK(all.size() == std::variant_size_v<message>);
   for (const auto& each : all) {
     CAPTURE(each.first);

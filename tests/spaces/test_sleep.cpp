@@ -7,19 +7,19 @@
 
 namespace spaces_test::sleep_test {
 
-TEST_CASE_METHOD(one_server, "idle clients send nothing and load nothing, and a write wakes the space") {
+TEST_CASE_METHOD(one_server, "idle clients send no frame and load nothing, and a write wakes the space") {
   device &ann = joined(), &bob = joined({"bob"});
   ann.add("milk");
   REQUIRE(shows(bob, {"milk"}));
   sleep();
   bob.crash(), bob.start();
   REQUIRE(all.run(1s, [&] { return bob.engine->caught_up(); }));
-  const auto [before, loads] = std::pair(all.sent_bytes, stats().loads);
+  const auto [before, loads] = std::pair(all.sent_frames, stats().loads);
   ann.engine->begin_survey(all.now), ann.serve();
   CHECK(!ann.engine->awaits_survey());
   CHECK(ann.engine->status(all.now).ready);
   all.run(1h);
-  CHECK((all.sent_bytes == before && stats().loads == loads));
+  CHECK((all.sent_frames == before && stats().loads == loads));
   ann.add("tea");
   CHECK(shows(bob, {"milk", "tea"}, 6 * all.latency + 15ms));
   CHECK(bob.engine->stats().transfers == 0);

@@ -262,7 +262,10 @@ void device::on_message(std::uint64_t, const bytes& data) {
   spaces::message found = spaces::decode(data).value();
   if (loses && loses(found)) return;
   if (on_received) on_received(found);
-  if (auto* const admitted = std::get_if<spaces::joined>(&found)) admitted->may_write |= ignores_rights;
+  if (auto* const admitted = std::get_if<spaces::joined>(&found)) {
+    admitted->may_write |= ignores_rights;
+    if (has_old_server) admitted->release = 4'000;
+  }
   link->on_message(spaces::encode(found), world_.now);
   serve();
 }

@@ -140,6 +140,7 @@ class device final : public machine, spaces::client::host {
   std::string space = token.space;
   std::vector<std::string> servers;
   bool ignores_rights = false;  ///< if true, it believes that it may write
+  bool has_old_server = false;  ///< if true, it believes that its servers run version 0.4
   bool has_tokens = true;
   std::optional<std::string> fixed_token;
   std::int64_t clock_error = 0;  ///< in milliseconds

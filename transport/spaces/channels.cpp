@@ -86,6 +86,7 @@ void channels::on_verdict(link at, channel& which, const token_checks::verdict& 
                  static_cast<std::uint64_t>((which.expires - now) / std::chrono::milliseconds(1)),
                  with_.options.time(),
                  HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH});
+  if (!with_.disk.failure().empty()) on_probe(at.connection);
   with_.table.admit(
       which.space, at,
       {allowed.user, may_write, allowed.bytes != 0 ? allowed.bytes : with_.options.limits.space_bytes}, now);
@@ -96,6 +97,12 @@ void channels::on_frame(server::connection from, carried body, instant now) {
   // The channel may have been closed while the frame was on its way.
   if (found != all_.end() && found->second.allowed && now < found->second.expires)
     with_.table.receive(found->second.space, found->first, std::move(body.frame), now);
+}
+
+void channels::on_probe(server::connection from) {
+  if (has_open(from))
+    with_.out.send(of_connection(from).first->first,
+                   pulse{with_.options.time(), with_.disk.failure().empty()});
 }
 
 void channels::on_retry(link from, instant now) {

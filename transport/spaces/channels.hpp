@@ -16,6 +16,7 @@ class channels {
  public:
   struct needs {
     const server_options& options;
+    const store& disk;
     server::host& host;
     post& out;
     server_stats& stats;
@@ -30,6 +31,7 @@ class channels {
   /// Throws `decode_error` for the channel 0.
   void on_join(server::connection from, join body, instant now);
   void on_frame(server::connection from, carried body, instant now);
+  void on_probe(server::connection from);
   void on_retry(link from, instant now);
   /// Ends a channel, and tells the client why.
   void close(link which, reason cause, std::string text, instant now);

@@ -20,7 +20,7 @@ constexpr duration least_dial_pause = 250ms;  // after all servers have failed; 
 constexpr duration most_dial_pause = 10s;
 constexpr duration most_refused_pause = 1min;  // the same if a server has refused the token
 constexpr duration answer_time = 10s;          // for `dial` and `join`
-constexpr duration silence_time = 2500ms;      // for an inquiry, if there are other servers
+constexpr duration silence_time = 2500ms;      // for a probe or an inquiry, if there are other servers
 constexpr duration stable_after = 10s;         // a connection that ends sooner does not reset the pause
 constexpr duration renewal_lead = 1min;        // before a token expires, but at most half of its time
 constexpr duration least_renewal_pause = 2s;   // for `renew_token`
@@ -62,6 +62,7 @@ class client::parts {
   void on_open(instant now) { send_join(now); }
 
   void on_message(std::span<const std::byte> data, instant now) try {
+    if (channel_) channel_->beat.on_message();
     if (const auto found = decode(data)) std::visit([&](const auto& body) { on(body, now); }, *found);
   } catch (const decode_error& error) {
     give_up(fmt::format("its message cannot be read: {}", error.what()), now);
@@ -76,6 +77,7 @@ class client::parts {
     online_ = wanted;
     if (!online_ && dialled_) host_.hang_up(), disconnect(now);
     engine_.resolving_seeds(online_ && !channel_ && !is_deleted());
+    if (channel_) channel_->beat.probe_by(now);
     dial_at_ = now;
     failures_ = 0;
   }
@@ -111,6 +113,10 @@ class client::parts {
              fmt::format("the space '{}' is damaged on {}, so data may be missing here. The status of that "
                          "server says what to do",
                          options_.space, server()));
+    } else if (!channel_->beat.saves()) {
+      report(event_kind::server_refuses,
+             fmt::format("{} cannot save updates, so it confirms none. The status of that server says why",
+                         server()));
     } else {
       problem_.reset();
     }
@@ -131,10 +137,8 @@ class client::parts {
   bool is_deleted() const { return engine_.ban() == write_ban::deleted; }
   bool wants_to_dial() const { return online_ && !is_deleted() && !dialled_ && !fetching_; }
 
-  // A machine that loses its power closes no connection. The pings of the server show that only late, and a
-  // browser hides them.
   instant deadline() const {
-    instant asked = channel_ ? channel_->asked_at() : instant::max();
+    instant asked = channel_ ? channel_->beat.asked_at() : instant::max();
     // The next server may have an intact copy.
     if (channel_ && options_.servers.size() > 1) asked = std::min(asked, channel_->damaged_since());
     const duration patience = options_.servers.size() > 1 ? silence_time : 2 * answer_time;
@@ -203,7 +207,20 @@ class client::parts {
   void on(const no_room& body, instant now) {
     if (channel_) channel_->on_no_room(body.allowed, now);
   }
+  void on(const pulse& body, instant now) {
+    if (!channel_) return;
+    const bool stable = now - joined_at_ >= stable_after;
+    if (channel_->beat.on_pulse(body, now)) {
+      host_.on_server_time(body.time);
+      if (stable && channel_->damaged_since() == instant::max()) silences_ = 0;  // the link is not slow
+    }
+    // Such a server still has its data to read. So the client stays for a while if the others have failed,
+    // too.
+    if (!body.saves && options_.servers.size() > (stable ? 1 : failures_ + 1))
+      give_up("it cannot save updates", now);
+  }
   void on(const channel_end& body, instant now) {
+    if (body.channel == heartbeat::refused_channel) return;
     const auto cause = static_cast<reason>(body.cause);
     if (cause == reason::deleted) return on_deleted(now);
     if (cause != reason::expired && cause != reason::forbidden) return give_up(body.text, now);

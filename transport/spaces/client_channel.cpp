@@ -23,15 +23,14 @@ void client_channel::on_joined(const joined& body, instant now) {
     confirmations_ = confirmations();
   }
   admitted_ = body;
+  beat.on_joined(body, now);
   server_ahead_ = static_cast<std::int64_t>(body.time - engine_.self().time().wall());
-  asked_at_ = instant::max();
   if (matters) engine_.reconnect(now);  // its hello could wake a space that is just going to sleep
 }
 
 void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
   const auto opened = open_frame(frame);
   if (!opened) return;
-  asked_at_ = instant::max();
   rests_with_.reset();
   const auto kind = static_cast<gossip::kind>(opened->kind);
   if (opened->sender != server_id_) damaged_since_ = instant::max();
@@ -50,7 +49,6 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
 }
 
 void client_channel::on_resting(const fingerprint& with, instant now) {
-  asked_at_ = instant::max();
   rests_with_ = with;
   // A comparison counts as progress only if it is unfinished, since each load can cause one that brings
   // nothing. If the server has dropped its answers, the engine may have given it up by now.
@@ -64,7 +62,6 @@ void client_channel::on_resting(const fingerprint& with, instant now) {
 }
 
 void client_channel::on_no_room(std::uint64_t allowed, instant now) {
-  asked_at_ = instant::max();
   if (allowed == 0) return refused_.reset();
   if (!refused_) refused_ = {.size = std::numeric_limits<std::uint64_t>::max()};
   refused_->allowed = allowed;
@@ -75,7 +72,7 @@ void client_channel::on_no_room(std::uint64_t allowed, instant now) {
 // Each attempt that fails makes the server load the space again. So the client asks only when it has shrunk.
 void client_channel::look_for_room(instant now) {
   refused_updates& my = *refused_;
-  if (next() > now) return;
+  if (next_look() > now) return;
   my.next_look = now + look_pause;
   const bool changed = std::exchange(my.seen, engine_.versions().hash()) != engine_.versions().hash();
   const std::uint64_t before = std::exchange(my.size, engine_.size(now));
@@ -104,7 +101,7 @@ void client_channel::answer(const Body& body, instant now) {
 bool client_channel::stands_in(std::span<const std::byte> frame, instant now) {
   const wire::frame opened = open_frame(frame).value();
   const auto kind = static_cast<gossip::kind>(opened.kind);
-  if (kind == gossip::kind::inquiry) asked_at_ = std::min(asked_at_, now);
+  if (kind == gossip::kind::inquiry) beat.on_inquiry(now);
   if (kind == gossip::kind::farewell) return true;  // the end of the connection says that
   if (!rests_with_) return false;
   if (kind == gossip::kind::hello) {
@@ -140,6 +137,10 @@ void client_channel::tick(instant now) {
   if (earlier_writes_ && (earlier_writes_->enough || confirmations() >= confirmations_ + enough_answers))
     refused_writes_ = !std::exchange(earlier_writes_, nullptr)->enough;
   if (refused_) look_for_room(now);
+  // A server does not answer an update.
+  if (std::exchange(sealed_, engine_.sealed()) != engine_.sealed())
+    beat.probe_by(now + heartbeat::busy_pause);
+  if (const auto due = beat.poll(now)) host_.send(encode(*due));
 }
 
 void client_channel::send(bytes frame, instant now) {
@@ -147,7 +148,7 @@ void client_channel::send(bytes frame, instant now) {
     host_.send(encode(carried{number, std::move(frame)}));
 }
 
-gossip::instant client_channel::next() const {
+gossip::instant client_channel::next_look() const {
   if (!refused_) return instant::max();
   // Entries with a TTL leave without a change of the vector.
   return refused_->next_look +

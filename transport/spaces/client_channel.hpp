@@ -5,6 +5,7 @@
 
 #include <hearsay/spaces/client.hpp>
 
+#include "transport/spaces/heartbeat.hpp"
 #include "transport/spaces/message.hpp"
 
 namespace hearsay::spaces {
@@ -34,10 +35,10 @@ class client_channel {
 
   /// Sends a frame of the engine, or answers it in the place of the server.
   void send(bytes frame, instant now);
-  /// Asks for room again if that may succeed.
+  /// Asks for room again if that may succeed, and probes the server.
   void tick(instant now);
   /// When `tick` must be called next.
-  instant next() const;
+  instant next() const { return std::min(beat.next(), next_look()); }
 
   /// The size that the space may have, if the server has refused updates and only erasing can help.
   std::optional<std::uint64_t> lacks_room() const;
@@ -45,8 +46,8 @@ class client_channel {
   bool has_refused_writes() const { return refused_writes_; }
   /// Since when the server says that it has lost a part of the space, or `instant::max()`.
   instant damaged_since() const { return damaged_since_; }
-  /// When the oldest inquiry was sent since the last message of the server. `instant::max()` without one.
-  instant asked_at() const { return asked_at_; }
+
+  heartbeat beat;
 
  private:
   struct refused_updates {
@@ -62,6 +63,7 @@ class client_channel {
   template <class Body>
   void answer(const Body& body, instant now);
   void look_for_room(instant now);
+  instant next_look() const;
   std::uint64_t confirmations() const;
 
   gossip::engine& engine_;
@@ -80,7 +82,7 @@ class client_channel {
   std::shared_ptr<const gossip::copy_count> earlier_writes_;  // of a reader, until the server has answered
   std::uint64_t confirmations_ = 0;                           // before that wait
   bool refused_writes_ = false;
-  instant asked_at_ = instant::max();
+  std::uint64_t sealed_ = 0;  // the batches of this client at the last `tick`
 };
 
 }  // namespace hearsay::spaces

@@ -151,9 +151,26 @@ struct rested {
   }
 };
 
+/// A client asks whether its server still works.
+struct probe {
+  template <class Archive>
+  void serialize(Archive&) {}
+};
+
+/// The answer. A server that cannot save also sends it after `joined`.
+struct pulse {
+  std::uint64_t time{};  ///< see `joined`
+  bool saves{};          ///< false while its disk fails or hangs
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(time, saves);
+  }
+};
+
 /// The index of an alternative is the first byte of the message. New ones go to the end.
 using message = std::variant<join, joined, channel_end, carried, resting, no_room, retry, follow, list,
-                             listed, relayed, rested>;
+                             listed, relayed, rested, probe, pulse>;
 
 /// The largest message.
 inline constexpr std::size_t max_message_bytes = wire::limits().frame_bytes + 1024;

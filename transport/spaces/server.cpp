@@ -73,6 +73,7 @@ struct server::parts {
 
   void on(connection from, join body, instant now) { channels.on_join(from, std::move(body), now); }
   void on(connection from, carried body, instant now) { channels.on_frame(from, std::move(body), now); }
+  void on(connection from, probe, instant) { channels.on_probe(from); }
   void on(connection from, retry body, instant now) { channels.on_retry({from, body.channel}, now); }
   void on(connection from, const channel_end& body, instant now) {
     body.channel == 0 ? partners.on_refused(from, body.text) : channels.drop({from, body.channel}, now);
@@ -128,7 +129,7 @@ struct server::parts {
   space_table table{{options, disk, around, out, stats, random, copies}};
   spaces::registry registry;
   token_checks tokens{{options, disk, around, registry, stats}};
-  spaces::channels channels{{options, around, out, stats, table, registry, tokens, copies}};
+  spaces::channels channels{{options, disk, around, out, stats, table, registry, tokens, copies}};
   spaces::partners partners{{options, disk, around, out, stats, table, registry, tokens, random, copies}};
   std::map<connection, caller> callers;
   std::set<std::pair<instant, connection>> checks;

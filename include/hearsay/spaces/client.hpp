@@ -74,7 +74,7 @@ class client {
   void on_message(std::span<const std::byte> data, instant now);
   /// Reports that the connection has ended, or cannot be made.
   void on_close(const std::string& why, instant now);
-  /// With false, hangs up and dials no more. With true, dials at once unless there is a connection.
+  /// With false, hangs up and dials no more. With true, dials at once, or probes the connection.
   void set_online(bool online, instant now);
   /// The last argument of that, and true at first.
   bool online() const;

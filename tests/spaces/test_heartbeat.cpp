@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Servers that are only half dead.
+
+#include "tests/spaces/one_server.hpp"
+
+namespace spaces_test::heartbeat_test {
+
+struct two_servers : one_server {
+  two_servers() { second.follow(server); }
+  void freeze(const device& of, const server_machine& at) {
+    all.pause(of.connection, at, all.now + 24h);
+    all.pause(of.connection, of, all.now + 24h);
+  }
+  bool is_at(const device& client, const server_machine& at) const {
+    return client.link->is_admitted() && std::ranges::count(all.connections_of(at), client.connection) != 0;
+  }
+
+  server_machine& second = all.add_server();
+};
+
+TEST_CASE_METHOD(two_servers, "clients go on to the next server if theirs is frozen or cannot save") {
+  device &ann = joined(), &reader = joined({"bob", "list", right::read});
+  const bool frozen = GENERATE(false, true);
+  all.run(GENERATE(1s, 120s));
+  // The time does not grow with each change of servers.
+  for (server_machine *from = &server, *to = &second; const char *const each : {"milk", "tea", "salt"}) {
+    CAPTURE(frozen, each);
+    from->disk.filled = !frozen;
+    if (frozen) freeze(ann, *from), freeze(reader, *from);
+    ann.add(each);
+    all.run(5s);
+    CHECK(is_at(ann, *to));
+    CHECK(to->stored_items("list").contains(each));
+    CHECK(all.run(25s, [&] { return is_at(reader, *to) && reader.items().contains(each); }));
+    from->disk.filled = false;
+    all.run(1min);
+    std::swap(from, to);
+  }
+}
+
+TEST_CASE_METHOD(two_servers, "if no server can save, a new client reads, and reports that") {
+  device& ann = joined();
+  ann.add("milk");
+  all.run(5s);
+  server.disk.filled = second.disk.filled = true;
+  device& bob = GENERATE(false, true) ? all.add_device({"bob"}) : all.add_device({"bob"}, {server.name});
+  std::size_t connections = 0;
+  bob.on_connected = [&](const server_machine&) { ++connections; };
+  CHECK(shows(bob, {"milk"}));
+  CHECK(has_problem(bob, "cannot save", 1s));
+  all.run(1min);
+  CHECK(connections < 10);
+  server.disk.filled = second.disk.filled = false;
+  CHECK(all.run(6s, [&] { return bob.problem().empty(); }));
+}
+
+TEST_CASE_METHOD(two_servers, "an idle client keeps a live connection, and notices a dead one") {
+  device& screen = all.add_device({"bob"}, {server.name});
+  screen.has_old_server = GENERATE(false, true);
+  device& ann = joined();
+  all.run(2min);
+  const std::uint64_t loads = stats().loads;
+  all.run(10min);
+  CHECK(!screen.had(event_kind::server_lost));
+  CHECK(!screen.had(event_kind::server_refuses));
+  CHECK(stats().loads == loads);
+  all.run(GENERATE(1s, 13s));
+  freeze(screen, server);
+  ann.add("milk");
+  const bool reconnects = GENERATE(false, true);
+  if (reconnects) screen.link->set_online(true, all.now), screen.serve();
+  CHECK(shows(screen, {"milk"}, reconnects ? 21s : 45s));
+}
+
+}  // namespace spaces_test::heartbeat_test
