@@ -124,10 +124,31 @@ TEST_CASE("beyond its memory, a server unloads idle spaces, and then is busy") {
 TEST_CASE("a space that outgrows the memory makes way for those that are in use") {
   one_server with({.memory_bytes = 300'000});
   device &ann = with.joined(), &bob = with.joined({"bob", "other"});
-  for (std::size_t i = 0; i < 50 && ann.problem().empty(); ++i)
+  for (std::size_t i = 0; i < 300 && ann.problem().empty(); ++i)
     ann.add(item(i, 1000)), bob.count(1), with.all.run(100ms);
   CHECK(with.has_problem(ann, "no memory for this space"));
   CHECK(ann.sync(2min));
+}
+
+TEST_CASE_METHOD(one_server, "the estimated memory of a space follows its objects, not their encoded size") {
+  device& ann = joined();
+  const auto sheet = ann.engine->open<hearsay::document>("sheet", all.now);
+  const auto [count, length] = GENERATE(std::pair(200U, 20'000U), std::pair(5000U, 1U));
+  for (std::size_t i = 0; i < count; ++i) {
+    const nlohmann::json row{{"title", item(i, length)}, {"done", false}};
+    ann.engine->update(
+        sheet, [&](auto& rows, auto& me) { rows.set(me, fmt::format("/row {}", i), row); }, all.now);
+  }
+  REQUIRE(ann.sync(1min));
+  const std::size_t real = std::size_t{count} * length +
+                           sheet->read([](const hearsay::document& rows) { return rows.metrics().bytes; });
+  for (int load = 0; load < 2; ++load) {
+    ann.count(1);
+    all.run(2s);
+    CHECK(stats().memory_bytes > real * 3 / 4);
+    CHECK(stats().memory_bytes < real * 2);
+    sleep();
+  }
 }
 
 TEST_CASE("few frames wait while a space is loaded") {

@@ -6,6 +6,7 @@ namespace {
 
 constexpr duration trial_look_pause = std::chrono::milliseconds(50);
 constexpr std::uint64_t least_worth_measuring = 64 << 10;
+constexpr std::uint64_t object_bytes = 2048, name_bytes = 450;  // of an open object and any other, if empty
 
 gossip::options with_storage(gossip::options all, std::shared_ptr<gossip::storage> storage) {
   all.storage = std::move(storage);
@@ -31,6 +32,27 @@ loaded_space::loaded_space(const std::string& name, const server_options& option
       engine_(with_storage(engine_options(options), storage_),
               replica(replica_id{seed | 1}, clock(options.time)), seed, now) {
   if (size_bound() > least_worth_measuring) measure(now);  // here it holds up no other space
+  weigh_if_due();
+}
+
+// That visits all entries, so it waits until the space has changed by an eighth.
+void loaded_space::weigh_if_due() {
+  const std::uint64_t shrunk = weighed_size_ - std::min(weighed_size_, size_bound());
+  if (engine_.growth() - weighed_growth_ + shrunk <= weighed_size_ / 8 + 512) return;
+  const auto& all = engine_.objects().all();
+  if (std::ranges::any_of(all, [](const auto& each) { return each.second.merging; })) return;
+  weight_ = size_bound();  // an object does not count the characters of its strings
+  for (const auto& [key, each] : all) {
+    const gossip::object::turn locked = each.state ? each.state->try_turn() : nullptr;
+    weight_ += locked ? object_bytes + locked->memory() : name_bytes;
+  }
+  weighed_size_ = size_bound();
+  weighed_growth_ = engine_.growth();
+}
+
+std::uint64_t loaded_space::memory() const {
+  const std::uint64_t ratio = weighed_size_ == 0 ? usual_ratio : weight_ / weighed_size_ + 1;
+  return engine_bytes + weight_ + ratio * (engine_.growth() - weighed_growth_) + engine_.log().size_bytes();
 }
 
 std::uint64_t loaded_space::measure(instant now) {
@@ -54,7 +76,8 @@ std::optional<loaded_space::overflow> loaded_space::step(const std::optional<wri
       trial_ = {found, now + longest_trial, now + trial_look_pause};
     }
   }
-  if (size_bound() > 2 * measured_ + least_worth_measuring) measure(now);  // for `memory`
+  if (size_bound() > 2 * measured_ + least_worth_measuring) measure(now);  // for `stored_space::bytes`
+  weigh_if_due();
   return std::nullopt;
 }
 

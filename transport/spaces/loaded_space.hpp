@@ -61,24 +61,30 @@ class loaded_space {
   std::optional<fingerprint> content() const;
   /// At least the size of the objects.
   std::uint64_t size_bound() const { return measured_ + (engine_.growth() - measured_growth_); }
-  /// About the memory of a space whose objects have this size.
-  static std::uint64_t memory_for(std::uint64_t size) { return (std::uint64_t{32} << 10) + 16 * size; }
+  /// The memory that the server reserves while it loads a space of this size. Only its objects know better.
+  static std::uint64_t memory_for(std::uint64_t size) { return engine_bytes + usual_ratio * size; }
   /// About the memory of this one.
-  std::uint64_t memory() const { return memory_for(size_bound()) + engine_.log().size_bytes(); }
+  std::uint64_t memory() const;
 
  private:
+  static constexpr std::uint64_t engine_bytes = 32 << 10;
+  static constexpr std::uint64_t usual_ratio = 8;  // of the memory of an object to its encoded size
+
   struct trial : overflow {
     instant until;
     instant next_look;
   };
 
   std::uint64_t measure(instant now);
+  void weigh_if_due();
   std::optional<overflow> judge_trial(instant now);
 
   const std::shared_ptr<space_storage> storage_;
   gossip::engine engine_;
   std::uint64_t measured_ = 0;         // the size at the last `measure`
   std::uint64_t measured_growth_ = 0;  // `engine::growth` then
+  std::uint64_t weight_ = 0;           // the memory of the objects at the last `weigh_if_due`
+  std::uint64_t weighed_size_ = 0, weighed_growth_ = 0;  // `size_bound` and `engine::growth` then
   std::optional<trial> trial_;
 };
 
