@@ -77,6 +77,7 @@ server_status status_of(server_thread& server) {
     all.saves = false;
     all.problems.insert(all.problems.begin(), error.what());
   }
+  all.problems.insert(all.problems.end(), all.outages.begin(), all.outages.end());
   for (const std::string& each : all.damaged) all.problems.push_back(about_damage(each));
   if (all.copying && all.partners == 0)
     all.problems.emplace_back(

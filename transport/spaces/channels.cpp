@@ -111,7 +111,12 @@ void channels::on_retry(link from, instant now) {
 }
 
 void channels::close(link which, reason cause, std::string text, instant now) {
-  if (cause == reason::busy) ++with_.stats.busy;
+  if (cause == reason::busy) {
+    // A new follower sends clients on by design, and its status says so.
+    const auto found = all_.find(which);
+    const bool is_new = found != all_.end() && with_.copies.lacks(found->second.space);
+    is_new ? void(++with_.stats.busy) : with_.outages.on_busy(text, now);
+  }
   drop(which, now);
   with_.out.send(which, end_of(which.channel, cause, std::move(text)));
 }

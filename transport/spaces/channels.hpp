@@ -24,6 +24,7 @@ class channels {
     const spaces::registry& registry;
     token_checks& tokens;
     const first_copies& copies;
+    spaces::outages& outages;
   };
 
   explicit channels(const needs& with) : with_(with) {}

@@ -168,9 +168,19 @@ struct pulse {
   }
 };
 
+/// Precedes `follow`, so that a server notices if it has dialled itself.
+struct caller_id {
+  std::uint64_t process{};  ///< random
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(process);
+  }
+};
+
 /// The index of an alternative is the first byte of the message. New ones go to the end.
 using message = std::variant<join, joined, channel_end, carried, resting, no_room, retry, follow, list,
-                             listed, relayed, rested, probe, pulse>;
+                             listed, relayed, rested, probe, pulse, caller_id>;
 
 /// The largest message.
 inline constexpr std::size_t max_message_bytes = wire::limits().frame_bytes + 1024;

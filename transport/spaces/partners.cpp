@@ -20,7 +20,24 @@ bool partners::shares(server::connection with, const std::string& space) const t
 
 void partners::on_dialled(server::connection to, const std::string& prefix, const std::string& token) {
   all_[to] = {.prefix = prefix, .dialled = true};
+  with_.out.send({to}, caller_id{process_});
   with_.out.send({to}, follow{prefix, token});
+}
+
+// A new server would take its own empty list for its first copy.
+void partners::on(server::connection from, caller_id body, instant now) {
+  if (body.process != process_) return;
+  with_.outages.on_following_itself(now);
+  with_.out.stuck.push_back(from);
+}
+
+// True for a follower of all spaces that has no other connection. One with a prefix leaves after its move.
+bool partners::is_only_link(const partner& at) const {
+  const auto follows_all = [](const partner& each) { return each.allowed && each.prefix.empty(); };
+  return follows_all(at) && std::ranges::none_of(all_, [&](const auto& each) {
+           const partner& other = each.second;
+           return &other != &at && follows_all(other) && other.allowed->user == at.allowed->user;
+         });
 }
 
 void partners::on(server::connection from, follow body, instant now) {
@@ -46,6 +63,7 @@ void partners::admit(server::connection which, partner& at, instant now) {
   at.admitted = true;
   at.next_page = "";
   ++with_.stats.partners;
+  if (is_only_link(at)) with_.outages.on_follower(at.allowed->user);
   with_.host.trust(which);
   with_.table.add_partner(which, at.prefix, now);
   if (at.prefix.empty()) return;
@@ -140,17 +158,23 @@ void partners::on(server::connection from, const rested& body, instant now) {
 }
 
 void partners::drop(server::connection which, instant now) {
-  if (has(which)) --with_.stats.partners;
-  if (has(which) && all_.at(which).dialled) with_.copies.on_lost(all_.at(which).prefix);
+  if (has(which)) {
+    const partner& gone = all_.at(which);
+    --with_.stats.partners;
+    if (gone.dialled) with_.copies.on_lost(gone.prefix);
+    if (is_only_link(gone) && !gone.revoked) with_.outages.on_lost_follower(gone.allowed->user, now);
+  }
   all_.erase(which);
   with_.table.remove_partner(which, now);
 }
 
 void partners::check_user(const std::string& user) {
-  for (const auto& [which, each] : all_) {
+  with_.outages.on_revoked(user);
+  for (auto& [which, each] : all_) {
     try {
       if (each.allowed && each.allowed->user == user) with_.registry.check(*each.allowed);
     } catch (const refusal& why) {
+      each.revoked = true;
       refuse(which, why);
     }
   }

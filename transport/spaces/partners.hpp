@@ -31,6 +31,7 @@ class partners {
     token_checks& tokens;
     std::mt19937_64& random;
     first_copies& copies;
+    spaces::outages& outages;
   };
 
   /// The next page is requested when fewer spaces than this wait to be compared.
@@ -43,6 +44,7 @@ class partners {
 
   /// See `server::on_dialled`.
   void on_dialled(server::connection to, const std::string& prefix, const std::string& token);
+  void on(server::connection from, caller_id body, instant now);
   void on(server::connection from, follow body, instant now);
   void on(server::connection from, const list& body, instant now);
   void on(server::connection from, const listed& body, instant now);
@@ -67,7 +69,7 @@ class partners {
  private:
   struct partner {
     std::string prefix;
-    bool dialled = false, admitted = false;
+    bool dialled = false, admitted = false, revoked = false;
     std::optional<grant> allowed{};  // of a partner that has dialled this server
     instant expires = instant::max();
     std::optional<std::string> next_page{};     // to request
@@ -78,6 +80,7 @@ class partners {
     std::unique_ptr<registry_filter> filter{};  // of an admitted partner with a prefix
   };
 
+  bool is_only_link(const partner& at) const;
   bool may_request(server::connection which, const partner& at) const;
   instant answer_due(const partner& at) const;
   void send_page(server::connection to, partner& at);
@@ -86,6 +89,7 @@ class partners {
   bool shares(server::connection with, const std::string& space) const;
 
   const needs with_;
+  const std::uint64_t process_ = with_.random();
   std::map<server::connection, partner> all_;
 };
 

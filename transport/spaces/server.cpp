@@ -46,8 +46,11 @@ struct server::parts {
         registry(table, options, now) {}
 
   bool add(connection which, instant now) {
-    if (stopping || callers.size() >= options.limits.connections)
-      return ++stats.busy, around.close(which), false;
+    if (stopping || callers.size() >= options.limits.connections) {
+      outages.on_busy(fmt::format("a server may have {} connections", options.limits.connections), now);
+      around.close(which);
+      return false;
+    }
     callers[which] = {now + join_time};
     checks.emplace(now + join_time, which);
     return true;
@@ -124,13 +127,15 @@ struct server::parts {
   host& around;
   std::mt19937_64 random;
   server_stats stats;
+  spaces::outages outages{stats};
   post out{around, options.limits, stats};
   first_copies copies{options, disk, stats};
   space_table table{{options, disk, around, out, stats, random, copies}};
   spaces::registry registry;
-  token_checks tokens{{options, disk, around, registry, stats}};
-  spaces::channels channels{{options, disk, around, out, stats, table, registry, tokens, copies}};
-  spaces::partners partners{{options, disk, around, out, stats, table, registry, tokens, random, copies}};
+  token_checks tokens{{options, disk, around, registry, outages}};
+  spaces::channels channels{{options, disk, around, out, stats, table, registry, tokens, copies, outages}};
+  spaces::partners partners{
+      {options, disk, around, out, stats, table, registry, tokens, random, copies, outages}};
   std::map<connection, caller> callers;
   std::set<std::pair<instant, connection>> checks;
   bool stopping = false;
@@ -176,12 +181,14 @@ void server::tick(instant now) {
   parts_->check_callers(now);
   parts_->table.tick(now);
   parts_->partners.tick(now);
+  parts_->outages.tick(now);
   parts_->tie_loose_ends(now);
 }
 
 instant server::next_tick() const {
   if (parts_->has_loose_ends()) return instant{0};
   return std::min({parts_->channels.next(), parts_->table.next(), parts_->partners.next(),
+                   parts_->outages.next(),
                    parts_->checks.empty() ? instant::max() : parts_->checks.begin()->first});
 }
 
@@ -237,6 +244,7 @@ bool server::stopped() const { return parts_->stopping && parts_->table.empty();
 server_stats server::stats() const {
   server_stats all = parts_->stats;
   all.connections = parts_->callers.size();
+  all.outages = parts_->outages.describe();
   all.comparing += parts_->partners.unlisted();  // each may have any number of further spaces
   return all;
 }

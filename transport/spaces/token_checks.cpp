@@ -30,7 +30,8 @@ void token_checks::check(std::string token, std::string space, std::function<voi
                        found->refused = why;
                      }
                      if (found->refused && found->refused->cause() != reason::busy)
-                       ++with_.stats.refused_tokens;
+                       with_.outages.on_refused_token(found->refused->what(), now);
+                     if (!found->refused) with_.outages.on_accepted_token();
                      done(std::move(*found), now);
                    });
 }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "transport/spaces/outages.hpp"
 #include "transport/spaces/registry.hpp"
 
 namespace hearsay::spaces {
@@ -17,7 +18,7 @@ class token_checks {
     store& disk;
     server::host& host;
     const spaces::registry& registry;
-    server_stats& stats;
+    spaces::outages& outages;
   };
   /// What a check has found.
   struct verdict {

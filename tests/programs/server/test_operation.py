@@ -124,3 +124,12 @@ def test_a_server_whose_folder_is_removed_ends(site):
     server = site.server()
     shutil.rmtree(server.folder)
     assert server.process.wait(PATIENCE) == 1
+
+
+def test_a_server_that_follows_itself_says_so_and_stays_new(site):
+    server = site.server()
+    server.stop()
+    server.options += ["--follow", server.url, "--token-file", site.file("admin.jwt", site.token("first", "*", "admin"))]
+    server.start()
+    until(lambda: "leads to itself" in server.command("status").stdout)
+    assert server.status()["partners"] == 0 and server.ask("GET", "/spaces/a")[0] == 503
