@@ -50,10 +50,12 @@ void add_server_options(CLI::App& app, server_arguments& given) {
   app.add_option("--listen", given.listen,
                  "Address and port for clients. Put a proxy with TLS in front of it")
       ->capture_default_str();
-  auto* const key = app.add_option("--token-key", given.token_keys,
-                                   "File with a public key that checks tokens; may be repeated")
-                        ->allow_extra_args(false);
+  auto* const key =
+      app.add_option("--token-key", given.token_keys,
+                     "File with public keys that check tokens, read again at SIGHUP; may be repeated")
+          ->allow_extra_args(false);
   app.add_option("--audience", given.audience, "Name that tokens have to have in their claim aud");
+  app.add_option("--issuer", given.issuer, "Name that tokens have to have in their claim iss; default: any");
   app.add_flag("--dev", given.dev, "Check no tokens, and admit only programs and pages of this machine")
       ->excludes(key);
   auto* const token = app.add_option("--token-file", given.token_file,
@@ -73,7 +75,7 @@ void add_server_options(CLI::App& app, server_arguments& given) {
 }
 
 struct token_arguments {
-  std::string key, audience, space;
+  std::string key, audience, issuer, space;
   hearsay::spaces::grant allowed;
   unsigned minutes = 60;
 };
@@ -83,6 +85,7 @@ CLI::App* add_token_command(CLI::App& app, token_arguments& given) {
   CLI::App* const command = app.add_subcommand("token", "Print a token, as a backend makes them");
   command->add_option("--key", given.key, "File with the private key")->required();
   command->add_option("--audience", given.audience, "That of the server")->required();
+  command->add_option("--issuer", given.issuer, "That of the server, if it has one");
   command->add_option("--user", given.allowed.user, "Name of the user")->required();
   command->add_option("--minutes", given.minutes, "How long it is valid")
       ->check(CLI::Range(1, 10'000'000))
@@ -108,8 +111,8 @@ void print_token(token_arguments given) {
   if (given.space != "*") hearsay::spaces::check_name(name);
   given.allowed.issued = std::chrono::system_clock::now();
   given.allowed.expires = given.allowed.issued + std::chrono::minutes(given.minutes);
-  fmt::print("{}\n", make_token(hearsay::settings::read_small_file(given.key), given.audience, given.space,
-                                given.allowed));
+  fmt::print("{}\n", make_token(hearsay::settings::read_small_file(given.key), given.audience, given.issuer,
+                                given.space, given.allowed));
 }
 
 int print_status(const std::string& folder, bool as_json) {

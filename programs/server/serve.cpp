@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 
 #include <array>
+#include <atomic>
 #include <csignal>
 #include <cstdio>
 #include <optional>
@@ -14,7 +15,7 @@
 #include "common/monitor_port.hpp"
 #include "status_forms.hpp"
 #include "status_socket.hpp"
-#include "tokens.hpp"
+#include "token_keys.hpp"
 
 namespace program {
 namespace {
@@ -26,7 +27,8 @@ hearsay::spaces::grant admit_anybody(const std::string&, const std::string&) {
   return {"dev", hearsay::spaces::right::admin, now, now + std::chrono::hours(1)};
 }
 
-void set_access(server_arguments& given) {
+// Returns null for --dev.
+std::shared_ptr<token_keys> set_access(server_arguments& given) {
   hearsay::sync_server_options& options = given.server;
   if (given.dev) {
     if (!options.address.starts_with("127.") && options.address != "::1")
@@ -34,16 +36,25 @@ void set_access(server_arguments& given) {
           fmt::format("--dev checks no tokens, so it cannot listen on {}: use --token-key", given.listen));
     options.local_only = true;
     options.authorize = admit_anybody;
-    return;
+    return nullptr;
   }
   if (given.token_keys.empty() || given.audience.empty())
     throw std::invalid_argument(
         "a server needs --token-key and --audience to check tokens, also behind a proxy. To try it on this "
         "machine alone, use --dev");
-  std::vector<std::string> keys;
-  for (const std::string& file : given.token_keys)
-    check_public_key(keys.emplace_back(hearsay::settings::read_small_file(file)), file);
-  options.authorize = token_check(std::move(keys), given.audience);
+  auto keys = std::make_shared<token_keys>(given);
+  options.authorize = [keys](const std::string& token, const std::string& space) {
+    return (*keys->current())(token, space);
+  };
+  return keys;
+}
+
+std::atomic<bool> has_hangup = false;
+
+void read_again(token_keys& keys) try {
+  log_line(fmt::format("the server has read its keys again, and has {} now", keys.read()));
+} catch (const std::exception& error) {
+  log_line(fmt::format("the server keeps its earlier keys: {}", error.what()));
 }
 
 // Each connection needs a descriptor, and the disk needs some that no client can take.
@@ -85,7 +96,8 @@ void serve(server_arguments given) {
   options.address = at.numeric();
   options.port = static_cast<std::uint16_t>(at.port);
   options.log = log_line;
-  set_access(given);
+  const std::shared_ptr<token_keys> keys = set_access(given);
+  if (keys) std::signal(SIGHUP, [](int) { has_hangup = true; });
   for (const std::string& url : given.follow)
     options.follow.push_back({url, hearsay::settings::token_in(given.token_file), given.follow_prefix});
   fit_connections(options.limits);
@@ -102,6 +114,7 @@ void serve(server_arguments given) {
                        given.dev ? ". Any program of this machine may read and write them" : ""));
   std::array<pollfd, 2> watched{{{signals, POLLIN, 0}, {status.get(), POLLIN, 0}}};
   while (watched[0].revents == 0 && !server.error()) {
+    if (keys && has_hangup.exchange(false)) read_again(*keys);
     if (::poll(watched.data(), watched.size(), 1000) > 0 && watched[1].revents != 0)
       status.answer(
           status_json(server.status()).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));

@@ -13,7 +13,7 @@ struct server_arguments {
   hearsay::sync_server_options server;
   std::string listen = "127.0.0.1:7500";
   std::vector<std::string> token_keys;  ///< files
-  std::string audience;
+  std::string audience, issuer;
   bool dev = false;
   std::vector<std::string> follow;
   std::string follow_prefix;
@@ -21,7 +21,8 @@ struct server_arguments {
   std::string metrics;
 };
 
-/// Runs a server until SIGTERM or SIGINT. Throws what keeps it from starting, or ends it.
+/// Runs a server until SIGTERM or SIGINT. SIGHUP makes it read its keys again. Throws what keeps it from
+/// starting, or ends it.
 void serve(server_arguments given);
 
 }  // namespace program

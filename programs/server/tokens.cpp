@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <jwt/jwt.hpp>
 #include <nlohmann/json.hpp>
+#include <openssl/ec.h>
 #include <openssl/err.h>
 
 #include <algorithm>
@@ -27,7 +28,14 @@ bool is_p256(const std::string& pem, decltype(&PEM_read_bio_PUBKEY) read) {
   pem_password_cb* const no_password = [](char*, int, int, void*) { return -1; };
   const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
       read(text.get(), nullptr, no_password, nullptr), EVP_PKEY_free);
-  return key && EVP_PKEY_id(key.get()) == EVP_PKEY_EC && EVP_PKEY_bits(key.get()) == 256;
+  if (!key || EVP_PKEY_id(key.get()) != EVP_PKEY_EC) return false;
+#if OPENSSL_VERSION_NUMBER >= 0x30000000
+  std::array<char, 64> curve{};
+  return EVP_PKEY_get_group_name(key.get(), curve.data(), curve.size(), nullptr) == 1 &&
+         OBJ_sn2nid(curve.data()) == NID_X9_62_prime256v1;
+#else
+  return EC_GROUP_get_curve_name(EC_KEY_get0_group(EVP_PKEY_get0_EC_KEY(key.get()))) == NID_X9_62_prime256v1;
+#endif
 }
 
 bool is_token_letter(char each) {
@@ -60,12 +68,22 @@ system_clock::time_point time_claim(const json& all, const char* name) {
 
 }  // namespace
 
-void check_public_key(const std::string& pem, const std::string& file) {
-  if (pem.find("PRIVATE KEY") != std::string::npos || !is_p256(pem, PEM_read_bio_PUBKEY))
-    throw std::invalid_argument(fmt::format(
-        "{} is no public key of the curve P-256. Make one: openssl ecparam -name prime256v1 -genkey "
-        "-noout -out private.pem && openssl ec -in private.pem -pubout -out public.pem",
-        file));
+std::vector<std::string> public_keys_in(const std::string& pem, const std::string& file) {
+  constexpr std::string_view head = "-----BEGIN PUBLIC KEY";
+  std::vector<std::string> keys;
+  for (std::size_t at = pem.find(head); at != std::string::npos;) {
+    const std::size_t next = pem.find(head, at + 1);
+    keys.push_back(pem.substr(at, next - at));
+    at = next;
+  }
+  const auto is_good = [](const std::string& key) { return is_p256(key, PEM_read_bio_PUBKEY); };
+  if (pem.find("PRIVATE KEY") != std::string::npos || keys.empty() || !std::ranges::all_of(keys, is_good))
+    throw std::invalid_argument(
+        fmt::format("{} has something that is no public key of the curve P-256. Make one: openssl ecparam "
+                    "-name prime256v1 -genkey "
+                    "-noout -out private.pem && openssl ec -in private.pem -pubout -out public.pem",
+                    file));
+  return keys;
 }
 
 // `jwt::decode` reads the header before it checks the signature, and some headers trip its assertions. So the
@@ -94,6 +112,8 @@ hearsay::spaces::grant token_check::read_claims(const std::string& claims, const
   if (audience == all.end() || audience->is_object() ||  // iterating over a single value visits that value
       std::find(audience->begin(), audience->end(), json(audience_)) == audience->end())
     throw refusal("its claim 'aud' does not name this server");
+  if (!issuer_.empty() && text_claim(all, "iss") != issuer_)
+    throw refusal("its claim 'iss' does not name the issuer of this server");
   const auto* const access = std::ranges::find(rights, text_claim(all, "access"));
   if (access == rights.end()) throw refusal("its claim 'access' has to be read, write or admin");
   hearsay::spaces::grant made{text_claim(all, "sub"),
@@ -110,8 +130,8 @@ hearsay::spaces::grant token_check::read_claims(const std::string& claims, const
   return made;
 }
 
-std::string make_token(const std::string& pem, const std::string& audience, const std::string& space,
-                       const hearsay::spaces::grant& allowed) {
+std::string make_token(const std::string& pem, const std::string& audience, const std::string& issuer,
+                       const std::string& space, const hearsay::spaces::grant& allowed) {
   if (!is_p256(pem, PEM_read_bio_PrivateKey))
     throw std::invalid_argument("--key has to be a private key of the curve P-256, without a password");
   const auto seconds = [](system_clock::time_point time) {
@@ -123,6 +143,7 @@ std::string make_token(const std::string& pem, const std::string& audience, cons
   token.add_claim("sub", allowed.user).add_claim("aud", audience).add_claim("space", space);
   token.add_claim("access", std::string(rights.at(static_cast<std::size_t>(allowed.access))));
   token.add_claim("iat", seconds(allowed.issued)).add_claim("exp", seconds(allowed.expires));
+  if (!issuer.empty()) token.add_claim("iss", issuer);
   if (allowed.bytes != 0) token.add_claim("bytes", allowed.bytes);
   return token.signature();
 }

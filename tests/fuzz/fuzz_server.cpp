@@ -40,6 +40,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         allowed.issued.time_since_epoch().count() >= 0 && allowed.access <= hearsay::spaces::right::admin,
         "the claims are within their ranges");
   });
+  attempt<std::invalid_argument>(
+      [&] { fuzz::require(!program::public_keys_in(text, "file").empty(), "a file has a key"); });
   attempt<std::invalid_argument>([&] {
     const hearsay::websocket::url found(text);
     fuzz::require(!found.host.empty() && found.target.starts_with('/') &&

@@ -28,6 +28,10 @@ def new_key():
     return ec.generate_private_key(ec.SECP256R1())
 
 
+def public_text(key):
+    return key.public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo).decode()
+
+
 def command(*words):
     return subprocess.run([SERVER, *map(str, words)], capture_output=True, text=True, timeout=PATIENCE)
 
@@ -81,7 +85,7 @@ class Site:
     def __init__(self, folder, cleanup, clients):
         self.folder, self.cleanup, self.clients, self.key = folder, cleanup, clients, new_key()
         pem = serialization.Encoding.PEM
-        self.file("public.pem", self.key.public_key().public_bytes(pem, serialization.PublicFormat.SubjectPublicKeyInfo).decode())
+        self.file("public.pem", public_text(self.key))
         self.file("private.pem", self.key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()).decode())
 
     def file(self, name, text):

@@ -4,16 +4,17 @@ import asyncio
 import base64
 import contextlib
 import json
+import signal
 import socket
 import time
 
 import jwt
 import pytest
 import websockets
-from cryptography.hazmat.primitives.asymmetric import ed25519
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
-from servers import Server, command, get, new_key, problems
-from support import PATIENCE, until
+from servers import Server, command, get, new_key, problems, public_text
+from support import PATIENCE, free_port, until
 
 
 def part(value):
@@ -176,3 +177,30 @@ def test_nonsense_and_too_many_connections_end_only_those(site):
         assert plain.recv(100) == b""
     node.counter("hits").add(1)
     node.sync(2)
+
+
+def test_an_operator_changes_the_key_without_a_restart(site):
+    server, keys = site.server(), [site.key, new_key()]
+
+    def accepted():
+        return [server.ask("GET", "/spaces", jwt.encode(site.claims("backend", "*", "admin"), key, "ES256"))[0] == 200 for key in keys]
+
+    old, new = map(public_text, keys)
+    for text, expected in ((old + new, [True, True]), (old + new[:90], [True, True]), (new, [False, True])):
+        site.file("public.pem", text)
+        server.process.send_signal(signal.SIGHUP)
+        assert server.status()["problems"] == []
+        until(accepted, expected)
+
+
+def test_a_key_of_another_curve_is_refused(site):
+    file = site.file("other.pem", public_text(site.key) + public_text(ec.generate_private_key(ec.SECP256K1())))
+    ended = command("--data-dir", site.folder / "server", "--listen", free_port(), "--token-key", file, "--audience", "eu")
+    assert ended.returncode == 2 and "P-256" in ended.stderr
+
+
+def test_a_server_with_an_issuer_refuses_other_issuers(site):
+    server = site.server("--issuer", "login")
+    tokens = [site.token("backend", "*", "admin", iss=each) for each in (None, "other", "login")]
+    made = command("token", "--key", site.folder / "private.pem", "--audience", "eu", "--issuer", "login", "--user", "b", "--admin", "*")
+    assert [server.ask("GET", "/spaces", each)[0] for each in (*tokens, made.stdout.strip())] == [401, 401, 200, 200]
