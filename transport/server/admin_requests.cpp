@@ -2,8 +2,10 @@
 #include "transport/server/admin_requests.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <strings.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "transport/server/operations.hpp"
@@ -17,8 +19,10 @@ using nlohmann::json;
 constexpr std::size_t changes_at_once = 1000;
 
 struct http_error : std::runtime_error {
-  http_error(unsigned code, const std::string& text) : std::runtime_error(text), status(code) {}
+  http_error(unsigned code, const std::string& text, std::string methods = {})
+      : std::runtime_error(text), status(code), allow(std::move(methods)) {}
   unsigned status;
+  std::string allow;
 };
 
 websocket::response reply(const json& body, unsigned status = 200) {
@@ -66,29 +70,41 @@ json read_space(server_thread& server, const std::string& space) {
   return {{"name", space}, {"objects", std::move(*objects)}};
 }
 
+void require_method(const websocket::request& asked, std::initializer_list<std::string_view> methods) {
+  if (std::ranges::count(methods, asked.method) != 0) return;
+  const std::string all = fmt::format("{}", fmt::join(methods, ", "));
+  throw http_error(405, fmt::format("this address does not take the method {:?}: use {}", asked.method, all),
+                   all);
+}
+
 json route(server_thread& server, const websocket::request& asked) {
   websocket::target to(asked.target);
   const std::string name = to.path.substr(std::min(to.path.size(), std::string_view("/spaces/").size()));
-  if (asked.method == "GET" && to.path == "/spaces") {
+  if (to.path == "/spaces") {
+    require_method(asked, {"GET", "HEAD"});
+    to.query.try_emplace("since", to.query["cursor"]);  // as the answer calls it
     const std::string& prefix = to.query["prefix"];
     if (!prefix.empty()) spaces::check_name(prefix);
     require_admin(server, asked, prefix + '*');
     server.call([&](const spaces::server& of, auto) { of.require_copied(prefix + '*'); });
     return list_changes(server, to.query["since"], prefix);
   }
-  if ((asked.method == "GET" || asked.method == "DELETE") && to.path.starts_with("/spaces/")) {
+  if (to.path.starts_with("/spaces/")) {
+    require_method(asked, {"GET", "HEAD", "DELETE"});
     spaces::check_name(name);
     require_admin(server, asked, name);
-    if (asked.method == "GET") return read_space(server, name);
+    if (asked.method != "DELETE") return read_space(server, name);
     erase_space(server, name);
     return {{"deleted", name}};
   }
-  if (asked.method == "POST" && to.path.starts_with("/revoke/")) {
+  if (to.path.starts_with("/revoke/")) {
+    require_method(asked, {"POST"});
     require_admin(server, asked, "*");  // the user loses all spaces
     revoke_user(server, name);
     return {{"revoked", name}};
   }
-  if (asked.method == "POST" && to.path.starts_with("/accept/")) {
+  if (to.path.starts_with("/accept/")) {
+    require_method(asked, {"POST"});
     require_admin(server, asked, "*");
     if (!server.disk().find(name)) throw http_error(404, fmt::format("this server has no space {:?}", name));
     server.call([&](spaces::server& of, gossip::instant now) { of.accept_damage(name, now); });
@@ -105,7 +121,9 @@ json route(server_thread& server, const websocket::request& asked) {
 websocket::response answer_admin(server_thread& server, const websocket::request& asked) try {
   return reply(route(server, asked));
 } catch (const http_error& error) {
-  return reply({{"error", error.what()}}, error.status);
+  websocket::response answer = reply({{"error", error.what()}}, error.status);
+  answer.allow = error.allow;
+  return answer;
 } catch (const std::invalid_argument& error) {
   return reply({{"error", error.what()}}, 400);
 } catch (const std::exception& error) {

@@ -24,7 +24,13 @@ class accepted final : public stream_session<tcp::socket> {
   void start() {
     parser_ = std::make_unique<http::request_parser<http::empty_body>>();
     parser_->header_limit(static_cast<std::uint32_t>(of_.options.stranger_bytes));
-    http::async_read_header(socket(), buffer_, *parser_, then([this] { on_header(); }));
+    http::async_read_header(
+        socket(), buffer_, *parser_,
+        [this, kept = shared_from_this()](beast::error_code failed, std::size_t) {
+          if (failed == http::error::header_limit)
+            return respond({431, R"({"error":"the headers of the request are too large"})"});
+          then([this] { on_header(); })(failed);
+        });
   }
 
   void respond(response answer) override {
@@ -35,8 +41,10 @@ class accepted final : public stream_session<tcp::socket> {
     answer_->set(http::field::cache_control, "no-store");
     answer_->set("X-Content-Type-Options", "nosniff");
     if (answer.status == 401) answer_->set(http::field::www_authenticate, "Bearer");
+    if (!answer.allow.empty()) answer_->set(http::field::allow, answer.allow);
     answer_->keep_alive(false);
     answer_->prepare_payload();
+    if (parser_ && parser_->get().method() == http::verb::head) answer_->body().clear();
     http::async_write(socket(), *answer_, then([this] {
                         beast::error_code ignored;
                         socket().shutdown(tcp::socket::shutdown_send, ignored);

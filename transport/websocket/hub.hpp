@@ -37,6 +37,7 @@ struct response {
   unsigned status = 200;
   std::string body{};
   std::string type = "application/json";
+  std::string allow{};  ///< the methods, for the status 405
 };
 
 /// Any number of connections, on the thread that calls `run`.

@@ -2,6 +2,7 @@
 """What a backend and an operator do with a server."""
 import resource
 import shutil
+import socket
 
 import pytest
 
@@ -23,6 +24,7 @@ def test_a_backend_lists_and_reads_the_spaces_that_have_changed(site):
     listed = server.ask("GET", "/spaces")[1]
     assert sorted(each["name"] for each in listed["spaces"]) == ["a", "b/%"] and not listed["more"]
     assert server.ask("GET", f"/spaces?since={listed['cursor']}")[1]["spaces"] == []
+    assert server.ask("GET", f"/spaces?cursor={listed['cursor']}")[1]["spaces"] == []
     write(site, server, "a", y="3")
     assert [each["name"] for each in server.ask("GET", f"/spaces?since={listed['cursor']}")[1]["spaces"]] == ["a"]
     assert (server.value("a", "m"), server.value("b/%25", "m")) == ({"x": "1", "y": "3"}, {"x": "2"})
@@ -133,3 +135,19 @@ def test_a_server_that_follows_itself_says_so_and_stays_new(site):
     server.start()
     until(lambda: "leads to itself" in server.command("status").stdout)
     assert server.status()["partners"] == 0 and server.ask("GET", "/spaces/a")[0] == 503
+
+
+def test_answers_follow_the_rules_of_http(site):
+    server = site.server()
+    write(site, server, "a", x="1")
+
+    def answer(line, token=site.token("backend", "*", "admin")):
+        with socket.create_connection(("127.0.0.1", server.port), PATIENCE) as connection:
+            connection.sendall(f"{line} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {token}\r\n\r\n".encode())
+            return connection.makefile().read().split("\n\n")
+
+    assert answer("HEAD /spaces/a") == [answer("GET /spaces/a")[0], ""]
+    for line, methods in (("PUT /spaces/a", "GET, HEAD, DELETE"), ("GET /revoke/ann", "POST")):
+        assert " 405 " in answer(line)[0] and f"Allow: {methods}\n" in answer(line)[0]
+    assert " 431 " in answer("GET /spaces", "x" * 20_000)[0]
+    assert server.value("a", "m") == {"x": "1"}
