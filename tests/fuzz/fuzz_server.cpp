@@ -7,6 +7,7 @@
 
 #include "programs/server/tokens.hpp"
 #include "tests/fuzz/fuzz.hpp"
+#include "transport/websocket/proxy.hpp"
 #include "transport/websocket/target.hpp"
 #include "transport/websocket/url.hpp"
 
@@ -50,6 +51,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   });
   attempt<std::invalid_argument>([&] {
     fuzz::require(hearsay::websocket::target(text).path.size() <= size, "decoding shortens a path");
+  });
+  attempt<std::invalid_argument>([&] {
+    const auto found =
+        hearsay::websocket::proxy_settings{text, text}.proxy_for(hearsay::websocket::url("wss://sync.test"));
+    fuzz::require(!found || found->authorization.find_first_of("\r\n") == std::string::npos,
+                  "a password fits into a header");
   });
   return 0;
 }

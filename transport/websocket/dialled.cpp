@@ -2,6 +2,9 @@
 #include <boost/asio/connect.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl.hpp>
+#include <boost/asio/write.hpp>
+#include <boost/beast/http/empty_body.hpp>
+#include <boost/beast/http/read.hpp>
 #include <boost/beast/websocket/ssl.hpp>
 #include <fmt/format.h>
 #include <netdb.h>
@@ -12,6 +15,7 @@
 #include <thread>
 
 #include "transport/system/system.hpp"
+#include "transport/websocket/proxy.hpp"
 #include "transport/websocket/session.hpp"
 
 namespace hearsay::websocket {
@@ -54,6 +58,7 @@ struct dialler::state {
   commons* of;       // null once the hub has ended
   std::size_t lookups = 0;
   std::optional<ssl::context> context{};
+  const proxy_settings proxies = proxy_settings::of_environment();
 };
 
 namespace {
@@ -91,8 +96,8 @@ template <class Stream>
 class dialled final : public stream_session<Stream>, public awaits_lookup {
  public:
   template <class... Arguments>
-  dialled(commons& of, url to, Arguments&... arguments)
-      : stream_session<Stream>(of, false, of.io, arguments...), to_(std::move(to)) {
+  dialled(commons& of, url to, std::optional<proxy> via, Arguments&... arguments)
+      : stream_session<Stream>(of, false, of.io, arguments...), to_(std::move(to)), via_(std::move(via)) {
     this->reports_ = true;
   }
 
@@ -122,8 +127,29 @@ class dialled final : public stream_session<Stream>, public awaits_lookup {
       patience_.cancel();
       if (failed && !addresses_.empty() && !this->ended_) return try_next();
       addresses_.clear();
-      this->then([this] { on_connected(); })(failed);
+      this->then([this] { via_ ? ask_for_tunnel() : on_connected(); })(failed);
     });
+  }
+
+  void ask_for_tunnel() {
+    const std::string host = to_.authority.starts_with('[') ? '[' + to_.host + ']' : to_.host;
+    const std::string& login = via_->authorization;
+    request_ = fmt::format("CONNECT {0}:{1} HTTP/1.1\r\nHost: {0}:{1}\r\n{2}\r\n", host, to_.port,
+                           login.empty() ? "" : "Proxy-Authorization: " + login + "\r\n");
+    tunnel_.skip(true);  // no body follows, whatever the headers say
+    asio::async_write(this->socket(), asio::buffer(request_), this->then([this] {
+      beast::http::async_read_header(this->socket(), this->buffer_, tunnel_,
+                                     this->then([this] { on_tunnel(); }));
+    }));
+  }
+
+  void on_tunnel() {
+    if (const unsigned status = tunnel_.get().result_int(); status / 100 != 2)
+      return this->end(fmt::format("the proxy {} of HTTPS_PROXY answers with the status {}",
+                                   via_->address.authority, status));
+    via_.reset();
+    this->buffer_.clear();
+    on_connected();
   }
 
   void on_connected() {
@@ -156,6 +182,8 @@ class dialled final : public stream_session<Stream>, public awaits_lookup {
   }
 
   std::string describe(beast::error_code failed) override {
+    if (via_)
+      return fmt::format("the proxy {} of HTTPS_PROXY fails: {}", via_->address.authority, failed.message());
     if (failed == beast::websocket::error::upgrade_declined)
       return fmt::format(
           "it answers with the status {} in place of a WebSocket. Check the path, and that a proxy passes "
@@ -170,21 +198,27 @@ class dialled final : public stream_session<Stream>, public awaits_lookup {
   }
 
   const url to_;
+  std::optional<proxy> via_;  // until it has opened the tunnel
+  std::string request_;
+  beast::http::response_parser<beast::http::empty_body> tunnel_;
   std::vector<tcp::endpoint> addresses_;
   asio::steady_timer patience_{this->of_.io};
   beast::websocket::response_type answer_;
 };
+
+void post_lookup(commons& of, connection id, lookup found) {
+  asio::post(of.io, [&all = of.all, id, found = std::move(found)] {
+    if (const auto still = all.find(id); still != all.end())
+      std::dynamic_pointer_cast<awaits_lookup>(still->second)->connect(found);
+  });
+}
 
 // The resolver of Asio would keep the hub from ending until the name server answers.
 void begin_lookup(const std::shared_ptr<dialler::state>& shared, connection id, const url& name) {
   const auto report = [shared, id](lookup found) {
     const std::lock_guard lock(shared->mutex);
     --shared->lookups;
-    if (shared->of == nullptr) return;
-    asio::post(shared->of->io, [&all = shared->of->all, id, found = std::move(found)] {
-      if (const auto still = all.find(id); still != all.end())
-        std::dynamic_pointer_cast<awaits_lookup>(still->second)->connect(found);
-    });
+    if (shared->of != nullptr) post_lookup(*shared->of, id, std::move(found));
   };
   std::unique_lock lock(shared->mutex);
   const bool has_room = shared->lookups++ < dialler::state::most_lookups;
@@ -213,13 +247,21 @@ dialler::~dialler() {
 
 std::shared_ptr<session> dialler::dial(const url& to) {
   commons& of = *state_->of;
+  std::optional<proxy> via;
+  std::string failure;
+  try {
+    via = state_->proxies.proxy_for(to);
+  } catch (const std::invalid_argument& error) {
+    failure = error.what();
+  }
   std::shared_ptr<session> made;
   if (to.secure) {
-    made = std::make_shared<dialled<ssl::stream<tcp::socket>>>(of, to, state_->tls());
+    made = std::make_shared<dialled<ssl::stream<tcp::socket>>>(of, to, via, state_->tls());
   } else {
-    made = std::make_shared<dialled<tcp::socket>>(of, to);
+    made = std::make_shared<dialled<tcp::socket>>(of, to, via);
   }
-  begin_lookup(state_, made->id(), to);
+  failure.empty() ? begin_lookup(state_, made->id(), via ? via->address : to)
+                  : post_lookup(of, made->id(), {{}, failure});
   return made;
 }
 

@@ -24,13 +24,7 @@ struct target {
   std::string path;
   std::map<std::string, std::string> query;
 
- private:
-  static std::string_view take(std::string_view& from, char until) {
-    const std::string_view front = from.substr(0, from.find(until));
-    from.remove_prefix(std::min(front.size() + 1, from.size()));
-    return front;
-  }
-
+  /// Replaces each `%XX`. Throws `std::invalid_argument`.
   static std::string decoded(std::string_view text) {
     std::string made;
     for (std::size_t i = 0; i < text.size(); ++i) {
@@ -44,6 +38,13 @@ struct target {
       made += static_cast<char>(code);
     }
     return made;
+  }
+
+ private:
+  static std::string_view take(std::string_view& from, char until) {
+    const std::string_view front = from.substr(0, from.find(until));
+    from.remove_prefix(std::min(front.size() + 1, from.size()));
+    return front;
   }
 };
 

@@ -121,7 +121,8 @@ class Site:
         key, self.certificate, port = self.folder / "tls.key", self.folder / "tls.pem", free_port()
         if not key.exists():
             subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                            "/CN=localhost", "-keyout", key, "-out", self.certificate], check=True, capture_output=True)
+                            "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,DNS:sync.test", "-keyout", key,
+                            "-out", self.certificate], check=True, capture_output=True)
         location = re.search(r"```nginx\n(.*?)```", (ROOT / "docs/operating/server.md").read_text(), re.S)[1]
         paths = "".join(f"{each}_temp_path {self.folder};" for each in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         configuration = self.file(f"nginx{port}.conf", f"""daemon off; master_process off; pid nginx{port}.pid; events {{}}

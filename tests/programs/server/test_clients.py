@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: BSL-1.0
 """Clients in Python, the agent and the example `todo`."""
+import base64
+import http.server
 import os
+import select
 import signal
+import socket
 import threading
 
 import pytest
@@ -176,3 +180,39 @@ def test_no_write_is_lost_while_either_server_is_killed(site):
         until(lambda: server.value("list/1", "hits"), expected)
     for node in nodes:
         until(lambda: dict(node.counters("hits")), expected)
+
+
+class Tunnel(http.server.BaseHTTPRequestHandler):
+    """A proxy for which each host is this machine."""
+
+    def do_CONNECT(self):
+        if self.headers["Proxy-Authorization"] != "Basic " + base64.b64encode(b"ann:p@ss").decode():
+            return self.send_error(407)
+        with socket.create_connection(("127.0.0.1", int(self.path.rpartition(":")[2]))) as server:
+            self.send_response(200)
+            self.end_headers()
+            other = {server: self.connection, self.connection: server}
+            while data := (source := select.select(list(other), [], [])[0][0]).recv(65536):
+                other[source].sendall(data)
+
+
+@pytest.mark.skipif(not os.path.exists("/usr/sbin/nginx"), reason="nginx is missing")
+def test_a_client_reaches_its_server_through_the_proxy_of_its_environment(site, monkeypatch):
+    server = site.server()
+    url = site.nginx(server)
+    proxy = site.cleanup.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Tunnel))
+    threading.Thread(target=proxy.serve_forever).start()
+    site.cleanup.callback(proxy.shutdown)
+    monkeypatch.setenv("no_proxy", "other.invalid")
+
+    def client(login, host="sync.test"):
+        monkeypatch.setenv("https_proxy", f"{login}@127.0.0.1:{proxy.server_port}")
+        return site.client(url.replace("localhost", host), ca_file=site.certificate)
+
+    node = client("http://ann:p%40ss")
+    node.map("m")["x"] = "1"
+    node.sync(2, PATIENCE)
+    assert server.value("list/1", "m") == {"x": "1"}
+    for refused, why in ((client("ann:wrong"), "status 407"), (client("ann:100%"), "HTTPS_PROXY has to be"),
+                         (client("ann:p%40ss", "misnamed.test"), "certificate is not trusted")):
+        until(lambda: why in problems(refused))

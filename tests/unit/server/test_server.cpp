@@ -17,6 +17,7 @@
 #include "tests/catch.hpp"
 #include "tests/unit/node/node_test.hpp"
 #include "transport/server/disk_store.hpp"
+#include "transport/websocket/proxy.hpp"
 
 namespace server_test {
 
@@ -58,6 +59,22 @@ std::string problems_of(const hearsay::node& node) {
 using names = hearsay::common::set;
 void add(hearsay::node& at, const std::string& name) {
   at.open<names>("names").update([&](names& all, hearsay::replica& me) { return all.add(me, name); });
+}
+
+TEST_CASE("a proxy is for encrypted connections to the machines that NO_PROXY does not name") {
+  using hearsay::websocket::proxy_settings;
+  using hearsay::websocket::url;
+  const url server("wss://eu.sync.test/path");
+  for (const char* const each : {"*", "sync.test", "a, .SYNC.test", "*.test", "eu.sync.test:443"})
+    CHECK_FALSE(proxy_settings{"proxy.test:3128", each}.proxy_for(server));
+  const proxy_settings settings{"HTTP://proxy.test:3128/", "nc.test,,sync.test:444"};
+  CHECK(settings.proxy_for(server).value().address.authority == "proxy.test:3128");
+  for (const char* const each : {"ws://eu.sync.test", "wss://localhost"})
+    CHECK_FALSE(settings.proxy_for(url(each)));
+  CHECK_FALSE(proxy_settings{"socks5://proxy.test", ""}.proxy_for(server));
+  for (const char* const each : {"ann:secret@proxy.test:0", "ann:secret"})
+    CHECK_THROWS_WITH((proxy_settings{each, ""}.proxy_for(server)),
+                      Contains("HTTPS_PROXY") && !Contains("secret"));
 }
 
 TEST_CASE("two servers pass updates, deletions and revocations on, and a reader changes nothing") {
