@@ -108,7 +108,7 @@ export interface Space extends Emits<{
   sync(options?: Wait): Promise<void>;
   /** Waits until the storage of this device has them. */
   keep(options?: Wait): Promise<void>;
-  /** Ends the pause before the next attempt to connect, for example after a login. */
+  /** Ends the pause before the next attempt to connect, for example after a login. Probes an open connection. */
   reconnect(): void;
   /**
    * Ends what one call of `open` has begun. The last one waits until the changes are kept, and for two seconds until they are saved. If they are

@@ -23,7 +23,7 @@ TEST_CASE("the messages keep their bytes, and later kinds and fields are ignored
                                            {"relayed", relayed{"a", frame}},
                                            {"rested", rested{"a", {7}}},
                                            {"probe", probe{}},
-                                           {"pulse", pulse{300, true}},
+                                           {"pulse", pulse{true}},
                                            {"caller_id", caller_id{300}}};
   CHECK(all.size() == std::variant_size_v<message>);
   for (const auto& each : all) {

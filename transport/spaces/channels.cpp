@@ -100,9 +100,7 @@ void channels::on_frame(server::connection from, carried body, instant now) {
 }
 
 void channels::on_probe(server::connection from) {
-  if (has_open(from))
-    with_.out.send(of_connection(from).first->first,
-                   pulse{with_.options.time(), with_.disk.failure().empty()});
+  if (has_open(from)) with_.out.send(of_connection(from).first->first, pulse{with_.disk.failure().empty()});
 }
 
 void channels::on_retry(link from, instant now) {

@@ -210,10 +210,8 @@ class client::parts {
   void on(const pulse& body, instant now) {
     if (!channel_) return;
     const bool stable = now - joined_at_ >= stable_after;
-    if (channel_->beat.on_pulse(body, now)) {
-      host_.on_server_time(body.time);
-      if (stable && channel_->damaged_since() == instant::max()) silences_ = 0;  // the link is not slow
-    }
+    const bool is_fast = channel_->beat.on_pulse(body, now);
+    if (is_fast && stable && channel_->damaged_since() == instant::max()) silences_ = 0;
     // Such a server still has its data to read. So the client stays for a while if the others have failed,
     // too.
     if (!body.saves && options_.servers.size() > (stable ? 1 : failures_ + 1))

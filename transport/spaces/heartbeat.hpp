@@ -35,7 +35,7 @@ class heartbeat {
   }
   /// Any message is a sign of life. On a slow link, it can be far ahead of the answer.
   void on_message() { asked_at_ = instant::max(); }
-  /// Returns true if the answer has come so soon that its time is still right.
+  /// Returns true if the answer has come within `busy_pause`.
   bool on_pulse(const pulse& body, instant now) {
     saves_ = body.saves;
     if (!saves_) probe_by(now + failing_pause);

@@ -159,12 +159,11 @@ struct probe {
 
 /// The answer. A server that cannot save also sends it after `joined`.
 struct pulse {
-  std::uint64_t time{};  ///< see `joined`
-  bool saves{};          ///< false while its disk fails or hangs
+  bool saves{};  ///< false while its disk fails or hangs
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(time, saves);
+    archive(saves);
   }
 };
 
