@@ -64,4 +64,19 @@ TEST_CASE_METHOD(one_server, "a server misses neither an old connection nor the 
   CHECK(outages_of(server).empty());
 }
 
+TEST_CASE_METHOD(one_server, "over a dead link, the status does not allow a switch of servers") {
+  server_machine& second = all.add_server();
+  second.follow(server, GENERATE("", "list"));
+  REQUIRE(all.run(10s,
+                  [&] { return second.core->stats().partners == 1 && second.core->stats().comparing == 0; }));
+  CHECK_FALSE(all.run(10min, [&] { return second.core->stats().comparing != 0; }));
+  all.pause(all.connections_of(second).front(), second, all.now + 20s);
+  all.run(5s);
+  CHECK(second.core->stats().comparing != 0);
+  all.run(6s);
+  CHECK_THAT(outages_of(second), Contains("does not answer"));
+  all.run(10s);
+  CHECK((second.core->stats().comparing == 0 && outages_of(second).empty()));
+}
+
 }  // namespace spaces_test::outages_test

@@ -151,7 +151,7 @@ struct rested {
   }
 };
 
-/// A client asks whether its server still works.
+/// A client or a partner asks whether a server still works.
 struct probe {
   template <class Archive>
   void serialize(Archive&) {}

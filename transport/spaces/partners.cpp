@@ -61,6 +61,7 @@ void partners::on(server::connection from, follow body, instant now) {
 
 void partners::admit(server::connection which, partner& at, instant now) {
   at.admitted = true;
+  on_heard(which, now);
   at.next_page = "";
   ++with_.stats.partners;
   if (is_only_link(at)) with_.outages.on_follower(at.allowed->user);
@@ -107,9 +108,20 @@ instant partners::answer_due(const partner& at) const {
   return at.asked_page->empty() ? due : instant{0};
 }
 
-std::size_t partners::unlisted() const {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      all_, [](const auto& each) { return each.second.admitted && !each.second.listed; }));
+void partners::on_heard(server::connection from, instant now) {
+  if (!has(from)) return;
+  all_.at(from).probe_at = now + probe_pause;
+  all_.at(from).silence = {};
+}
+
+bool partners::has_silent(duration time) const {
+  return std::ranges::any_of(all_, [time](const auto& each) { return each.second.silence >= time; });
+}
+
+std::size_t partners::unknown() const {
+  return static_cast<std::size_t>(std::ranges::count_if(all_, [](const auto& each) {
+    return each.second.admitted && (!each.second.listed || each.second.silence > probe_pause);
+  }));
 }
 
 void partners::send_page(server::connection to, partner& at) {
@@ -190,6 +202,11 @@ void partners::tick(instant now) {
   for (auto& [which, each] : all_) {
     if (each.filter) each.filter->tick(now);
     if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));
+    if (each.probe_at <= now) {
+      each.probe_at = now + probe_pause;
+      each.silence += probe_pause;
+      with_.out.send({which}, probe());  // version 0.4 ignores it, but makes rounds for its registry
+    }
     if (answer_due(each) <= now) send_page(which, each);
     if (!may_request(which, each)) continue;
     if (each.next_page->empty()) each.overdue = now + list_patience;
@@ -201,7 +218,8 @@ instant partners::next() const {
   instant first = instant::max();
   for (const auto& [which, each] : all_) {
     if (each.filter) first = std::min(first, each.filter->next());
-    first = std::min({first, answer_due(each), may_request(which, each) ? instant{0} : each.expires});
+    first = std::min(
+        {first, each.probe_at, answer_due(each), may_request(which, each) ? instant{0} : each.expires});
   }
   return first;
 }

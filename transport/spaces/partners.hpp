@@ -40,10 +40,15 @@ class partners {
   /// Two new servers that follow each other wait so long for each other's list.
   static constexpr duration list_patience = std::chrono::seconds(3);
 
+  /// This server probes a partner after each such time without a message.
+  static constexpr duration probe_pause = std::chrono::seconds(2);
+
   explicit partners(const needs& with) : with_(with) {}
 
   /// See `server::on_dialled`.
   void on_dialled(server::connection to, const std::string& prefix, const std::string& token);
+  /// Notes that any message has arrived.
+  void on_heard(server::connection from, instant now);
   void on(server::connection from, caller_id body, instant now);
   void on(server::connection from, follow body, instant now);
   void on(server::connection from, const list& body, instant now);
@@ -59,8 +64,10 @@ class partners {
   void pass_on(const registry_entries& added, instant now);
   /// True if a connection belongs to a partner that has been admitted.
   bool has(server::connection which) const;
-  /// The number of partners whose lists this server has not read to the end.
-  std::size_t unlisted() const;
+  /// The number of partners whose lists this server has not read to the end, or that have missed a probe.
+  std::size_t unknown() const;
+  /// True if a partner has sent nothing for this time.
+  bool has_silent(duration time) const;
 
   /// Requests pages, runs the filters, and ends the connections whose tokens have expired.
   void tick(instant now);
@@ -72,6 +79,8 @@ class partners {
     bool dialled = false, admitted = false, revoked = false;
     std::optional<grant> allowed{};  // of a partner that has dialled this server
     instant expires = instant::max();
+    instant probe_at = instant::max();
+    duration silence{0};                        // at the last probe
     std::optional<std::string> next_page{};     // to request
     bool listed = false;                        // its last page has arrived
     instant overdue = instant::max();           // when its first page is

@@ -76,7 +76,9 @@ struct server::parts {
 
   void on(connection from, join body, instant now) { channels.on_join(from, std::move(body), now); }
   void on(connection from, carried body, instant now) { channels.on_frame(from, std::move(body), now); }
-  void on(connection from, probe, instant) { channels.on_probe(from); }
+  void on(connection from, probe, instant) {
+    partners.has(from) ? out.send({from}, pulse{disk.failure().empty()}) : channels.on_probe(from);
+  }
   void on(connection from, retry body, instant now) { channels.on_retry({from, body.channel}, now); }
   void on(connection from, const channel_end& body, instant now) {
     body.channel == 0 ? partners.on_refused(from, body.text) : channels.drop({from, body.channel}, now);
@@ -156,6 +158,7 @@ void server::on_message(connection from, std::span<const std::byte> data, instan
   parts_->tie_loose_ends(now);  // of deferred work
   const auto who = parts_->callers.find(from);
   if (who == parts_->callers.end()) return;
+  parts_->partners.on_heard(from, now);
   try {
     std::optional<message> found = decode(data);
     const bool has_token =
@@ -245,7 +248,10 @@ server_stats server::stats() const {
   server_stats all = parts_->stats;
   all.connections = parts_->callers.size();
   all.outages = parts_->outages.describe();
-  all.comparing += parts_->partners.unlisted();  // each may have any number of further spaces
+  if (parts_->partners.has_silent(outages::least_time))
+    all.outages.emplace_back(
+        "a partner is connected, but does not answer. Check that server, and the network");
+  all.comparing += parts_->partners.unknown();  // each may have any number of further spaces
   return all;
 }
 

@@ -70,7 +70,7 @@ struct server_stats {
   bool copying = false;                ///< true while it sends clients on; see `server_options::follows`
   bool ready = true;                   ///< false during that time, unless it has other spaces to serve
   std::vector<std::string> damaged{};  ///< up to 100 spaces that it has found to have lost records
-  std::vector<std::string> outages{};  ///< a sentence for refusals that go on, and for each missing follower
+  std::vector<std::string> outages{};  ///< sentences about refusals that go on, and missing partners
 };
 
 /// A sync server as a state machine without I/O: a peer in any number of spaces, which it loads when they are
