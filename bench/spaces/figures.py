@@ -121,7 +121,7 @@ def idle() -> None:
     joined = time.monotonic() - begin
     until(lambda: server.status("loaded") == 1)
     before = server.seconds()
-    time.sleep(30)  # each client gets a ping
+    time.sleep(30)  # each client sends a probe
     print(f"{server.status('channels')} idle clients: {server.megabytes():.0f} MB, {(server.seconds() - before) / 30:.1%} of a core; "
           f"they have joined and copied their spaces in {joined:.0f} s")
 
