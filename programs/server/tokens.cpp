@@ -73,7 +73,8 @@ std::vector<std::string> public_keys_in(const std::string& pem, const std::strin
   std::vector<std::string> keys;
   for (std::size_t at = pem.find(head); at != std::string::npos;) {
     const std::size_t next = pem.find(head, at + 1);
-    keys.push_back(pem.substr(at, next - at));
+    const bool is_commented_out = pem.find('#', pem.rfind('\n', at) + 1) < at;
+    if (!is_commented_out) keys.push_back(pem.substr(at, next - at));
     at = next;
   }
   const auto is_good = [](const std::string& key) { return is_p256(key, PEM_read_bio_PUBKEY); };

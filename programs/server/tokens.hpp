@@ -12,7 +12,7 @@ namespace program {
 /// Checks JSON Web Tokens with the algorithm ES256; see docs/operating/server.md for their claims.
 class token_check {
  public:
-  /// `keys` are texts in the format PEM, of which one has to fit. Without an `issuer`, any will do.
+  /// `keys` are texts in the format PEM, of which one has to fit. An empty `issuer` is not checked.
   token_check(std::vector<std::string> keys, std::string audience, std::string issuer = {})
       : keys_(std::move(keys)), audience_(std::move(audience)), issuer_(std::move(issuer)) {}
 

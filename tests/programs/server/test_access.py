@@ -193,6 +193,14 @@ def test_an_operator_changes_the_key_without_a_restart(site):
         until(accepted, expected)
 
 
+def test_a_key_that_is_commented_out_is_not_trusted(site):
+    old = new_key()
+    site.file("public.pem", "# " + public_text(old) + public_text(site.key))
+    server = site.server()
+    assert server.ask("GET", "/spaces", jwt.encode(site.claims("backend", "*", "admin"), old, "ES256"))[0] == 401
+    assert server.ask("GET", "/spaces")[0] == 200
+
+
 def test_a_key_of_another_curve_is_refused(site):
     file = site.file("other.pem", public_text(site.key) + public_text(ec.generate_private_key(ec.SECP256K1())))
     ended = command("--data-dir", site.folder / "server", "--listen", free_port(), "--token-key", file, "--audience", "eu")
