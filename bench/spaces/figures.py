@@ -104,7 +104,7 @@ def pair() -> tuple[Server, Server]:
     first = Server("first")
     pathlib.Path("admin.jwt").write_text(token("second"))
     second = Server("second", "--follow", first.url, "--token-file", "admin.jwt")
-    until(lambda: second.status("partners") == 1)
+    until(lambda: second.status("partners") == 1 and second.status("comparing") == 0)
     return first, second
 
 

@@ -17,6 +17,7 @@ const file_in = (home) => `${home}/${fs.readdirSync(home)[0]}/entries`;
 
 for (const seed of seeds(scaled(4))) test(`no confirmed write is lost or doubled while replicas and servers are killed, seed ${seed}`, async (t) => {
   const draw = random(seed), first = await server(), servers = [first, await first.follower()];
+  await until(async () => "spaces" in await servers[1].ask("GET", "/spaces"), true);  // a new follower sends clients on
   const users = ["ann", "bob", "cleo"].map((name) => ({ name, home: name === "cleo" ? undefined : folder(), written: 0, confirmed: new Set() }));
   const run = async (user) => {
     const options = { server: servers.map((each) => each.url), user: user.name, token: token(user.name, "list"), folder: user.home };

@@ -2,6 +2,7 @@
 """Real servers, and a backend that makes their tokens with PyJWT."""
 import http.client
 import json
+import operator
 import os
 import re
 import signal
@@ -109,7 +110,8 @@ class Site:
     def follower(self, url, *options):
         token = self.file("admin.jwt", self.token("second", "*", "admin") + "\n")
         made = self.server("--follow", url, "--token-file", token, *options, name="second")
-        until(lambda: made.status()["partners"], 1)
+        # Until its first copy has ended, a follower sends clients on.
+        until(lambda: operator.itemgetter("partners", "comparing")(made.status()), (1, 0))
         return made
 
     def client(self, *servers, user="ann", space="list/1", access="write", **options):
