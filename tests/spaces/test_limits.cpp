@@ -58,14 +58,69 @@ TEST_CASE("the room of erased entries is not for a client whose limit the space 
   CHECK(!bob.sync());
 }
 
-TEST_CASE("a client that asks for trials again and again stays within its limit") {
+TEST_CASE("erasing frees a full space on a slow link, while its other clients go on") {
+  one_server with({.space_bytes = 100'000, .rate = 8000});
+  // With the larger token, the customer moves to a smaller plan.
+  const auto [at_first, items] = GENERATE(std::pair(0U, 95U), std::pair(1'000'000U, 400U));
+  device &ann = with.joined({.bytes = at_first}), &bob = with.joined({"bob"});
+  for (std::size_t i = 0; i < items; ++i) ann.add(item(i, 1000));
+  REQUIRE(ann.sync(10min));
+  ann.token.bytes = 0;
+  ann.crash(), ann.start();
+  for (std::size_t i = 1000; i < 1090; ++i) ann.add(item(i, 1000));
+  REQUIRE(with.has_problem(ann, "is full", 1min));
+  with.all.run(1min);
+  for (std::size_t i = 0; i < items; ++i) ann.remove(item(i, 1000));
+  with.all.run(3s);
+  bob.remove(item(0, 1000));
+  CHECK(bob.sync(1s));
+  if (GENERATE(false, true)) with.server.crash(), with.server.start();
+  CHECK(ann.sync(2min));
+  CHECK(with.server.stored_items("list").size() == 90);
+}
+
+TEST_CASE("a client whose objects grow again after erasing leaves the overdraft alone") {
+  one_server with({.space_bytes = 20'000});
+  device& ann = with.joined();
+  ann.add(item(0, 30'000));
+  REQUIRE(with.has_problem(ann, "is full"));
+  ann.remove(item(0, 30'000));
+  REQUIRE(with.all.run(5s, [&] { return ann.problem().empty(); }));
+  ann.add(item(1, 30'000));
+  CHECK(!ann.sync());
+  CHECK(with.server.stored_items("list").empty());
+}
+
+TEST_CASE("a client that always says that it has erased gets three times its limit, also after restarts") {
   one_server with({.space_bytes = 20'000});
   device &eve = with.joined({"eve"}), &bob = with.joined({"bob"});
-  for (std::size_t i = 0; i < 100; ++i)
-    eve.add(item(i, 400)), eve.send(spaces::encode(spaces::retry{1})), with.all.run(500ms);
-  CHECK(with.server.stored_items("list").size() <= 50);
-  CHECK(bob.items() == with.server.stored_items("list"));
-  CHECK((with.stats().refused_updates > 1 && with.stats().refused_updates < 10));
+  eve.loses = [&](const spaces::message& got) {
+    const bool refused = std::holds_alternative<spaces::no_room>(got);
+    if (refused) eve.send(spaces::encode(spaces::retry{1}));
+    return refused;
+  };
+  for (std::size_t i = 0; i < 100; ++i) {
+    eve.add(item(i, 1000)), with.all.run(1s);
+    if (i % 10 == 0) with.server.stop(), with.server.start(), with.all.run(2s);
+  }
+  eve.crash();
+  const strings stored = with.server.stored_items("list");
+  CHECK((stored.size() > 50 && stored.size() <= 60));
+  REQUIRE(with.shows(bob, stored, 1min));
+  bob.remove(item(0, 1000));
+  CHECK(bob.sync());
+}
+
+TEST_CASE("small updates take a large space only a little beyond its limit") {
+  one_server with({.space_bytes = 200'000});
+  device& ann = with.joined();
+  const bool sleeps = GENERATE(false, true);
+  for (std::size_t i = 0; i < 300 && ann.problem().empty(); ++i) {
+    ann.add(item(i, 1000)), with.all.run(500ms);
+    if (sleeps && i > 190) with.sleep();
+  }
+  const std::size_t stored = with.server.stored_items("list").size();
+  CHECK((stored > 195 && stored <= 207));
 }
 
 TEST_CASE("each limit of a server refuses with its number") {

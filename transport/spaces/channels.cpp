@@ -103,9 +103,10 @@ void channels::on_probe(server::connection from) {
   if (has_open(from)) with_.out.send(of_connection(from).first->first, pulse{with_.disk.failure().empty()});
 }
 
-void channels::on_retry(link from, instant now) {
+void channels::on_retry(link from, bool withdrawn, instant now) {
   const auto found = all_.find(from);
-  if (found != all_.end() && found->second.allowed) with_.table.on_retry(found->second.space, from, now);
+  if (found != all_.end() && found->second.allowed)
+    with_.table.on_retry(found->second.space, from, withdrawn, now);
 }
 
 void channels::close(link which, reason cause, std::string text, instant now) {

@@ -33,7 +33,7 @@ class channels {
   void on_join(server::connection from, join body, instant now);
   void on_frame(server::connection from, carried body, instant now);
   void on_probe(server::connection from);
-  void on_retry(link from, instant now);
+  void on_retry(link from, bool withdrawn, instant now);
   /// Ends a channel, and tells the client why.
   void close(link which, reason cause, std::string text, instant now);
   /// Ends a channel without a word.

@@ -5,11 +5,6 @@
 #include "transport/gossip/peers/standing.hpp"
 
 namespace hearsay::spaces {
-namespace {
-
-constexpr gossip::duration look_pause = std::chrono::seconds(1);  // a look encodes the objects
-
-}  // namespace
 
 void client_channel::on_joined(const joined& body, instant now) {
   // The server tries refused updates again with each token, since it may allow more.
@@ -42,8 +37,6 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
   if (kind == gossip::kind::exchange || kind == gossip::kind::fragment) last_rest_.reset();
   if (std::exchange(server_id_, opened->sender) != opened->sender)  // each load has a new id
     engine_.attach(server_, server_id_, gossip::role::server, now);
-  // The refused batches may be larger than any space, although the objects fit by now.
-  if (refused_) engine_.hide_log(server_);
   engine_.receive(frame, now);
   was_comparing_ = engine_.transferring();
 }
@@ -63,31 +56,23 @@ void client_channel::on_resting(const fingerprint& with, instant now) {
 
 void client_channel::on_no_room(std::uint64_t allowed, instant now) {
   if (allowed == 0) return refused_.reset();
-  if (!refused_) refused_ = {.size = std::numeric_limits<std::uint64_t>::max()};
-  refused_->allowed = allowed;
-  refused_->certain |= refused_->tried;
+  if (!refused_) refused_.emplace(engine_);
+  refused_->on_no_room(allowed);
   look_for_room(now);
 }
 
-// Each attempt that fails makes the server load the space again. So the client asks only when it has shrunk.
 void client_channel::look_for_room(instant now) {
-  refused_updates& my = *refused_;
-  if (next_look() > now) return;
-  my.next_look = now + look_pause;
-  const bool changed = std::exchange(my.seen, engine_.versions().hash()) != engine_.versions().hash();
-  const std::uint64_t before = std::exchange(my.size, engine_.size(now));
-  const bool first = before == std::numeric_limits<std::uint64_t>::max();
-  if (!changed && my.size >= before) return;
-  // The deltas of an unopened object take more room than its state, so any decrease may be enough.
-  if (my.size > my.allowed && (first || my.size >= before)) return void(my.certain = true);
-  my.tried = true;
+  if (!refused_->look(now)) return;
+  if (!refused_->asks()) return host_.send(encode(no_room{number}));
+  // The refused batches may be larger than any space, although the objects fit by now.
+  engine_.hide_log(server_);
   differs_for_good_ = false;
   last_rest_.reset();
   host_.send(encode(retry{number}));
 }
 
 std::optional<std::uint64_t> client_channel::lacks_room() const {
-  return refused_ && refused_->certain ? std::optional(refused_->allowed) : std::nullopt;
+  return refused_ && !refused_->asks() ? std::optional(refused_->allowed()) : std::nullopt;
 }
 
 template <class Body>
@@ -136,7 +121,7 @@ void client_channel::tick(instant now) {
   constexpr std::uint64_t enough_answers = 16;
   if (earlier_writes_ && (earlier_writes_->enough || confirmations() >= confirmations_ + enough_answers))
     refused_writes_ = !std::exchange(earlier_writes_, nullptr)->enough;
-  if (refused_) look_for_room(now);
+  if (refused_ && refused_->next() <= now) look_for_room(now);
   // A server does not answer an update.
   if (std::exchange(sealed_, engine_.sealed()) != engine_.sealed())
     beat.probe_by(now + heartbeat::busy_pause);
@@ -146,13 +131,6 @@ void client_channel::tick(instant now) {
 void client_channel::send(bytes frame, instant now) {
   if (!stands_in(frame, now) && host_.unsent() < most_unsent)
     host_.send(encode(carried{number, std::move(frame)}));
-}
-
-gossip::instant client_channel::next_look() const {
-  if (!refused_) return instant::max();
-  // Entries with a TTL leave without a change of the vector.
-  return refused_->next_look +
-         (refused_->seen == engine_.versions().hash() ? 4 * look_pause : gossip::duration{0});
 }
 
 }  // namespace hearsay::spaces

@@ -5,6 +5,7 @@
 
 #include <hearsay/spaces/client.hpp>
 
+#include "transport/spaces/client_room.hpp"
 #include "transport/spaces/heartbeat.hpp"
 #include "transport/spaces/message.hpp"
 
@@ -38,7 +39,7 @@ class client_channel {
   /// Asks for room again if that may succeed, and probes the server.
   void tick(instant now);
   /// When `tick` must be called next.
-  instant next() const { return std::min(beat.next(), next_look()); }
+  instant next() const { return std::min(beat.next(), refused_ ? refused_->next() : instant::max()); }
 
   /// The size that the space may have, if the server has refused updates and only erasing can help.
   std::optional<std::uint64_t> lacks_room() const;
@@ -50,20 +51,10 @@ class client_channel {
   heartbeat beat;
 
  private:
-  struct refused_updates {
-    std::uint64_t allowed = 0;
-    std::uint64_t size = 0;               // at the last look
-    std::optional<std::uint64_t> seen{};  // the hash of the vector then
-    instant next_look{0};
-    bool tried = false;    // `retry` was sent
-    bool certain = false;  // the updates do not fit
-  };
-
   bool stands_in(std::span<const std::byte> frame, instant now);
   template <class Body>
   void answer(const Body& body, instant now);
   void look_for_room(instant now);
-  instant next_look() const;
   std::uint64_t confirmations() const;
 
   gossip::engine& engine_;
@@ -78,7 +69,7 @@ class client_channel {
   std::optional<std::pair<std::uint64_t, std::uint64_t>> last_rest_;
   bool differs_for_good_ = false;
   bool was_comparing_ = false;  // after the last frame of this waking time
-  std::optional<refused_updates> refused_;
+  std::optional<client_room> refused_;
   std::shared_ptr<const gossip::copy_count> earlier_writes_;  // of a reader, until the server has answered
   std::uint64_t confirmations_ = 0;                           // before that wait
   bool refused_writes_ = false;

@@ -4,8 +4,6 @@
 namespace hearsay::spaces {
 namespace {
 
-constexpr duration trial_look_pause = std::chrono::milliseconds(50);
-constexpr std::uint64_t least_worth_measuring = 64 << 10;
 constexpr std::uint64_t object_bytes = 2048, name_bytes = 450;  // of an open object and any other, if empty
 
 gossip::options with_storage(gossip::options all, std::shared_ptr<gossip::storage> storage) {
@@ -30,8 +28,8 @@ loaded_space::loaded_space(const std::string& name, const server_options& option
                            std::uint64_t seed, instant now)
     : storage_(std::make_shared<space_storage>(disk, name)),
       engine_(with_storage(engine_options(options), storage_),
-              replica(replica_id{seed | 1}, clock(options.time)), seed, now) {
-  if (size_bound() > least_worth_measuring) measure(now);  // here it holds up no other space
+              replica(replica_id{seed | 1}, clock(options.time)), seed, now),
+      size_(engine_, *storage_, now) {
   weigh_if_due();
 }
 
@@ -55,43 +53,11 @@ std::uint64_t loaded_space::memory() const {
   return engine_bytes + weight_ + ratio * (engine_.growth() - weighed_growth_) + engine_.log().size_bytes();
 }
 
-std::uint64_t loaded_space::measure(instant now) {
-  measured_growth_ = engine_.growth();
-  return measured_ = engine_.size(now);
-}
-
-std::optional<loaded_space::overflow> loaded_space::step(const std::optional<writer>& by,
-                                                         const std::function<void()>& work, instant now) {
-  // Only an exact size may stand in for the limit. A bound would let the space grow a little at each load.
-  if (by && !trial_ && size_bound() > by->limit && size_bound() != measured_) measure(now);
-  const std::uint64_t before = size_bound(), dropped = engine_.stats().dropped;
-  work();
-  const bool refused = engine_.stats().dropped != dropped;  // at another limit of the engine
-  if (trial_) return refused ? *trial_ : judge_trial(now);
-  if (by && (refused || size_bound() != before)) {
-    const overflow found{by->at, std::max(by->limit, before)};
-    if (refused) return found;
-    if (size_bound() > found.allowed && measure(now) > found.allowed) {
-      if (!by->patient) return found;
-      trial_ = {found, now + longest_trial, now + trial_look_pause};
-    }
-  }
-  if (size_bound() > 2 * measured_ + least_worth_measuring) measure(now);  // for `stored_space::bytes`
-  weigh_if_due();
-  return std::nullopt;
-}
-
-// A comparison merges the new entries first, and the removals last.
-std::optional<loaded_space::overflow> loaded_space::judge_trial(instant now) {
-  if (trial_->next_look > now) return std::nullopt;
-  trial_->next_look = now + trial_look_pause;
-  if (measure(now) <= trial_->allowed) return trial_.reset(), std::nullopt;
-  const bool hopeless = trial_->until <= now || measured_ / 3 > trial_->allowed;
-  return hopeless ? trial_ : std::nullopt;
-}
-
-void loaded_space::hand_over() {
-  if (!trial_) storage_->hand_over(size_bound());
+std::optional<std::uint64_t> loaded_space::step(const std::optional<size_limit::writer>& by,
+                                                const std::function<void()>& work, instant now) {
+  const std::optional<std::uint64_t> refused = size_.step(by, work, now);
+  if (!refused) weigh_if_due();
+  return refused;
 }
 
 std::optional<fingerprint> loaded_space::content() const {

@@ -77,10 +77,11 @@ struct resting {
   }
 };
 
-/// The server has refused updates of this client, and takes none until `retry`.
+/// The server has refused updates of this client, and takes none until `retry`. A client sends it to withdraw
+/// its `retry`, if its objects have grown again.
 struct no_room {
   std::uint32_t channel{};  ///< see `join`
-  std::uint64_t allowed{};  ///< the size that the space may have; 0 if the server now has all updates
+  std::uint64_t allowed{};  ///< the size that the space may have; 0 if the server takes updates again
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -88,7 +89,7 @@ struct no_room {
   }
 };
 
-/// The client has erased something, and asks the server to copy its objects.
+/// The objects of the client fit by now, and it asks the server to copy them.
 struct retry {
   std::uint32_t channel{};  ///< see `join`
 

@@ -79,7 +79,12 @@ struct server::parts {
   void on(connection from, probe, instant) {
     partners.has(from) ? out.send({from}, pulse{disk.failure().empty()}) : channels.on_probe(from);
   }
-  void on(connection from, retry body, instant now) { channels.on_retry({from, body.channel}, now); }
+  void on(connection from, retry body, instant now) {
+    channels.on_retry({from, body.channel}, /*withdrawn=*/false, now);
+  }
+  void on(connection from, no_room body, instant now) {
+    channels.on_retry({from, body.channel}, /*withdrawn=*/true, now);
+  }
   void on(connection from, const channel_end& body, instant now) {
     body.channel == 0 ? partners.on_refused(from, body.text) : channels.drop({from, body.channel}, now);
   }

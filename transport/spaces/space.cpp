@@ -23,8 +23,7 @@ std::vector<link> space::links() const {
 
 void space::attach(link at, client& which, instant now) {
   if (!live_) return;
-  const bool writes =
-      which.may_write && (which.has == client::room::enough || which.has == client::room::tried);
+  const bool writes = which.may_write && which.has != client::room::lacking;
   live_->engine().attach(at.endpoint(), which.id == replica_id{} ? at.placeholder() : which.id,
                          writes ? gossip::role::writer : gossip::role::reader, now);
 }
@@ -33,7 +32,7 @@ void space::admit(link at, terms allowed, instant now) {
   client& which = clients_[at];
   const bool raised = allowed.limit > which.limit;
   static_cast<terms&>(which) = std::move(allowed);
-  if (raised) on_retry(at);
+  if (raised) end_refusal(at, which, now);
   attach(at, which, now);
 }
 
@@ -46,11 +45,18 @@ void space::remove(link which, instant now) {
   if (live_) live_->engine().detach(which.endpoint(), now);
 }
 
-void space::on_retry(link at) {
+void space::on_retry(link at, bool withdrawn, instant now) {
   client& which = clients_.at(at);
-  if (which.has != client::room::lacking) return;
-  which.has = client::room::wanted;
-  trial_wanted_ = true;
+  if (which.has == client::room::enough) return;
+  which.has = withdrawn ? client::room::lacking : client::room::overdrawn;
+  used_at_ = now;
+  attach(at, which, now);
+}
+
+void space::end_refusal(link at, client& which, instant now) {
+  if (std::exchange(which.has, client::room::enough) == client::room::enough) return;
+  attach(at, which, now);
+  with_.out.send(at, no_room{at.channel, 0});
 }
 
 void space::wake(std::unique_ptr<loaded_space> loaded, instant now) {
@@ -85,7 +91,7 @@ bool space::identify(link at, client& which, replica_id id, instant now) {
 
 bool space::receive(link from, std::span<const std::byte> frame, instant now) {
   const auto opened = open_frame(frame);
-  if (!opened || live_->on_trial().value_or(from) != from) return true;
+  if (!opened) return true;
   gossip::engine& engine = live_->engine();
   if (from.is_partner()) {
     const gossip::peer* const known = peer_at(engine, from.endpoint());
@@ -103,26 +109,14 @@ bool space::receive(link from, std::span<const std::byte> frame, instant now) {
   client& which = found->second;
   if (!identify(from, which, opened->sender, now)) return true;
   assert(peer_at(engine, from.endpoint())->id == opened->sender && "the frame gets the role of its own link");
-  if (which.has != client::room::enough && !live_->on_trial()) {
-    // Another process of this client may have brought the updates.
-    if (const auto told = digest_in(*opened); told && told->vector == engine.versions().hash()) {
-      which.has = client::room::enough;
-      attach(from, which, now);
-      with_.out.send(from, no_room{from.channel, 0});
-    }
-  }
+  // Another process of this client may have brought the updates.
+  const auto told = which.has != client::room::enough ? digest_in(*opened) : std::nullopt;
+  if (told && told->vector == engine.versions().hash()) end_refusal(from, which, now);
   return step(
       from, [&] { engine.receive(frame, now); }, now);
 }
 
 bool space::tick(instant now) {
-  if (trial_wanted_ && next_trial_ <= now) {
-    trial_wanted_ = false;
-    used_at_ = now;
-    for (auto& [at, each] : clients_) {
-      if (each.has == client::room::wanted) each.has = client::room::tried, attach(at, each, now);
-    }
-  }
   gossip::engine& engine = live_->engine();
   std::optional<link> source;
   if (const replica_id id = engine.copies_from(); id != replica_id{}) {
@@ -134,20 +128,18 @@ bool space::tick(instant now) {
 
 bool space::step(std::optional<link> source, const std::function<void()>& work, instant now) try {
   // A partner has confirmed its data to a client, so this server has to take them.
-  std::optional<loaded_space::writer> by;
-  if (source && !source->is_partner()) {
-    const client& which = clients_.at(*source);
-    if (which.may_write) by = {*source, which.limit, which.has == client::room::tried};
+  if (!source || source->is_partner() || !clients_.at(*source).may_write) return !live_->step({}, work, now);
+  client& which = clients_.at(*source);
+  const bool overdraws = which.has == client::room::overdrawn;
+  const std::uint64_t copies = live_->engine().stats().transfers;
+  if (const auto allowed = live_->step({{which.limit, overdraws}}, work, now)) {
+    ++with_.stats.refused_updates;
+    which.has = client::room::lacking;
+    with_.out.send(*source, no_room{source->channel, *allowed});
+    return false;
   }
-  const auto refused = live_->step(by, work, now);
-  if (!refused) return true;
-  ++with_.stats.refused_updates;
-  if (const auto found = clients_.find(refused->by); found != clients_.end()) {
-    if (found->second.has == client::room::tried) next_trial_ = now + trial_pause;
-    found->second.has = client::room::lacking;
-    with_.out.send(refused->by, no_room{refused->by.channel, refused->allowed});
-  }
-  return false;
+  if (overdraws && live_->engine().stats().transfers != copies) end_refusal(*source, which, now);
+  return true;
 } catch (const std::exception& error) {  // for example, memory has run out
   with_.host.log(fmt::format("the space '{}' is loaded again after an error: {}", name_, error.what()));
   return false;
@@ -156,10 +148,8 @@ bool space::step(std::optional<link> source, const std::function<void()>& work, 
 void space::serve(instant now) {
   gossip::engine& engine = live_->engine();
   live_->hand_over();
-  while (auto next = engine.poll()) {
-    const link to = link::at(next->endpoint);
-    if (live_->on_trial().value_or(to) == to) with_.out.send_frame(to, name_, std::move(next->frame));
-  }
+  while (auto next = engine.poll())
+    with_.out.send_frame(link::at(next->endpoint), name_, std::move(next->frame));
   // On a slow link, the fragments of one update can take longer than the space may be idle.
   const gossip::counters& stats = engine.stats();
   constexpr auto presence = static_cast<std::size_t>(gossip::kind::presence);
@@ -188,7 +178,5 @@ void space::report_events() {
     }
   }
 }
-
-instant space::next() const { return std::min(live_->next(), trial_wanted_ ? next_trial_ : instant::max()); }
 
 }  // namespace hearsay::spaces

@@ -29,9 +29,6 @@ class space {
     std::uint64_t limit = 0;
   };
 
-  /// After updates have not fitted in spite of a trial, the next trial waits for this time.
-  static constexpr duration trial_pause = std::chrono::seconds(5);
-
   space(const needs& with, std::string name) : with_(with), name_(std::move(name)) {}
 
   const std::string& name() const { return name_; }
@@ -50,7 +47,7 @@ class space {
   /// Removes a client or a partner.
   void remove(link which, instant now);
   /// See the message `retry`.
-  void on_retry(link at);
+  void on_retry(link at, bool withdrawn, instant now);
 
   /// Begins to run an engine.
   void wake(std::unique_ptr<loaded_space> loaded, instant now);
@@ -66,16 +63,17 @@ class space {
   /// Passes the writes and the frames of the engine on.
   void serve(instant now);
   /// When `tick` must be called next.
-  instant next() const;
+  instant next() const { return live_->engine().next_tick(); }
   /// @}
 
  private:
   struct client : terms {
     replica_id id{};  // that of its last frame
-    enum class room : std::uint8_t { enough, lacking, wanted, tried } has = room::enough;
+    enum class room : std::uint8_t { enough, lacking, overdrawn } has = room::enough;
   };
 
   void attach(link at, client& which, instant now);
+  void end_refusal(link at, client& which, instant now);
   bool identify(link at, client& which, replica_id id, instant now);
   bool step(std::optional<link> source, const std::function<void()>& work, instant now);
   void report_events();
@@ -86,8 +84,6 @@ class space {
   std::unique_ptr<loaded_space> live_;
   instant used_at_{0};
   std::uint64_t moved_ = 0;     // the traffic of the engine at that time
-  instant next_trial_{0};       // see `trial_pause`
-  bool trial_wanted_ = false;   // by some client
   std::uint64_t reported_ = 0;  // the kinds of events that are in the log, as bits
 };
 

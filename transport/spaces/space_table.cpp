@@ -61,9 +61,9 @@ void space_table::remove(const std::string& name, link client, instant now) {
   advance(of, now);
 }
 
-void space_table::on_retry(const std::string& name, link client, instant now) {
+void space_table::on_retry(const std::string& name, link client, bool withdrawn, instant now) {
   entry& of = *all_.at(name);
-  of.on_retry(client);
+  of.on_retry(client, withdrawn, now);
   of.wanted = of.is != phase::awake;
   advance(of, now);
 }

@@ -63,7 +63,7 @@ class space_table {
   /// Removes a client.
   void remove(const std::string& name, link client, instant now);
   /// See `space::on_retry`.
-  void on_retry(const std::string& name, link client, instant now);
+  void on_retry(const std::string& name, link client, bool withdrawn, instant now);
   /// Takes a frame of a client of this space, or of a partner that shares it.
   void receive(const std::string& name, link from, bytes frame, instant now);
 

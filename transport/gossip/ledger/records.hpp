@@ -68,6 +68,7 @@ enum class kind : char {
   discards = 'h',
   tidying = 'i',
   completeness = 'j',
+  // A sync server keeps a record of its own under 's'.
   times = 't',
   dropped = 'z'
 };
