@@ -104,6 +104,7 @@ export interface Space extends Emits<{
   /**
    * Waits until the disk of a server has the changes so far. If another replica has erased an object without having seen some of them, the calls
    * of `sync` and `keep` that are waiting, or else the next one, fail with an error named "Erased". Its message names the object.
+   * With a `timeout`, the "TimeoutError" comes early if the space is full, or the right to write is gone.
    */
   sync(options?: Wait): Promise<void>;
   /** Waits until the storage of this device has them. */

@@ -20,6 +20,7 @@ import { Socket } from "./replica_socket.js";
  */
 
 const first_retry = 200, last_retry = 5000;  // ms after the storage has failed
+const refusal_pause = 100;  // ms
 const deleted = 3;  // see gossip::write_ban
 
 export class Driver {
@@ -163,6 +164,16 @@ export class Driver {
         if (!now || now.saved >= Math.min(changes, now.changes)) before.splice(index, 1);
       }
       return before.length === 0 && counts.saved >= wanted;
+    };
+  }
+
+  /** Returns a test of whether the server refuses these changes. */
+  refusal() {
+    const since = performance.now();
+    return () => {
+      if (this.ended || this.#problems.server === "") return false;
+      this.#wake_after(refusal_pause);  // the module makes sure in its next turns
+      return this.core.call("refuses", 0, "", "", since);
     };
   }
 

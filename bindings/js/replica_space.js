@@ -131,7 +131,10 @@ class Space extends EventTarget {
     const { core, counts, ended } = this.#driver, wanted = counts.changes;
     if (ended && !this.status[where]) throw ended;
     const start = JSON.stringify(core.call("start_wait"));
-    await this.#wait(what, where === "saved" ? this.#driver.saving() : () => counts.kept >= wanted, timeout);
+    const reached = where === "saved" ? this.#driver.saving() : () => counts.kept >= wanted;
+    const refused = where === "saved" && Number.isFinite(timeout) ? this.#driver.refusal() : () => false;
+    await this.#wait(what, () => reached() || refused(), timeout);
+    if (where === "saved" && !reached()) throw Object.assign(new Error(`${what}: ${this.status.problem}`), { name: "TimeoutError" });
     const lost = core.call("take_discarded", 0, start);
     if (!lost) return;
     this.#driver.turn();  // stores that it is reported

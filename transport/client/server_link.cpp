@@ -75,6 +75,7 @@ class space_link final : public uplink, spaces::client::host {
   void renew_token() override {
     if (!wants_token_.exchange(true)) with_.mail->wake();
   }
+  bool refuses(instant since, instant now) override { return client_.refuses(since, now); }
   void close() override { socket_.reset(); }
   std::optional<gossip::diagnosis> problem() const override { return client_.problem(); }
 

@@ -28,10 +28,12 @@ enough_copies::enough_copies(runner& here, std::size_t copies, sync_scope scope)
     : condition({copies, static_cast<std::uint64_t>(scope)}),
       copies_(copies),
       service_(scope == sync_scope::everything ? here.files() : nullptr),
-      own_copy_(here.disk(), here.mail()) {}
+      own_copy_(here.disk(), here.mail()),
+      link_(here.link()) {}
 
 condition::progress enough_copies::look(gossip::engine& engine, instant now, bool stopped) {
   if (!count_) {
+    began_ = now;
     if (copies_ != 1 && engine.ban() == gossip::write_ban::deleted)
       throw gossip::access_error(gossip::write_ban::deleted);
     if (service_ != nullptr) files_ = {service_->own(), {}};
@@ -48,7 +50,9 @@ condition::progress enough_copies::look(gossip::engine& engine, instant now, boo
     if (!files_->left.empty())
       return {.found = {count_->own + std::min(others, holders), false}, .next = now + file_question_pause};
   }
-  return {.found = {count_->own + others, count_->enough}};
+  // The program may rely on the copy in its folder after a refusal.
+  const bool refused = !stopped && !count_->enough && count_->own != 0 && link_.refuses(began_, now);
+  return {.found = {count_->own + others, count_->enough}, .gives_up = refused};
 }
 
 condition::progress caught_up::look(gossip::engine& engine, instant now, bool) {

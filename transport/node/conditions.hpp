@@ -40,6 +40,8 @@ class enough_copies final : public condition {
   const std::size_t copies_;
   file_service* const service_;  // null if files do not count
   on_disk own_copy_;
+  uplink& link_;
+  instant began_{0};
   std::shared_ptr<const gossip::copy_count> count_;
   std::optional<file_census> files_;
 };

@@ -82,7 +82,7 @@ class runner {
   void set_online(bool online);
   bool online();
   /// These two need the engine's lock.
-  const uplink& link() const { return *link_; }
+  uplink& link() const { return *link_; }
   const seed_sources& seeds() { return net_.seeds(); }
   /// See `gossip::engine::require_writer`. The user may have got the right meanwhile, so a refusal renews the
   /// token.

@@ -44,6 +44,8 @@ class uplink {
   virtual void set_online(bool online, instant now) = 0;
   /// See `spaces::client::renew_token`. Any thread may call it, without the lock.
   virtual void renew_token() {}
+  /// See `spaces::client::refuses`.
+  virtual bool refuses(instant /*since*/, instant /*now*/) { return false; }
   /// Ends the connection and its thread.
   virtual void close() {}
   /// See `spaces::client::problem`.

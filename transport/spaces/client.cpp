@@ -6,6 +6,7 @@
 #include <hearsay/spaces/client.hpp>
 
 #include "transport/spaces/client_channel.hpp"
+#include "transport/spaces/refusal_check.hpp"
 
 namespace hearsay::spaces {
 namespace {
@@ -24,6 +25,7 @@ constexpr duration silence_time = 2500ms;      // for a probe or an inquiry, if 
 constexpr duration stable_after = 10s;         // a connection that ends sooner does not reset the pause
 constexpr duration renewal_lead = 1min;        // before a token expires, but at most half of its time
 constexpr duration least_renewal_pause = 2s;   // for `renew_token`
+constexpr duration least_check_pause = 500ms;  // the same for `refuses`
 
 }  // namespace
 
@@ -53,6 +55,7 @@ class client::parts {
 
   void on_no_token(const std::string& why, instant now) {
     fetching_ = false;
+    if (channel_) on_terms();
     if (channel_) return void(renew_at_ = now + std::max<duration>((expires_ - now) / 4, 1s));
     report(event_kind::server_refuses, "this client has no token: " + why);
     engine_.resolving_seeds(false);
@@ -69,6 +72,8 @@ class client::parts {
   }
 
   void on_close(const std::string& why, instant now) {
+    lacks_right_ = false;
+    if (check_) check_->on_failure();
     report(event_kind::server_lost, fmt::format("no connection to {}: {}", server(), why));
     try_next(most_dial_pause, now);
   }
@@ -86,6 +91,22 @@ class client::parts {
     if (channel_) renew_at_ = std::min(renew_at_, std::max(now, renewed_at_ + least_renewal_pause));
   }
 
+  bool refuses(instant since, instant now) {
+    if (!(channel_ ? channel_->refuses_writes() : lacks_right_)) return false;
+    if (check_ && !(channel_ ? check_->has_answers(channel_->confirmations())
+                             : check_->is_locked_out(options_.servers.size())))
+      return false;
+    if (check_ && check_->began() >= since) {
+      if (channel_) channel_->look_for_room(now);  // the latest update may be a removal
+      return !channel_ || channel_->refuses_writes();
+    }
+    check_.emplace(now);
+    instant& next = channel_ ? renew_at_ : dial_at_;
+    next = std::min(next, std::max(now, renewed_at_ + least_check_pause));
+    if (!channel_) failures_ = 0;
+    return false;
+  }
+
   void tick(instant now) {
     if (deadline() <= now) give_up("it does not answer", now);
     if (channel_ && renew_at_ <= now) renew_at_ = instant::max(), fetch_token();
@@ -99,6 +120,7 @@ class client::parts {
       }
     }
     if (!channel_) return;
+    if (!channel_->refuses_writes()) check_.reset();
     if (const auto allowed = channel_->lacks_room()) {
       report(event_kind::server_refuses,
              fmt::format("the space '{}' is full: the server refuses updates that take it beyond {} bytes. "
@@ -147,7 +169,9 @@ class client::parts {
   }
 
   void fetch_token() {
-    if (!std::exchange(fetching_, true)) host_.fetch_token();
+    if (std::exchange(fetching_, true)) return;
+    if (check_) check_->on_request();
+    host_.fetch_token();
   }
 
   void dial(instant now) {
@@ -188,7 +212,7 @@ class client::parts {
     expires_ = now + valid;
     renew_at_ = now + std::max<duration>({valid / 2, valid - renewal_lead, 250ms});
     answer_by_ = instant::max();
-    was_expired_ = false;
+    was_expired_ = lacks_right_ = false;
     engine_.set_ban(body.may_write ? write_ban::none : write_ban::reader);
     if (!channel_) {
       channel_.emplace(engine_, host_, server());
@@ -196,6 +220,11 @@ class client::parts {
       events_.add(event_kind::server_joined, {}, {}, fmt::format("connected to {}", server()));
     }
     channel_->on_joined(body, now);
+    on_terms();
+  }
+
+  void on_terms() {
+    if (check_ && !fetching_ && !check_->on_terms(channel_->confirmations())) check_.reset();
   }
 
   void on(const carried& body, instant now) {
@@ -236,6 +265,8 @@ class client::parts {
   void on_refusal(std::string text, instant now) {
     host_.hang_up();
     token_.clear();
+    lacks_right_ = true;
+    if (check_) check_->on_refused_token();
     report(event_kind::server_refuses, std::move(text));
     try_next(most_refused_pause, now);
   }
@@ -262,7 +293,7 @@ class client::parts {
 
   void disconnect(instant now) {
     if (channel_ && now - joined_at_ >= stable_after) failures_ = 0;
-    if (channel_) channel_->end(now);
+    if (channel_) channel_->end(now), check_.reset();
     channel_.reset();
     dialled_ = false;
     answer_by_ = instant::max();
@@ -306,6 +337,8 @@ class client::parts {
 
   std::string token_;
   bool fetching_ = false, was_expired_ = false;
+  bool lacks_right_ = false;  // the last server has refused the token
+  std::optional<refusal_check> check_;
   instant expires_ = instant::max(), renew_at_ = instant::max(), renewed_at_{0};
 
   std::size_t server_ = 0, failures_ = 0;
@@ -326,6 +359,7 @@ void client::on_message(std::span<const std::byte> data, instant now) { parts_->
 void client::on_close(const std::string& why, instant now) { parts_->on_close(why, now); }
 void client::set_online(bool online, instant now) { parts_->set_online(online, now); }
 void client::renew_token(instant now) { parts_->renew_token(now); }
+bool client::refuses(instant since, instant now) { return parts_->refuses(since, now); }
 bool client::online() const { return parts_->online(); }
 void client::tick(instant now) { parts_->tick(now); }
 gossip::instant client::next_tick() const { return parts_->next_tick(); }

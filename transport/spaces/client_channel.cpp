@@ -62,7 +62,7 @@ void client_channel::on_no_room(std::uint64_t allowed, instant now) {
 }
 
 void client_channel::look_for_room(instant now) {
-  if (!refused_->look(now)) return;
+  if (!refused_ || !refused_->look(now)) return;
   if (!refused_->asks()) return host_.send(encode(no_room{number}));
   // The refused batches may be larger than any space, although the objects fit by now.
   engine_.hide_log(server_);

@@ -45,6 +45,12 @@ class client_channel {
   std::optional<std::uint64_t> lacks_room() const;
   /// True if this client is a reader, and the server lacks updates that it has made before.
   bool has_refused_writes() const { return refused_writes_; }
+  /// True in either case. Version 0.4 does not say when a new token ends a lack of room.
+  bool refuses_writes() const { return refused_writes_ || (lacks_room() && admitted_.release >= 5'000); }
+  /// Asks for room again if the objects fit by now.
+  void look_for_room(instant now);
+  /// How many confirmations the engine has got.
+  std::uint64_t confirmations() const;
   /// Since when the server says that it has lost a part of the space, or `instant::max()`.
   instant damaged_since() const { return damaged_since_; }
 
@@ -54,8 +60,6 @@ class client_channel {
   bool stands_in(std::span<const std::byte> frame, instant now);
   template <class Body>
   void answer(const Body& body, instant now);
-  void look_for_room(instant now);
-  std::uint64_t confirmations() const;
 
   gossip::engine& engine_;
   client::host& host_;

@@ -114,6 +114,12 @@ HEARSAY_EXPORT("take_discarded") double take_discarded(std::uint32_t, std::size_
   });
 }
 
+/// `since` is a value of `performance.now()`.
+HEARSAY_EXPORT("refuses") double refuses(std::uint32_t, std::size_t, std::size_t, double since) {
+  return guarded(
+      [&] { tell_result(json(space->refuses(gossip::instant(static_cast<std::int64_t>(since * 1e6))))); });
+}
+
 HEARSAY_EXPORT("changes") double changes() { return static_cast<double>(space->changes()); }
 HEARSAY_EXPORT("saved") double saved() { return static_cast<double>(space->saved()); }
 HEARSAY_EXPORT("logged") double logged() { return static_cast<double>(space->logged()); }

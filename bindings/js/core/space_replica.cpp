@@ -89,7 +89,7 @@ void space_replica::count_changes() {
 // A wait of the engine has a timer of 25 ms. So there is one only while the server can answer it.
 void space_replica::confirm(gossip::instant time) {
   if (inquiry_ && inquiry_->enough) saved_ = std::max(saved_, asked_), inquiry_.reset();
-  if (!client_->is_admitted() || client_->problem()) return inquiry_.reset();
+  if (!client_->is_admitted() || (client_->problem() && awaited_until_ <= time)) return inquiry_.reset();
   if (!inquiry_ && saved_ != changes_) inquiry_ = engine().count_copies(2, time), asked_ = changes_;
 }
 

@@ -28,6 +28,11 @@ class space_replica final : spaces::client::host {
   gossip::engine& engine() { return own_.engine; }
   spaces::client& client() { return client_.value(); }
   bool has_client() const { return client_.has_value(); }
+  /// See `spaces::client::refuses`.
+  bool refuses(gossip::instant since) {
+    awaited_until_ = now() + std::chrono::seconds(1);
+    return saved_ != changes_ && client().refuses(since, now());
+  }
   record_log& log() { return *own_.log; }
   record_log::entry take_entry() { return own_.time.note(), log().take(); }
 
@@ -87,6 +92,7 @@ class space_replica final : spaces::client::host {
   bool merged_ = false;                                // a slot, which only a checkpoint saves
   std::shared_ptr<const gossip::copy_count> inquiry_;  // for the first `asked_` changes
   std::uint64_t asked_ = 0;
+  gossip::instant awaited_until_{0};  // by a caller of `refuses`, which needs an inquiry
   std::string problem_;
 };
 

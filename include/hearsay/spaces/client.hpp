@@ -88,6 +88,10 @@ class client {
 
   /// True while a server has admitted this client.
   bool is_admitted() const;
+  /// True if a wait for the server that has begun at `since`, and has not succeeded yet, should fail at once,
+  /// because the space is full or the right to write is gone. The client makes sure of that with a new token,
+  /// so call this after each `tick` while the engine waits.
+  bool refuses(instant since, instant now);
   /// What keeps this client from exchanging updates at the moment.
   std::optional<gossip::diagnosis> problem() const;
   /// Removes and returns the events since the last call.

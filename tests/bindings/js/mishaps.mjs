@@ -211,6 +211,16 @@ test("an expired login loses nothing, a reader cannot write, and another user ge
   assert.deepEqual([carol.counter("hits").value, carol.status.may_write, carol.status.saved], [1, false, true]);
 });
 
+test("in a full space, only a sync with a timeout fails, and does so early", async (t) => {
+  const hub = await server("--space-bytes", "20KB"), ann = await client(t, hub, "ann"), notes = ann.map("notes");
+  notes.set("large", "x".repeat(30_000));
+  const patient = ann.sync();
+  await assert.rejects(ann.sync({ timeout: 3_600_000 }), { name: "TimeoutError", message: /is full/ });
+  notes.delete("large"), notes.set("small", "y");
+  await Promise.all([patient, ann.sync({ timeout: 3_600_000 })]);
+  assert.deepEqual(await hub.value("list", "notes"), { small: "y" });
+});
+
 test("a deleted space leaves the device", async (t) => {
   const [home, hub] = [folder(), await server()], space = await client(t, hub, "ann", { folder: home });
   const [diary, ended] = [space.document("diary"), events(space, "close")];

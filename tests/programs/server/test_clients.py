@@ -129,7 +129,8 @@ def test_a_full_space_takes_updates_again_after_erasing(site):
     notes["old"] = "x" * 30_000
     node.sync(2)
     notes["new"] = "y" * 30_000
-    until(lambda: "erase" in problems(node).lower())
+    with pytest.raises(TimeoutError, match="is full"):
+        node.sync(2, timeout=3600)
     assert list(server.value("list/1", "notes")) == ["old"]
     del notes["old"]
     node.sync(2, PATIENCE)
@@ -137,11 +138,12 @@ def test_a_full_space_takes_updates_again_after_erasing(site):
 
 
 def test_a_full_space_takes_updates_again_when_its_entries_expire(site):
-    node = site.client(site.server("--space-bytes", "50KB"))
+    server = site.server("--space-bytes", "50KB")
+    node = site.client(server)
     node.expiring_map("cache", ttl=2)["old"] = "x" * 30_000
     node.sync(2)
     node.map("notes")["new"] = "y" * 30_000
-    node.sync(2, PATIENCE)
+    until(lambda: list(server.value("list/1", "notes") or {}), ["new"])
 
 
 def test_a_new_client_does_not_wait_for_a_server_that_hangs(site):
