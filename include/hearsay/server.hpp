@@ -46,6 +46,7 @@ struct sync_server_options {
   std::function<void(std::string_view)> log{};
   /// Creates the objects of other types than those of a `kind`. `serve` sets it.
   decltype(gossip::options::make_object) make_object{};
+  bool reuse_writers = true;  ///< see `spaces::server_options::reuse_writers`
 
   /// Lets the server merge the objects of a type. It keeps those of unknown types as bytes, which take more
   /// room with each update.

@@ -70,6 +70,9 @@ void add_server_options(CLI::App& app, server_arguments& given) {
                  "Certificates to trust for --follow; default: the system's");
   app.add_flag("--allow-insecure-network", given.server.allow_insecure_network,
                "Follow another machine without TLS");
+  app.add_flag_callback(
+      "--no-writer-reuse", [&given] { given.server.reuse_writers = false; },
+      "Let no client continue the writer id of another one; needed with snapshots of memory");
   app.add_option("--metrics", given.metrics, "[ADDRESS:]PORT for /metrics, /ready, /health and /alive");
   add_limits(app, given.server.limits);
 }

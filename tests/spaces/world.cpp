@@ -191,6 +191,7 @@ void device::later(duration delay, std::function<void()> action) {
 void device::start() {
   gossip::options options{.endpoint = "client", .storage = disk};
   options.make_object = world_.make_object;
+  options.reuse_writers = reuses_writers;
   options.role = reads_only ? gossip::role::reader : gossip::role::writer;
   hearsay::clock time([this] { return world_.wall() + static_cast<std::uint64_t>(clock_error); });
   engine = std::make_unique<gossip::engine>(options, hearsay::replica({world_.random() | 1}, std::move(time)),
@@ -210,6 +211,15 @@ void device::crash() {
   hang_up();
   link.reset();
   engine.reset();
+}
+
+void device::stop() {
+  engine->retire(world_.now);
+  engine->stop(std::nullopt, world_.now);
+  serve();
+  if (!world_.run(1min, [this] { return engine->stopped(); }))
+    throw std::runtime_error("a client does not stop");
+  crash();
 }
 
 void device::serve() {

@@ -116,6 +116,8 @@ class device final : public machine, spaces::client::host {
   /// The second half of `start`, for an engine that exists.
   void connect();
   void crash();
+  /// Ends in good order.
+  void stop();
   /// Does the work that is due after a call of `engine` or `link`.
   void serve();
 
@@ -142,6 +144,7 @@ class device final : public machine, spaces::client::host {
   bool ignores_rights = false;  ///< if true, it believes that it may write
   bool has_old_server = false;  ///< if true, it believes that its servers run version 0.4
   bool has_tokens = true;
+  bool reuses_writers = true;  ///< a page does not
   std::optional<std::string> fixed_token;
   std::int64_t clock_error = 0;  ///< in milliseconds
   std::string user;              ///< of its disk

@@ -119,10 +119,11 @@ void deployment::call(process& at, subject& which, const char* what,
        fmt::format("+{} -{} again {}", made.adds, made.removes, made.revives));
   if (!at.reader) judge.did(at.memory, at.disk, which.label(), std::move(made));
 } catch (const gossip::access_error&) {
-  require(at.reader, at.name + " may not write");
+  require(at.reader || at.demoted, at.name + " may not write");
 }
 
 moment deployment::drop(process& at, const subject& which) {
+  if (at.is_banned()) return 0;
   const view seen = read(at, which);
   note(at.name, "drops", fmt::format("{} with {}", which.name, seen));
   at.node->erase(which.name, now());
@@ -137,6 +138,7 @@ view deployment::view_in(const backup& file, const subject& which) const {
 }
 
 moment deployment::import(process& at, const subject& which, const backup& from, bool restores) {
+  if (at.is_banned()) return 0;
   const view content = view_in(from, which);
   change made{.adds = {content.begin(), content.end()}, .erases = restores};
   if (restores)

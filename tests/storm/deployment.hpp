@@ -42,6 +42,7 @@ struct process {
   bool lasting = false;  ///< false for a job, a worker or a client
   bool opens = true;     ///< false if it only keeps the data of others
   bool reader = false;   ///< true if none of its writes may arrive anywhere
+  bool demoted = false;  ///< true if it has had no right to write at some time since the faults last ended
   copy disk = 0;
 
   gossip::engine* node = nullptr;  ///< null between two processes
@@ -56,6 +57,7 @@ struct process {
              return each.second.id == other.node->self().id();
            });
   }
+  bool is_banned() const { return demoted && node->ban() != gossip::write_ban::none; }
 };
 
 /// A copy of a disk, or an export.

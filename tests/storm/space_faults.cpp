@@ -38,6 +38,25 @@ void spaces::vary() {
   }
 }
 
+void spaces::change_right(process& at, bool may_write) {
+  using hearsay::spaces::right;
+  if (at.reader || tabs_.contains(at.number)) return;
+  note(at.name, may_write ? "may write" : "becomes a reader");
+  at.demoted |= !may_write;
+  device_of(at).token.access = may_write ? right::write : right::read;
+  device_of(at).link->renew_token(now());
+}
+
+// One process hands its writer id on, and the space may sleep before the next one writes.
+void spaces::run_job(process& at) {
+  stop(at);
+  run(draw.up_to(draw.one_in(2) ? 1s : 15s));
+  process& next = at.space == "a" ? processes.at(draw.below(2)) : at;
+  start(next);
+  run(3s, [&] { return next.node->caught_up(); });
+  write(next, *draw.any_of(subjects_of(next.space)));
+}
+
 void spaces::come_or_go() {
   process& at = processes.at(draw.below(processes.size()));
   if (at.node == nullptr) {
@@ -46,13 +65,20 @@ void spaces::come_or_go() {
     if (!at.reader) catch_up(at);
     return;
   }
-  switch (draw.below(6)) {
+  switch (draw.below(9)) {
     case 0:
       return destroys && draw.one_in(3) ? wipe(at) : kill(at);
     case 1:
       return start(at);
     case 2:
       return isolate(at);
+    case 3:
+      return stop(at);
+    case 4:
+      return run_job(at);
+    case 5:
+      if (destroys && draw.one_in(3)) return copy_folder(processes.at(0), processes.at(1));
+      return change_right(at, !draw.one_in(3));
     default:
       note(at.name, "is online");
       device_of(at).has_tokens = !draw.one_in(8);
@@ -86,7 +112,7 @@ void spaces::disturb() {
       machine.core->revoke(user.name, now());
       return machine.serve();
     case 5:
-      if (user.reader || !draw.one_in(6)) return;
+      if (user.reader || user.demoted || !draw.one_in(6)) return;
       note(user.name, "starts so often that the servers fold its origins");
       for (int left = 50; left > 0; --left) {
         start(user);

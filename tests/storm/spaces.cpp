@@ -53,6 +53,7 @@ void spaces::add_tab(const process& beside) {
   device_of(added).token.user = beside.name;
   for (const std::size_t from : {beside.number, added.number}) {
     tabs_.insert(from);
+    devices_[from]->reuses_writers = false;
     devices_[from]->on_passed = [this, from](gossip::outgoing out) {
       if (!out.endpoint.starts_with("tab ")) return;
       ++counts["frames between tabs"];
@@ -83,12 +84,34 @@ void spaces::start(process& at) {
 void spaces::kill(process& at) {
   if (at.node == nullptr) return;
   note(at.name, "ends");
+  counts["continued writer ids"] += at.node->stats().tickets_used;
+  require(at.node->stats().collisions == 0, "two events have had the same dot or stamp");
   on_end(at);
   device_of(at).crash();
   for (const std::size_t other : tabs_) {
     if (gossip::engine* const tab = processes[other].node)
       tab->detach(fmt::format("tab {}", at.number), now());
   }
+}
+
+void spaces::stop(process& at) {
+  if (std::exchange(at.ending, true)) return;
+  note(at.name, "stops");
+  at.node->retire(now());
+  at.node->stop(std::nullopt, now());
+  await(at, "stop", [this, &at] {
+    if (at.node->stopped()) kill(at);
+    return at.node == nullptr;
+  });
+}
+
+// The judge takes the copy for a backup that returns.
+void spaces::copy_folder(process& from, process& to) {
+  wipe(to);
+  note(to.name, "gets a copied folder", from.name);
+  device_of(to).disk->restore(records_of(from));
+  judge.bring_back(from.disk, judge.now(), {to.disk});
+  start(to);
 }
 
 void spaces::wipe(process& at) {
@@ -200,7 +223,12 @@ void spaces::heal() {
     spaces_test::device& its = device_of(each);
     its.has_tokens = true;
     if (std::exchange(its.ignores_rights, false)) wipe(each);
-    if (each.node == nullptr) start(each);
+    if (std::exchange(each.demoted, false)) {
+      its.token.access = hearsay::spaces::right::write;
+      its.reads_only = false;
+      kill(each);  // its token may be valid for an hour
+    }
+    if (each.node == nullptr || each.ending) start(each);
     its.link->set_online(true, now());
   }
 }

@@ -58,6 +58,10 @@ class spaces : public deployment {
   void add_tab(const process& beside);
   void check_server(server& which, const std::string& space);
   void stop(server& which);
+  void stop(process& at);
+  void change_right(process& at, bool may_write);
+  void run_job(process& at);
+  void copy_folder(process& from, process& to);
 
   bool advance(duration most, const std::function<bool()>& done) override;
   confirmation wait_for_copies(process& at, std::size_t wanted) override;

@@ -79,7 +79,8 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
   demand("cluster", {"has left", "fails to leave", "has stopped", "logs a loss", "may be switched off",
                      "returns", "imports", "folds", "continued writer ids", "refused deltas"});
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "full spaces",
-                    "frames between tabs", "has a damaged record", "returns"});
+                    "frames between tabs", "has a damaged record", "returns", "continued writer ids",
+                    "becomes a reader", "gets a copied folder"});
 }
 
 }  // namespace storm::storm_test

@@ -8,9 +8,9 @@ namespace hearsay::transport {
 connection_thread::connection_thread(websocket::hub::options options, std::function<void()> wake)
     : wake_(std::move(wake)), hub_(std::move(options), *this) {
   thread_ = start_quiet_thread([this] {
-    while (!ends_) {
+    while (ends_by_ == never || (hub_.has(connection_) && steady_now() < ends_by_)) {
       try {
-        hub_.run(std::chrono::nanoseconds::max());
+        hub_.run(ends_by_);
       } catch (const std::exception& error) {
         hub_.close(connection_);
         on_close(connection_, error.what());
@@ -22,8 +22,11 @@ connection_thread::connection_thread(websocket::hub::options options, std::funct
 
 void connection_thread::stop() {
   if (!thread_.joinable()) return;
-  hang_up();
-  hub_.post([this] { ends_ = true; });
+  // The last message can have the ticket of this process. The server has read it when it answers the close.
+  hub_.post([this] {
+    hub_.close(connection_);
+    ends_by_ = steady_now() + std::chrono::milliseconds(250);
+  });
   thread_.join();
 }
 

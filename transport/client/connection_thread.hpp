@@ -58,7 +58,8 @@ class connection_thread final : websocket::hub::owner {
 
   std::uint64_t current_ = 0;  // for the thread: the call to which `connection_` belongs
   websocket::connection connection_ = 0;
-  bool ends_ = false;
+  static constexpr std::chrono::nanoseconds never = std::chrono::nanoseconds::max();
+  std::chrono::nanoseconds ends_by_ = never;
   std::thread thread_;
 };
 

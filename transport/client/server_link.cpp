@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <atomic>
 #include <mutex>
+#include <numeric>
 
 #include <hearsay/node/server_link.hpp>
 #include <hearsay/spaces/client.hpp>
@@ -87,8 +88,7 @@ class space_link final : public uplink, spaces::client::host {
 
   std::uint64_t frames_in() const {
     const auto& all = with_.engine.stats().frames_in;
-    return all[static_cast<std::size_t>(gossip::kind::digest)] +
-           all[static_cast<std::size_t>(gossip::kind::hello)];
+    return std::accumulate(all.begin(), all.end(), std::uint64_t{0});
   }
 
   void fetch_token() override {

@@ -34,7 +34,6 @@ options within_limits(options all) {
   all.chunk_bytes = std::min(all.chunk_bytes, all.wire.elements / 2);
   all.update_bytes =
       std::min(all.update_bytes, std::numeric_limits<std::size_t>::max() / 4);  // no sum overflows
-  if (!role_rules(all).may_reuse_writers) all.reuse_writers = false;
   if (role_rules(all).has_only_attached_peers && (all.members || !all.seeds.empty()))
     throw option_error("role", "a node of a space has no members and no seeds: remove these options");
   return all;
@@ -406,6 +405,17 @@ std::uint64_t engine::size(instant now) { return parts_->usage.size(now); }
 std::uint64_t engine::growth() const { return parts_->usage.growth(options_.max_name_bytes); }
 
 replica_id engine::copies_from() const { return parts_->comparison.partner(); }
+
+std::vector<ticket> engine::take_tickets() {
+  assert(is_written() && "the next holder needs the batches in which this node has removed sums");
+  std::vector<ticket> all;
+  while (auto next = parts_->ledger.tickets.take()) all.insert(all.begin(), static_cast<ticket&&>(*next));
+  return all;
+}
+
+void engine::add_tickets(std::vector<ticket> spares) {
+  for (ticket& each : spares) parts_->ledger.tickets.add({std::move(each)});
+}
 
 void engine::compact_storage() {
   parts_->ledger.written.eras_known(true);  // or the batches of offline writes would stay

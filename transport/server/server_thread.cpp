@@ -24,6 +24,7 @@ websocket::hub::options sockets_for(const sync_server_options& options) {
 spaces::server_options core_options(const sync_server_options& given) {
   spaces::server_options made{given.authorize, given.make_object, given.limits, system_milliseconds};
   for (const followed_server& each : given.follow) made.follows.push_back(each.prefix);
+  made.reuse_writers = given.reuse_writers;
   return made;
 }
 

@@ -88,6 +88,14 @@ bool client_channel::stands_in(std::span<const std::byte> frame, instant now) {
   const auto kind = static_cast<gossip::kind>(opened.kind);
   if (kind == gossip::kind::inquiry) beat.on_inquiry(now);
   if (kind == gossip::kind::farewell) return true;  // the end of the connection says that
+  // The server would not answer, or would load the space only to find no ticket.
+  const bool is_unheard = !admitted_.may_write || refused_;
+  if (kind == gossip::kind::claim && (is_unheard || rests_with_)) {
+    gossip::grant none{.number = gossip::read<gossip::claim>(opened.body, {}).number};
+    none.check = gossip::checksum(wire::encode(none));
+    return answer(none, now), true;
+  }
+  if (kind == gossip::kind::bequest && is_unheard) return answer(gossip::claim(), now), true;
   if (!rests_with_) return false;
   if (kind == gossip::kind::hello) {
     const auto asked = gossip::read<gossip::hello>(opened.body, {});

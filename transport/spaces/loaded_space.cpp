@@ -17,6 +17,7 @@ gossip::options engine_options(const server_options& of) {
   gossip::options made{.endpoint = "server"};
   made.role = gossip::role::server;
   made.make_object = of.make_object;
+  made.reuse_writers = of.reuse_writers;
   made.checkpoint_bytes = 16 << 10;  // with the default, a small list would take megabytes
   made.log_bytes = 1 << 20;          // only the clients that are connected get batches
   made.answer_rate = 16 << 20;

@@ -29,6 +29,7 @@ void space::attach(link at, client& which, instant now) {
 }
 
 void space::admit(link at, terms allowed, instant now) {
+  if (allowed.may_write && !clients_.contains(at)) used_at_ = now;  // it is about to claim a ticket
   client& which = clients_[at];
   const bool raised = allowed.limit > which.limit;
   static_cast<terms&>(which) = std::move(allowed);
@@ -154,8 +155,9 @@ void space::serve(instant now) {
   const gossip::counters& stats = engine.stats();
   constexpr auto presence = static_cast<std::size_t>(gossip::kind::presence);
   constexpr auto request = static_cast<std::size_t>(gossip::kind::next);
+  constexpr auto claim = static_cast<std::size_t>(gossip::kind::claim);  // its grant must find this engine
   const std::uint64_t moved = stats.payload_in + stats.payload_out + stats.frames_in[presence] +
-                              stats.frames_in[request] + stats.frames_out[request];
+                              stats.frames_out[claim] + stats.frames_in[request] + stats.frames_out[request];
   if (std::exchange(moved_, moved) != moved) used_at_ = now;
   report_events();
 }

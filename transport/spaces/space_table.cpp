@@ -45,9 +45,12 @@ std::size_t space_table::clients_of(const std::string& name) const {
 void space_table::admit(const std::string& name, link client, space::terms allowed, instant now) {
   entry& of = entry_for(name);
   const std::size_t before = of.clients();
+  const bool may_claim = allowed.may_write && tickets_.has(name);
   of.admit(client, std::move(allowed), now);
   of.brief = false;
-  if (of.clients() != before && of.is == phase::resting && of.known.rests_with)
+  // Only an engine grants tickets, and a client claims none from a space that sleeps.
+  of.wanted |= may_claim && of.clients() != before;
+  if (of.clients() != before && of.is == phase::resting && of.known.rests_with && !may_claim)
     with_.out.send(client, resting{client.channel, *of.known.rests_with});
   advance(of, now);
 }
@@ -189,7 +192,7 @@ void space_table::rest(entry& of, instant now) {
   const bool was_awake = std::exchange(of.is, phase::resting) == phase::closing;
   writing_.erase(of.name());
   if (const auto& content = of.known.rests_with) {
-    of.tell_resting(*content);
+    if (!of.wanted || !tickets_.has(of.name())) of.tell_resting(*content);
     for (const auto& [partner, prefix] : partners_) {
       if (was_awake && shares(prefix, of)) with_.out.send({partner}, rested{of.name(), *content});
     }
@@ -225,6 +228,9 @@ void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant 
   of.wanted = false;
   of.rank = by_use_.insert(by_use_.end(), &of);
   ++with_.stats.loads, ++with_.stats.loaded;
+  gossip::engine& engine = loaded->engine();
+  auto spares = tickets_.take(of.name(), engine.versions().hash());
+  if (!engine.is_damaged()) engine.add_tickets(std::move(spares));
   of.wake(std::move(loaded), now);
   for (const auto& [partner, prefix] : partners_) {
     if (shares(prefix, of)) of.admit_partner({partner}, now);
@@ -270,6 +276,8 @@ void space_table::unload(entry& of, bool whole) {
   const bool had_content = written == 0 && of.known.rests_with;
   if (whole) of.known = {of.name(), live->content(), live->size_bound()};
   if (!whole) of.known.rests_with.reset();
+  if (of.known.rests_with)
+    tickets_.put(of.name(), of.known.rests_with->vector, live->engine().take_tickets());
   if (of.exists && of.known.rests_with && !had_content)
     of.last_write = with_.disk.write({.space = of.known, .urgent = stopping_});
   if (!whole) with_.disk.hurry();
@@ -315,6 +323,7 @@ void space_table::erase(const std::string& name, instant now) {
     forget(of);
   }
   with_.disk.write({.space = {name}, .erases = true});
+  tickets_.take(name, 0);
   with_.copies.on_deleted(name);
   note_damage(name, false);
 }

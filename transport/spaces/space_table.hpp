@@ -12,6 +12,7 @@
 #include "transport/spaces/differences.hpp"
 #include "transport/spaces/first_copies.hpp"
 #include "transport/spaces/space.hpp"
+#include "transport/spaces/ticket_shelf.hpp"
 
 namespace hearsay::spaces {
 
@@ -149,6 +150,7 @@ class space_table {
   std::list<entry*> by_use_;                            // those that are awake, the least recently used first
   std::set<std::string> writing_;                       // those that wait for a confirmation
   std::map<server::connection, std::string> partners_;  // with their prefixes
+  ticket_shelf tickets_;
   entry* pinned_ = nullptr;
   std::function<void(instant)> after_step_;
   std::size_t copying_ = 0;

@@ -108,6 +108,8 @@ void hub::respond(connection to, response answer) {
   if (session* const found = state_->find(to)) found->respond(std::move(answer));
 }
 
+bool hub::has(connection which) const { return state_->find(which) != nullptr; }
+
 void hub::shut_down() {
   beast::error_code ignored;
   for (tcp::acceptor& each : state_->acceptors) each.close(ignored);

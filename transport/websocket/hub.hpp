@@ -96,6 +96,8 @@ class hub {
   void respond(connection to, response answer);
   /// @}
 
+  /// False once a connection has ended, with its closing handshake.
+  bool has(connection which) const;
   /// Ends all connections at once, without `on_close`, and listens no more.
   void shut_down();
 

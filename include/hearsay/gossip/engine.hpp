@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <hearsay/crdt/replica.hpp>
+#include <hearsay/gossip/churn.hpp>
 #include <hearsay/gossip/copy_count.hpp>
 #include <hearsay/gossip/detail/identity.hpp>
 #include <hearsay/gossip/detail/ledger/batch_log.hpp>
@@ -330,6 +331,10 @@ class engine {
   std::uint64_t growth() const;
   /// The peer whose objects this node copies at the moment, or 0.
   replica_id copies_from() const;
+  /// Removes and returns the spare tickets that are ready. Requires `is_written`.
+  std::vector<ticket> take_tickets();
+  /// Takes these tickets. This engine must have all that the other one had, and no further one may get them.
+  void add_tickets(std::vector<ticket> spares);
   /// Lets a checkpoint replace the stored batches soon.
   void compact_storage();
   /// For a client whose space was deleted: empties all objects and the storage without making an update. The

@@ -51,6 +51,7 @@ struct server_options {
   /// The prefixes that the host will pass to `server::on_dialled`. If the store has no space with such a
   /// prefix, the server sends the clients of each of these spaces on until it has copied that space.
   std::vector<std::string> follows{};
+  bool reuse_writers = true;  ///< see `gossip::options::reuse_writers`; false turns it off for all clients
 };
 
 /// What a server does at the moment, and has done since its start.

@@ -218,3 +218,12 @@ def test_a_client_reaches_its_server_through_the_proxy_of_its_environment(site, 
     for refused, why in ((client("ann:wrong"), "status 407"), (client("ann:100%"), "HTTPS_PROXY has to be"),
                          (client("ann:p%40ss", "misnamed.test"), "certificate is not trusted")):
         until(lambda: why in problems(refused))
+
+
+def test_jobs_that_count_do_not_fill_their_space(site):
+    server = site.server("--space-bytes", "100KB")
+    for _ in range(20):  # each further writer would take 10 KB
+        with site.client(server, catch_up=PATIENCE) as job:
+            job.counters("views").update({f"page/{i}": 1 for i in range(1000)})
+            job.sync(2, PATIENCE)
+    assert set(server.value("list/1", "views").values()) == {20}

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -78,6 +80,7 @@ void succession::check_opened(const std::shared_ptr<object>& state, instant now)
 void succession::choose(instant now) {
   // A second id would save nothing, and the writes so far may have to outlive an erasure.
   const bool needless = !wants_ticket_ || !with_.options.reuse_writers || with_.identity.has_continued() ||
+                        !role_rules(with_.options).writes_under_ticket || with_.identity.reads_only() ||
                         (phase_ == phase::joining && with_.written.last_batch != dot());
   if (needless) return enter(phase::running, now);
   if (phase_ == phase::joining) enter(phase::asking, now);
@@ -111,6 +114,10 @@ void succession::end(bool retired, instant now) {
   if (phase_ > phase::running) return;
   std::optional<ticket_pool::held>& own = with_.pool.own();
   if (!retired) keep_own_id(), own.reset();
+  // The server would take neither the tickets of a reader nor its receipts.
+  if (with_.identity.reads_only()) drop_tickets();
+  if (!role_rules(with_.options).hands_on_unused_id && with_.written.last_batch == dot())
+    hands_on_own_ = false;
   if (hands_on_own_ && !own) own = ticket_pool::held{{with_.identity.id()}, {}, now};
   if (own) {
     for (const auto& [key, slot] : with_.objects.all()) {
@@ -137,7 +144,8 @@ void succession::close_ticket(instant now) {
   });
   with_.own.flush(now);
   constexpr std::size_t trace_bytes = 40;
-  const std::size_t most = std::min(most_traces, with_.options.wire.frame_bytes / 4 / trace_bytes);
+  const std::size_t most =
+      std::min(ticket_pool::most_traces, with_.options.wire.frame_bytes / 4 / trace_bytes);
   const bool overdue = !unclosed_.empty() && now >= since_ + patience;
   if (own && (!usable || with_.own.has_flaws() || overdue || !shorten(own->traces, most))) own.reset();
   if (own && !unclosed_.empty()) return void(next_ = now + object::step_pause);

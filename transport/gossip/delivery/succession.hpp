@@ -41,8 +41,6 @@ class succession {
     ticket_exchange& exchange;
   };
 
-  /// The most traces in a ticket.
-  static constexpr std::size_t most_traces = 64;
   /// The longest wait for the batches of a ticket, for a running update, or for the delivery of the last
   /// updates.
   static constexpr duration patience = std::chrono::seconds(2);

@@ -12,6 +12,7 @@ namespace {
 constexpr unsigned frames_per_partner = 3;
 constexpr std::size_t most_fetched = 8;                                 // at once; a crash would lose them
 constexpr duration least_partner_wait = std::chrono::milliseconds(50);  // for the answer to each of them
+constexpr duration least_server_wait = std::chrono::milliseconds(500);  // it may have to load the space
 constexpr duration claim_life = std::chrono::seconds(10);               // after its peer has left the table
 
 }  // namespace
@@ -34,7 +35,8 @@ const peer* ticket_exchange::next_partner(bool& over, instant now) {
     talk_.frames = 0;
   }
   ++talk_.frames;
-  talk_.next = now + std::max(least_partner_wait, with_.peers.wait_for(*to));
+  talk_.next =
+      now + std::max(to->attached ? least_server_wait : least_partner_wait, with_.peers.wait_for(*to));
   return to;
 }
 
@@ -140,6 +142,8 @@ void ticket_exchange::on_grant(replica_id sender, grant body, instant now) {
   if (std::ranges::any_of(body.tickets, is_wrong))
     throw decode_error("a ticket has no id of an ended process");
   claims_.erase(open);
+  std::erase_if(body.tickets,
+                [](const ticket& each) { return each.traces.size() > ticket_pool::most_traces; });
   for (ticket& each : body.tickets) {
     ticket_pool::held arrived{std::move(each), body.batches, now};
     if (!ending_ && talk_.with == sender && !with_.pool.own()) {

@@ -27,6 +27,8 @@ class ticket_pool {
 
   /// The most spare tickets.
   static constexpr std::size_t capacity = 256;
+  /// The most traces in a ticket.
+  static constexpr std::size_t most_traces = 64;
   /// A ticket is dropped if its batches do not arrive within this time.
   static constexpr duration patience = std::chrono::minutes(1);
 

@@ -25,8 +25,6 @@ class role_rules {
   bool searches_peers = !in_space_;
   /// The users of a space do not trust each other, so no node speaks for another one.
   bool relays_inquiries = !in_space_;
-  /// The tickets that a server has taken would end when it sleeps, and their erased sums would stay for ever.
-  bool may_reuse_writers = !in_space_;
   /// A server spends no rights, and its id ends when it sleeps.
   bool bequeaths_rights = !in_space_;
   /// The connections of a space hardly ever lose a frame, and each frame costs its server a wakeup.
@@ -39,6 +37,8 @@ class role_rules {
 
   /// A server has the data of its space on its disk, and waits for no peer.
   bool starts_caught_up = server_;
+  /// A server keeps the tickets of its clients, and needs none: its id ends when the space sleeps.
+  bool writes_under_ticket = !server_;
   /// A server forgets its peers when it sleeps. Most origins that are no peers of it have ended.
   bool takes_strangers_for_ended = server_;
   /// A client can be gone for good between a write and the erasure before it. With that batch, the object
@@ -55,6 +55,8 @@ class role_rules {
   bool sends_to_all_peers = client_;
   /// Each load of a page has an id of its own, so a client may forget some that its server has never seen.
   bool may_forget_unsent_origins = client_;
+  /// A ticket makes the server load the space for the next writer, so it has to be worth that.
+  bool hands_on_unused_id = !client_;
   /// A client keeps nothing of a space that was deleted.
   bool may_drop_copy = client_;
   /// The server would drop the batches of a reader, so their vectors would differ for ever.
