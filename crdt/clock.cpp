@@ -81,7 +81,9 @@ wall_clock::wall_clock(time_source wall, time_source steady)
 
 std::uint64_t wall_clock::now() {
   std::uint64_t wall = wall_();
-  if (!steady_ || wall == last_.load(std::memory_order_relaxed)) return wall;
+  if (!steady_) return corrected(wall);
+  // In this order, no reading from before a jump meets the correction from after it.
+  if (correction_ == 0 && wall == last_) return wall;
   // Both clocks are read under the lock, so that a delayed thread never judges by old readings.
   const std::lock_guard lock(mutex_);
   wall = wall_();
@@ -92,20 +94,32 @@ std::uint64_t wall_clock::now() {
       latest_offset_ = difference;
       since_ = steady;
     }
-    if (steady - since_ < confirmation_time) return steady + trusted_offset_;
+    if (steady - since_ < confirmation_time) return corrected(steady + trusted_offset_);
+    last_ = 0;
+    correction_ = 0;
   }
   trusted_offset_ = latest_offset_ = difference;
   last_.store(wall, std::memory_order_relaxed);
-  return wall;
+  return corrected(wall);
 }
 
 void wall_clock::confirm(timestamp seen) {
   const std::uint64_t followed = now();
   const std::lock_guard lock(mutex_);
   const std::uint64_t jump = latest_offset_ - trusted_offset_;
-  if (static_cast<std::int64_t>(jump) <= 0) return;
+  if (static_cast<std::int64_t>(jump) <= 0 || correction_ != 0) return;
   if (within(std::min(confirmation_range, jump / 2), seen.milliseconds(), followed + jump))
     trusted_offset_ = latest_offset_;
+}
+
+void wall_clock::correct(std::int64_t by) {
+  const std::lock_guard lock(mutex_);
+  // A jump that is still ignored must not end this correction later.
+  const auto jump =
+      static_cast<std::int64_t>(latest_offset_ - std::exchange(trusted_offset_, latest_offset_));
+  const std::int64_t whole = correction_ + by - jump;
+  last_ = 0;
+  correction_ = within(tolerance, static_cast<std::uint64_t>(whole), 0) ? 0 : whole;
 }
 
 std::int64_t wall_clock::ignored_jump() const {

@@ -11,7 +11,7 @@ TEST_CASE("the messages keep their bytes, and later kinds and fields are ignored
   golden::golden_file file("spaces.txt");
   const hearsay::bytes frame{std::byte{0xab}, std::byte{0xcd}};
   const std::map<std::string, message> all{{"join", join{1, "a", "t"}},
-                                           {"joined", joined{1, "u", true, 300, 2, 3}},
+                                           {"joined with issued", joined{1, "u", true, 300, 2, 3, 4}},
                                            {"channel_end", end_of(1, reason::busy, "x")},
                                            {"carried", carried{1, frame}},
                                            {"resting", resting{1, {7, 8}}},
@@ -34,6 +34,9 @@ TEST_CASE("the messages keep their bytes, and later kinds and fields are ignored
     longer.push_back(std::byte{1});
     CHECK(encode(decode(longer).value()) == expected);
   }
+  const hearsay::bytes of_version_0_4 = file.take("joined");
+  CHECK(encode(joined{1, "u", true, 300, 2, 3}) == of_version_0_4);
+  CHECK(std::get<joined>(decode(of_version_0_4).value()).issued == 0);
   CHECK_FALSE(decode(frame));
 }
 

@@ -73,7 +73,8 @@ void alarm::set(world& in, instant when, std::function<void()> ring) {
 
 server_machine::server_machine(world& in, std::string called, const spaces::server_limits& limits)
     : name(std::move(called)),
-      options{read_token, in.make_object, limits, [&in] { return in.wall(); }},
+      options{read_token, in.make_object, limits,
+              [&in, this] { return in.wall() + static_cast<std::uint64_t>(clock_error); }},
       world_(in) {
   disk.on_write = [this](bool urgent) { write_soon(urgent ? world_.up_to(world_.disk_time) : 200ms); };
 }
@@ -193,7 +194,8 @@ void device::start() {
   options.make_object = world_.make_object;
   options.reuse_writers = reuses_writers;
   options.role = reads_only ? gossip::role::reader : gossip::role::writer;
-  hearsay::clock time([this] { return world_.wall() + static_cast<std::uint64_t>(clock_error); });
+  hearsay::clock time([this] { return world_.wall() + static_cast<std::uint64_t>(clock_error); },
+                      [this] { return world_.wall(); });
   engine = std::make_unique<gossip::engine>(options, hearsay::replica({world_.random() | 1}, std::move(time)),
                                             world_.random(), world_.now);
   connect();

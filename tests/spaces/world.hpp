@@ -76,6 +76,7 @@ class server_machine final : public machine, spaces::server::host {
   spaces::server_options options;
   memory_store disk;
   bool disk_hangs = false;
+  std::int64_t clock_error = 0;  ///< in milliseconds
   std::unique_ptr<spaces::server> core;
   std::vector<std::string> logged;
 

@@ -85,7 +85,8 @@ void channels::on_verdict(link at, channel& which, const token_checks::verdict& 
       at, joined{at.channel, allowed.user, may_write,
                  static_cast<std::uint64_t>((which.expires - now) / std::chrono::milliseconds(1)),
                  with_.options.time(),
-                 HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH});
+                 HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH,
+                 milliseconds_of(allowed.issued)});
   if (!with_.disk.failure().empty()) on_probe(at.connection);
   with_.table.admit(
       which.space, at,

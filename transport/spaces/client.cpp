@@ -6,6 +6,7 @@
 #include <hearsay/spaces/client.hpp>
 
 #include "transport/spaces/client_channel.hpp"
+#include "transport/spaces/client_time.hpp"
 #include "transport/spaces/refusal_check.hpp"
 
 namespace hearsay::spaces {
@@ -62,7 +63,10 @@ class client::parts {
     pause(most_dial_pause, now);
   }
 
-  void on_open(instant now) { send_join(now); }
+  void on_open(instant now) {
+    time_ = {};
+    send_join(now);
+  }
 
   void on_message(std::span<const std::byte> data, instant now) try {
     if (channel_) channel_->beat.on_message();
@@ -109,6 +113,7 @@ class client::parts {
 
   void tick(instant now) {
     if (deadline() <= now) give_up("it does not answer", now);
+    if (channel_ && time_.take_jump(engine_.self().time(), now)) renew_token(now);
     if (channel_ && renew_at_ <= now) renew_at_ = instant::max(), fetch_token();
     if (wants_to_dial() && dial_at_ <= now) dial(now);
     if (channel_) channel_->tick(now);
@@ -187,6 +192,7 @@ class client::parts {
 
   void send_join(instant now) {
     answer_by_ = now + answer_time;
+    time_.on_join(engine_.self().time());
     host_.send(encode(join{client_channel::number, options_.space, token_}));
   }
 
@@ -206,6 +212,12 @@ class client::parts {
     }
     options_.user = body.user;
     host_.on_server_time(body.time);
+    if (const std::int64_t by = time_.on_joined(engine_.self().time(), body, now); by != 0) {
+      events_.add(event_kind::clock_corrected, {}, {},
+                  fmt::format("this client's clock was {} s {} {}, and now follows that server",
+                              std::abs(by) / 1000, by < 0 ? "ahead of" : "behind", server()));
+      engine_.tick(now);  // so that its stamps go back with the clock before the next update
+    }
     const duration valid =
         std::chrono::milliseconds(std::min<std::uint64_t>(body.valid_ms, gossip::for_ever / 1ms));
     renewed_at_ = now;
@@ -333,6 +345,7 @@ class client::parts {
   std::minstd_rand random_;
   gossip::event_list events_;
   std::optional<gossip::diagnosis> problem_;
+  client_time time_;
   bool online_ = true;
 
   std::string token_;

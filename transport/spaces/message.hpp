@@ -36,10 +36,12 @@ struct joined {
   std::uint64_t valid_ms{};  ///< for how long; the clock of the client may be wrong
   std::uint64_t time{};      ///< the wall clock of the server, in milliseconds
   std::uint32_t release{};   ///< see `gossip::hello`
+  std::uint64_t issued{};    ///< when the token was made, by the clock of the backend; 0 before version 0.5
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(channel, user, may_write, valid_ms, time, release);
+    gossip::appended(archive, issued);
   }
 };
 

@@ -125,11 +125,22 @@ class wall_clock {
   /// forward.
   std::int64_t ignored_jump() const;
 
+  /// Moves the time by so many milliseconds at once, because the wall clock is known to be wrong. That lasts
+  /// until the next jump of the wall clock is followed, since somebody has probably set it right then.
+  void correct(std::int64_t by);
+  /// What `now` adds to the wall clock for that reason.
+  std::int64_t correction() const { return correction_; }
+
  private:
+  std::uint64_t corrected(std::uint64_t time) const {
+    return time + static_cast<std::uint64_t>(correction());
+  }
+
   time_source wall_;
   time_source steady_;
   std::atomic<std::uint64_t> last_ = 0;  // the last trusted reading: an equal one needs no check
-  mutable std::mutex mutex_;             // guards the members below
+  std::atomic<std::int64_t> correction_ = 0;
+  mutable std::mutex mutex_;  // guards the members below
   // Wall clock minus steady clock, modulo 2^64.
   std::uint64_t trusted_offset_ = 0;
   std::uint64_t latest_offset_ = 0;  // differs from `trusted_offset_` while a jump is ignored
@@ -214,6 +225,11 @@ class clock {
 
   /// The jump of the wall clock that the last reading ignored, in milliseconds, or 0 if there was none.
   std::int64_t ignored_jump() const { return wall_->ignored_jump(); }
+
+  /// See `wall_clock::correct`.
+  void correct(std::int64_t by) { wall_->correct(by); }
+  /// See `wall_clock::correction`.
+  std::int64_t correction() const { return wall_->correction(); }
 
  private:
   std::shared_ptr<wall_clock> wall_;

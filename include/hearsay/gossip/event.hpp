@@ -88,7 +88,7 @@ enum class event_kind : std::uint8_t {
   /// names both versions.
   other_version,
   /// The clock of this node was ahead, and is right again. `text` says when other nodes see what was written
-  /// meanwhile.
+  /// meanwhile. Also: the client of a space has taken the time of its server.
   clock_corrected,
   /// The clock of this node is behind those of most peers, so it sets their updates aside for now. With a
   /// single peer, nobody knows which of the two clocks is wrong.

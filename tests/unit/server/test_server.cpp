@@ -77,6 +77,36 @@ TEST_CASE("a proxy is for encrypted connections to the machines that NO_PROXY do
                       Contains("HTTPS_PROXY") && !Contains("secret"));
 }
 
+TEST_CASE("a client follows the time of its server, and its folder remembers a wrong clock") {
+  using orders = hearsay::common::map;
+  const temporary_folder here;
+  const hearsay::sync_server server(server_in(here / "server"));
+  const std::int64_t error = GENERATE(-7'200'000, 7'200'000);
+  hearsay::node_options options = client_of(server, "ann", here / "ann");
+  options.time = [error] { return hearsay::system_milliseconds() + static_cast<std::uint64_t>(error); };
+  const auto put = [](hearsay::node& at, const std::string& key) {
+    std::uint64_t time = 0;
+    at.open<orders>("orders").update([&](orders& all, hearsay::replica& me) {
+      all.put(me, key, "open");
+      time = me.time().wall();
+    });
+    CHECK(std::abs(static_cast<std::int64_t>(time - hearsay::system_milliseconds())) < 20'000);
+  };
+  {
+    hearsay::node ann(options);
+    REQUIRE(ann.catch_up(60s));
+    put(ann, "first");
+    REQUIRE(ann.sync(2, 60s).enough);
+  }
+  hearsay::node bob(client_of(server, "bob"));
+  REQUIRE(bob.catch_up(60s));
+  CHECK(bob.open<orders>("orders").read([](const orders& all) { return all.contains("first"); }));
+  if (GENERATE(false, true)) options.time = hearsay::system_milliseconds;  // somebody has corrected it
+  options.server.token = []() -> std::string { throw std::runtime_error("the device is offline"); };
+  hearsay::node ann(options);
+  put(ann, "second");
+}
+
 TEST_CASE("two servers pass updates, deletions and revocations on, and a reader changes nothing") {
   const temporary_folder here;
   hearsay::sync_server first(server_in(here / "first"));

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// Wrong clocks of clients and servers.
+
+#include "tests/spaces/one_server.hpp"
+
+namespace spaces_test::time_test {
+
+constexpr std::int64_t minute = 60'000, day = 1440 * minute;
+
+struct clocks : one_server {
+  void connect() {
+    REQUIRE(all.run(1min, [&] { return ann.link->is_admitted(); }));
+  }
+  void restart() { ann.crash(), ann.start(), connect(); }
+  bool is_right() const {
+    return std::abs(static_cast<std::int64_t>(ann.engine->self().time().wall() - all.wall())) < 100;
+  }
+
+  device& ann = all.add_device({.valid = 96h});
+};
+
+TEST_CASE_METHOD(clocks, "a client takes the time of its server, and keeps it when its own clock is set") {
+  ann.clock_error = GENERATE(-day, -minute, 10 * minute, day);
+  restart();
+  CHECK((is_right() && ann.had(event_kind::clock_corrected)));
+  SECTION("to the right time, while it is offline") {
+    ann.link->set_online(false, all.now);
+    ann.clock_error = 0;
+    for (int second = 0; second < 120; ++second) {
+      all.run(1s);
+      REQUIRE(is_right());
+    }
+  }
+  SECTION("to another wrong time") {
+    ann.clock_error = 2 * day;
+    all.run(70s);
+    CHECK(is_right());
+  }
+}
+
+TEST_CASE_METHOD(clocks, "an old token corrects a client by whose clock it would not be valid") {
+  ann.fixed_token = all.token_for({.valid = 2h});
+  all.run(1h);
+  ann.clock_error = GENERATE(-day, day);
+  restart();
+  CHECK(is_right());
+}
+
+TEST_CASE_METHOD(clocks, "a client does not take the time of a wrong server") {
+  if (GENERATE(false, true))
+    ann.fixed_token = all.token_for(ann.token), ann.crash(), all.run(48h), ann.start();
+  server.clock_error = GENERATE(-day, -minute / 2, minute / 2, day);
+  restart();
+  CHECK(is_right());
+}
+
+TEST_CASE_METHOD(clocks, "a slow answer does not move the clock of a client") {
+  all.latency = 3s;
+  restart();
+  CHECK(is_right());
+}
+
+}  // namespace spaces_test::time_test

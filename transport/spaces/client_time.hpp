@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+
+#include <hearsay/crdt/clock.hpp>
+
+#include "transport/spaces/message.hpp"
+
+namespace hearsay::spaces {
+
+/// Sets the clock of a client to that of its server.
+///
+/// > The clock moves only if the backend, as the maker of the token, sides with the server. A wrong server
+/// > would otherwise end the entries with a TTL on all its clients.
+class client_time {
+ public:
+  using instant = gossip::instant;
+
+  /// Notes that the client sends a token.
+  void on_join(const clock& own);
+  /// Takes the answer. Returns by how many milliseconds it has moved the clock.
+  std::int64_t on_joined(clock& own, const joined& body, instant now);
+  /// Returns true once if the clock has jumped since that answer, so that the client needs another one.
+  bool take_jump(const clock& own, instant now);
+
+ private:
+  static constexpr std::int64_t none = INT64_MAX;
+
+  std::int64_t asked_at_ = none;  // by the wall clock, for the oldest token without an answer
+  std::int64_t offset_ = none;    // the wall clock minus the steady one, after the last answer
+};
+
+}  // namespace hearsay::spaces
