@@ -61,4 +61,40 @@ TEST_CASE_METHOD(clocks, "a slow answer does not move the clock of a client") {
   CHECK(is_right());
 }
 
+TEST_CASE_METHOD(clocks, "after a revocation by a clock that was ahead, only new tokens get in") {
+  ann.token.valid = 1h;
+  ann.fixed_token = all.token_for(ann.token);
+  connect();
+  for (const std::int64_t error : {day, std::int64_t{0}}) {
+    server.clock_error = error;
+    server.core->revoke("ann", all.now), server.serve();
+    server.clock_error = 0;
+    all.run(5min);
+    CHECK(stats().channels == 0);
+    ann.fixed_token = all.token_for(ann.token);
+    restart();
+  }
+}
+
+TEST_CASE_METHOD(one_server, "a clock that goes back admits no token that was valid at the revocation") {
+  const std::chrono::system_clock::time_point now{std::chrono::milliseconds(all.wall())};
+  server.core->revoke("eve", all.now);
+  server.clock_error = -5 * minute;
+  for (const auto age : {900s, 270s})
+    CHECK_THROWS_AS(server.core->check({"eve", right::write, now - age, now - age + 12min}), spaces::refusal);
+}
+
+TEST_CASE_METHOD(one_server, "the tokens of one user do not move the revocation of another one") {
+  const auto token = [&](const std::string& user, duration ahead) {
+    const std::chrono::system_clock::time_point now{std::chrono::milliseconds(all.wall())};
+    return spaces::grant{user, right::write, now + std::chrono::floor<std::chrono::seconds>(ahead), now + 1h};
+  };
+  server.core->check(token("eve", 50s));
+  server.core->revoke("ann", all.now);
+  CHECK_NOTHROW(server.core->check(token("ann", 1s)));
+  server.core->check(token("bob", 40s));
+  server.core->revoke("cleo", all.now);
+  CHECK_THROWS_AS(server.core->check(token("cleo", 39s)), spaces::refusal);
+}
+
 }  // namespace spaces_test::time_test

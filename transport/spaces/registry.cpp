@@ -4,11 +4,6 @@
 #include <fmt/format.h>
 
 namespace hearsay::spaces {
-namespace {
-
-constexpr std::uint64_t most_lead = 60'000, lead_memory = 3'600'000;  // in milliseconds
-
-}  // namespace
 
 registry::registry(space_table& table, const server_options& options, instant now)
     : table_(table),
@@ -21,18 +16,31 @@ void registry::after_step(instant now) {
   registry_entries some = lists_.take_added();
   some.deleted.erase(space_name);
   for (const std::string& each : some.deleted) table_.erase(each, now);
+  for (const auto& [user, time] : some.revoked) noticed_.erase(user);
   if (!some.empty()) added.push_back(std::move(some));
 }
 
 void registry::check(const grant& allowed) const {
   const std::uint64_t now = options_.time(), issued = milliseconds_of(allowed.issued);
-  if (issued > now && (issued - now >= lead_ || lead_until_ <= now))
-    lead_ = std::min(issued - now, most_lead), lead_until_ = now + lead_memory;
   if (allowed.user.empty() || allowed.user.size() > max_name_bytes)
     throw refusal(fmt::format("the name of a user must have 1 to {} bytes", max_name_bytes));
   if (milliseconds_of(allowed.expires) <= now) throw refusal("it has expired", reason::expired);
-  if (const auto since = lists_.revoked_since(allowed.user); since && issued <= *since)
-    throw refusal("its user was revoked after it was issued");
+  backend_.on_token(allowed.user, issued, now);
+  if (is_revoked(allowed)) throw refusal("its user was revoked after it was issued");
+}
+
+bool registry::is_revoked(const grant& allowed) const {
+  const std::string& user = allowed.user;
+  const std::uint64_t issued = milliseconds_of(allowed.issued);
+  const auto since = lists_.revoked_since(user);
+  if (!since || issued > *since) return false;
+  const std::uint64_t now = options_.time();
+  if (*since <= now + 2 * backend_clock::most_lead) return true;
+  // The clock of this server may be slow instead. The tokens that were valid at the revocation must stay out
+  // then.
+  if (milliseconds_of(allowed.expires) >= *since) return true;
+  // A clock was ahead. All that is known of the real time is that it has passed.
+  return issued <= noticed_.try_emplace(user, now + backend_.lead_for(user, now)).first->second;
 }
 
 std::uint64_t registry::erase(const std::string& space, instant now) {
@@ -43,7 +51,10 @@ std::uint64_t registry::erase(const std::string& space, instant now) {
 std::uint64_t registry::revoke(const std::string& user, instant now) {
   if (user.empty() || user.size() > max_name_bytes)
     throw std::invalid_argument(fmt::format("the name of a user must have 1 to {} bytes", max_name_bytes));
-  const std::uint64_t time = options_.time() + (lead_until_ > options_.time() ? lead_ : 0);
+  const std::uint64_t wall = options_.time();
+  // Only a later time is an update, and the last one may be in the future.
+  const std::uint64_t time =
+      std::max(wall + backend_.lead_for(user, wall), lists_.revoked_since(user).value_or(0) + 1);
   return add({.revoked = {{user, time}}}, {}, now);
 }
 

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "transport/spaces/backend_clock.hpp"
 #include "transport/spaces/registry_lists.hpp"
 #include "transport/spaces/space_table.hpp"
 
@@ -41,11 +43,13 @@ class registry {
 
  private:
   void after_step(instant now);
+  bool is_revoked(const grant& allowed) const;
 
   space_table& table_;
   const server_options& options_;
-  // How far the clock of the backend is ahead, as its tokens have shown. A revocation has to use that clock.
-  mutable std::uint64_t lead_ = 0, lead_until_ = 0;
+  mutable backend_clock backend_;
+  // For revoked users whose time is in the future: when this server has first noticed that.
+  mutable std::map<std::string, std::uint64_t> noticed_;
   registry_lists lists_;
 };
 
