@@ -273,4 +273,18 @@ TEST_CASE("a reader that was away for a day loses the erased keys of a map, and 
   }
 }
 
+TEST_CASE_METHOD(one_server, "a reader says that it has updates which its restored server lacks") {
+  device &ann = joined(), &bob = joined({"bob", "list", right::read});
+  ann.add("milk"), all.run(1s);
+  sleep();
+  const auto backup = server.disk.all;
+  ann.add("tea");
+  REQUIRE(shows(bob, {"milk", "tea"}));
+  ann.crash();
+  server.stop(), server.disk.all = backup, server.start();
+  CHECK(has_problem(bob, "probably since a restore", 5min));
+  ann.start();
+  CHECK(all.run(5min, [&] { return bob.problem().empty(); }));
+}
+
 }  // namespace spaces_test::rights_test

@@ -140,6 +140,12 @@ class client::parts {
              fmt::format("the space '{}' is damaged on {}, so data may be missing here. The status of that "
                          "server says what to do",
                          options_.space, server()));
+    } else if (channel_->has_other_data()) {
+      report(
+          event_kind::server_refuses,
+          fmt::format("this reader has updates of '{}' that {} lacks, probably since a restore. A token that "
+                      "may write brings them back; deleting the local copy drops them",
+                      options_.space, server()));
     } else if (!channel_->beat.saves()) {
       report(event_kind::server_refuses,
              fmt::format("{} cannot save updates, so it confirms none. The status of that server says why",

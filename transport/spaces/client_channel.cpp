@@ -12,7 +12,7 @@ void client_channel::on_joined(const joined& body, instant now) {
   if (matters) differs_for_good_ = false, last_rest_.reset();
   if (body.may_write) {
     earlier_writes_.reset();
-    refused_writes_ = false;
+    refused_writes_ = other_data_ = false;
   } else if ((admitted_.may_write || admitted_.user.empty()) && !engine_.written().origins.empty()) {
     earlier_writes_ = engine_.count_copies(2, now);
     confirmations_ = confirmations();
@@ -49,6 +49,9 @@ void client_channel::on_resting(const fingerprint& with, instant now) {
   // If the server had nothing to send during a whole waking time, it refuses what this client has.
   const std::pair both(with.vector, engine_.versions().hash());
   differs_for_good_ = std::exchange(last_rest_, both) == both && (!admitted_.may_write || refused_);
+  // The vectors alone can differ for good, if the server has forgotten what it has folded.
+  other_data_ = (differs_for_good_ || other_data_) && !admitted_.may_write && both.first != both.second &&
+                !with.matches({with.vector, engine_.hash()});
   if (server_id_ != replica_id{}) return;
   server_id_ = {std::max<std::uint64_t>(~engine_.self().id().value, 1)};  // any other id will do
   engine_.attach(server_, server_id_, gossip::role::server, now);

@@ -51,6 +51,8 @@ class client_channel {
   void look_for_room(instant now);
   /// How many confirmations the engine has got.
   std::uint64_t confirmations() const;
+  /// True if this client is a reader, and had other data than the space when that last went to sleep.
+  bool has_other_data() const { return other_data_; }
   /// Since when the server says that it has lost a part of the space, or `instant::max()`.
   instant damaged_since() const { return damaged_since_; }
 
@@ -71,7 +73,7 @@ class client_channel {
   std::optional<fingerprint> rests_with_;
   // The hashes of the server's vector and of this client's when the space last went to sleep.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> last_rest_;
-  bool differs_for_good_ = false;
+  bool differs_for_good_ = false, other_data_ = false;
   bool was_comparing_ = false;  // after the last frame of this waking time
   std::optional<client_room> refused_;
   std::shared_ptr<const gossip::copy_count> earlier_writes_;  // of a reader, until the server has answered
