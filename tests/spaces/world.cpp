@@ -392,7 +392,11 @@ void world::send(std::uint64_t connection, const machine& from, bytes message) {
     return !message.empty() && static_cast<std::size_t>(message[0]) == kind.index();
   };
   if (is(spaces::carried()) || is(spaces::relayed())) ++sent_frames;
-  put(connection, 1 - side_of(connection, from), now + latency, std::move(message));
+  const std::size_t side = 1 - side_of(connection, from);
+  way& along = connections_.at(connection).at(side);
+  const duration byte_time = from.byte_time + (along.to != nullptr ? along.to->byte_time : duration{0});
+  along.busy_until = std::max(along.busy_until, now) + byte_time * static_cast<std::int64_t>(message.size());
+  put(connection, side, along.busy_until + latency, std::move(message));
 }
 
 std::size_t world::unsent(std::uint64_t connection, const machine& from) const {

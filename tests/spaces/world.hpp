@@ -39,6 +39,8 @@ class machine {
   virtual ~machine() = default;
   virtual void on_message(std::uint64_t connection, const bytes& data) = 0;
   virtual void on_close(std::uint64_t connection) = 0;
+
+  duration byte_time{0};  ///< on each of its connections, in each direction
 };
 
 /// Wakes a machine at the earliest time that was asked for.
@@ -218,7 +220,7 @@ class world {
     machine* to = nullptr;                                            // null once that end has closed it
     std::deque<std::pair<instant, std::optional<bytes>>> messages{};  // nothing stands for the end
     std::size_t size = 0;
-    instant paused_until{0};
+    instant paused_until{0}, busy_until{0};
     alarm next{};
   };
 

@@ -229,11 +229,12 @@ class client::parts {
     renewed_at_ = now;
     expires_ = now + valid;
     renew_at_ = now + std::max<duration>({valid / 2, valid - renewal_lead, 250ms});
-    answer_by_ = instant::max();
+    const instant asked_at = std::exchange(answer_by_, instant::max()) - answer_time;
     was_expired_ = lacks_right_ = false;
     engine_.set_ban(body.may_write ? write_ban::none : write_ban::reader);
     if (!channel_) {
       channel_.emplace(engine_, host_, server());
+      channel_->beat.on_first_trip(now - asked_at);
       joined_at_ = now;
       events_.add(event_kind::server_joined, {}, {}, fmt::format("connected to {}", server()));
     }
@@ -265,7 +266,7 @@ class client::parts {
       give_up("it cannot save updates", now);
   }
   void on(const channel_end& body, instant now) {
-    if (body.channel == heartbeat::refused_channel) return;
+    if (body.channel == heartbeat::refused_channel) return on(pulse{true}, now);
     const auto cause = static_cast<reason>(body.cause);
     if (cause == reason::deleted) return on_deleted(now);
     if (cause != reason::expired && cause != reason::forbidden) return give_up(body.text, now);

@@ -86,8 +86,7 @@ void client_channel::answer(const Body& body, instant now) {
 }
 
 // Returns true if the frame need not wake the space.
-bool client_channel::stands_in(std::span<const std::byte> frame, instant now) {
-  const wire::frame opened = open_frame(frame).value();
+bool client_channel::stands_in(const wire::frame& opened, instant now) {
   const auto kind = static_cast<gossip::kind>(opened.kind);
   if (kind == gossip::kind::inquiry) beat.on_inquiry(now);
   if (kind == gossip::kind::farewell) return true;  // the end of the connection says that
@@ -140,7 +139,8 @@ void client_channel::tick(instant now) {
 }
 
 void client_channel::send(bytes frame, instant now) {
-  if (!stands_in(frame, now) && host_.unsent() < most_unsent)
+  const wire::frame opened = open_frame(frame).value();
+  if (!stands_in(opened, now) && host_.unsent() < most_unsent && !repeats_.drops(opened, beat, now))
     host_.send(encode(carried{number, std::move(frame)}));
 }
 

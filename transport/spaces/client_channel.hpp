@@ -8,6 +8,7 @@
 #include "transport/spaces/client_room.hpp"
 #include "transport/spaces/heartbeat.hpp"
 #include "transport/spaces/message.hpp"
+#include "transport/spaces/repeat_filter.hpp"
 
 namespace hearsay::spaces {
 
@@ -59,7 +60,7 @@ class client_channel {
   heartbeat beat;
 
  private:
-  bool stands_in(std::span<const std::byte> frame, instant now);
+  bool stands_in(const wire::frame& opened, instant now);
   template <class Body>
   void answer(const Body& body, instant now);
 
@@ -69,6 +70,7 @@ class client_channel {
   instant damaged_since_ = instant::max();
   replica_id server_id_{};  // 0 until the server has said whether the space sleeps
   joined admitted_{};
+  repeat_filter repeats_;
   std::int64_t server_ahead_ = 0;  // in milliseconds
   std::optional<fingerprint> rests_with_;
   // The hashes of the server's vector and of this client's when the space last went to sleep.

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// On a slow link, a transfer takes about as long as its bytes need, because little is sent twice.
+
+#include "tests/spaces/one_server.hpp"
+
+namespace spaces_test::slow_links_test {
+
+constexpr std::int64_t total = 600'000;
+
+void fill(device& at, std::size_t size) {
+  for (std::size_t i = 0; i < total / size; ++i) at.add(item(i, size));
+}
+
+TEST_CASE_METHOD(one_server, "a server copies the objects of a client over a slow link") {
+  const int rate = GENERATE(4000, 16'000);
+  const std::size_t size = GENERATE(200U, 20'000U);
+  CAPTURE(rate, size);
+  device& ann = joined();
+  ann.byte_time = duration(1s) / rate;
+  fill(ann, size);
+  all.run(15ms);
+  ann.engine->hide_log(server.name);
+  CHECK(ann.sync(total * ann.byte_time * 5 / 3));
+}
+
+TEST_CASE_METHOD(one_server, "a new client catches up over a slow link while another one writes") {
+  const std::size_t size = GENERATE(2000U, 20'000U);
+  const bool has_two_servers = GENERATE(false, true);
+  CAPTURE(size, has_two_servers);
+  if (has_two_servers) all.add_server().follow(server);
+  device& ann = joined();
+  fill(ann, size);
+  REQUIRE(ann.sync());
+  device& bob = all.add_device({"bob"});
+  bob.byte_time = duration(1s) / 8000;
+  const instant end = all.now + 2 * total * bob.byte_time;
+  while (!bob.engine->caught_up() && all.now < end) ann.count(1), all.run(50ms);
+  CHECK(bob.items().size() == total / size);
+}
+
+}  // namespace spaces_test::slow_links_test
