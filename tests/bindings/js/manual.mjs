@@ -43,9 +43,9 @@ test("the offline application with a login", async (t) => {
   const visit = async (user, open) => login(await (open ?? await device(t))(address), user);
 
   await start_all();
-  const [ann, phone, bob] = [await visit("ann", laptop), await visit("ann"), await visit("bob")];
+  const [ann, phone, zoe] = [await visit("ann", laptop), await visit("ann"), await visit("zoë")];
   await enter(ann, "title", "Milk\n");
-  await shows(ann, "Milk", "Saved"), await shows(phone, "Milk", "Saved"), await shows(bob, "Saved");
+  await shows(ann, "Milk", "Saved"), await shows(phone, "Milk", "Saved"), await shows(zoe, "Saved");
 
   await ann.evaluate("navigator.serviceWorker.ready");
   await stop_all();
@@ -67,5 +67,5 @@ test("the offline application with a login", async (t) => {
   await ann.click("button::-p-text(Log out)");
   await shows(second_tab);
   await until(() => ann.evaluate("indexedDB.databases()"), []);
-  await shows(await login(ann, "bob"), "Saved"), await shows(second_tab, "Saved");
+  await shows(await login(ann, "zoë"), "Saved"), await shows(second_tab, "Saved");
 });
