@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: BSL-1.0
 """What a backend and an operator do with a server."""
+import os
+import re
 import resource
 import shutil
 import socket
 
 import pytest
 
-from servers import get
-from support import PATIENCE, free_port, until
+from servers import SERVER, get
+from support import PATIENCE, ROOT, free_port, line_of, output_of, until
 
 
 def write(site, server, space, **values):
@@ -151,3 +153,37 @@ def test_answers_follow_the_rules_of_http(site):
         assert " 405 " in answer(line)[0] and f"Allow: {methods}\n" in answer(line)[0]
     assert " 431 " in answer("GET /spaces", "x" * 20_000)[0]
     assert server.value("a", "m") == {"x": "1"}
+
+
+def test_the_manual_puts_one_space_back_from_a_backup(site, monkeypatch):
+    first = site.server()
+    second = site.follower(first.url)
+    for space in ("list/42", "other"):
+        write(site, first, space, day="monday", milk="yes")
+    assert first.command("backup", site.folder / "backup").returncode == 0
+    write(site, first, "other", day="tuesday")
+    online = site.client(second, space="list/42")
+    with site.client(first, space="list/42", data_dir=site.folder / "laptop", catch_up=PATIENCE) as laptop:
+        del laptop.map("m")["milk"]
+        laptop.map("m")["day"] = "a mistake"
+        laptop.sync(2, PATIENCE)
+    until(lambda: dict(online.map("m")), {"day": "a mistake"})
+
+    monkeypatch.chdir(site.folder)
+    site.file("operator.jwt", site.token("operator", "list/42"))
+    section = (ROOT / "docs/operating/server.md").read_text().split("### Putting one space back")[1].split("###")[0]
+    here = {"/backups/spaces-monday": "backup", "/etc/hearsay/": "", "7599": free_port(), "7500": first.port}
+    for line in re.findall("^hearsay.*", section, re.M):
+        program, *words = re.sub("|".join(here), lambda found: str(here[found[0]]), line.removesuffix("&&")).split()
+        program = os.environ["AGENT"] if program == "hearsay" else SERVER
+        if words[-1] != "&":
+            output_of(program, *words)
+        elif "agent" in words:
+            line_of(site.start(program, *words[:-1]).stdout)
+        else:
+            site.start(program, *words[:-1])
+
+    monday = {"day": "monday", "milk": "yes"}
+    assert first.value("list/42", "m") == monday and first.value("other", "m")["day"] == "tuesday"
+    for node in (online, site.client(second, space="list/42", data_dir=site.folder / "laptop")):
+        until(lambda: dict(node.map("m")), monday)
