@@ -34,7 +34,7 @@ void outages::on_revoked(const std::string& user) {
 }
 
 void outages::tick(instant now) {
-  for (series* const each : {&busy_, &tokens_, &itself_}) {
+  for (series* const each : {&busy_, &tokens_, &own_token_, &itself_}) {
     if (each->end() <= now) *each = {};
   }
   for (follower& each : followers_) each.overdue = each.lost_at + least_time <= now;
@@ -42,7 +42,7 @@ void outages::tick(instant now) {
 
 gossip::instant outages::next() const {
   const auto recent = std::ranges::find(followers_, false, &follower::overdue);
-  return std::min({busy_.end(), tokens_.end(), itself_.end(),
+  return std::min({busy_.end(), tokens_.end(), own_token_.end(), itself_.end(),
                    recent != followers_.end() ? recent->lost_at + least_time : instant::max()});
 }
 
@@ -58,6 +58,9 @@ std::vector<std::string> outages::describe() const {
         fmt::format("the server has sent clients away {} times, the last one with {:?}. Remove that cause, "
                     "or raise the limit",
                     busy_.count, busy_.why));
+  if (own_token_.count != 0)
+    all.push_back(fmt::format(
+        "a server that this one follows refuses its token with {:?}. Replace that token", own_token_.why));
   if (itself_.count != 0)
     all.emplace_back("an address that this server follows leads to itself. Let it follow only other servers");
   for (const follower& each : followers_) {

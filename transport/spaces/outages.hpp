@@ -37,6 +37,9 @@ class outages {
   void on_follower(const std::string& user);
   /// Notes that the operator has retired a follower.
   void on_revoked(const std::string& user);
+  /// Notes why a followed server refuses the token of this one, and that one has accepted it.
+  void on_own_token_refused(const std::string& why, instant now) { own_token_.add(why, now); }
+  void on_own_token_accepted() { own_token_ = {}; }
   void on_following_itself(instant now) { itself_.add({}, now); }
 
   /// Lets troubles begin and end that only take time.
@@ -61,7 +64,7 @@ class outages {
   };
 
   server_stats& stats_;
-  series busy_, tokens_, itself_;
+  series busy_, tokens_, own_token_, itself_;
   std::vector<follower> followers_;  // at most as many as were connected at once
 };
 

@@ -64,6 +64,7 @@ void partners::admit(server::connection which, partner& at, instant now) {
   on_heard(which, now);
   at.next_page = "";
   ++with_.stats.partners;
+  if (at.dialled) with_.outages.on_own_token_accepted();
   if (is_only_link(at)) with_.outages.on_follower(at.allowed->user);
   with_.host.trust(which);
   with_.table.add_partner(which, at.prefix, now);
@@ -78,11 +79,13 @@ void partners::refuse(server::connection which, const refusal& why) {
   with_.out.stuck.push_back(which);
 }
 
-void partners::on_refused(server::connection by, const std::string& why) {
+void partners::on_refused(server::connection by, const std::string& why, instant now) {
   const auto found = all_.find(by);
   if (found == all_.end()) return;
-  if (found->second.dialled)
+  if (found->second.dialled) {
     with_.host.log(fmt::format("the server that this one follows refuses its token: {:?}", why));
+    with_.outages.on_own_token_refused(why, now);
+  }
   with_.out.stuck.push_back(by);
 }
 

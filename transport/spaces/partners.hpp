@@ -56,7 +56,7 @@ class partners {
   void on(server::connection from, relayed body, instant now);
   void on(server::connection from, const rested& body, instant now);
   /// Logs why a partner has refused this server. The connection is added to `post::stuck`.
-  void on_refused(server::connection by, const std::string& why);
+  void on_refused(server::connection by, const std::string& why, instant now);
   void drop(server::connection which, instant now);
   /// Ends the connections of a user whose tokens no longer count.
   void check_user(const std::string& user);

@@ -86,7 +86,7 @@ struct server::parts {
     channels.on_retry({from, body.channel}, /*withdrawn=*/true, now);
   }
   void on(connection from, const channel_end& body, instant now) {
-    body.channel == 0 ? partners.on_refused(from, body.text) : channels.drop({from, body.channel}, now);
+    body.channel == 0 ? partners.on_refused(from, body.text, now) : channels.drop({from, body.channel}, now);
   }
   template <class Body>
   void on(connection from, Body body, instant now) {

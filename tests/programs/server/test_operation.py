@@ -187,3 +187,12 @@ def test_the_manual_puts_one_space_back_from_a_backup(site, monkeypatch):
     assert first.value("list/42", "m") == monday and first.value("other", "m")["day"] == "tuesday"
     for node in (online, site.client(second, space="list/42", data_dir=site.folder / "laptop")):
         until(lambda: dict(node.map("m")), monday)
+
+
+def test_the_status_of_a_follower_says_why_its_token_is_refused(site):
+    first = site.server()
+    second = site.follower(first.url)
+    first.ask("POST", "/revoke/second")
+    until(lambda: "revoked" in " ".join(second.status()["problems"]))
+    site.file("admin.jwt", site.token("third", "*", "admin"))
+    until(lambda: second.status()["problems"], [])
