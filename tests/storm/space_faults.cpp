@@ -12,7 +12,8 @@ void spaces::vary() {
   world.disk_time = draw.up_to(draw.one_in(4) ? 300ms : 3ms);
   world.work_time = draw.up_to(draw.one_in(4) ? 300ms : 1ms);
   hearsay::spaces::server_limits limits{.sleep_after = 3s + draw.up_to(draw.one_in(4) ? 42s : 3s)};
-  if (draw.one_in(4)) limits.space_bytes = 500 + draw.below(5'000);
+  has_small_spaces_ = draw.one_in(4);
+  if (has_small_spaces_) limits.space_bytes = 500 + draw.below(5'000);
   if (draw.one_in(8)) limits.memory_bytes = 50'000 + draw.below(100'000);
   if (draw.one_in(8)) limits.unsent_bytes = 200 + draw.below(2000);
   if (draw.one_in(8)) limits.rate = 20'000 + draw.below(100'000);
@@ -30,6 +31,7 @@ void spaces::vary() {
     spaces_test::device& its = device_of(each);
     its.token.valid = 8s + draw.up_to(draw.one_in(2) ? 30s : 1h);
     its.ignores_rights = each.reader && draw.one_in(2);
+    if (draw.one_in(8)) its.byte_time = draw.up_to(125us);
     if (wrong_clocks && !tabs_.contains(each.number)) {
       its.clock_error = static_cast<std::int64_t>(draw.below(8'000)) - 4'000;
       note(each.name, "has a wrong clock", fmt::format("by {} ms", its.clock_error));
@@ -94,7 +96,7 @@ void spaces::disturb() {
     note(machine.name, "starts");
     return machine.start();
   }
-  switch (draw.below(8)) {
+  switch (draw.below(9)) {
     case 0:
       note(machine.name, "crashes");
       return machine.crash(draw.one_in(4));
@@ -120,6 +122,12 @@ void spaces::disturb() {
         run(draw.up_to(600ms));
       }
       return;
+    case 6: {
+      note(machine.name, "is frozen");
+      const instant until = now() + draw.up_to(draw.one_in(2) ? 3s : 25s);
+      for (const std::uint64_t each : world.connections_of(machine)) world.pause(each, machine, until);
+      return;
+    }
     default:
       note(machine.name, "loses a connection");
       if (const auto open = world.connections_of(machine); !open.empty()) world.cut(draw.any_of(open));

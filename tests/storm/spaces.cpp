@@ -197,11 +197,19 @@ void spaces::move(const std::string& space, bool trusts_status) {
 }
 
 deployment::confirmation spaces::wait_for_copies(process& at, std::size_t wanted) {
-  return [this, &at, wanted, count = at.node->count_copies(wanted, now())]() -> std::optional<promise> {
+  return [this, &at, wanted, since = now(),
+          count = at.node->count_copies(wanted, now())]() -> std::optional<promise> {
+    if (!count->enough && device_of(at).link->refuses(since, now())) check_refusal(at);
     if (!count->enough) return std::nullopt;
     if (wanted == 1) return promise{promise::held_by::each, {at.disk}};
     return promise{promise::held_by::each, {at.disk, connected_.at(at.number)}};
   };
+}
+
+// A program would give up now. The storm goes on waiting, because the updates still have to arrive.
+void spaces::check_refusal(const process& at) {
+  ++counts["refused waits"];
+  require(at.demoted || has_small_spaces_, at.name + " is refused without a reason");
 }
 
 void spaces::isolate(process& which) {
@@ -257,7 +265,7 @@ std::string spaces::trouble() {
       return std::ranges::count(world.connections_of(to.machine), its.connection) != 0;
     };
     if (std::ranges::none_of(servers, is_connected)) return each.name + " waits for a ping to time out";
-    if (each.reader) continue;  // it rightly complains of its own writes
+    if (!must_agree(each)) continue;  // it rightly complains
     if (!its.problem().empty()) return each.name + " reports: " + its.problem();
     if (const auto found = each.node->health(now()); !found.empty())
       return fmt::format("{} reports {}: {}", each.name, found[0].name, found[0].text);

@@ -56,6 +56,7 @@ class spaces : public deployment {
   spaces_test::device& device_of(const process& at) { return *devices_.at(at.number); }
   std::vector<server*> servers_of(const std::string& space);
   void add_tab(const process& beside);
+  void check_refusal(const process& at);
   void check_server(server& which, const std::string& space);
   void stop(server& which);
   void stop(process& at);
@@ -76,6 +77,7 @@ class spaces : public deployment {
   std::map<std::size_t, copy> connected_;  // the disk of the server that each client has heard last
   std::set<std::size_t> tabs_;
   std::set<std::string> moved_;
+  bool has_small_spaces_ = false;
   std::optional<server_backup> backup_;
 };
 

@@ -80,7 +80,7 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
                      "returns", "imports", "folds", "continued writer ids", "refused deltas"});
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "full spaces",
                     "frames between tabs", "has a damaged record", "returns", "continued writer ids",
-                    "becomes a reader", "gets a copied folder"});
+                    "is frozen", "refused waits", "becomes a reader", "gets a copied folder"});
 }
 
 }  // namespace storm::storm_test
