@@ -111,7 +111,26 @@ TEST_CASE("a client that always says that it has erased gets three times its lim
   CHECK(bob.sync());
 }
 
-TEST_CASE("small updates take a large space only a little beyond its limit") {
+TEST_CASE("a full space takes removals that leave larger tombstones, and gets the room of erased counts") {
+  one_server with({.space_bytes = 1000});
+  device& ann = with.joined({.valid = 20s, .bytes = 100'000});
+  const auto sheet = ann.engine->open<hearsay::document>("sheet", with.all.now);
+  const auto update = [&](const auto& change) { ann.engine->update(sheet, change, with.all.now); };
+  for (int i = 0; i < 500; ++i)
+    update([&](auto& all, auto& me) { all.increment(me, fmt::format("/{}", i), 1); });
+  update([](auto& all, auto& me) { all.set(me, "/note", hearsay::as_text("oat milk")); });
+  REQUIRE(ann.sync());
+  ann.token.bytes = 0;
+  with.sleep();
+  update([](auto& all, auto& me) { all.splice(me, "/note", 3, 1, ""); });
+  CHECK(ann.sync());
+  ann.add(item(0, 2000));
+  REQUIRE(with.has_problem(ann, "is full"));
+  for (int i = 0; i < 500; ++i) update([&](auto& all, auto& me) { all.erase(me, fmt::format("/{}", i)); });
+  CHECK(ann.sync(70s));
+}
+
+TEST_CASE("small additions do not take a large space beyond its limit") {
   one_server with({.space_bytes = 200'000});
   device& ann = with.joined();
   const bool sleeps = GENERATE(false, true);
@@ -120,7 +139,7 @@ TEST_CASE("small updates take a large space only a little beyond its limit") {
     if (sleeps && i > 190) with.sleep();
   }
   const std::size_t stored = with.server.stored_items("list").size();
-  CHECK((stored > 195 && stored <= 207));
+  CHECK((stored > 195 && stored <= 200));
 }
 
 TEST_CASE("each limit of a server refuses with its number") {

@@ -20,7 +20,12 @@ void client_room::on_no_room(std::uint64_t allowed) {
 bool client_room::look(instant now) {
   looked_at_ = now;
   growth_ = engine_.growth();
-  vector_ = engine_.versions().hash();
+  if (std::exchange(vector_, engine_.versions().hash()) != engine_.versions().hash()) {
+    // Erased counters would keep their room for up to an hour.
+    for (const auto& each : engine_.objects().opened()) {
+      if (const gossip::object::turn locked = each->try_turn()) locked->hurry_sweep();
+    }
+  }
   const std::uint64_t before = std::exchange(size_, engine_.size(now));
   // The deltas of an unopened object can take much more room than its state, so only the server can judge
   // them.

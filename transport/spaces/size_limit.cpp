@@ -18,9 +18,21 @@ size_limit::size_limit(gossip::engine& engine, space_storage& storage, instant n
   measure(now);
 }
 
+// Nothing while a large delta is merged in steps.
+std::optional<std::uint64_t> size_limit::count_entries() const {
+  std::uint64_t sum = 0;
+  for (const auto& [key, each] : engine_.objects().all()) {
+    if (each.merging) return std::nullopt;
+    if (const gossip::object::turn locked = each.state ? each.state->try_turn() : nullptr)
+      sum += locked->entries();
+  }
+  return sum;
+}
+
 std::uint64_t size_limit::measure(instant now) {
   measured_growth_ = engine_.growth();
   permitted_ = credit_ = 0;
+  entries_ = count_entries().value_or(0);
   return measured_ = engine_.size(now);
 }
 
@@ -52,11 +64,13 @@ bool size_limit::fits_above_limit(const writer& by, std::uint64_t allowed, std::
     permitted_ += grown;
     return bound() <= overdraft * base || measure(now) <= std::max(overdraft * base, allowed);
   }
-  if (grown <= credit_) {
+  const bool adds_entries = count_entries().value_or(UINT64_MAX) > entries_;
+  if (grown <= credit_ && !adds_entries) {
     credit_ -= grown;
     return true;
   }
-  if (measure(now) > allowed) return false;
+  // A tombstone can be larger than its entry, so updates that add no entries get a margin.
+  if (measure(now) > allowed && (adds_entries || measured_ > base + base / 8)) return false;
   // What a client adds on credit stays. So the credit shrinks to nothing before it uses up the overdraft.
   if (measured_ > quickly_measured && measured_ < 2 * base)
     credit_ = std::min(base, 2 * base - measured_) / credit_share;

@@ -38,6 +38,7 @@ class size_limit {
 
  private:
   std::uint64_t unmeasured() const { return engine_.growth() - measured_growth_; }
+  std::optional<std::uint64_t> count_entries() const;
   std::uint64_t measure(instant now);
   bool fits_above_limit(const writer& by, std::uint64_t allowed, std::uint64_t grown, instant now);
 
@@ -45,6 +46,7 @@ class size_limit {
   space_storage& storage_;
   std::uint64_t measured_ = 0;         // the size at the last `measure`
   std::uint64_t measured_growth_ = 0;  // `engine::growth` then
+  std::uint64_t entries_ = 0;          // of all objects then
   std::uint64_t permitted_ = 0;        // the part of `unmeasured` that had the right to add to the size
   std::uint64_t credit_ = 0;           // the bytes that a full space takes until the next `measure`
 };
