@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: BSL-1.0
 """figures.py BUILD [PART...]: see ./run."""
 import contextlib
+import functools
 import http.client
 import json
 import os
 import pathlib
+import resource
 import signal
 import socket
 import statistics
@@ -13,6 +15,8 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable
+
+import hearsay
 
 BUILD = pathlib.Path(sys.argv[1]).resolve()
 SERVER, CLIENTS = BUILD / "examples/server/hearsay-server", BUILD / "bench/bench_spaces"
@@ -40,8 +44,9 @@ def free_port() -> int:
         return int(probe.getsockname()[1])
 
 
-def token(user: str) -> str:
-    words = ["token", "--key", "private.pem", "--audience", "eu", "--user", user, "--admin", "*"]
+@functools.cache
+def token(user: str, *options: str) -> str:
+    words = ["token", "--key", "private.pem", "--audience", "eu", "--user", user, "--admin", "*", *options]
     return subprocess.check_output([str(SERVER), *words], text=True).strip()
 
 
@@ -85,6 +90,10 @@ class Server(Process):
         made = Process(CLIENTS, "run", token(user), prefix, spaces, each, items, self.url, *(other.url for other in others))
         assert made.line() == "ready\n"
         return made
+
+    def node(self, space: str, *others: "Server", size: str = "8MB") -> hearsay.Node:
+        urls = [each.url for each in (self, *others)]
+        return hearsay.Node(server=urls, space=space, token=token("backend", "--bytes", size), catch_up=60)
 
     def stop(self) -> None:
         self.running.terminate()
@@ -177,6 +186,104 @@ def failover() -> None:
     print(f"a server is killed under load: {seen:.0f} of {updates:.0f} updates seen, the latest after {longest / 1000:.2f} s")
 
 
+def half_dead(how: str, harm: Callable[[int], object]) -> None:
+    first, second = pair()
+    with first.node("space", second) as writer, first.node("space", second) as reader:
+        writer.counter("hits").add(1)
+        until(lambda: reader.counter("hits").value == 1)
+        time.sleep(1)
+        harm(first.running.pid)
+        begin = time.monotonic()
+        writer.counter("hits").add(1)
+        writer.sync(2, timeout=120)
+        saved = time.monotonic() - begin
+        until(lambda: second.status("channels") == 2 and reader.counter("hits").value == 2)
+        print(f"a server {how}: a writer continues at the other one after {saved:.1f} s, a reader after {time.monotonic() - begin:.0f} s")
+
+
+def frozen() -> None:
+    half_dead("is frozen", lambda pid: os.kill(pid, signal.SIGSTOP))
+
+
+def full_disk() -> None:
+    half_dead("cannot save", lambda pid: resource.prlimit(pid, resource.RLIMIT_FSIZE, (1, 1)))
+
+
+def jobs() -> None:
+    server = Server("jobs", "--sleep-after", 1)
+    for run in range(1, 10_001):
+        with server.node("space") as job:
+            job.counters("views").update({f"page/{i}": 1 for i in range(100)})
+        if run % 100 == 0:
+            until(lambda: server.status("loaded") == 1)
+        if run in (100, 10_000):
+            with server.node("space") as reader:
+                counted, size = reader.counters("views")["page/0"], reader.status()["largest"][0]["bytes"]
+            print(f"{counted} jobs have counted under 100 keys: {size} bytes")
+
+
+def add_rows(node: hearsay.Node) -> None:
+    for i in range(200):
+        node.document("sheet")[f"part {i}"] = {f"row {j}": {"title": "x" * 20, "done": False, "n": j} for j in range(100)}
+
+
+def tidy() -> None:
+    server = Server("tidy")
+    with server.node("full") as node:
+        add_rows(node)
+    others = server.clients("space", 100, 2, 100)
+    found: dict[bool, list[float]] = {False: [], True: []}
+    with server.node("full", size="100KB") as node:
+        rows = ((node.document("sheet")[f"part {i}"], f"row {j}") for i in range(200) for j in range(100))
+        for tidies in (False, True) * 3:
+            others.write(2, 10)
+            end = time.monotonic() + 10
+            while tidies and time.monotonic() < end:
+                part, row = next(rows)
+                del part[row]
+                node.sync(2)
+                time.sleep(0.02)
+            found[tidies].append(others.result()[3])
+    calm, tidied = statistics.median(found[False]), statistics.median(found[True])
+    print(f"p99 of other spaces: {calm} ms, and {tidied} ms while rows are removed from a full one: {tidied / calm:.2f} times")
+
+
+def memory() -> None:
+    def type_text(node: hearsay.Node) -> None:
+        for i in range(20_000):
+            node.text("a").insert(i * 7919 % (5 * i + 1), "word ")
+
+    def count(node: hearsay.Node) -> None:
+        for key in keys[:2000]:
+            node.counter(key).add(1)
+
+    keys = [f"key {i}" for i in range(30_000)]
+    kinds: dict[str, Callable[[hearsay.Node], object]] = {
+        "counter": count,
+        "counters": lambda node: node.counters("a").update(dict.fromkeys(keys, 1)),
+        "set": lambda node: node.set("a").update(keys),
+        "map": lambda node: node.map("a").update(dict.fromkeys(keys, "v")),
+        "map of long strings": lambda node: node.map("a").update(dict.fromkeys(keys[:300], "v" * 20_000)),
+        "expiring_map": lambda node: node.expiring_map("a", ttl=3600).update(dict.fromkeys(keys, "v")),
+        "document": add_rows,
+        "text": type_text,
+        "tree": lambda node: [node.tree("a").root.add(key) for key in keys[:5000]],
+    }
+    for kind, fill in kinds.items():
+        server = Server(kind, "--rate", "50MB")
+        with server.node("model") as node:
+            fill(node)
+        server.stop()
+        subprocess.run([CLIENTS, "copy", kind, "model", "space", "16"], check=True)
+        server = Server(kind, "--sleep-after", 3600)
+        before = server.megabytes()
+        for i in range(16):
+            server.node(f"space{i}").close()
+        estimate, real = server.status("memory_bytes") / 1e6, server.megabytes() - before
+        print(f"16 spaces with a {kind}: {estimate:.0f} MB estimated, {real:.0f} MB real: {estimate / real:.2f} times")
+        server.stop()
+
+
 def revoke() -> None:
     first, second = pair()
     for server in (first, second):
@@ -187,10 +294,11 @@ def revoke() -> None:
     print(f"a revoked user is cut off on both servers after {seconds:.2f} s")
 
 
-PARTS = {each.__name__: each for each in (stored, idle, active, flood, failover, revoke)}
+PARTS = {each.__name__: each for each in (stored, idle, active, flood, failover, frozen, full_disk, jobs, tidy, memory, revoke)}
 for part in sys.argv[2:] or PARTS:
     with cleanup:
         os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory(dir=BUILD)))
         subprocess.run("openssl ecparam -name prime256v1 -genkey -noout -out private.pem".split(), check=True)
         subprocess.run("openssl pkey -in private.pem -pubout -out public.pem".split(), check=True)
+        token.cache_clear()
         PARTS[part]()
