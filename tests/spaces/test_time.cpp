@@ -97,4 +97,19 @@ TEST_CASE_METHOD(one_server, "the tokens of one user do not move the revocation 
   CHECK_THROWS_AS(server.core->check(token("cleo", 39s)), spaces::refusal);
 }
 
+TEST_CASE_METHOD(clocks, "a reader with a fast clock catches up, although it has writes of its own") {
+  using counts = hearsay::common::counters;
+  ann.token.access = right::read;
+  ann.link->set_online(false, all.now);
+  ann.engine->update(
+      ann.engine->open<counts>("views", all.now),
+      [](counts& views, hearsay::replica& me) { views.increment(me, "a", 1, me.time().after(1h)); }, all.now);
+  ann.serve(), all.run(1s);
+  ann.crash();
+  ann.clock_error = day;
+  ann.start();
+  ann.engine->open<counts>("views", all.now);
+  CHECK(all.run(10s, [&] { return ann.engine->caught_up(); }));
+}
+
 }  // namespace spaces_test::time_test

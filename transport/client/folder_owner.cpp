@@ -31,7 +31,6 @@ folder_owner::folder_owner(const std::string& folder, std::string name)
         "the folder {} belongs to the space '{}', not to '{}'. Give each space a folder of its own", folder,
         found, space));
   may_write = access == "write";
-  if (!(text >> correction >> booted)) correction = 0;
 }
 
 void folder_owner::admit(const std::string& by, bool writes) {
@@ -41,17 +40,9 @@ void folder_owner::admit(const std::string& by, bool writes) {
   may_write = writes;
 }
 
-void folder_owner::note_clock(std::int64_t by, std::int64_t since) try {
-  correction = by;
-  booted = since;
-  if (!file.empty()) save(user, may_write);
-} catch (const std::runtime_error&) {  // the node reports its disk, and the next process asks its server
-}
-
 void folder_owner::save(const std::string& by, bool writes) const {
   std::ostringstream text;
   text << space << '\n' << (writes ? "write" : "read") << '\n' << std::quoted(by) << '\n';
-  if (correction != 0) text << fmt::format("{} {}\n", correction, booted);
   const std::string all = text.str();
   const std::filesystem::path draft = file.string() + ".new";
   std::filesystem::remove(draft);

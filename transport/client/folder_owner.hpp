@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <cstdint>
 #include <filesystem>
 #include <string>
 
@@ -15,17 +14,11 @@ struct folder_owner {
 
   /// Saves what a server has said, and waits for the disk if it is new. Throws `std::runtime_error`.
   void admit(const std::string& by, bool writes);
-  /// Saves `correction` and `booted` if the disk allows that.
-  void note_clock(std::int64_t by, std::int64_t since);
 
   const std::filesystem::path file;
   const std::string space;
   std::string user;  ///< empty until a server has named one
   bool may_write = true;
-  std::int64_t correction = 0;  ///< see `wall_clock::correction`
-  /// The wall clock minus the steady one at that time. It changes if somebody sets the clock, and at a
-  /// reboot.
-  std::int64_t booted = 0;
 
  private:
   void save(const std::string& by, bool writes) const;

@@ -38,11 +38,6 @@ class space_link final : public uplink, spaces::client::host {
                 steady_now()),
         socket_(std::in_place, sockets_for_spaces(link_.ca_file), [mail = with.mail] { mail->wake(); }) {
     if (!owner_.may_write) with_.engine.set_ban(gossip::write_ban::reader);
-    // The program may write before it meets a server.
-    constexpr auto tolerance = static_cast<std::int64_t>(wall_clock::tolerance);
-    const std::int64_t now = booted();
-    if (owner_.booted >= now - tolerance && owner_.booted <= now + tolerance)
-      time().correct(owner_.correction);
   }
 
   bool receive(instant now) override {
@@ -64,7 +59,6 @@ class space_link final : public uplink, spaces::client::host {
       with_.counters.bytes_received += each->data.size();
       client_.on_message(each->data, now);
     }
-    if (owner_.correction != time().correction()) owner_.note_clock(time().correction(), booted());
     return !all.empty();
   }
 
@@ -91,11 +85,6 @@ class space_link final : public uplink, spaces::client::host {
     std::mutex mutex;
     std::optional<std::string> value, failure;
   };
-
-  clock& time() const { return with_.engine.self().time(); }
-  std::int64_t booted() const {
-    return static_cast<std::int64_t>(with_.options.time() - steady_milliseconds());
-  }
 
   std::uint64_t frames_in() const {
     const auto& all = with_.engine.stats().frames_in;

@@ -34,9 +34,8 @@ runner::runner(node_options options, bool for_folder)
                 : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
                                              options_.key && !for_folder,
                                              std::bind_front(&rollback_files::before_writes, &rollbacks_))),
-      engine_(engine_options(), replica(first_.id(), clock(options_.time, steady_milliseconds)),
-              replica_id::random().value, steady_now(),
-              first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),
+      engine_(engine_options(), replica(first_.id(), clock_note_.restore()), replica_id::random().value,
+              steady_now(), first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),
       admission_(options_.cluster_key ? std::make_unique<admission>(engine_, *keys_, options_, steady_now())
                                       : nullptr) {
   if (options_.keep_writer) engine_.keep_writer();
@@ -274,6 +273,7 @@ gossip::duration runner::loop() {
     }
     saver_.tick();
     engine_.self().time().wall();  // read regularly, to notice the end of a clock jump
+    clock_note_.update(engine_.self().time());
     pump_.apply_keys(now);
     if (files_) files_->tick(engine_, now);
     if (net_.online()) net_.sockets().tick(now);

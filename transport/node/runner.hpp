@@ -17,6 +17,7 @@
 
 #include "transport/files/rollback_files.hpp"
 #include "transport/node/admission.hpp"
+#include "transport/node/clock_note.hpp"
 #include "transport/node/connectivity.hpp"
 #include "transport/node/file_service.hpp"
 #include "transport/node/first_writer.hpp"
@@ -131,6 +132,7 @@ class runner {
   connectivity net_{options_, keys_.get(), counters_, *out_, waker()};
   const first_writer first_{options_.keep_writer ? disk_->ticket() : found_ticket{}, keys_.get(),
                             options_.gossip};
+  clock_note clock_note_{options_};
   gossip::engine engine_;
   guarded_engine guarded_{engine_, *mail_};
   saver saver_{guarded_, engine_.options(), disk_.get(), *mail_, *out_};

@@ -218,12 +218,7 @@ class client::parts {
     }
     options_.user = body.user;
     host_.on_server_time(body.time);
-    if (const std::int64_t by = time_.on_joined(engine_.self().time(), body, now); by != 0) {
-      events_.add(event_kind::clock_corrected, {}, {},
-                  fmt::format("this client's clock was {} s {} {}, and now follows that server",
-                              std::abs(by) / 1000, by < 0 ? "ahead of" : "behind", server()));
-      engine_.tick(now);  // so that its stamps go back with the clock before the next update
-    }
+    const std::int64_t correction = time_.on_joined(engine_.self().time(), body, now);
     const duration valid =
         std::chrono::milliseconds(std::min<std::uint64_t>(body.valid_ms, gossip::for_ever / 1ms));
     renewed_at_ = now;
@@ -240,6 +235,16 @@ class client::parts {
     }
     channel_->on_joined(body, now);
     on_terms();
+    if (correction != 0) on_corrected_clock(correction, now);
+  }
+
+  void on_corrected_clock(std::int64_t by, instant now) {
+    events_.add(event_kind::clock_corrected, {}, {},
+                fmt::format("this client's clock was {} s {} {}, and now follows that server",
+                            std::abs(by) / 1000, by < 0 ? "ahead of" : "behind", server()));
+    // Without a peer, the engine would give up the entries that have ended too early.
+    channel_->attach_server(now);
+    engine_.tick(now);  // so that its stamps go back with the clock before the next update
   }
 
   void on_terms() {

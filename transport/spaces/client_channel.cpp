@@ -52,6 +52,10 @@ void client_channel::on_resting(const fingerprint& with, instant now) {
   // The vectors alone can differ for good, if the server has forgotten what it has folded.
   other_data_ = (differs_for_good_ || other_data_) && !admitted_.may_write && both.first != both.second &&
                 !with.matches({with.vector, engine_.hash()});
+  attach_server(now);
+}
+
+void client_channel::attach_server(instant now) {
   if (server_id_ != replica_id{}) return;
   server_id_ = {std::max<std::uint64_t>(~engine_.self().id().value, 1)};  // any other id will do
   engine_.attach(server_, server_id_, gossip::role::server, now);

@@ -32,6 +32,8 @@ class client_channel {
   void on_frame(std::span<const std::byte> frame, instant now);
   void on_resting(const fingerprint& with, instant now);
   void on_no_room(std::uint64_t allowed, instant now);
+  /// Makes the server a peer before its first frame.
+  void attach_server(instant now);
   /// Drops the peer.
   void end(instant now) { engine_.detach(server_, now); }
 

@@ -107,6 +107,32 @@ TEST_CASE("a client follows the time of its server, and its folder remembers a w
   put(ann, "second");
 }
 
+TEST_CASE("a client with a fast clock keeps the entries with a TTL in its folder") {
+  using cache = hearsay::common::expiring_map;
+  const temporary_folder here;
+  const hearsay::sync_server server(server_in(here / "server"));
+  hearsay::node_options options = client_of(server, "ann", here / "ann");
+  const auto lead = [&](std::uint64_t ms) {
+    options.time = [ms] { return hearsay::system_milliseconds() + ms; };
+  };
+  const bool unsent = GENERATE(false, true);  // or else the clock goes wrong only later
+  lead(unsent ? 7'200'000 : 0);
+  {
+    hearsay::node ann(options);
+    REQUIRE(ann.catch_up(60s));
+    if (unsent) ann.set_online(false);
+    ann.open<cache>("cache").update([](cache& all, hearsay::replica& me) {
+      all.update(me, "a", [&](auto& field) { field.set(me, "b", me.time().after(10min)); });
+    });
+    REQUIRE(ann.sync(unsent ? 1 : 2, 60s).enough);
+  }
+  lead(GENERATE(7'200'000U, 7'260'000U));  // the second looks like a reboot
+  hearsay::node ann(options);
+  const auto entries = ann.open<cache>("cache");
+  REQUIRE(ann.catch_up(60s));
+  CHECK(entries.read([](const cache& all) { return all.size(); }) == 1);
+}
+
 TEST_CASE("two servers pass updates, deletions and revocations on, and a reader changes nothing") {
   const temporary_folder here;
   hearsay::sync_server first(server_in(here / "first"));

@@ -95,7 +95,9 @@ void gap_review::note_doubt(const object_key& key, const gap& theirs, const caus
       with_.gaps.doubt(key, with_.origins.all_batches(), gap_cause::expired_early, now);
     return;
   }
-  const bool repaired = theirs.batches.empty() && !theirs.doubt && told.covers(*mine.doubt);
+  // A server never gets the batches that only a reader has.
+  const bool has_all = told.covers(*mine.doubt) || with_.identity.reads_only();
+  const bool repaired = theirs.batches.empty() && !theirs.doubt && has_all;
   const bool at_limit = theirs.cause == gap_cause::no_room || theirs.cause == gap_cause::too_many_objects;
   if (repaired || (now - mine.since >= longest_doubt && !at_limit)) with_.gaps.end_doubt(key);
 }

@@ -58,8 +58,10 @@ bool goals::reach(goal& wanted) const {
     if (role_rules(with_.options).opens_after_catching_up && (entry == nullptr || !entry->state) &&
         each.second.cause != gap_cause::early)
       return false;
+    // A client with a fast clock has ended entries too early just before it meets its server, which has them.
     return !each.second.shared_by_peer &&
-           (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early);
+           (!each.second.batches.empty() || each.second.cause != gap_cause::expired_early ||
+            role_rules(with_.options).relies_on_server);
   };
   // Listeners learn of a large delta only when its merge ends.
   return left.empty() && std::ranges::none_of(with_.objects.incomplete(), refused) &&
