@@ -84,4 +84,14 @@ TEST_CASE_METHOD(small_space,
   CHECK(wait(all, bob).end(1min) == "timeout");
 }
 
+TEST_CASE("a client that waits in vain does not make the server load its space again and again") {
+  one_server with({.space_bytes = 20'000, .sleep_after = 1s});
+  device& ann = with.joined();
+  ann.add(item(0, 30'000));
+  CHECK(!ann.sync(1s));
+  const std::uint64_t loads = with.stats().loads;
+  CHECK(!ann.sync(30s));
+  CHECK(with.stats().loads == loads);
+}
+
 }  // namespace spaces_test::refusals_test

@@ -13,6 +13,19 @@ const gossip::peer* peer_at(const gossip::engine& engine, const std::string& end
   return found == engine.peers().all().end() ? nullptr : &found->second;
 }
 
+std::uint64_t signs_of_use(const gossip::counters& of) {
+  using gossip::kind;
+  const auto frames = [&](kind which) {
+    const auto index = static_cast<std::size_t>(which);
+    return of.frames_in.at(index) + of.frames_out.at(index);
+  };
+  // On a slow link, the fragments of one update can take longer than the space may be idle. The grant for a
+  // claim must find the same engine. A client that waits would wake the space again at once, and take the new
+  // engine for progress.
+  return of.payload_in + of.payload_out + of.frames_in[static_cast<std::size_t>(kind::presence)] +
+         frames(kind::next) + frames(kind::claim) + frames(kind::inquiry);
+}
+
 }  // namespace
 
 std::vector<link> space::links() const {
@@ -151,13 +164,7 @@ void space::serve(instant now) {
   live_->hand_over();
   while (auto next = engine.poll())
     with_.out.send_frame(link::at(next->endpoint), name_, std::move(next->frame));
-  // On a slow link, the fragments of one update can take longer than the space may be idle.
-  const gossip::counters& stats = engine.stats();
-  constexpr auto presence = static_cast<std::size_t>(gossip::kind::presence);
-  constexpr auto request = static_cast<std::size_t>(gossip::kind::next);
-  constexpr auto claim = static_cast<std::size_t>(gossip::kind::claim);  // its grant must find this engine
-  const std::uint64_t moved = stats.payload_in + stats.payload_out + stats.frames_in[presence] +
-                              stats.frames_out[claim] + stats.frames_in[request] + stats.frames_out[request];
+  const std::uint64_t moved = signs_of_use(engine.stats());
   if (std::exchange(moved_, moved) != moved) used_at_ = now;
   report_events();
 }
