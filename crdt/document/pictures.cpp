@@ -37,15 +37,6 @@ picture picture_of(const document& x, const std::string& path, std::string step)
   return made;
 }
 
-picture outline_of(const document& x, const std::string& list, const std::string& focus) {
-  picture made{json_kind::list};
-  for (const dot each : x.ids(list)) {
-    const std::string step = step_of(each);
-    made.children.push_back(step == focus ? picture_of(x, list + '/' + step, step) : picture{.step = step});
-  }
-  return made;
-}
-
 json value_of(const picture& of) {
   if (of.kind == json_kind::text) return as_text(of.value.get_ref<const std::string&>());
   if (of.kind == json_kind::counter && of.value.is_number_integer()) return as_counter(of.value);

@@ -18,8 +18,6 @@ slot_number slot_at(const document& x, const std::string& path);
 void for_each_item(const document& x, const std::string& path, function_ref<void(dot, const json_item&)> use);
 
 picture picture_of(const document& x, const std::string& path, std::string step = {});
-/// Only the element with the step `focus` has its content.
-picture outline_of(const document& x, const std::string& list, const std::string& focus);
 /// The value for `document::set`.
 nlohmann::json value_of(const picture& of);
 

@@ -9,6 +9,7 @@
 #include <hearsay/document/detail/transaction.hpp>
 
 #include "pictures.hpp"
+#include "route.hpp"
 
 namespace hearsay::detail::undoing {
 namespace {
@@ -25,8 +26,7 @@ std::size_t bytes_of(const picture& of) {
   return sum;
 }
 
-void compare(const std::string& path, const picture& before, const picture& after, std::vector<action>& to,
-             const std::string& focus = {});
+void compare(const std::string& path, const picture& before, const picture& after, std::vector<action>& to);
 
 void compare_maps(const std::string& path, const picture& before, const picture& after,
                   std::vector<action>& to) {
@@ -41,7 +41,7 @@ void compare_maps(const std::string& path, const picture& before, const picture&
 
 // Actions are taken back in reverse, so that the elements return to their places from the first to the last.
 void compare_lists(const std::string& path, const picture& before, const picture& after,
-                   std::vector<action>& to, const std::string& focus) {
+                   std::vector<action>& to) {
   std::map<std::string_view, const picture*> now;
   std::set<std::string_view> earlier;
   std::vector<std::string_view> old_order, new_order;  // of the elements that are in both
@@ -54,17 +54,14 @@ void compare_lists(const std::string& path, const picture& before, const picture
     if (earlier.contains(each.step)) new_order.push_back(each.step);
   }
   std::set<std::string_view> moved;
-  if (old_order != new_order && !focus.empty()) {
-    moved = {focus};
-  } else if (old_order != new_order) {
+  if (old_order != new_order) {
     moved = {std::ranges::mismatch(old_order, new_order).in1,
              std::mismatch(old_order.rbegin(), old_order.rend(), new_order.rbegin()).first.base()};
   }
   for (std::size_t i = before.children.size(); i-- > 0;) {
     const picture& each = before.children[i];
     const auto found = now.find(each.step);
-    if (found != now.end() && each.kind != json_kind::absent)
-      compare(path + '/' + each.step, each, *found->second, to);
+    if (found != now.end()) compare(path + '/' + each.step, each, *found->second, to);
     if (found != now.end() && !moved.contains(each.step)) continue;
     to.push_back({.is = found == now.end() ? sort::erased : sort::moved,
                   .path = path + '/' + each.step,
@@ -77,8 +74,7 @@ void compare_lists(const std::string& path, const picture& before, const picture
   }
 }
 
-void compare(const std::string& path, const picture& before, const picture& after, std::vector<action>& to,
-             const std::string& focus) {
+void compare(const std::string& path, const picture& before, const picture& after, std::vector<action>& to) {
   if (before.kind == json_kind::absent && after.kind == json_kind::absent) return;
   if (after.kind == json_kind::absent) return to.push_back({sort::gone, path, before});
   if (before.kind != after.kind) {
@@ -101,7 +97,7 @@ void compare(const std::string& path, const picture& before, const picture& afte
     return compare(path, empty, after, pieces);
   }
   if (before.kind == json_kind::map) return compare_maps(path, before, after, to);
-  if (before.kind == json_kind::list) return compare_lists(path, before, after, to, focus);
+  if (before.kind == json_kind::list) return compare_lists(path, before, after, to);
   if (before.value == after.value && before.runs == after.runs) return;
   const bool counts = before.kind == json_kind::counter && before.value.is_number_integer() &&
                       after.value.is_number_integer();
@@ -109,6 +105,42 @@ void compare(const std::string& path, const picture& before, const picture& afte
                 : before.kind == json_kind::text ? sort::edited
                                                  : sort::replaced,
                 path, before, after});
+}
+
+// The change can only insert at this path, or change, move, replace or erase the element there.
+void find_in_list(const document& x, const std::string& list, const std::string& path,
+                  function_ref<void()> change, std::vector<action>& to) {
+  const auto path_at = [&](std::size_t index) { return x.stable(json_path(list) / index).str(); };
+  const bool exists = x.contains(path);
+  const std::size_t size = x.size(list), index = exists ? x.index(path) : size;
+  const std::string element = exists ? path_at(index) : "";
+  const std::string follows = exists && index != 0 ? last_step(path_at(index - 1)) : "";
+  const picture before = exists ? picture_of(x, element, last_step(element)) : picture();
+  // A list can end with its last element.
+  const picture alone = size <= 1 ? picture_of(x, list) : picture();
+  const causal_context earlier = causal_access::context(x);
+  change();
+  if (x.kind(list) != json_kind::list) return compare(list, alone, picture_of(x, list), to);
+
+  const bool stays = exists && x.contains(element);
+  const std::size_t now = x.size(list), added = now - std::min(now, size - (exists && !stays ? 1 : 0));
+  // The new elements are at the index, unless the change has also moved them.
+  std::vector<std::size_t> fresh;
+  for (std::size_t i = 0; i < now && fresh.size() < added; ++i) {
+    const std::size_t at = (index + i) % now;
+    if (!earlier.contains(route(json_path(path_at(at))).tokens.back().id)) fresh.push_back(at);
+  }
+  if (stays) {
+    compare(element, before, picture_of(x, element), to);
+    const std::size_t place = x.index(element);
+    const auto ahead =
+        static_cast<std::size_t>(std::ranges::count_if(fresh, [&](std::size_t at) { return at < place; }));
+    if (place != index + ahead)
+      to.push_back({.is = sort::moved, .path = element, .follows = follows, .index = index});
+  } else if (exists) {
+    to.push_back({.is = sort::erased, .path = element, .before = before, .follows = follows, .index = index});
+  }
+  for (const std::size_t at : fresh) to.push_back({sort::inserted, path_at(at)});
 }
 
 void find_actions(const document& x, const json_path& given, function_ref<void()> change,
@@ -138,12 +170,7 @@ void find_actions(const document& x, const json_path& given, function_ref<void()
     }
     return compare(path, before, *after, to);
   }
-  const std::string focus = x.contains(path) ? last_step(x.stable(path).str()) : "";
-  const picture before = outline_of(x, parent, focus);
-  change();
-  compare(parent, before,
-          x.kind(parent) == json_kind::list ? outline_of(x, parent, focus) : picture_of(x, parent), to,
-          focus);
+  find_in_list(x, parent, path, change, to);
 }
 
 void rename_steps(picture& of, const new_ids& all) {
