@@ -188,6 +188,15 @@ export function parse_exactly(text) {
   return JSON.parse(marked, (_, part) => (typeof part === "string" && part.startsWith(digits_mark) ? new Exact(part.slice(digits_mark.length)) : part));
 }
 
+/** True for an object whose content is not in its properties, such as a File or a Promise. @param {unknown} value */
+function hides_content(value) {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
+  if (["Object", "String", "Number", "Boolean"].includes(tag)) return false;
+  // A class of the program can have a tag, too. Libraries add properties to these types.
+  return Object.keys(value).length === 0 || ArrayBuffer.isView(value) || ["Map", "Set", "Blob", "File", "Error", "Promise"].includes(tag);
+}
+
 /** Like `JSON.stringify`, but throws for what that would change silently. @param {any} value @param {boolean} [unwraps] if the kinds travel beside it */
 export function json_of(value, unwraps = false) {
   let marked = false;
@@ -195,8 +204,7 @@ export function json_of(value, unwraps = false) {
     if (given instanceof Wrapped && !unwraps) throw new TypeError(`only set, assign, set_default and insert of a document or a tree take as_${given.kind}: use a plain value here`);
     const each = given instanceof Wrapped ? given.value : given;
     if (each instanceof Exact) return marked = true, digits_mark + each.digits;
-    if (typeof each === "number" ? !Number.isFinite(each) : each instanceof Map || each instanceof Set || ArrayBuffer.isView(each) || each instanceof ArrayBuffer)
-      throw new TypeError(`${each} is no JSON value`);
+    if (typeof each === "number" ? !Number.isFinite(each) : hides_content(each)) throw new TypeError(`${each} is no JSON value`);
     return each;
   };
   let text = typeof value === "object" ? JSON.stringify(value, checked) : JSON.stringify(checked("", value));

@@ -184,3 +184,12 @@ test("open and close are counted, and a closed space can be read but not written
   assert.deepEqual([hits.value, ended.length, space.status.may_write, space.document("new").value], [1, 1, false, {}]);
   assert(space !== await open("counted"));
 });
+
+test("a write refuses an object that JSON would empty", async (t) => {
+  const plan = (await client(t, undefined, "ann")).document("plan"), { Blob, File, FormData } = globalThis;
+  const dropped = Object.assign(new File(["23.50"], "receipt.txt"), { path: "receipt.txt" });
+  for (const part of [dropped, new Blob(["a"]), new FormData(), new Error("a"), Promise.resolve(1), /a/, new ArrayBuffer(1)])
+    assert.throws(() => plan.set("/row", { part }), TypeError);
+  plan.set("/row", [new Date(0), new (class { x = 1; })(), Object.create(null)]);
+  assert.deepEqual(plan.value, { row: ["1970-01-01T00:00:00.000Z", { x: 1 }, {}] });
+});
