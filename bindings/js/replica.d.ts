@@ -193,7 +193,7 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
 }> {
   /** Each change makes a new value, which shares all other parts with the old one. */
   readonly value: Immutable<Value>;
-  /** The value at a path, or undefined. */
+  /** The part of `value` at a path, or undefined. If you change it in place, the next call returns the stored value again. */
   get(path?: string): any;
   /**
    * A deep copy that you may change, or undefined. Wherever you write it or one of its objects, it makes texts, counters and atoms again, and the

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 // A JSON document of a space, with its undo history. replica.d.ts describes it.
-import { child, patched, steps_of } from "./json_value.js";
 import { assign, copy, creation, replacement, with_copies } from "./replica_copies.js";
 import { json_of, position, string } from "./replica_module.js";
 import { SharedObject } from "./replica_objects.js";
 import { SharedText } from "./replica_text.js";
+import { DocumentValue } from "./replica_value.js";
 
 export class JsonDocument extends SharedObject {
-  /** @type {any} */
-  #value = {};
+  #value = new DocumentValue();
   #wants_history = false;
   /** @type {{ turn: number, text?: SharedText }} the last step of undo, or the turn -1 before the first one */
   #step = { turn: -1 };
@@ -25,7 +24,7 @@ export class JsonDocument extends SharedObject {
   /** @type {SharedObject["receive"]} */
   receive(patch, own) {
     if (!patch?.length) return undefined;
-    this.#value = patch.reduce(patched, this.#value);
+    for (const each of patch) this.#value.apply(each);
     return { patch, own };
   }
   /** @type {SharedObject["write"]} */
@@ -48,9 +47,9 @@ export class JsonDocument extends SharedObject {
     if (!this.driver.status.ready && /\/(\d|-\/)/.test(path)) this.ask({ ask: "stable", path: path.replace(/\/-$/, ""), partly: true });
   }
 
-  get value() { return this.follow() ? this.#value : this.ask({}); }
+  get value() { return this.follow() ? this.#value.snapshot : this.ask({}); }
   get(path = "") {
-    if (!string("a path", path).includes("/~@") && this.follow()) return steps_of(path).reduce(child, this.#value);
+    if (!string("a path", path).includes("/~@") && this.follow()) return this.#value.get(path);
     return this.ask({ ask: "kind", path }).kind === "absent" ? undefined : this.ask({ ask: "value", path });
   }
   copy(path = "") { return copy(this, { path }); }

@@ -171,6 +171,8 @@ export class Tree extends Keyed {
   #lists = new Map();
   /** @type {WeakMap<object, Item>} */
   #items = new WeakMap();
+  /** @type {WeakMap<object, any>} */
+  #shown = new WeakMap();
 
   /** @type {Keyed["equal"]} */
   equal(old, value) { return JSON.stringify(old) === JSON.stringify(value); }
@@ -189,7 +191,7 @@ export class Tree extends Keyed {
     for (const parent of parents.reverse()) {  // without recursion, since a tree can be deep
       const list = (below.get(parent) ?? []).sort((a, b) => (values.get(a).order < values.get(b).order ? -1 : 1)).map((id) => {
         const entry = values.get(id), children = /** @type {Item[]} */ (this.#lists.get(id));
-        if (this.#items.get(entry)?.children !== children) this.#items.set(entry, { id, value: entry.value, children });
+        if (this.#items.get(entry)?.children !== children) this.#items.set(entry, { id, value: this.#shown_for(entry), children });
         return /** @type {Item} */ (this.#items.get(entry));
       });
       const old = before.get(parent);
@@ -199,7 +201,15 @@ export class Tree extends Keyed {
   }
 
   /** @param {string} item */
-  get(item) { return this.values.get(item)?.value; }
+  get(item) {
+    const entry = this.values.get(item);
+    return entry && this.#shown_for(entry);
+  }
+  /** The same copy of an item's value, until the program changes it in place. @param {{ value: unknown }} entry */
+  #shown_for(entry) {
+    if (!this.equal(this.#shown.get(entry), entry.value)) this.#shown.set(entry, structuredClone(entry.value));
+    return this.#shown.get(entry);
+  }
   /** @param {string} item */
   copy(item, path = "") { return copy(this, { item, path }); }
   /** @param {string} item */

@@ -193,3 +193,25 @@ test("a write refuses an object that JSON would empty", async (t) => {
   plan.set("/row", [new Date(0), new (class { x = 1; })(), Object.create(null)]);
   assert.deepEqual(plan.value, { row: ["1970-01-01T00:00:00.000Z", { x: 1 }, {}] });
 });
+
+test("a program that changes a value in place does not mislead the replica", async (t) => {
+  const space = await client(t, undefined, "ann"), plan = space.document("plan"), tree = space.tree("tree");
+  plan.addEventListener("change", ({ detail }) => detail.patch.forEach((each) => each.value?.push?.("stray")));
+  plan.set("/other", JSON.parse('{ "__proto__": { "a": 1 } }'));
+  plan.set("/tags", ["c"]);
+  const { other } = plan.value;
+  for (const [tag, read] of [["b", () => plan.get("/tags")], ["a", () => plan.value.tags]]) {
+    const tags = read();
+    tags.push(tag), plan.set("/tags", tags);
+  }
+  plan.value.tags.sort(), plan.delete("/tags/0");
+  plan.get("/tags").sort();
+  assert.deepEqual(plan.value.tags, ["b", "a"]);
+  assert.equal(plan.get("/other"), other);
+  assert.deepEqual([plan.value.other === other, Object.keys(other), plan.get("/tags/length")], [true, ["__proto__"], undefined]);
+
+  const item = tree.insert("root", { count: 0 }), changes = events(tree);
+  tree.set(item, "/count", ++tree.get(item).count);
+  tree.set(item, "/count", ++tree.value[0].value.count);
+  assert.deepEqual([changes.length, tree.get(item)], [2, { count: 2 }]);
+});
