@@ -15,6 +15,22 @@ const typing_pause = 1000;  // ms that end a step of undo
 /** @type {(value: string, step: Step) => string} */
 const edited = (value, [at, removed, inserted]) => value.slice(0, at) + inserted + value.slice(at + removed);
 
+/** Many steps copy only the pieces that they touch. @type {(value: string, steps: Step[]) => string} */
+function edited_by_all(value, steps) {
+  if (steps.length < 4) return steps.reduce(edited, value);
+  const size = 4096, pieces = Array.from({ length: Math.floor(value.length / size) + 1 }, (_, index) => value.slice(index * size, (index + 1) * size));
+  for (const step of steps) {
+    let [at, removed, inserted] = step, index = 0;
+    while (at > pieces[index].length) at -= pieces[index++].length;
+    do {
+      const here = Math.min(removed, pieces[index].length - at);
+      pieces[index] = edited(pieces[index], [at, here, inserted]);
+      [at, removed, inserted, index] = [0, removed - here, "", index + 1];
+    } while (removed > 0);
+  }
+  return pieces.join("");
+}
+
 export class SharedText extends SharedObject {
   #value = "";
   /** @type {import("./text.js").Mark[] | undefined} */
@@ -60,7 +76,7 @@ export class SharedText extends SharedObject {
   receive(news, own) {
     /** @type {Step[]} */
     const steps = typeof news !== "string" ? news : news === this.#value ? [] : [[0, this.#value.length, news]];
-    [this.#value, this.#marks] = [steps.reduce(edited, this.#value), undefined];
+    [this.#value, this.#marks] = [edited_by_all(this.#value, steps), undefined];
     if (steps.length === 0) return undefined;
     if (!this.#reverting) return own ? { steps: [], own: steps } : { steps, own: [] };
     return { steps, own: [], cursor: steps.reduce((end, [at, removed, inserted]) => Math.max(end, at + removed) - removed + inserted.length, 0) };

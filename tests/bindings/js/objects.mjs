@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { setImmediate as next_task } from "node:timers/promises";
 import { open } from "hearsay/replica";
 import { client, events } from "./clients.mjs";
-import { folder, server, until } from "./support.mjs";
+import { folder, random, server, until } from "./support.mjs";
 
 const hub = await server();
 const pair = async (t) => {
@@ -214,4 +214,18 @@ test("a program that changes a value in place does not mislead the replica", asy
   tree.set(item, "/count", ++tree.get(item).count);
   tree.set(item, "/count", ++tree.value[0].value.count);
   assert.deepEqual([changes.length, tree.get(item)], [2, { count: 2 }]);
+});
+
+test("many edits of a long text in one update give the same value as one after the other", async (t) => {
+  const text = (await client(t, undefined, "ann")).text("book"), draw = random(1);
+  let expected = Array.from({ length: 20_000 }, (_, index) => index).join(" ");
+  text.edit(0, 0, expected.slice(0, 60_000)), text.edit(text.value.length, 0, expected.slice(60_000));
+  text.update(() => {
+    for (let step = 0; step < 200; ++step) {
+      const at = step % 50 ? draw(expected.length) : expected.length, removed = Math.min(step % 40 === 1 ? 9000 : draw(3), expected.length - at);
+      text.edit(at, removed, `<${step}>`);
+      expected = `${expected.slice(0, at)}<${step}>${expected.slice(at + removed)}`;
+    }
+  });
+  assert.equal(text.value, expected);
 });
