@@ -4,8 +4,9 @@ import type { Options, Space, Status } from "./replica.js";
 /**
  * Opens a space while the component is mounted. Returns undefined until it is open, on the server, without a name, and after `discard` in any
  * tab. Opens it again when the name, the user or the server changes. A failure of `open`, and any other end of the space, go to the next error boundary.
+ * Of the mounted components with the same space, the latest one gives the token.
  */
-export function useSpace(name: string | undefined, options?: Options): Space | undefined;
+export function useSpace(name: string | null | undefined, options?: Options): Space | undefined;
 
 /** The `value` of an object or a presence. The component renders again when it changes. */
 export function useValue<Value>(object: EventTarget & { readonly value: Value }): Value;

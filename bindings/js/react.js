@@ -18,16 +18,26 @@ export const useValue = (object) => useEvents(object, "change", () => object?.va
 /** @param {import("./replica.js").Space | undefined} space */
 export const useStatus = (space) => useEvents(space, "status", () => space?.status);
 
+/**
+ * The components that are mounted for each space, the latest one last. All share the space, and only these get new tokens.
+ * @type {Map<string, { token: import("./replica.js").Options["token"] }[]>}
+ */
+const mounted = new Map();
+
 /** @type {typeof import("./react.js").useSpace} */
 export function useSpace(name, options = {}) {
   const key = JSON.stringify([name, options.user, options.server]);
   const [state, set_state] = useState(/** @type {{ key?: string, space?: import("./replica.js").Space, error?: Error }} */ ({}));
-  const token = useRef(options.token);
-  useEffect(() => { token.current = options.token; });
+  const component = useRef({ token: options.token });
   useEffect(() => {
-    if (name === undefined) return undefined;
+    if (name === undefined || name === null) return undefined;
     const unmount = new AbortController(), { signal } = unmount;
-    const latest = () => (typeof token.current === "function" ? token.current() : token.current ?? "");
+    const own = component.current = { token: options.token };  // a token for the next space would not do for this one
+    mounted.set(key, [...mounted.get(key) ?? [], own]);
+    const latest = () => {
+      const { token = "" } = mounted.get(key)?.filter((each) => each.token !== undefined).at(-1) ?? own;
+      return typeof token === "function" ? token() : token;
+    };
     const opening = open(name, { ...options, token: options.token === undefined ? undefined : latest });
     const fail = (/** @type {Error} */ error) => signal.aborted || set_state({ key, error: error.name === "Discarded" ? undefined : error });
     opening.then((space) => {
@@ -36,10 +46,14 @@ export function useSpace(name, options = {}) {
     }, fail);
     return () => {
       unmount.abort();
+      component.current = { token: undefined };
+      const others = mounted.get(key)?.filter((each) => each !== own) ?? [];
+      others.length === 0 ? mounted.delete(key) : mounted.set(key, others);
       set_state({});
       opening.then((space) => space.close()).catch(() => {});  // a space with unsaved changes stays open, and keeps trying
     };
   }, [key]);
+  useEffect(() => { component.current.token = options.token; });
   if (state.key === key && state.error) throw state.error;
   return state.key === key ? state.space : undefined;
 }
