@@ -14,6 +14,7 @@ const browser = {
   watch(driver, signal) {
     const leave = () => (driver.turn(), driver.save(true));
     globalThis.addEventListener("pagehide", leave, { signal });
+    globalThis.addEventListener("pageshow", ({ persisted }) => persisted && driver.come_back(), { signal });
     globalThis.document?.addEventListener("visibilitychange", () => (document.hidden ? leave() : driver.redial(false)), { signal });
     globalThis.addEventListener("online", () => driver.redial(true), { signal });
   },

@@ -5,7 +5,9 @@ import { Socket } from "./replica_socket.js";
 
 /**
  * @typedef {object} Store Where a device keeps the entries of a space; see core/record_log.hpp.
- * @property {Uint8Array} entries those of this slot, when it was opened
+ * @property {Uint8Array} entries with which the engine begins
+ * @property {boolean} [begins_empty] true if `write` does not continue these entries
+ * @property {() => Promise<void>} [come_back] follows a return from the back/forward cache
  * @property {(entry: Uint8Array, replaces: boolean) => Promise<void>} write is fulfilled when the entry and all before it survive a crash
  * @property {(driver: Driver) => Promise<void>} [start] merges what else the device has
  * @property {() => Promise<void>} keep_damaged sets a copy of the entries aside
@@ -91,6 +93,7 @@ export class Driver {
       warning: (text) => this.warn(text_of(text)),
     }, () => this.#socket.unsent);
     const damaged = this.core.call("start", Number(this.stores), JSON.stringify(settings), this.#store?.entries);
+    if (this.#store?.begins_empty && this.#store.entries.length !== 0) this.core.call("command", 0, "begin_anew");
     if (this.#store) [this.counts.kept, this.#store.entries] = [this.core.exports.logged(), new Uint8Array()];
     if (damaged) await this.#store?.keep_damaged();
     this.turn();
@@ -228,6 +231,12 @@ export class Driver {
       if (!this.ended) this.#unattended(() => this.core.call("command", 0, "begin_anew"));
     }).finally(() => (--this.#writing, this.turn()));
     this.#entry = [new Uint8Array(), false];
+  }
+
+  /** The page has returned from the back/forward cache. A storage that fails shows in the next write. */
+  come_back() {
+    this.#store?.come_back?.().catch(() => {});
+    this.redial(true);
   }
 
   /** The storage has lost its entries. */

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 // The local copy of a space in a browser, and the other tabs that have it open; see docs/internals/replica.md.
 //
-// Each tab holds a slot by a Web Lock, and only it writes to the keys [slot, number].
+// Each page draws a slot, and only it writes to the keys [slot, number]. Its Web Lock only tells the others when to take the slot over.
 
 import { discarded } from "./replica_module.js";
 
-/** @typedef {import("./replica_driver.js").Driver} Driver */
+/**
+ * @typedef {import("./replica_driver.js").Driver} Driver
+ * @typedef {{ entries: Uint8Array, mark: string }} Content of a slot, with the `mark_of` its last entry
+ */
 
 const longest_start = 2000;  // ms that `open` waits for the other slots
 
@@ -28,6 +31,9 @@ const end_of = (transaction) => new Promise((done, fail) => {
 /** @param {number} slot */
 const keys_of = (slot) => IDBKeyRange.bound([slot], [slot + 1]);
 
+/** Begins with its checksum, which covers all earlier entries. @param {Uint8Array} [entry] */
+const mark_of = (entry) => String(entry?.subarray(0, 8));
+
 /** @param {Uint8Array[]} parts */
 function joined(parts) {
   const all = new Uint8Array(parts.reduce((size, each) => size + each.length, 0));
@@ -36,11 +42,16 @@ function joined(parts) {
 
 class Slots {
   entries = new Uint8Array();
+  begins_empty = true;
   #name; #channel;
   #slot = 0;
   #last = 0;  // the number of the last entry
-  /** @type {Map<number, Uint8Array>} */
+  /** @type {Map<number, Content>} */
   #others = new Map();
+  /** @type {{ slot: number, mark: string } | undefined} the slot with whose entries this page has begun */
+  #source;
+  #has_written = false;  // to its current slot
+  #unlock = () => {};
   /** @type {Map<number, Promise<unknown>>} the slots whose locks this tab waits for */
   #watched = new Map();
   /** @type {Promise<IDBDatabase> | undefined} */
@@ -60,16 +71,35 @@ class Slots {
     this.#channel = new BroadcastChannel(name);
   }
 
-  async take() {
-    const { signal } = this.#ending;
-    const lock = () => new Promise((tell, fail) => {
-      const hold = (/** @type {Lock | null} */ got) => (tell(got), got && new Promise((release) => signal.addEventListener("abort", release)));
-      this.#released = navigator.locks.request(`${this.#name} ${this.#slot}`, { ifAvailable: true }, hold).catch(fail);
+  #draw_slot() {
+    this.#unlock();
+    [this.#slot, this.#last, this.#has_written] = [crypto.getRandomValues(new Uint32Array(1))[0] >>> 1, 0, false];
+    const held = new Promise((release) => { this.#unlock = () => release(undefined); });
+    return new Promise((tell, fail) => {
+      this.#released = navigator.locks.request(`${this.#name} ${this.#slot}`, () => (tell(undefined), held)).catch(fail);
     });
-    while (!await lock()) ++this.#slot;
+  }
+
+  /** Loading costs less than merging, so the page begins with the largest slot. */
+  async take() {
+    await this.#draw_slot();
     this.#others = await this.#read();
-    this.entries = /** @type {any} */ (this.#others.get(this.#slot)) ?? this.entries;
+    for (const [slot, { entries, mark }] of this.#others) {
+      if (entries.length > this.entries.length) [this.entries, this.#source] = [/** @type {any} */ (entries), { slot, mark }];
+    }
+    if (this.#source) this.#others.delete(this.#source.slot);
+  }
+
+  /** WebKit releases the locks of a page in its back/forward cache, so another page may be taking its slot over. */
+  async come_back() {
+    const driver = /** @type {Driver} */ (this.#driver), locked = this.#draw_slot();
+    driver.save_again();
+    await locked;
+    this.#others = await this.#read();
     this.#others.delete(this.#slot);
+    this.#watched.clear();  // the requests for their locks are gone, too
+    for (const slot of driver.others.keys()) if (!this.#others.has(slot)) this.#watch(slot);
+    await this.#meet_others();
   }
 
   #connect() {
@@ -98,18 +128,16 @@ class Slots {
     const [keys, values] = await Promise.all([result_of(store.getAllKeys(range)), result_of(store.getAll(range))]);
     /** @type {Map<number, Uint8Array[]>} */
     const parts = new Map();
-    /** @type {number[][]} */ (keys).forEach(([slot, number], index) => {
-      parts.get(slot)?.push(values[index]) ?? parts.set(slot, [values[index]]);
-      if (slot === this.#slot) this.#last = number;
-    });
-    return new Map([...parts].map(([slot, each]) => [slot, joined(each)]));
+    /** @type {number[][]} */ (keys).forEach(([slot], index) => parts.get(slot)?.push(values[index]) ?? parts.set(slot, [values[index]]));
+    return new Map([...parts].map(([slot, each]) => [slot, { entries: joined(each), mark: mark_of(each.at(-1)) }]));
   }
 
-  /** The next write replaces the slot. */
+  /** The slot with which this page has begun will be removed. */
   async keep_damaged() {
     try {
-      const entries = (await this.#read(this.#slot)).get(this.#slot), transaction = (await this.#connect()).transaction("entries", "readwrite");
-      transaction.objectStore("entries").put(entries, `damaged ${this.#slot}`);
+      const slot = this.#source?.slot ?? 0, entries = (await this.#read(slot)).get(slot)?.entries;
+      const transaction = (await this.#connect()).transaction("entries", "readwrite");
+      transaction.objectStore("entries").put(entries, `damaged ${slot}`);
       await end_of(transaction);
     } catch { /* a full storage must not keep the space from opening */ }
   }
@@ -121,10 +149,11 @@ class Slots {
       // Without a pause if possible, since the page may be leaving.
       const transaction = (this.#database ?? await this.#connect()).transaction("entries", "readwrite", { durability: "strict" });
       const store = transaction.objectStore("entries"), earlier = replaces ? undefined : store.count(before);
-      if (replaces) store.delete(keys_of(this.#slot));
+      if (replaces) store.delete(keys_of(key[0]));
       store.put(entry, key);
       await end_of(transaction);
       if (earlier?.result === 0) throw new Error("its earlier entries are gone");
+      this.#has_written ||= key[0] === this.#slot;
     } catch (error) {
       // Safari loses the connection to a database without an event.
       if (["InvalidStateError", "UnknownError"].includes(/** @type {any} */ (error)?.name)) {
@@ -146,12 +175,17 @@ class Slots {
       else this.#channel.postMessage({ from: this.#slot, progress: this.#told }), driver.command("greet_tab", "", from);
       this.#watch(from);
     };
+    if (this.#source) this.#watch(this.#source.slot);
+    await Promise.race([this.#meet_others(), new Promise((next) => setTimeout(next, longest_start))]);
+  }
+
+  #meet_others() {
     // A tab that is frozen does not answer, and one that has ended may have left work.
-    for (const slot of this.#others.keys()) driver.others.set(slot, { changes: 1, saved: 0 });
-    const merged = Promise.all([...this.#others].map(([slot, entries]) => this.#watch(slot, this.#merge(slot, entries))));
+    for (const slot of this.#others.keys()) this.#driver?.others.set(slot, { changes: 1, saved: 0 });
+    const merged = Promise.all([...this.#others].map(([slot, { entries }]) => this.#watch(slot, this.#merge(slot, entries))));
     this.#others.clear();
     this.#channel.postMessage({ from: this.#slot });
-    await Promise.race([merged, new Promise((next) => setTimeout(next, longest_start))]);
+    return merged;
   }
 
   /** @type {(frame: Uint8Array, slot: number) => void} */
@@ -175,15 +209,17 @@ class Slots {
     const driver = /** @type {Driver} */ (this.#driver), { signal } = this.#ending;
     const inherit = async () => {
       driver.command("forget_tab", "", slot);
-      const entries = (await this.#read(slot)).get(slot);
-      const failure = await this.#merge(slot, entries);
+      const found = (await this.#read(slot)).get(slot), is_loaded = slot === this.#source?.slot && found?.mark === this.#source.mark;
+      const failure = await this.#merge(slot, is_loaded ? undefined : found?.entries);
       if (failure) driver.warn(`the work of another tab cannot be merged: ${failure}`);
-      if (failure || !entries) return;
+      if (failure || !found) return;
       const wanted = driver.counts.changes;
-      await driver.until(() => driver.counts.kept >= wanted);
-      const transaction = (await this.#connect()).transaction("entries", "readwrite");
-      transaction.objectStore("entries").delete(keys_of(slot));
-      await end_of(transaction);
+      await driver.until(() => this.#has_written && driver.counts.kept >= wanted);
+      // Its page may have lost the lock, and still write.
+      const store = (await this.#connect()).transaction("entries", "readwrite").objectStore("entries");
+      const last = await result_of(store.openCursor(keys_of(slot), "prev"));
+      if (mark_of(last?.value) === found.mark) store.delete(keys_of(slot));
+      await end_of(store.transaction);
     };
     // If this fails, the slot stays for the next page.
     const once = () => inherit().catch(() => {}).finally(() => this.#watched.delete(slot));
@@ -196,6 +232,7 @@ class Slots {
     this.#channel.close();
     this.#database?.close();
     this.#ending.abort();
+    this.#unlock();
     await Promise.all([this.#released, ...this.#watched.values()]);
   }
 

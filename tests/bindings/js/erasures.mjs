@@ -88,8 +88,9 @@ const histories = {
   async "is merged again after the report"({ one, two, load, log_in }) {
     // A lock keeps the first tab from taking over the slot.
     await one.evaluate("space.close()");
+    await is_alone(two);
+    await two.evaluate("navigator.locks.query().then(({ held }) => held.forEach(({ name }) => navigator.locks.request(name, () => new Promise(() => {}))))");
     await two.evaluate("space.close()");
-    await two.evaluate("new Promise((held) => navigator.locks.request('hearsay list ann 1', () => new Promise(() => held())))");
     await load(one);
     await log_in(one);
     await shows(one, 0);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-/* global IDBTransaction, dispatchEvent, space, indexedDB, IDBObjectStore, IDBDatabase, XMLHttpRequest */
+/* global IDBTransaction, dispatchEvent, space, indexedDB, IDBObjectStore, IDBDatabase, XMLHttpRequest, PageTransitionEvent */
 // Replicas in a real browser: reloads, several tabs, and a storage that fails.
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,6 +16,11 @@ async function tabs(t, servers = []) {
   return { home, new_tab, load, tab: async (options) => load(await new_tab("about:blank"), options) };
 }
 const hits = (page) => () => page.evaluate("space.counter('hits').value");
+/** As WebKit does for a page in its back/forward cache. */
+const break_locks = (page) => page.evaluate(async () => {
+  for (const { name } of (await navigator.locks.query()).held) await navigator.locks.request(name, { steal: true }, () => {});
+});
+const come_back = (page) => page.evaluate(() => dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true })));
 const slots = (page) => page.evaluate(() => new Promise((done) => {
   indexedDB.open("hearsay list ann").onsuccess = ({ target: { result } }) => {
     result.transaction("entries").objectStore("entries").getAllKeys().onsuccess = ({ target }) => done(new Set(target.result.map(([slot]) => slot)).size);
@@ -49,6 +54,7 @@ for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lo
   for (let turn = 0; turn < 60; ++turn) {
     const choice = draw(20), page = open[draw(open.length || 1)];
     if (!page || (choice < 2 && open.length < 3)) await add_tab();
+    else if (choice < 3) await break_locks(page), draw(2) && await come_back(page);
     else if (choice < 10) await write(page, 1 + draw(3));
     else if (choice < 12) await write(page, 1), await load(page);
     else if (choice < 14) await write(page, 1), await open.splice(open.indexOf(page), 1)[0].close();
@@ -220,4 +226,15 @@ chromium_test("open does not wait long for a large slot, and is not saved until 
   assert.equal(await page.evaluate("space.status.saved"), false);
   await page.evaluate("setTimeout = works, held.forEach((run) => run()), space.sync()");
   assert.equal(Object.keys(await hub.value("list", "map")).length, 100);
+});
+
+for (const notices of [false, true]) test(`a page that has lost its lock overwrites nothing, ${notices ? "with" : "without"} the event pageshow`, async (t) => {
+  const { tab, load } = await tabs(t), first = await tab(), add = (page, amount) => page.evaluate(`space.counter('hits').add(${amount}), space.keep()`);
+  await first.evaluate("BroadcastChannel.prototype.postMessage = () => {}");
+  await add(first, 1), await break_locks(first);
+  const second = await tab();
+  await add(second, 10), await add(second, 100);
+  if (notices) await come_back(first), await until(hits(first), 111);
+  await add(first, 1000), await first.close();
+  await until(hits(await load(second)), 1111);
 });
