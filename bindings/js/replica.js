@@ -13,6 +13,10 @@ const browser = {
   open_store,
   watch(driver, signal) {
     const leave = () => (driver.turn(), driver.save(true));
+    // The listeners of the application may still write, so this one is added behind them.
+    const freeze = () => document.addEventListener("freeze", () => (leave(), driver.set_frozen(true)), { signal, once: true });
+    globalThis.addEventListener("freeze", freeze, { signal, capture: true });
+    globalThis.document?.addEventListener("resume", () => (driver.set_frozen(false), driver.redial(false)), { signal });
     globalThis.addEventListener("pagehide", leave, { signal });
     globalThis.addEventListener("pageshow", ({ persisted }) => persisted && driver.come_back(), { signal });
     globalThis.document?.addEventListener("visibilitychange", () => (document.hidden ? leave() : driver.redial(false)), { signal });

@@ -7,6 +7,8 @@ import { Socket } from "./replica_socket.js";
  * @typedef {object} Store Where a device keeps the entries of a space; see core/record_log.hpp.
  * @property {Uint8Array} entries with which the engine begins
  * @property {boolean} [begins_empty] true if `write` does not continue these entries
+ * @property {() => void} [freeze] lets further writes wait until `resume`
+ * @property {() => void} [resume]
  * @property {() => Promise<void>} [come_back] follows a return from the back/forward cache
  * @property {(entry: Uint8Array, replaces: boolean) => Promise<void>} write is fulfilled when the entry and all before it survive a crash
  * @property {(driver: Driver) => Promise<void>} [start] merges what else the device has
@@ -16,7 +18,7 @@ import { Socket } from "./replica_socket.js";
  * @property {() => Promise<void>} close
  * @property {() => Promise<void>} discard closes it, and removes all entries
  *
- * @typedef {{ changes: number, saved: number }} Progress How many changes a tab has made, and how many of them the server has.
+ * @typedef {{ changes: number, saved: number, kept?: number }} Progress How many changes a tab has made, and how many of them the server and its slot have.
  * @typedef {import("./replica_objects.js").SharedObject} Followed
  * @typedef {import("./replica.js").Status} Status
  */
@@ -133,7 +135,8 @@ export class Driver {
   }
 
   /** Merges the entries of another slot. Returns why that has failed, or nothing. @type {(slot: number, entries: Uint8Array) => Promise<string>} */
-  merge(slot, entries) {
+  async merge(slot, entries) {
+    while (this.#merges.has(slot) && !this.ended) await this.until(() => !this.#merges.has(slot)).catch(() => {});  // one copy of a slot at a time
     return new Promise((done) => {
       this.#merges.set(slot, done);
       this.command("merge", entries, slot);
@@ -232,6 +235,9 @@ export class Driver {
     }).finally(() => (--this.#writing, this.turn()));
     this.#entry = [new Uint8Array(), false];
   }
+
+  /** @param {boolean} frozen */
+  set_frozen(frozen) { frozen ? this.#store?.freeze?.() : this.#store?.resume?.(); }
 
   /** The page has returned from the back/forward cache. A storage that fails shows in the next write. */
   come_back() {

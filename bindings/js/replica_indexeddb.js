@@ -11,6 +11,7 @@ import { discarded } from "./replica_module.js";
  */
 
 const longest_start = 2000;  // ms that `open` waits for the other slots
+const tab_patience = 1000;  // ms after which a tab asks the server about the changes of another one
 
 /** @type {<T>(request: IDBRequest<T>) => Promise<T>} */
 const result_of = (request) => new Promise((done, fail) => {
@@ -63,7 +64,12 @@ class Slots {
   #ending = new AbortController();
   /** @type {Promise<unknown> | undefined} */
   #released;
-  #told = { changes: 0, saved: 0 };
+  #told = { changes: 0, saved: 0, kept: 0 };
+  /** @type {WeakMap<object, number>} when to take over the changes of a report of another tab */
+  #overdue = new WeakMap();
+  /** @type {Promise<unknown> | undefined} from `freeze` until `resume` */
+  #frozen;
+  resume = () => {};
 
   /** @param {string} name */
   constructor(name) {
@@ -102,18 +108,31 @@ class Slots {
     await this.#meet_others();
   }
 
+  /** A frozen page cannot close its database, which would block the `discard` of other tabs. */
+  freeze() {
+    if (this.#frozen || !this.#opening) return;
+    this.#frozen = new Promise((next) => { this.resume = () => next(undefined); });
+    this.#opening?.then((database) => database.close(), () => {});
+    this.#opening = this.#database = undefined;
+    this.#connect().catch(() => {});
+  }
+
+  #on_discarded() { this.#driver?.end(discarded("the space was discarded in another tab"), "close") ?? this.close(); }
+
   #connect() {
     return this.#opening ??= (async () => {
-      await undefined;
+      const was_frozen = this.#frozen !== undefined;
+      await this.#frozen;
+      this.#frozen = undefined;
       this.#ending.signal.throwIfAborted();
       const request = indexedDB.open(this.#name, 1);
-      request.onupgradeneeded = () => request.result.createObjectStore("entries");
+      request.onupgradeneeded = () => (was_frozen ? (request.transaction?.abort(), this.#on_discarded()) : request.result.createObjectStore("entries"));
       const database = this.#database = await result_of(request);
       database.onclose = () => {  // the data of the site were cleared
         this.#opening = this.#database = undefined;
         this.#driver?.save_again();
       };
-      database.onversionchange = () => this.#driver?.end(discarded("the space was discarded in another tab"), "close") ?? this.close();
+      database.onversionchange = () => this.#on_discarded();
       if (this.#ending.signal.aborted) database.close();
       return database;
     })().catch((error) => {
@@ -168,7 +187,8 @@ class Slots {
   async start(driver) {
     if (this.#ending.signal.aborted) throw discarded("the space was discarded in another tab");
     this.#driver = driver;
-    this.#channel.onmessage = ({ data: { from, to, frame, progress } }) => {
+    this.#channel.onmessage = ({ data: { from, to, frame, progress, discards } }) => {
+      if (discards) return this.#on_discarded();
       if (frame && to !== this.#slot) return;
       if (frame) driver.command("tab", frame, from);
       else if (progress) driver.others.set(from, progress), driver.turn();
@@ -192,8 +212,22 @@ class Slots {
   to_tab(frame, slot) { this.#channel.postMessage({ from: this.#slot, to: slot, frame }); }
 
   /** @param {import("./replica_driver.js").Progress} progress */
-  tell({ changes, saved }) {
-    if (changes !== this.#told.changes || saved !== this.#told.saved) this.#channel.postMessage({ from: this.#slot, progress: this.#told = { changes, saved } });
+  tell({ changes, saved, kept = this.#told.kept }) {
+    const old = this.#told;
+    if (changes !== old.changes || saved !== old.saved || kept !== old.kept) this.#channel.postMessage({ from: this.#slot, progress: this.#told = { changes, saved, kept } });
+    if (saved === changes && this.#driver?.status.connected) this.#relieve_others(this.#driver);
+  }
+
+  /** A tab that is frozen, or has no token, never learns that the server has its changes. @param {Driver} driver */
+  #relieve_others(driver) {
+    for (const [slot, report] of driver.others) {
+      if (report.saved === report.changes || report.kept !== report.changes) continue;
+      const now = performance.now(), due = this.#overdue.get(report) ?? now + tab_patience;
+      this.#overdue.set(report, due > now ? due : Infinity);
+      if (due > now) continue;
+      const merge = async (/** @type {Content | undefined} */ found) => found && driver.others.get(slot) === report && this.#merge(slot, found.entries);
+      this.#read(slot).then((all) => merge(all.get(slot))).catch(() => this.#overdue.delete(report));
+    }
   }
 
   /** Makes the changes of a slot those of this tab. Returns why that has failed, or nothing. @type {(slot: number, entries?: Uint8Array) => Promise<string>} */
@@ -232,12 +266,14 @@ class Slots {
     this.#channel.close();
     this.#database?.close();
     this.#ending.abort();
-    this.#unlock();
+    this.#unlock(), this.resume();
     await Promise.all([this.#released, ...this.#watched.values()]);
   }
 
   async discard() {
     await this.close();
+    const channel = new BroadcastChannel(this.#name);
+    channel.postMessage({ from: this.#slot, discards: true }), channel.close();
     await result_of(indexedDB.deleteDatabase(this.#name));
   }
 }

@@ -20,8 +20,10 @@ const closing_time = { courtesy: 2000, at_stake: 10_000 };  // ms that `close` w
 
 /** @type {Map<string, { space: Space, started: Promise<void>, settings: string }>} by user, folder and name */
 const spaces = new Map();
-/** @type {Set<Promise<void>>} of discarded copies, whose locks `open` may need */
-const removals = new Set();
+/** @type {Map<string, Promise<void>>} of discarded copies, by the same keys */
+const removals = new Map();
+/** @type {(name: string, options: Options) => string} */
+const key_of = (name, { user, folder }) => JSON.stringify([user, folder, name]);
 
 /** @type {(platform: Platform, source: Options["wasm"]) => Promise<WebAssembly.Module>} */
 async function load_module(platform, source) {
@@ -55,7 +57,7 @@ class Space extends EventTarget {
   /** @type {(space: Space, servers: string[], platform: Platform) => Promise<void>} */
   static async start(space, servers, platform) {
     const options = space.#options;
-    await Promise.allSettled(removals);
+    await Promise.allSettled([removals.get(key_of(space.name, options))]);
     const [module, store] = await Promise.allSettled([load_module(platform, options.wasm), platform.open_store(space.name, options)]);
     try {
       if (store.status === "rejected") throw store.reason;
@@ -183,8 +185,9 @@ class Space extends EventTarget {
   async discard() {
     this.#forget();
     const removal = this.#driver.end(discarded(`the space '${this.name}' was discarded`), "discard");
-    removals.add(removal);
-    await removal.finally(() => removals.delete(removal));
+    const key = key_of(this.name, this.#options);
+    removals.set(key, removal);
+    await removal.finally(() => removals.get(key) === removal && removals.delete(key));
   }
 }
 
@@ -200,7 +203,7 @@ export async function open_on(platform, name, options = {}) {
     if (options.token !== undefined && !string("with a token, the option user", options.user))
       throw new TypeError("with a token, the option user has to be its claim 'sub', so that each user has a copy of their own");
   }
-  const key = JSON.stringify([options.user, options.folder, name]), settings = JSON.stringify(servers);
+  const key = key_of(name, options), settings = JSON.stringify(servers);
   let found = spaces.get(key);
   if (!found) {
     const space = new Space(name, options, () => spaces.get(key)?.space === space && spaces.delete(key));

@@ -238,3 +238,27 @@ for (const notices of [false, true]) test(`a page that has lost its lock overwri
   await add(first, 1000), await first.close();
   await until(hits(await load(second)), 1111);
 });
+
+chromium_test("a frozen tab holds up neither sync nor discard, and does not bring a discarded copy back", async (t) => {
+  const hub = await server(), { tab } = await tabs(t, [hub]);
+  await hub.kill();
+  const old = await tab(), tools = await old.createCDPSession(), become = (state) => tools.send("Page.setWebLifecycleState", { state });
+  await become("frozen"), await become("active");
+  await old.evaluate("space.counter('hits').add(), space.keep()");
+  await become("frozen"), await hub.start();
+  const fresh = await tab();
+  await fresh.evaluate("space.sync().then(() => space.discard())");
+  assert.equal(await hub.value("list", "hits"), 1);
+  assert.deepEqual(await fresh.evaluate("indexedDB.databases()"), []);
+  await open_in(fresh), await become("active");
+  await until(() => old.evaluate("space.status.problem"), "the space was discarded in another tab");
+  assert.equal(await hits(fresh)(), 0);
+});
+
+chromium_test("a page stores what its own listener writes when it is frozen", async (t) => {
+  const { tab } = await tabs(t), page = await tab();
+  await page.evaluate("BroadcastChannel.prototype.postMessage = () => {}");  // so only the storage can bring the write
+  await page.evaluate("document.addEventListener('freeze', () => space.counter('hits').add())");
+  await (await page.createCDPSession()).send("Page.setWebLifecycleState", { state: "frozen" });
+  await until(hits(await tab()), 1);
+});
