@@ -113,7 +113,8 @@ export interface Space extends Emits<{
   reconnect(): void;
   /**
    * Ends what one call of `open` has begun. The last one waits until the changes are kept, and for two seconds until they are saved. If they are
-   * neither after ten seconds, it fails, and the space stays open.
+   * neither after ten seconds, it fails, and the space stays open. A page goes on sending kept changes with the last option `token`, until it ends or
+   * calls `discard`.
    */
   close(): Promise<void>;
   /** Ends the space in all tabs, and removes this device's copy with all that the server lacks, as a logout should. */

@@ -11,6 +11,7 @@ const browser = {
   wasm: () => new URL("./replica.wasm", import.meta.url),  // bundlers know this form
   read: (from) => fetch(from),
   open_store,
+  sends_after_close: true,
   watch(driver, signal) {
     const leave = () => (driver.turn(), driver.save(true));
     // The listeners of the application may still write, so this one is added behind them.

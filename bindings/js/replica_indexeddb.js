@@ -44,7 +44,7 @@ function joined(parts) {
 class Slots {
   entries = new Uint8Array();
   begins_empty = true;
-  #name; #channel;
+  #name; #channel; #must_exist;
   #slot = 0;
   #last = 0;  // the number of the last entry
   /** @type {Map<number, Content>} */
@@ -71,8 +71,9 @@ class Slots {
   #frozen;
   resume = () => {};
 
-  /** @param {string} name */
-  constructor(name) {
+  /** @param {string} name @param {boolean} must_exist */
+  constructor(name, must_exist) {
+    this.#must_exist = must_exist;
     this.#name = name;
     this.#channel = new BroadcastChannel(name);
   }
@@ -121,12 +122,12 @@ class Slots {
 
   #connect() {
     return this.#opening ??= (async () => {
-      const was_frozen = this.#frozen !== undefined;
+      const must_exist = this.#must_exist || this.#frozen !== undefined;
       await this.#frozen;
       this.#frozen = undefined;
       this.#ending.signal.throwIfAborted();
       const request = indexedDB.open(this.#name, 1);
-      request.onupgradeneeded = () => (was_frozen ? (request.transaction?.abort(), this.#on_discarded()) : request.result.createObjectStore("entries"));
+      request.onupgradeneeded = () => (must_exist ? (request.transaction?.abort(), this.#on_discarded()) : request.result.createObjectStore("entries"));
       const database = this.#database = await result_of(request);
       database.onclose = () => {  // the data of the site were cleared
         this.#opening = this.#database = undefined;
@@ -279,11 +280,11 @@ class Slots {
 }
 
 /** Nothing if the browser has no storage or no locks for this page. @type {import("./replica_space.js").Platform["open_store"]} */
-export async function open_store(space, { user = "", folder, persist }) {
+export async function open_store(space, { user = "", folder, persist }, must_exist) {
   if (folder !== undefined) throw new TypeError("the option folder is for Node.js; a browser uses IndexedDB");
   if (!navigator.locks || !globalThis.indexedDB) return undefined;
   if (persist) navigator.storage?.persist?.().catch(() => {});
-  const slots = new Slots(`hearsay ${space} ${user}`);
+  const slots = new Slots(`hearsay ${space} ${user}`, must_exist);
   try {
     return await slots.take(), slots;
   } catch (error) {

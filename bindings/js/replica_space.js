@@ -4,6 +4,7 @@ import { JsonDocument } from "./replica_document.js";
 import { Driver } from "./replica_driver.js";
 import { compile, discarded, string } from "./replica_module.js";
 import { Counter, Counters, Elements, Presence, Tree, Values } from "./replica_objects.js";
+import { send_later, stop_sending } from "./replica_senders.js";
 import { server_address } from "./replica_socket.js";
 import { SharedText } from "./replica_text.js";
 
@@ -12,8 +13,9 @@ import { SharedText } from "./replica_text.js";
  * @typedef {object} Platform What a browser and Node.js do in different ways.
  * @property {() => URL} wasm
  * @property {(from: string | URL) => Promise<BufferSource | Response>} read
- * @property {(name: string, options: Options) => Promise<import("./replica_driver.js").Store | undefined>} open_store
+ * @property {(name: string, options: Options, must_exist: boolean) => Promise<import("./replica_driver.js").Store | undefined>} open_store
  * @property {(driver: Driver, signal: AbortSignal) => void} [watch]
+ * @property {boolean} [sends_after_close] false in Node.js, where `close` has to release the folder and the process
  */
 
 const closing_time = { courtesy: 2000, at_stake: 10_000 };  // ms that `close` waits for the server, and for any copy
@@ -43,6 +45,8 @@ class Space extends EventTarget {
   /** @type {import("./replica_text.js").Cursors | undefined} */
   #cursors;
   #opened = 0;
+  /** @type {(() => Promise<Driver>) | undefined} */
+  #start_sender;
 
   /** @param {string} name @param {Options} options @param {() => void} forget */
   constructor(name, options, forget) {
@@ -54,11 +58,11 @@ class Space extends EventTarget {
     this.addEventListener("close", () => (this.#ending.abort(), forget()));
   }
 
-  /** @type {(space: Space, servers: string[], platform: Platform) => Promise<void>} */
-  static async start(space, servers, platform) {
+  /** @type {(space: Space, servers: string[], platform: Platform, must_exist?: boolean) => Promise<void>} */
+  static async start(space, servers, platform, must_exist = false) {
     const options = space.#options;
-    await Promise.allSettled([removals.get(key_of(space.name, options))]);
-    const [module, store] = await Promise.allSettled([load_module(platform, options.wasm), platform.open_store(space.name, options)]);
+    if (platform.sends_after_close && servers.length !== 0) space.#start_sender = Space.#start_hidden.bind(undefined, space.name, options, servers, platform);
+    const [module, store] = await Promise.allSettled([load_module(platform, options.wasm), platform.open_store(space.name, options, must_exist)]);
     try {
       if (store.status === "rejected") throw store.reason;
       space.#driver = new Driver(space, store.value, options);
@@ -70,6 +74,11 @@ class Space extends EventTarget {
       await space.#driver.end(/** @type {Error} */ (error), "close");
       throw error;
     }
+  }
+  /** @type {(name: string, options: Options, servers: string[], platform: Platform) => Promise<Driver>} */
+  static async #start_hidden(name, options, servers, platform) {
+    const hidden = new Space(name, options, () => {});
+    return await Space.start(hidden, servers, platform, /* another tab may have discarded it */ true), hidden.#driver;
   }
   /** @param {Space} space */
   static count(space) { ++space.#opened; }
@@ -179,13 +188,15 @@ class Space extends EventTarget {
       throw new Error(`'${this.name}' stays open, since neither the server nor this device has its last changes: ` +
         `${this.status.problem ?? "they do not answer"}. Close it later, or call discard`);
     }
+    if (counts.saved !== counts.changes && this.#start_sender) send_later(key_of(this.name, this.#options), this.#start_sender);
     await driver.end(new Error(`the space '${this.name}' is closed`), "close");
   }
 
   async discard() {
     this.#forget();
-    const removal = this.#driver.end(discarded(`the space '${this.name}' was discarded`), "discard");
-    const key = key_of(this.name, this.#options);
+    const key = key_of(this.name, this.#options), remove = () => this.#driver.end(discarded(`the space '${this.name}' was discarded`), "discard");
+    // A sender that is still starting would create the database again.
+    const removal = this.#driver.ended ? stop_sending(key).then(remove) : remove();
     removals.set(key, removal);
     await removal.finally(() => removals.get(key) === removal && removals.delete(key));
   }
@@ -207,7 +218,8 @@ export async function open_on(platform, name, options = {}) {
   let found = spaces.get(key);
   if (!found) {
     const space = new Space(name, options, () => spaces.get(key)?.space === space && spaces.delete(key));
-    spaces.set(key, found = { space, settings, started: Space.start(space, servers, platform) });
+    const started = Promise.allSettled([removals.get(key), stop_sending(key)]).then(() => Space.start(space, servers, platform));
+    spaces.set(key, found = { space, settings, started });
   }
   if (found.settings !== settings) throw new Error(`'${name}' is open already, with the servers ${found.settings}: close it first`);
   Space.count(found.space);

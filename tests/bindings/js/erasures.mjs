@@ -87,10 +87,11 @@ const histories = {
   },
   async "is merged again after the report"({ one, two, load, log_in }) {
     // A lock keeps the first tab from taking over the slot.
-    await one.evaluate("space.close()");
+    await one.reload();
     await is_alone(two);
-    await two.evaluate("navigator.locks.query().then(({ held }) => held.forEach(({ name }) => navigator.locks.request(name, () => new Promise(() => {}))))");
-    await two.evaluate("space.close()");
+    const { name } = await two.evaluate("navigator.locks.query().then(({ held }) => held[0])");
+    await two.reload();
+    await two.evaluate((lock) => new Promise((held) => navigator.locks.request(lock, () => new Promise(() => held()))), name);
     await load(one);
     await log_in(one);
     await shows(one, 0);

@@ -35,3 +35,18 @@ test("a space gets its token from the route that is mounted", async (t) => {
   await go({ key: "calendar", name: "list", token: token("ann", "list") });
   await until(() => hub.value("list", "hits"), 1);
 });
+
+test("the notes that were edited offline arrive after the page has gone on to others", async (t) => {
+  const { hub, page, go } = await application(t), names = Array.from({ length: 10 }, (_, index) => `note/${index}`);  // more than are sent at once
+  await hub.kill();
+  for (const name of names) {
+    await go({ name, token: token("ann", name) });
+    await page.evaluate("space.counter('hits').add(), (window.all ??= []).push(space), space.keep()");
+  }
+  await go({ name: null });
+  await until(() => page.evaluate("all.every((each) => /closed/.test(each.status.problem))"));
+  await page.evaluate("Promise.all([all[0].discard(), all[9].discard()])");
+  await hub.start(), await page.evaluate("dispatchEvent(new Event('online'))");
+  await until(() => page.evaluate("navigator.locks.query().then(({ held }) => held.length)"), 0);
+  await until(() => Promise.all(names.map((name) => hub.value(name, "hits"))), [undefined, ...Array(8).fill(1), undefined]);
+});
