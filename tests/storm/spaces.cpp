@@ -139,6 +139,7 @@ void spaces::replace(server& which, const std::optional<server_backup>& with) {
   judge.lose(std::exchange(which.disk, judge.new_copy()));
   note(which.machine.name, with ? "is restored" : "is replaced", fmt::format("with the disk {}", which.disk));
   has_empty_node = true;
+  has_old_disk |= with.has_value();
   which.machine.disk.all.clear();
   if (with) {
     which.machine.disk.all = with->content;
