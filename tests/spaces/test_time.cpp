@@ -97,9 +97,14 @@ TEST_CASE_METHOD(one_server, "the tokens of one user do not move the revocation 
   CHECK_THROWS_AS(server.core->check(token("cleo", 39s)), spaces::refusal);
 }
 
-TEST_CASE_METHOD(clocks, "a reader with a fast clock catches up, although it has writes of its own") {
+TEST_CASE("entries that a fast clock has ended hold up neither that client nor its server") {
   using counts = hearsay::common::counters;
-  ann.token.access = right::read;
+  world all;
+  all.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
+    return std::make_shared<gossip::replicated<counts>>(name, most);
+  };
+  const server_machine& server = all.add_server();
+  device& ann = all.add_device({.access = GENERATE(right::write, right::read)});
   ann.link->set_online(false, all.now);
   ann.engine->update(
       ann.engine->open<counts>("views", all.now),
@@ -108,8 +113,12 @@ TEST_CASE_METHOD(clocks, "a reader with a fast clock catches up, although it has
   ann.crash();
   ann.clock_error = day;
   ann.start();
-  ann.engine->open<counts>("views", all.now);
-  CHECK(all.run(10s, [&] { return ann.engine->caught_up(); }));
+  // The server has to compare the objects.
+  ann.on_received = [&](const spaces::message&) { ann.engine->hide_log(server.name); };
+  all.run(10s);
+  CHECK(ann.engine->caught_up());
+  CHECK(ann.engine->objects().incomplete().empty());
+  CHECK(server.core->copy_of("list", all.now)()->objects().incomplete().empty());
 }
 
 }  // namespace spaces_test::time_test

@@ -53,8 +53,8 @@ struct engine_parts {
   gossip::compaction compaction{
       {options, random, ledger.versions, ledger.objects, ledger.gaps, ledger.postponed, peers, out}};
   gossip::questions questions{{options, ledger.objects, ledger.retention, copies}};
-  gap_review review{{identity, ledger.origins, ledger.objects, ledger.gaps, ledger.opener, ledger.copied,
-                     copies, questions}};
+  gap_review review{{options, identity, ledger.origins, ledger.objects, ledger.gaps, ledger.opener,
+                     ledger.copied, copies, questions}};
   gossip::comparison comparison{{options,        random,         stats,
                                  identity,       ledger.origins, ledger.versions,
                                  ledger.objects, ledger.gaps,    ledger.postponed,

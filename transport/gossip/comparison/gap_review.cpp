@@ -4,6 +4,8 @@
 #include <chrono>
 #include <map>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -91,7 +93,7 @@ void gap_review::note_doubt(const object_key& key, const gap& theirs, const caus
                             bool inherits, instant now) {
   const gap& mine = with_.gaps.of(key);
   if (!mine.doubt) {
-    if (inherits && theirs.doubt)
+    if (inherits && theirs.doubt && role_rules(with_.options).inherits_doubts)
       with_.gaps.doubt(key, with_.origins.all_batches(), gap_cause::expired_early, now);
     return;
   }

@@ -20,6 +20,7 @@ namespace hearsay::gossip {
 class gap_review {
  public:
   struct needs {
+    const gossip::options& options;
     const gossip::identity& identity;
     const gossip::origins& origins;
     const object_table& objects;

@@ -44,6 +44,9 @@ class role_rules {
   /// A client can be gone for good between a write and the erasure before it. With that batch, the object
   /// would stay incomplete for all other clients.
   bool takes_erasures_first = server_;
+  /// One client with a fast clock would stop the confirmations for all. An audit finds what it has ended
+  /// early.
+  bool inherits_doubts = !server_;
   /// The timers of a hidden tab are too slow to renew its presence in time.
   bool reminds_of_presence = server_;
 
