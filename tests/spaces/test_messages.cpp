@@ -10,21 +10,23 @@ using namespace hearsay::spaces;
 TEST_CASE("the messages keep their bytes, and later kinds and fields are ignored") {
   golden::golden_file file("spaces.txt");
   const hearsay::bytes frame{std::byte{0xab}, std::byte{0xcd}};
-  const std::map<std::string, message> all{{"join", join{1, "a", "t"}},
-                                           {"joined with issued", joined{1, "u", true, 300, 2, 3, 4}},
-                                           {"channel_end", end_of(1, reason::busy, "x")},
-                                           {"carried", carried{1, frame}},
-                                           {"resting", resting{1, {7, 8}}},
-                                           {"no_room", no_room{1, 300}},
-                                           {"retry", retry{1}},
-                                           {"follow", follow{"a", "t"}},
-                                           {"list", list{"a"}},
-                                           {"listed", listed{{{"a", std::nullopt, 9}}}},
-                                           {"relayed", relayed{"a", frame}},
-                                           {"rested", rested{"a", {7}}},
-                                           {"probe", probe{}},
-                                           {"pulse", pulse{true}},
-                                           {"caller_id", caller_id{300}}};
+  const std::map<std::string, message> all{
+      {"join", join{1, "a", "t"}},
+      {"joined with issued", joined{1, "u", true, 300, 2, 3, 4}},
+      {"channel_end", end_of(1, reason::busy, "x")},
+      {"carried", carried{1, frame}},
+      {"resting", resting{1, {7, 8}}},
+      {"no_room", no_room{1, 300}},
+      {"retry", retry{1}},
+      {"follow", follow{"a", "t"}},
+      {"list", list{"a"}},
+      {"listed", listed{{{"a", std::nullopt, 9}}}},
+      {"relayed", relayed{"a", frame}},
+      {"rested", rested{"a", {7}}},
+      {"probe", probe{}},
+      {"pulse", pulse{true}},
+      {"caller_id", caller_id{300}},
+      {"handover", handover{1, {.batches = {{{2}, 3}}, .tickets = {{{4}}}}}}};
   CHECK(all.size() == std::variant_size_v<message>);
   for (const auto& each : all) {
     CAPTURE(each.first);

@@ -3,6 +3,7 @@
 // Clients that continue the writer ids of earlier ones. The storm checks that no dot is used twice.
 
 #include "tests/spaces/one_server.hpp"
+#include "transport/gossip/ledger/ticket_pool.hpp"
 #include "transport/spaces/ticket_shelf.hpp"
 
 namespace spaces_test::tickets_test {
@@ -75,9 +76,76 @@ TEST_CASE_METHOD(jobs, "a server without reuse_writers passes no id on") {
   CHECK(run_job() != first);
 }
 
+TEST_CASE_METHOD(jobs, "pages hand their writer id on with one message, which wakes no space") {
+  const bool sleeps = GENERATE(false, true);
+  const replica_id first = run_job();
+  device& page = all.add_device();
+  for (int load = 0; load < 100; ++load) {  // so many that the server folds
+    CAPTURE(sleeps, load);
+    REQUIRE(all.run(1min, [&] { return page.engine->caught_up(); }));
+    REQUIRE(page.engine->writer().author() == first);
+    if (load % 4 != 0) page.count(1), page.sync();
+    if (sleeps) sleep();
+    const std::uint64_t loads = stats().loads;
+    page.link->hand_over(all.now), page.serve(), page.crash();
+    all.run(1s);
+    REQUIRE(stats().loads == loads);
+    page.start();
+  }
+  CHECK(joined().hits() == 76);
+}
+
+TEST_CASE_METHOD(jobs,
+                 "a page that goes on after its handover has a new id, and an unsaved one keeps its id") {
+  device& page = joined();
+  const replica_id first = page.engine->writer().author();
+  page.count(1);
+  const bool saved = GENERATE(false, true) && page.sync();
+  for (int left = 0; left < 2; ++left) page.link->hand_over(all.now), page.serve();
+  CHECK((page.engine->writer().author() != first) == saved);
+  all.run(1s);
+  device &next = joined(), &third = joined();
+  CHECK((next.engine->writer().author() == first) == saved);
+  CHECK(third.engine->writer().author() != first);
+  page.count(10), next.count(100);
+  REQUIRE((page.sync() && next.sync()));
+  CHECK(joined().hits() == 111);
+}
+
+TEST_CASE_METHOD(jobs, "a server takes no handover from a reader, or with batches that it lacks") {
+  run_job();
+  const auto [access, ahead] =
+      GENERATE(std::pair(right::write, false), std::pair(right::write, true), std::pair(right::read, false));
+  const device& holder = joined();
+  device& sender = joined({.access = access});
+  if (GENERATE(false, true)) sleep();
+  const auto& had = holder.engine->versions().entries();
+  gossip::grant left{.batches = {had.begin(), had.end()}, .tickets = {{{77}}}};
+  if (ahead) left.batches.push_back({{5}, 1});
+  sender.send(spaces::encode(spaces::handover{1, left}));
+  all.run(1s);
+  CHECK((run_job() == replica_id{77}) == (access == right::write && !ahead));
+}
+
+TEST_CASE_METHOD(jobs, "a server closes the connection for a ticket with too many traces") {
+  device& sender = joined();
+  const std::size_t count = gossip::ticket_pool::most_traces + GENERATE(0U, 1U);
+  sender.send(spaces::encode(
+      spaces::handover{1, {.tickets = {{{77}, {}, std::vector<gossip::writer_trace>(count)}}}}));
+  all.run(1s);
+  CHECK(sender.had(gossip::event_kind::server_lost) == (count > gossip::ticket_pool::most_traces));
+}
+
+TEST_CASE("the shelf adds to the tickets of a space, up to as many as an engine keeps") {
+  spaces::ticket_shelf shelf;
+  for (std::uint64_t id = 1; id < 1000; ++id) shelf.put("a", 1, {{{id}}});
+  CHECK(shelf.take("a", 1).size() == gossip::ticket_pool::capacity);
+}
+
 TEST_CASE("beyond its memory, the shelf drops the tickets that have slept longest") {
   spaces::ticket_shelf shelf;
-  const std::vector<gossip::ticket> many(spaces::ticket_shelf::most_bytes / sizeof(gossip::ticket) * 2 / 5);
+  std::vector<gossip::ticket> many(1);
+  many[0].traces.resize(spaces::ticket_shelf::most_bytes / sizeof(gossip::writer_trace) * 2 / 5);
   for (const char* space : {"b", "a", "c"}) shelf.put(space, 1, many);
   CHECK(!shelf.has("b"));
   CHECK(shelf.take("a", 1).size() == many.size());

@@ -192,7 +192,6 @@ void device::later(duration delay, std::function<void()> action) {
 void device::start() {
   gossip::options options{.endpoint = "client", .storage = disk};
   options.make_object = world_.make_object;
-  options.reuse_writers = reuses_writers;
   options.role = reads_only ? gossip::role::reader : gossip::role::writer;
   hearsay::clock time([this] { return world_.wall() + static_cast<std::uint64_t>(clock_error); },
                       [this] { return world_.wall(); });

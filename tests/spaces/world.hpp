@@ -147,7 +147,6 @@ class device final : public machine, spaces::client::host {
   bool ignores_rights = false;  ///< if true, it believes that it may write
   bool has_old_server = false;  ///< if true, it believes that its servers run version 0.4
   bool has_tokens = true;
-  bool reuses_writers = true;  ///< a page does not
   std::optional<std::string> fixed_token;
   std::int64_t clock_error = 0;  ///< in milliseconds
   std::string user;              ///< of its disk

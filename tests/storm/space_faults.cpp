@@ -49,9 +49,21 @@ void spaces::change_right(process& at, bool may_write) {
   device_of(at).link->renew_token(now());
 }
 
+// A page may also return from the back/forward cache, and go on.
+void spaces::leave_page(process& at) {
+  if (at.ending) return;
+  const auto saved = at.node->count_copies(2, now());
+  run(draw.up_to(draw.one_in(2) ? 1s : 10s));
+  if (at.node == nullptr) return;
+  note(at.name, "leaves its page");
+  device_of(at).link->hand_over(now());
+  device_of(at).serve();
+  if (draw.one_in(2)) kill(at);
+}
+
 // One process hands its writer id on, and the space may sleep before the next one writes.
 void spaces::run_job(process& at) {
-  stop(at);
+  draw.one_in(2) ? stop(at) : leave_page(at);
   run(draw.up_to(draw.one_in(2) ? 1s : 15s));
   process& next = at.space == "a" ? processes.at(draw.below(2)) : at;
   start(next);

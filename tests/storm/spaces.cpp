@@ -53,7 +53,6 @@ void spaces::add_tab(const process& beside) {
   device_of(added).token.user = beside.name;
   for (const std::size_t from : {beside.number, added.number}) {
     tabs_.insert(from);
-    devices_[from]->reuses_writers = false;
     devices_[from]->on_passed = [this, from](gossip::outgoing out) {
       if (!out.endpoint.starts_with("tab ")) return;
       ++counts["frames between tabs"];

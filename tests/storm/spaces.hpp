@@ -61,6 +61,7 @@ class spaces : public deployment {
   void stop(server& which);
   void stop(process& at);
   void change_right(process& at, bool may_write);
+  void leave_page(process& at);
   void run_job(process& at);
   void copy_folder(process& from, process& to);
 

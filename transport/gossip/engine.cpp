@@ -417,6 +417,16 @@ void engine::add_tickets(std::vector<ticket> spares) {
   for (ticket& each : spares) parts_->ledger.tickets.add({std::move(each)});
 }
 
+grant engine::retire_at_once(instant now) {
+  assert(is_confirmed() && "updates cannot outlive an erasure once their ticket has left");
+  return parts_->succession.end_at_once([&] { retire(now); }, now);
+}
+
+void engine::inherit(grant left, instant now) {
+  for (ticket& each : left.tickets) parts_->ledger.tickets.add({std::move(each), left.batches, now});
+  parts_->ledger.tickets.update(now);
+}
+
 void engine::compact_storage() {
   parts_->ledger.written.eras_known(true);  // or the batches of offline writes would stay
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();

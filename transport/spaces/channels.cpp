@@ -5,6 +5,8 @@
 
 #include <hearsay/version.hpp>
 
+#include "transport/gossip/ledger/ticket_pool.hpp"
+
 namespace hearsay::spaces {
 
 std::pair<channels::iterator, channels::iterator> channels::of_connection(server::connection which) const {
@@ -102,6 +104,18 @@ void channels::on_frame(server::connection from, carried body, instant now) {
 
 void channels::on_probe(server::connection from) {
   if (has_open(from)) with_.out.send(of_connection(from).first->first, pulse{with_.disk.failure().empty()});
+}
+
+void channels::on_handover(server::connection from, handover body, instant now) {
+  const auto& tickets = body.left.tickets;
+  if (tickets.size() != 1 || tickets[0].writer == replica_id{} ||
+      tickets[0].traces.size() > gossip::ticket_pool::most_traces)
+    throw decode_error("a handover has no single valid ticket");
+  const auto found = all_.find({from, body.channel});
+  if (found == all_.end() || !with_.options.reuse_writers) return;
+  const channel& which = found->second;
+  if (which.allowed && which.allowed->access != right::read && now < which.expires)
+    with_.table.inherit(which.space, std::move(body.left), now);
 }
 
 void channels::on_retry(link from, bool withdrawn, instant now) {

@@ -33,6 +33,8 @@ class channels {
   void on_join(server::connection from, join body, instant now);
   void on_frame(server::connection from, carried body, instant now);
   void on_probe(server::connection from);
+  /// Throws `decode_error` for a ticket that no client would send.
+  void on_handover(server::connection from, handover body, instant now);
   void on_retry(link from, bool withdrawn, instant now);
   /// Ends a channel, and tells the client why.
   void close(link which, reason cause, std::string text, instant now);

@@ -95,6 +95,10 @@ class client::parts {
     if (channel_) renew_at_ = std::min(renew_at_, std::max(now, renewed_at_ + least_renewal_pause));
   }
 
+  void hand_over(instant now) {
+    if (channel_) channel_->hand_over(now);
+  }
+
   bool refuses(instant since, instant now) {
     if (!(channel_ ? channel_->refuses_writes() : lacks_right_)) return false;
     if (check_ && !(channel_ ? check_->has_answers(channel_->confirmations())
@@ -384,6 +388,7 @@ void client::on_message(std::span<const std::byte> data, instant now) { parts_->
 void client::on_close(const std::string& why, instant now) { parts_->on_close(why, now); }
 void client::set_online(bool online, instant now) { parts_->set_online(online, now); }
 void client::renew_token(instant now) { parts_->renew_token(now); }
+void client::hand_over(instant now) { parts_->hand_over(now); }
 bool client::refuses(instant since, instant now) { return parts_->refuses(since, now); }
 bool client::online() const { return parts_->online(); }
 void client::tick(instant now) { parts_->tick(now); }

@@ -61,6 +61,12 @@ void client_channel::attach_server(instant now) {
   engine_.attach(server_, server_id_, gossip::role::server, now);
 }
 
+void client_channel::hand_over(instant now) {
+  if (!admitted_.may_write || admitted_.release < 5'000 || refused_ || !engine_.is_confirmed()) return;
+  gossip::grant left = engine_.retire_at_once(now);
+  if (!left.tickets.empty()) host_.send(encode(handover{number, std::move(left)}));
+}
+
 void client_channel::on_no_room(std::uint64_t allowed, instant now) {
   if (allowed == 0) return refused_.reset();
   if (!refused_) refused_.emplace(engine_);

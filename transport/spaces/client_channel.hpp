@@ -34,6 +34,8 @@ class client_channel {
   void on_no_room(std::uint64_t allowed, instant now);
   /// Makes the server a peer before its first frame.
   void attach_server(instant now);
+  /// See `client::hand_over`.
+  void hand_over(instant now);
   /// Drops the peer.
   void end(instant now) { engine_.detach(server_, now); }
 

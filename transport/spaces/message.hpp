@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include <hearsay/gossip/churn.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/spaces/access.hpp>
 #include <hearsay/spaces/store.hpp>
@@ -180,9 +181,20 @@ struct caller_id {
   }
 };
 
+/// A client that ends passes its ticket on without a claim. A connection never repeats a message.
+struct handover {
+  std::uint32_t channel{};  ///< see `join`
+  gossip::grant left{};     ///< with one ticket
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(channel, left.batches, left.tickets);
+  }
+};
+
 /// The index of an alternative is the first byte of the message. New ones go to the end.
 using message = std::variant<join, joined, channel_end, carried, resting, no_room, retry, follow, list,
-                             listed, relayed, rested, probe, pulse, caller_id>;
+                             listed, relayed, rested, probe, pulse, caller_id, handover>;
 
 /// The largest message.
 inline constexpr std::size_t max_message_bytes = wire::limits().frame_bytes + 1024;

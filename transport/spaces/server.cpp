@@ -79,6 +79,7 @@ struct server::parts {
   void on(connection from, probe, instant) {
     partners.has(from) ? out.send({from}, pulse{disk.failure().empty()}) : channels.on_probe(from);
   }
+  void on(connection from, handover body, instant now) { channels.on_handover(from, std::move(body), now); }
   void on(connection from, retry body, instant now) {
     channels.on_retry({from, body.channel}, /*withdrawn=*/false, now);
   }

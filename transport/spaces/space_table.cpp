@@ -64,6 +64,15 @@ void space_table::remove(const std::string& name, link client, instant now) {
   advance(of, now);
 }
 
+void space_table::inherit(const std::string& name, gossip::grant left, instant now) {
+  entry& of = *all_.at(name);
+  if (of.is == phase::awake) return of.live()->engine().inherit(std::move(left), now);
+  gossip::version_vector needed;
+  for (const auto& [origin, sequence] : left.batches) needed.raise(origin, sequence);
+  if (of.known.rests_with && of.known.rests_with->vector == needed.hash())
+    tickets_.put(name, needed.hash(), std::move(left.tickets));
+}
+
 void space_table::on_retry(const std::string& name, link client, bool withdrawn, instant now) {
   entry& of = *all_.at(name);
   of.on_retry(client, withdrawn, now);

@@ -63,6 +63,8 @@ class space_table {
   void admit(const std::string& name, link client, space::terms allowed, instant now);
   /// Removes a client.
   void remove(const std::string& name, link client, instant now);
+  /// Takes the ticket of a client, without waking the space.
+  void inherit(const std::string& name, gossip::grant left, instant now);
   /// See `space::on_retry`.
   void on_retry(const std::string& name, link client, bool withdrawn, instant now);
   /// Takes a frame of a client of this space, or of a partner that shares it.

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/spaces/ticket_shelf.hpp"
 
-#include <cassert>
+#include <algorithm>
+#include <iterator>
 #include <utility>
+
+#include "transport/gossip/ledger/ticket_pool.hpp"
 
 namespace hearsay::spaces {
 
 void ticket_shelf::put(const std::string& space, std::uint64_t vector, std::vector<gossip::ticket> tickets) {
-  assert(!has(space) && "a space takes its tickets when it wakes");
+  std::ranges::move(take(space, vector), std::inserter(tickets, tickets.begin()));
+  tickets.resize(std::min(tickets.size(), gossip::ticket_pool::capacity));
   if (tickets.empty()) return;
   std::size_t memory = 3 * sizeof(entry) + space.size();  // with the nodes of both containers
   for (const gossip::ticket& each : tickets)

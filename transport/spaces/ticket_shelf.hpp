@@ -21,7 +21,7 @@ class ticket_shelf {
   /// About the most memory. Beyond it, the spaces that have slept longest lose their tickets.
   static constexpr std::size_t most_bytes = std::size_t{32} << 20;
 
-  /// `vector` is the hash of the version vector with which the space goes to sleep.
+  /// Adds tickets, up to as many as an engine keeps. `vector` is the hash of the space's version vector.
   void put(const std::string& space, std::uint64_t vector, std::vector<gossip::ticket> tickets);
   bool has(const std::string& space) const { return by_name_.contains(space); }
   /// Removes the tickets of a space. Returns them if it has woken with the same vector.

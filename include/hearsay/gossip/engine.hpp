@@ -335,6 +335,11 @@ class engine {
   std::vector<ticket> take_tickets();
   /// Takes these tickets. This engine must have all that the other one had, and no further one may get them.
   void add_tickets(std::vector<ticket> spares);
+  /// Like `retire`, for a client that cannot wait for an answer. Returns its ticket, if it has one. Requires
+  /// `is_confirmed`.
+  grant retire_at_once(instant now);
+  /// Takes such a result, which no further engine may get.
+  void inherit(grant left, instant now);
   /// Lets a checkpoint replace the stored batches soon.
   void compact_storage();
   /// For a client whose space was deleted: empties all objects and the storage without making an update. The

@@ -80,6 +80,9 @@ class client {
   bool online() const;
   /// Gets another token soon, since that may allow more.
   void renew_token(instant now);
+  /// For a process that has no time for `engine::stop`, such as a page that is left. If the server has all
+  /// its updates, it hands its writer id on with one message. It may go on afterwards, under a new id.
+  void hand_over(instant now);
 
   /// Sends the frames of the engine, and does all work that is due.
   void tick(instant now);

@@ -129,6 +129,16 @@ void succession::end(bool retired, instant now) {
   tick(now);
 }
 
+grant succession::end_at_once(const std::function<void()>& retire, instant now) {
+  if (phase_ > phase::running) return {};
+  delivered_ = at_once_ = true;
+  retire();
+  at_once_ = false;
+  grant left = with_.exchange.grant_unasked();
+  tick(now);
+  return left;
+}
+
 void succession::close_ticket(instant now) {
   std::optional<ticket_pool::held>& own = with_.pool.own();
   bool usable = !with_.own.has_flaws();
@@ -207,7 +217,7 @@ void succession::tick(instant now) {
   with_.pool.update(now);
   if (phase_ < phase::running && with_.joining.done()) choose(now);
   if (phase_ == phase::closing) close_ticket(now);
-  if (phase_ == phase::bequeathing) bequeath(now);
+  if (phase_ == phase::bequeathing && !at_once_) bequeath(now);
 }
 
 }  // namespace hearsay::gossip

@@ -71,6 +71,8 @@ class succession {
   /// Hands the spare tickets on. With `retired`, also the one of this process: the program must have got
   /// another writer.
   void end(bool retired, instant now);
+  /// Calls `retire`, which calls that, and returns the tickets in place of offering them.
+  grant end_at_once(const std::function<void()>& retire, instant now);
 
   /// Calls `write` for each open object, and flushes those for which it returns true. It must only retire
   /// ids; see `last_update`.
@@ -116,6 +118,7 @@ class succession {
   bool uses_ticket_ = false;
   bool hands_on_own_ = false;
   bool delivered_ = false;
+  bool at_once_ = false;                           // during `end_at_once`
   std::vector<std::shared_ptr<object>> unclosed_;  // while closing
 };
 

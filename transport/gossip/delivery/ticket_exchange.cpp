@@ -27,6 +27,7 @@ const peer* ticket_exchange::next_partner(bool& over, instant now) {
       if (each.id == replica_id{} || each.handles_churn != true || each.closed || each.unanswered > 1 ||
           talk_.tried.contains(each.id) || with_.peers.one_way().contains(each.id))
         continue;
+      if (each.attached == role::sibling) continue;  // another tab may be frozen, or end without a word
       if (to == nullptr || (each.seed && !to->seed)) to = &each;
     }
     over = to == nullptr || talk_.tried.size() == most_partners;
@@ -82,11 +83,31 @@ void ticket_exchange::on_bequest(const peer& from, instant now) {
   send_claim(from, with_.pool.room(), now);
 }
 
-void ticket_exchange::send_grant(const peer& to, grant& made) {
+std::vector<version_vector::entry> ticket_exchange::needed_batches() const {
   version_vector all = with_.versions;
   for (const auto& [origin, sequence] : with_.own.last_batches())
     all.raise(origin, origin == with_.identity.id() ? with_.own.needed() : sequence);
-  made.batches.assign(all.entries().begin(), all.entries().end());
+  return {all.entries().begin(), all.entries().end()};
+}
+
+void ticket_exchange::take_tickets(grant& into, std::size_t most) {
+  while (into.tickets.size() < most) {
+    if (!into.tickets.empty() && wire::encode(into).size() > with_.options.wire.frame_bytes / 8) break;
+    auto next = with_.pool.take();
+    if (!next) break;
+    if (ending_) granted_.insert(next->writer);
+    into.tickets.push_back(static_cast<ticket&&>(*next));
+  }
+}
+
+grant ticket_exchange::grant_unasked() {
+  grant made{.batches = needed_batches()};
+  if (with_.pool.is_flushed()) take_tickets(made, 1);
+  return made;
+}
+
+void ticket_exchange::send_grant(const peer& to, grant& made) {
+  made.batches = needed_batches();
   with_.out.send_checked(to.endpoint, made);
 }
 
@@ -114,13 +135,7 @@ void ticket_exchange::on_claim(const peer& from, const claim& body, instant now)
     return;  // the peer asks again
 
   grant made{.number = body.number};
-  while (made.tickets.size() < body.most) {
-    if (!made.tickets.empty() && wire::encode(made).size() > with_.options.wire.frame_bytes / 8) break;
-    auto next = with_.pool.take();
-    if (!next) break;
-    if (ending_) granted_.insert(next->writer);
-    made.tickets.push_back(static_cast<ticket&&>(*next));
-  }
+  take_tickets(made, body.most);
   if (made.tickets.empty()) return with_.out.send_checked(from.endpoint, std::move(made));
   send_grant(from, grants_[from.id] = std::move(made));
   // A snapshot of this process from before the grant has the tickets, too. It lacks this batch, so the vector

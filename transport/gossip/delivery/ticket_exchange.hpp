@@ -67,6 +67,9 @@ class ticket_exchange {
   /// Grants tickets.
   void on_claim(const peer& from, const claim& body, instant now);
 
+  /// Grants one ticket without a claim, after `end`. The caller must deliver the result at most once.
+  grant grant_unasked();
+
   /// Takes tickets. The sender may have left the table of peers. Throws `decode_error`.
   void on_grant(replica_id sender, grant body, instant now);
 
@@ -85,6 +88,8 @@ class ticket_exchange {
   /// The peer to which a frame is due, or null. `over` becomes true if no peer is left.
   const peer* next_partner(bool& over, instant now);
   void send_claim(const peer& to, std::size_t most, instant now);
+  void take_tickets(grant& into, std::size_t most);
+  std::vector<version_vector::entry> needed_batches() const;
   void send_grant(const peer& to, grant& made);
   void answered_by(replica_id peer);
   bool fetch_spares(const peer& asker, std::uint64_t number, instant now);
