@@ -73,4 +73,14 @@ TEST_CASE_METHOD(two_servers, "an idle client keeps a live connection, and notic
   CHECK(shows(screen, {"milk"}, reconnects ? 21s : 45s));
 }
 
+TEST_CASE_METHOD(one_server, "a presence returns with the connection") {
+  device &ann = joined(), &bob = joined({.user = "bob"});
+  ann.engine->presences().publish(1, bytes(1), all.now), ann.serve();
+  for (const bool online : {true, false, true}) {
+    ann.link->set_online(online, all.now), ann.serve();
+    all.run(300ms);
+    CHECK(bob.engine->presences().all(1).empty() != online);
+  }
+}
+
 }  // namespace spaces_test::heartbeat_test

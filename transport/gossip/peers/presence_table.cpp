@@ -89,7 +89,11 @@ void presence_table::greet(const std::string& endpoint) {
     body.entries.push_back({about, who, stored.version, stored.content});
     size += size_of(body.entries.back());
   };
-  for (const auto& [about, mine] : own_) add(about, with_.identity.id(), mine);
+  for (auto& [about, mine] : own_) {
+    // A server has withdrawn the value with the next version, when the last connection ended.
+    if (role_rules(with_.options).relies_on_server) mine.version += 2;
+    add(about, with_.identity.id(), mine);
+  }
   for (const auto& [name, stored] : others_) add(name.first, name.second, stored);
   if (!body.entries.empty()) with_.out.send(endpoint, body);
 }
