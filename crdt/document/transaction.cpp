@@ -11,7 +11,12 @@
 namespace hearsay::detail {
 namespace {
 
-thread_local transaction* innermost = nullptr;
+// The open transactions of a thread. The function of one can begin another one, also on another document.
+struct transaction_level {
+  transaction* open = nullptr;
+  const transaction_level* outer = nullptr;
+};
+thread_local const transaction_level* innermost = nullptr;
 
 // A merge needs memory for each dot that it removes.
 constexpr std::uint64_t dots_at_once = 1024;
@@ -64,21 +69,25 @@ void merge_large(document& state, const document& delta) {
 }  // namespace
 
 transaction* transaction::of(const document& state) noexcept {
-  return innermost != nullptr && &innermost->state_ == &state ? innermost : nullptr;
+  for (const transaction_level* each = innermost; each != nullptr; each = each->outer) {
+    if (&each->open->state_ == &state) return each->open;
+  }
+  return nullptr;
 }
 
 document transaction::run(document& state, replica& by, function_ref<void()> change, document* earlier) {
   transaction open(state, stamp(state, by));
-  transaction* const outer = std::exchange(innermost, &open);
+  const transaction_level level{&open, innermost};
+  innermost = &level;
   try {
     change();
   } catch (...) {
-    innermost = outer;
+    innermost = level.outer;
     forget(state, open.touched_);
     adopt(state, open.before_, open.before_.context());
     throw;
   }
-  innermost = outer;
+  innermost = level.outer;
   if (transaction* const around = of(state)) around->remember(open.before_, open.touched_);
   report(state, open.delta_);
   if (earlier != nullptr) *earlier = std::move(open.before_);
