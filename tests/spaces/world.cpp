@@ -173,6 +173,45 @@ void server_machine::defer(work_kind, std::function<void()> work, std::function<
   });
 }
 
+void shared_sockets::dial(std::uint32_t which, const std::string& server) {
+  ++dials;
+  server_machine& to = *std::ranges::find(world_.servers, server, &server_machine::name);
+  routes[which] = {&to};
+  world_.at(world_.now + world_.latency, [this, which, &to] {
+    if (!routes.contains(which)) return;
+    if (!to.core) return routes.erase(which), pool.on_close(which, "it is refused");
+    to.core->on_open(routes[which].connection = world_.connect(*this, to), world_.now);
+    to.serve();
+    pool.on_open(which);
+  });
+}
+
+void shared_sockets::send(std::uint32_t to, bytes message) {
+  world_.send(routes.at(to).connection, *this, std::move(message));
+}
+
+std::size_t shared_sockets::unsent(std::uint32_t of) const {
+  return world_.unsent(routes.at(of).connection, *this);
+}
+
+void shared_sockets::hang_up(std::uint32_t which) {
+  if (const std::uint64_t open = routes.at(which).connection) world_.close(open, *this);
+  routes.erase(which);
+}
+
+std::uint32_t shared_sockets::socket_of(std::uint64_t connection) const {
+  return std::ranges::find(routes, connection, [](const auto& each) { return each.second.connection; })
+      ->first;
+}
+
+void shared_sockets::on_message(std::uint64_t connection, const bytes& data) {
+  pool.on_message(socket_of(connection), data, world_.now);
+}
+
+void shared_sockets::on_close(std::uint64_t connection) {
+  pool.on_close(routes.extract(socket_of(connection)).key(), "it was cut");
+}
+
 device::device(world& in, claims given, std::vector<std::string> to)
     : token(std::move(given)), servers(std::move(to)), world_(in) {
   disk = std::make_shared<hearsay::sim::disk>(
@@ -187,6 +226,17 @@ void device::later(duration delay, std::function<void()> action) {
   world_.at(world_.now + delay, [this, process = process_, action = std::move(action)] {
     if (process == process_) action(), serve();
   });
+}
+
+void device::share_sockets() {
+  member_.emplace(world_.sockets.pool, "", [this] { later({}, [this] { take_shared_events(); }); });
+}
+
+void device::take_shared_events() {
+  const auto [to, current] =
+      member_->uses() != 0 ? world_.sockets.routes.at(member_->uses()) : shared_sockets::route();
+  if (std::exchange(connection, current) != current && current != 0 && on_connected) on_connected(*to);
+  member_->deliver(*link, world_.now);
 }
 
 void device::start() {
@@ -295,6 +345,7 @@ void device::fetch_token() {
 }
 
 void device::dial(const std::string& server) {
+  if (member_) return member_->dial(server);
   later(world_.latency, [this, server, attempt = ++attempt_] {
     if (attempt != attempt_) return;
     server_machine& to = *std::ranges::find(world_.servers, server, &server_machine::name);
@@ -307,10 +358,13 @@ void device::dial(const std::string& server) {
   });
 }
 
-void device::send(bytes message) { world_.send(connection, *this, std::move(message)); }
-std::size_t device::unsent() const { return world_.unsent(connection, *this); }
+void device::send(bytes message) {
+  member_ ? member_->send(message) : world_.send(connection, *this, std::move(message));
+}
+std::size_t device::unsent() const { return member_ ? member_->unsent() : world_.unsent(connection, *this); }
 
 void device::hang_up() {
+  if (member_) member_->hang_up(), connection = 0;
   ++attempt_;
   if (connection != 0) world_.close(std::exchange(connection, 0), *this);
 }

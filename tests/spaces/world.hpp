@@ -19,6 +19,7 @@
 #include <hearsay/spaces.hpp>
 
 #include "tests/spaces/memory_store.hpp"
+#include "transport/spaces/client_pool.hpp"
 #include "transport/spaces/message.hpp"
 
 namespace spaces_test {
@@ -111,10 +112,38 @@ struct claims {
   std::uint64_t bytes = 0;
 };
 
+/// The connections that several devices share, as the spaces of one page do.
+class shared_sockets final : public machine, spaces::connection_pool::host {
+ public:
+  struct route {
+    const server_machine* to = nullptr;
+    std::uint64_t connection = 0;  ///< 0 until it is open
+  };
+
+  explicit shared_sockets(world& in) : world_(in) {}
+  void on_message(std::uint64_t connection, const bytes& data) override;
+  void on_close(std::uint64_t connection) override;
+
+  spaces::connection_pool pool{*this};
+  std::map<std::uint32_t, route> routes;  ///< by their sockets
+  std::size_t dials = 0;
+
+ private:
+  void dial(std::uint32_t which, const std::string& server) override;
+  void send(std::uint32_t to, bytes message) override;
+  std::size_t unsent(std::uint32_t of) const override;
+  void hang_up(std::uint32_t which) override;
+  std::uint32_t socket_of(std::uint64_t connection) const;
+
+  world& world_;
+};
+
 class device final : public machine, spaces::client::host {
  public:
   device(world& in, claims given, std::vector<std::string> to);
 
+  /// Makes it use `world::sockets`. It then lacks the settings and hooks that look at messages.
+  void share_sockets();
   void start();
   /// The second half of `start`, for an engine that exists.
   void connect();
@@ -168,16 +197,21 @@ class device final : public machine, spaces::client::host {
   void hang_up() override;
   void admit(const std::string& name, bool may_write) override { user = name, reads_only = !may_write; }
   void pass_on(gossip::outgoing frame) override;
+  instant heard_at() const override { return member_ ? member_->heard_at() : instant{0}; }
+  void on_silence() override { member_ ? member_->on_silence() : void(); }
+  void take_shared_events();
   void later(duration delay, std::function<void()> action);
 
   world& world_;
   alarm alarm_;
   std::uint64_t process_ = 0, attempt_ = 0;
+  std::optional<spaces::connection_pool::member> member_;
 };
 
 class world {
  public:
   explicit world(std::uint64_t seed = 1);
+  ~world() { devices.clear(); }  // they hang up
 
   server_machine& add_server(const spaces::server_limits& limits = {});
   /// It dials all servers, unless some are named.
@@ -212,6 +246,7 @@ class world {
   duration latency = 20ms, disk_time = 2ms, work_time = 1ms;
   std::size_t sent_bytes = 0, sent_frames = 0;
   std::list<server_machine> servers;
+  shared_sockets sockets{*this};
   std::list<device> devices;
 
  private:

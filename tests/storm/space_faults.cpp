@@ -26,12 +26,14 @@ void spaces::vary() {
   if (draw.one_in(2)) add_tab(processes.front());
   if (draw.one_in(2)) add_client("a", true);
   if (draw.one_in(3)) add_client("b", draw.one_in(2));
-  const bool wrong_clocks = draw.one_in(3);
+  const bool wrong_clocks = draw.one_in(3), shares = draw.one_in(3);
+  if (shares && draw.one_in(8)) world.sockets.byte_time = draw.up_to(60us);
   for (process& each : processes) {
     spaces_test::device& its = device_of(each);
     its.token.valid = 8s + draw.up_to(draw.one_in(2) ? 30s : 1h);
     its.ignores_rights = each.reader && draw.one_in(2);
     if (draw.one_in(8)) its.byte_time = draw.up_to(125us);
+    if (shares && !each.reader) note(each.name, "shares its socket"), its.share_sockets();
     if (wrong_clocks && !tabs_.contains(each.number)) {
       its.clock_error = static_cast<std::int64_t>(draw.below(8'000)) - 4'000;
       note(each.name, "has a wrong clock", fmt::format("by {} ms", its.clock_error));

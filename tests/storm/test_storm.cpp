@@ -81,7 +81,7 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
   demand("spaces",
          {"deletes a space", "moves a space", "moves a second space", "full spaces", "frames between tabs",
           "has a damaged record", "returns", "continued writer ids", "is frozen", "refused waits",
-          "becomes a reader", "gets a copied folder", "leaves its page"});
+          "becomes a reader", "gets a copied folder", "leaves its page", "shares its socket"});
 }
 
 }  // namespace storm::storm_test

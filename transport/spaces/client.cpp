@@ -22,6 +22,7 @@ constexpr duration least_dial_pause = 250ms;  // after all servers have failed; 
 constexpr duration most_dial_pause = 10s;
 constexpr duration most_refused_pause = 1min;  // the same if a server has refused the token
 constexpr duration answer_time = 10s;          // for `dial` and `join`
+constexpr duration most_queue_time = 10min;    // in addition, while a shared connection is busy
 constexpr duration silence_time = 2500ms;      // for a probe or an inquiry, if there are other servers
 constexpr duration stable_after = 10s;         // a connection that ends sooner does not reset the pause
 constexpr duration renewal_lead = 1min;        // before a token expires, but at most half of its time
@@ -116,6 +117,8 @@ class client::parts {
   }
 
   void tick(instant now) {
+    if (channel_ && host_.heard_at() > channel_->beat.asked_at()) channel_->beat.on_message();
+    if (silent_at() <= now) host_.on_silence();
     if (deadline() <= now) give_up("it does not answer", now);
     if (channel_ && time_.take_jump(engine_.self().time(), now)) renew_token(now);
     if (channel_ && renew_at_ <= now) renew_at_ = instant::max(), fetch_token();
@@ -174,13 +177,24 @@ class client::parts {
   bool is_deleted() const { return engine_.ban() == write_ban::deleted; }
   bool wants_to_dial() const { return online_ && !is_deleted() && !dialled_ && !fetching_; }
 
-  instant deadline() const {
-    instant asked = channel_ ? channel_->beat.asked_at() : instant::max();
-    // The next server may have an intact copy.
-    if (channel_ && options_.servers.size() > 1) asked = std::min(asked, channel_->damaged_since());
+  instant patience_ends(instant since) const {
     const duration patience = options_.servers.size() > 1 ? silence_time : 2 * answer_time;
-    return asked == instant::max() ? answer_by_
-                                   : std::min(answer_by_, asked + patience * (1 << std::min(silences_, 4U)));
+    return since == instant::max() ? since : since + patience * (1 << std::min(silences_, 4U));
+  }
+
+  // When the connection counts as dead.
+  instant silent_at() const {
+    instant answer_by = answer_by_;
+    // The answer can wait behind the messages of other clients on the same connection.
+    if (const instant heard = host_.heard_at(); heard != instant{0} && answer_by != instant::max())
+      answer_by = std::clamp(heard + answer_time, answer_by, answer_by + most_queue_time);
+    return channel_ ? std::min(answer_by, patience_ends(channel_->beat.asked_at())) : answer_by;
+  }
+
+  instant deadline() const {
+    if (!channel_ || options_.servers.size() == 1) return silent_at();
+    // The next server may have an intact copy.
+    return std::min(silent_at(), patience_ends(channel_->damaged_since()));
   }
 
   void fetch_token() {

@@ -19,7 +19,7 @@ class client_channel {
  public:
   using instant = gossip::instant;
 
-  /// The only channel of a connection.
+  /// The only channel of a connection. A `connection_pool` translates it.
   static constexpr std::uint32_t number = 1;
   /// Further frames are dropped while so many bytes wait. The engine repeats them.
   static constexpr std::size_t most_unsent = std::size_t{2} << 20;

@@ -43,6 +43,10 @@ class client {
     virtual void on_server_time(std::uint64_t) {}
     /// Takes a frame for any other peer than the current server, such as a `gossip::role::sibling`.
     virtual void pass_on(gossip::outgoing) {}
+    /// If several clients share the connection: when it has last brought a message for any of them.
+    virtual instant heard_at() const { return instant{0}; }
+    /// Precedes `hang_up` if the server does not answer, so that no other client should use that connection.
+    virtual void on_silence() {}
 
    protected:
     ~host() = default;
