@@ -6,7 +6,8 @@ export type { Mark, Person, Step } from "./text.js";
 
 /**
  * Opens this device's copy of a space. It waits for that copy, but never for the network. Calls with the same name and user return the same
- * space, which keeps the options of the first one, and stays open until `close()` was called as often.
+ * space, which stays open until `close()` was called as often. It keeps the options of the first call, but tries the `token` of the latest one if the
+ * other fails.
  */
 export function open(name: string, options?: Options): Promise<Space>;
 
@@ -113,7 +114,7 @@ export interface Space extends Emits<{
   reconnect(): void;
   /**
    * Ends what one call of `open` has begun. The last one waits until the changes are kept, and for two seconds until they are saved. If they are
-   * neither after ten seconds, it fails, and the space stays open. A page goes on sending kept changes with the last option `token`, until it ends or
+   * neither after ten seconds, it fails, and the space stays open. A page goes on sending kept changes with its option `token`, until it ends or
    * calls `discard`.
    */
   close(): Promise<void>;

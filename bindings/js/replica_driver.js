@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-// Runs the module of one space: its turns, its socket, its storage, and the events of its objects.
-import { Core, text_of } from "./replica_module.js";
-import { Socket } from "./replica_socket.js";
+// Runs one space in the module: its turns, its tokens, its storage, and the events of its objects.
+import { Core } from "./replica_instance.js";
+import { text_of } from "./replica_module.js";
+import { socket_group } from "./replica_socket.js";
 
 /**
  * @typedef {object} Store Where a device keeps the entries of a space; see core/record_log.hpp.
@@ -28,7 +29,6 @@ const refusal_pause = 100;  // ms
 const deleted = 3;  // see gossip::write_ban
 
 export class Driver {
-  core = new Core((error) => this.ended ?? this.#stop(error, true));
   /** @type {Error | undefined} why the space has ended. Its objects can still be read, unless the module has trapped. */
   ended;
   /** @type {Status} */
@@ -46,7 +46,7 @@ export class Driver {
   /** Stays the same for the writes that follow each other without a pause. */
   turns = 0;
 
-  #target; #store; #socket; #has_server;
+  #target; #store; #options; #tokens; #has_server;
   /** @type {Set<number>} */
   #changed = new Set();
   /** @type {[EventTarget, Event][]} */
@@ -59,6 +59,7 @@ export class Driver {
   #alarm;
   #alarm_at = Infinity;
   #queued = false;
+  #has_written = false;  // since the last turn
   #dispatching = false;
   #writing = 0;
   #failures = 0;
@@ -70,33 +71,37 @@ export class Driver {
 
   /**
    * @param {EventTarget} target gets the events "status", "warning" and "close"
+   * @param {import("./replica_instance.js").Instance} instance
    * @param {Store | undefined} store
    * @param {import("./replica.js").Options} options
+   * @param {import("./replica_tokens.js").Tokens} tokens
    */
-  constructor(target, store, options) {
+  constructor(target, instance, store, options, tokens) {
+    this.core = new Core(instance);
     this.#target = target;
     this.#store = store;
+    this.#options = options;
+    this.#tokens = tokens;
     this.#has_server = options.server !== undefined;
-    this.#socket = new Socket(options.WebSocket, options.token ?? "dev", (what, data) => this.command(what, data));
   }
 
-  /** @type {(module: WebAssembly.Module, settings: { servers: string[], space: string, user: string }) => Promise<void>} */
-  async start(module, settings) {
-    await this.core.start(module, {
+  /** @param {{ servers: string[], space: string, user: string }} settings */
+  async start(settings) {
+    const damaged = this.core.start({
+      trap: (error) => this.#stop(error, true),
+      wake: () => this.#turn_soon(),
       changed: (_, handle) => this.#changed.add(handle),
       entry: (data, replaces) => { this.#entry = [data.slice(), replaces !== 0]; },
-      fetch_token: () => this.#socket.fetch_token(),
-      dial: (address) => this.#socket.dial(address),
-      send: (message) => this.#socket.send(message),
-      hang_up: () => this.#socket.hang_up(),
+      fetch_token: () => this.#tokens.fetch().then((token) => this.command("token", token),
+        (error) => this.command("no_token", error instanceof Error ? error.message : String(error))),
+      dial: (address, socket) => this.core.instance.sockets.dial(socket, text_of(address), this.#options.WebSocket),
       to_tab: (frame, slot) => this.#store?.to_tab?.(frame.slice(), slot),
       merged: (why, slot) => this.#merges.get(slot)?.(text_of(why)),
       problem: (text) => { this.#problems.server = text_of(text); },
       warning: (text) => this.warn(text_of(text)),
-    }, () => this.#socket.unsent);
-    const damaged = this.core.call("start", Number(this.stores), JSON.stringify(settings), this.#store?.entries);
+    }, { ...settings, group: socket_group(this.#options) }, this.#store?.entries);
     if (this.#store?.begins_empty && this.#store.entries.length !== 0) this.core.call("command", 0, "begin_anew");
-    if (this.#store) [this.counts.kept, this.#store.entries] = [this.core.exports.logged(), new Uint8Array()];
+    if (this.#store) [this.counts.kept, this.#store.entries] = [this.core.exports.logged(this.core.number), new Uint8Array()];
     if (damaged) await this.#store?.keep_damaged();
     this.turn();
     if (this.core.trapped) throw this.core.trapped;
@@ -107,7 +112,7 @@ export class Driver {
 
   get stores() { return this.#store !== undefined; }
   /** Also while the engine has yet to hand over what it has received. */
-  get is_saving() { return this.#writing !== 0 || (this.stores && !this.ended && !this.core.exports.written()); }
+  get is_saving() { return this.#writing !== 0 || (this.stores && !this.ended && !this.core.exports.written(this.core.number)); }
   /** True unless the last attempt to reach a server has failed. */
   get expects_server() { return this.#has_server && this.#problems.server === ""; }
 
@@ -115,24 +120,17 @@ export class Driver {
   command(what, data = "", slot = 0) {
     if (this.ended) return;
     if (this.#queued) this.turn();
-    this.#unattended(() => this.core.call("command", slot, what, data));
+    this.core.instance.unattended(() => this.core.call("command", slot, what, data));
     this.turn();
   }
 
-  /** Timers and sockets have no caller who could catch a trap. The event "close" reports it. @param {() => void} work */
-  #unattended(work) {
-    try {
-      work();
-    } catch (error) {
-      if (!this.core.trapped) throw error;
-    }
+  #turn_soon() {
+    if (!this.#queued) queueMicrotask(() => this.#queued && this.turn());
+    this.#queued = true;
   }
 
-  /** Dials at once unless there is a connection. @param {boolean} anew also then, since the network is another one */
-  redial(anew) {
-    if (this.#has_server && anew) this.command("offline");
-    if (this.#has_server) this.command("online");
-  }
+  /** Hangs up; or dials at once, unless there is a connection. @param {boolean} online */
+  set_online(online) { if (this.#has_server) this.command(online ? "online" : "offline"); }
 
   /** Merges the entries of another slot. Returns why that has failed, or nothing. @type {(slot: number, entries: Uint8Array) => Promise<string>} */
   async merge(slot, entries) {
@@ -152,9 +150,9 @@ export class Driver {
 
   /** Has to follow each write. No write waits for a timer, which a hidden tab gets once a minute. */
   written() {
-    if (this.#queued) return;
-    this.#queued = true;
-    queueMicrotask(() => this.#queued && this.turn());
+    if (this.#has_written) return;
+    this.#has_written = true;
+    this.#turn_soon();
     this.#store?.tell?.({ changes: this.counts.changes + 1, saved: this.counts.saved });  // before the other tabs see the write
     this.#publish(false, false);
   }
@@ -184,24 +182,25 @@ export class Driver {
   }
 
   /** Lets the module do all that is due. */
-  turn() { this.#unattended(this.#turn); }
+  turn() { this.core.instance.unattended(this.#turn); }
   #turn = () => {
     if (this.ended || this.updating !== undefined) return;
-    this.#queued = false;
+    this.#queued = this.#has_written = false;
     ++this.turns;
     const pause = this.core.call("turn");
-    const { exports } = this.core;
-    [this.counts.changes, this.counts.saved] = [exports.changes(), exports.saved()];
+    const { exports, number } = this.core;
+    [this.counts.changes, this.counts.saved] = [exports.changes(number), exports.saved(number)];
     this.#wake_after(this.#retry_at !== 0 && this.#retry_at > performance.now() ? Math.min(pause, this.#retry_at - performance.now()) : pause);
     this.save();
     this.#store?.tell?.(this.counts);
     let saved = this.counts.saved === this.counts.changes;
     for (const each of this.others.values()) saved &&= each.saved === each.changes;
     this.#publish(saved, this.#store !== undefined && this.counts.kept === this.counts.changes);
+    if (this.status.connected) this.#tokens.on_admitted();
     this.refresh();
     for (const each of this.#waits) if (each()) this.#waits.delete(each);
     if (!this.#has_server) this.#alarm[this.#waits.size === 0 ? "unref" : "ref"]?.();  // so that Node.js can end
-    if (exports.ban() === deleted) this.end(new Error("the space was deleted"), "discard").catch(() => {});  // the next visit tries again
+    if (!this.core.trapped && exports.ban(number) === deleted) this.end(new Error("the space was deleted"), "discard").catch(() => {});  // the next visit tries again
   };
 
   /** An alarm that rings too early costs less than setting it for each write. @param {number} pause */
@@ -215,10 +214,10 @@ export class Driver {
 
   /** Begins to save what is new. @param {boolean} [at_once] even if the last entry is still on its way */
   save(at_once = false) {
-    const { exports } = this.core;
+    const { exports, number } = this.core;
     if (!this.#store || this.ended || (!at_once && (this.#writing !== 0 || this.#retry_at > performance.now()))) return;
-    const logged = exports.logged();
-    if (!exports.has_entry() && logged === this.counts.kept) return;
+    const logged = exports.logged(number);
+    if (!exports.has_entry(number) && logged === this.counts.kept) return;
     this.core.call("command", 0, "take_entry");
     ++this.#writing;
     const failures = this.#failures;
@@ -231,7 +230,7 @@ export class Driver {
       this.#problems.storage = `this device cannot save the space: ${error?.message || error?.name || "its storage has refused it"}`;
       this.#retry_at = performance.now() + this.#retry;
       this.#retry = Math.min(2 * this.#retry, last_retry);
-      if (!this.ended) this.#unattended(() => this.core.call("command", 0, "begin_anew"));
+      if (!this.ended) this.core.instance.unattended(() => this.core.call("command", 0, "begin_anew"));
     }).finally(() => (--this.#writing, this.turn()));
     this.#entry = [new Uint8Array(), false];
   }
@@ -240,10 +239,7 @@ export class Driver {
   set_frozen(frozen) { frozen ? this.#store?.freeze?.() : this.#store?.resume?.(); }
 
   /** The page has returned from the back/forward cache. A storage that fails shows in the next write. */
-  come_back() {
-    this.#store?.come_back?.().catch(() => {});
-    this.redial(true);
-  }
+  come_back() { this.#store?.come_back?.().catch(() => {}); }
 
   /** The storage has lost its entries. */
   save_again() {
@@ -253,10 +249,10 @@ export class Driver {
 
   /** @type {(saved: boolean, kept: boolean) => void} */
   #publish(saved, kept) {
-    const { core: { exports }, ended } = this;
+    const { core: { exports, number }, ended } = this;
     /** @type {Status} */
     const now = ended ? { ...this.status, connected: false, may_write: false, problem: ended.message } : {
-      connected: exports.connected() !== 0, saved, kept, ready: !this.#has_server || exports.complete() !== 0, may_write: exports.ban() === 0,
+      connected: exports.connected(number) !== 0, saved, kept, ready: !this.#has_server || exports.complete(number) !== 0, may_write: exports.ban(number) === 0,
       problem: this.#problems.storage || this.#problems.server || undefined,
     };
     const old = this.status;
@@ -318,7 +314,7 @@ export class Driver {
   #stop(reason, trapped) {
     this.ended = reason;
     clearTimeout(this.#alarm);
-    this.#socket.hang_up();
+    this.core.stop();
     this.updating = undefined;
     this.#publish(false, false);
     this.post(this.#target, new CustomEvent("close", { detail: reason }));

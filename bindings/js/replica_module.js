@@ -1,15 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-// Loads replica.wasm, and calls it. bindings/js/core/exports.cpp is the other side.
+// Loads replica.wasm, and has the errors and the values that pass to and from it.
 
-/** The list of `message` in core/imports.hpp. */
-const messages = /** @type {const} */ (["failure", "result", "changed", "entry", "fetch_token", "dial", "send", "hang_up", "to_tab", "merged",
-  "problem", "warning"]);
-/** @typedef {Record<Exclude<typeof messages[number], "failure" | "result">, (data: Uint8Array, number: number) => void>} Receivers */
 /** @typedef {string | URL | BufferSource | WebAssembly.Module} Source */
 
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder("utf-8", { ignoreBOM: true })];
-const out_of_memory = 5;  // see `failure_kind`
-const usual_room = 1 << 16;  // bytes for the arguments of a call
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** @param {Uint8Array} data */
 export const text_of = (data) => decoder.decode(data);
@@ -50,115 +44,6 @@ export function compile(source, read) {
   };
   if (!compiled.has(key)) compiled.set(key, load());
   return /** @type {Promise<WebAssembly.Module>} */ (compiled.get(key));
-}
-
-/** An instance of the module, with a memory of its own. After a trap, each call throws. */
-export class Core {
-  /** @type {any} */
-  exports;
-  /** @type {Error | undefined} */
-  trapped;
-  #on_trap;
-  #heap = new Uint8Array();
-  #input = 0;
-  #room = 0;
-  /** @type {any} */
-  #result;
-  /** @type {unknown} */
-  #failure;
-  #update = () => {};
-
-  /** @param {(error: Error) => void} on_trap */
-  constructor(on_trap) { this.#on_trap = on_trap; }
-
-  /**
-   * @param {WebAssembly.Module} module
-   * @param {Receivers} receivers They get a view of the module's memory, and must not call it.
-   * @param {() => number} unsent
-   */
-  async start(module, receivers, unsent) {
-    const words = () => new DataView(this.#bytes().buffer);
-    /** @type {Record<string, (...numbers: any[]) => number | boolean | void>} */
-    const known = {
-      emit: (what, at, size, number) => {
-        const [name, data] = [messages[what], this.#bytes().subarray(at >>> 0, (at >>> 0) + size)];
-        if (name === "result") this.#result = text_of(data);
-        else if (name !== "failure") receivers[name](data, number);
-        else if (number === out_of_memory) throw new RangeError("the space needs more memory than its module can get");  // half of a change may be there
-        else if (number < 4) this.#failure = new [Error, TypeError, RangeError, Forbidden][number](text_of(data));
-      },
-      run_update: () => {
-        try {
-          return this.#update(), true;
-        } catch (error) {
-          if (this.trapped) throw error;
-          return this.#failure = error, false;
-        }
-      },
-      steady_ms: () => performance.now(),
-      wall_ms: () => Date.now(),
-      unsent,
-      clock_time_get: (id, _, to) => (words().setBigUint64(to >>> 0, BigInt(Math.floor(id ? performance.now() : Date.now())) * 1_000_000n, true), 0),
-      fill_random: (to, size) => void crypto.getRandomValues(this.#bytes().subarray(to >>> 0, (to >>> 0) + size)),
-      environ_sizes_get: (count, size) => (words().setUint32(count >>> 0, 0), words().setUint32(size >>> 0, 0), 0),
-      environ_get: () => 0,
-      emscripten_notify_memory_growth: () => {},
-    };
-    const missing = (/** @type {string} */ name) => () => { throw new Error(`the module has called ${name}`); };
-    const imports = new Proxy(known, { get: (_, name) => known[String(name)] ?? missing(String(name)) });
-    this.exports = (await WebAssembly.instantiate(module, { js: imports, env: imports, wasi_snapshot_preview1: imports })).exports;
-    this.exports._initialize();
-  }
-
-  #bytes() { return this.#heap.length !== 0 ? this.#heap : this.#heap = new Uint8Array(this.exports.memory.buffer); }
-
-  /** Returns its size. Half a surrogate pair becomes U+FFFD. @type {(value: string | Uint8Array, to: number) => number} */
-  #pass(value, to) {
-    const all = this.#bytes();
-    if (typeof value !== "string") return all.set(value, to), value.length;
-    let done = 0;
-    if (value.length < 32) for (let unit; done < value.length && (unit = value.charCodeAt(done)) < 128; ++done) all[to + done] = unit;
-    return done === value.length ? done : encoder.encodeInto(value, all.subarray(to, this.#input + this.#room)).written;
-  }
-
-  /**
-   * Calls an export. Returns its result in JSON, or else its number.
-   * @param {string} name
-   * @param {string | Uint8Array} [a]
-   * @param {string | Uint8Array} [b]
-   * @param {(json: string) => any} [parse]
-   */
-  call(name, target = 0, a = "", b = "", x = 0, y = 0, parse = JSON.parse) {
-    if (this.trapped) throw this.trapped;
-    const needed = Math.max(3 * a.length + (typeof b === "string" ? 3 : 1) * b.length, usual_room);
-    let returned = -1;
-    try {
-      if (needed > this.#room || (needed === usual_room && this.#room !== needed)) {
-        this.#input = needed < 2 ** 31 ? this.exports.room(needed) >>> 0 : 0;
-        this.#room = this.#input === 0 ? 0 : needed;
-        this.#failure = new RangeError(`hearsay has no memory for an argument of ${needed} bytes`);
-      }
-      if (this.#room !== 0) {
-        const size = this.#pass(a, this.#input);
-        this.#result = undefined;
-        returned = this.exports[name](target, size, this.#pass(b, this.#input + size), x, y);
-      }
-    } catch (cause) {
-      // Its memory may be damaged, so nothing of it may be sent or saved.
-      if (!this.trapped) this.#on_trap(this.trapped = new Error(`hearsay has failed, and has stopped: ${cause}. Open the space again`, { cause }));
-      throw this.trapped;
-    }
-    if (returned < 0) throw this.#failure;
-    const result = this.#result;
-    this.#result = undefined;  // or an update would parse that of its last call again
-    return result === undefined ? returned : parse(result);
-  }
-
-  /** Calls `writes` within an update of a handle. @type {(handle: number, writes: () => void) => void} */
-  update(handle, writes) {
-    this.#update = writes;
-    this.call("update", handle);
-  }
 }
 
 /** A result of `as_text`, `as_counter` or `as_atom`. */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-// The WebSocket and the tokens of a space. `spaces::client` in the module decides when to use them.
-import { text_of } from "./replica_module.js";
+// The WebSockets of an instance. `spaces::connection_pool` in the module decides when to use them.
 
-const token_time = 30_000;  // ms in which the function for tokens has to answer
+/** @typedef {new (url: string, protocol: string) => WebSocket} SocketType */
 
 /** Checks the address of a server, which can be relative to the page. @type {(given: string | URL, insecure?: boolean) => string} */
 export function server_address(given, insecure) {
@@ -19,68 +18,58 @@ export function server_address(given, insecure) {
   return url.href;
 }
 
-export class Socket {
-  /** @type {WebSocket | undefined} */
-  #current;
-  #Type;
-  #token;
+/** @type {WeakMap<SocketType, number>} */
+const type_numbers = new WeakMap();
+let last_type = 0;
+
+/** Equal for the spaces that may share a socket. A class of the program can add headers, or a proxy. @param {import("./replica.js").Options} options */
+export function socket_group({ WebSocket: Type, user = "" }) {
+  if (Type && !type_numbers.has(Type)) type_numbers.set(Type, ++last_type);
+  return `${Type ? type_numbers.get(Type) : 0} ${user}`;
+}
+
+export class Sockets {
+  /** @type {Map<number, WebSocket>} */
+  #all = new Map();
   #report;
 
-  /**
-   * @param {(new (url: string, protocol: string) => WebSocket) | undefined} Type Node.js takes 20 ms to load its own, so only `dial` asks for that
-   * @param {string | (() => string | Promise<string>)} token
-   * @param {(command: string, data?: string | Uint8Array) => void} report
-   */
-  constructor(Type, token, report) {
-    this.#Type = Type;
-    this.#token = token;
-    this.#report = report;
-  }
+  /** @param {(socket: number, event: "opened" | "message" | "closed", data?: string | Uint8Array) => void} report */
+  constructor(report) { this.#report = report; }
 
-  get unsent() { return this.#current?.bufferedAmount ?? 0; }
-
-  async fetch_token() {
-    await undefined;  // the module is still running
-    /** @type {any} */
-    let alarm;
+  /** Node.js takes 20 ms to load its own class, so only this function asks for that. @type {(number: number, address: string, Type?: SocketType) => void} */
+  dial(number, address, Type) {
     try {
-      const late = new Promise((_, fail) => { alarm = setTimeout(fail, token_time, new Error(`it has not answered for ${token_time / 1000} s`)); });
-      alarm.unref?.();
-      const token = await Promise.race([typeof this.#token === "function" ? this.#token() : this.#token, late]);
-      if (typeof token !== "string") throw new TypeError(`it has returned ${typeof token}, not a string`);
-      this.#report("token", token.trim());
-    } catch (error) {
-      this.#report("no_token", error instanceof Error ? error.message : String(error));
-    } finally {
-      clearTimeout(alarm);
-    }
-  }
-
-  /** @param {Uint8Array} address */
-  dial(address) {
-    try {
-      const socket = this.#current = new (this.#Type ?? WebSocket)(text_of(address), "hearsay.1");
-      const report = (/** @type {string} */ command, /** @type {any} */ data = "") => socket === this.#current && this.#report(command, data);
+      const socket = new (Type ?? WebSocket)(address, "hearsay.1");
       let why = "it does not answer, or has closed the connection";
+      this.#all.set(number, socket);
       socket.binaryType = "arraybuffer";
-      socket.onopen = () => report("opened");
-      socket.onmessage = ({ data }) => typeof data === "string" || report("message", new Uint8Array(data));
+      socket.onopen = () => this.#report(number, "opened");
+      socket.onmessage = ({ data }) => typeof data === "string" || this.#report(number, "message", new Uint8Array(data));
       socket.onerror = (event) => { why = /** @type {any} */ (event).message || why; };  // a browser tells nothing
-      socket.onclose = () => report("closed", why);
+      socket.onclose = () => this.#all.delete(number) && this.#report(number, "closed", why);
     } catch (error) {
-      queueMicrotask(() => this.#report("closed", /** @type {Error} */ (error).message));
+      queueMicrotask(() => this.#report(number, "closed", /** @type {Error} */ (error).message));
     }
   }
 
-  /** @param {Uint8Array} message */
-  send(message) { if (this.#current?.readyState === 1) this.#current.send(message.slice()); }
+  /** @param {number} number */
+  unsent(number) { return this.#all.get(number)?.bufferedAmount ?? 0; }
 
-  hang_up() {
+  /** @type {(number: number, message: Uint8Array) => void} */
+  send(number, message) {
+    const socket = this.#all.get(number);
+    if (socket?.readyState === 1) socket.send(message.slice());
+  }
+
+  /** @param {number} number */
+  hang_up(number) {
     /** @type {any} */
-    const old = this.#current;
-    this.#current = undefined;
+    const old = this.#all.get(number);
+    this.#all.delete(number);
     old?.close();
     // The package ws would keep the process alive until a silent server has answered that.
     if (old?.terminate) /** @type {any} */ (setTimeout(() => old.terminate(), 1000)).unref?.();
   }
+
+  hang_up_all() { for (const each of this.#all.keys()) this.hang_up(each); }
 }

@@ -2,11 +2,13 @@
 // `open`, and the space that it returns. replica.d.ts describes them.
 import { JsonDocument } from "./replica_document.js";
 import { Driver } from "./replica_driver.js";
+import { instance_of } from "./replica_instance.js";
 import { compile, discarded, string } from "./replica_module.js";
 import { Counter, Counters, Elements, Presence, Tree, Values } from "./replica_objects.js";
 import { send_later, stop_sending } from "./replica_senders.js";
 import { server_address } from "./replica_socket.js";
 import { SharedText } from "./replica_text.js";
+import { Tokens } from "./replica_tokens.js";
 
 /**
  * @typedef {import("./replica.js").Options} Options
@@ -27,18 +29,19 @@ const removals = new Map();
 /** @type {(name: string, options: Options) => string} */
 const key_of = (name, { user, folder }) => JSON.stringify([user, folder, name]);
 
-/** @type {(platform: Platform, source: Options["wasm"]) => Promise<WebAssembly.Module>} */
-async function load_module(platform, source) {
+/** @type {(platform: Platform, source: Options["wasm"]) => Promise<import("./replica_instance.js").Instance>} */
+async function load_instance(platform, source) {
   try {
     source ??= platform.wasm();
   } catch (cause) {
     throw new Error("hearsay cannot find replica.wasm, since this bundle has no usable import.meta.url. Name the file's place with the option wasm", { cause });
   }
-  return compile(source, platform.read);
+  return instance_of(await compile(source, platform.read));
 }
 
 class Space extends EventTarget {
-  #driver; #options; #forget;
+  #options; #tokens; #forget;
+  #driver = /** @type {Driver} */ (/** @type {unknown} */ (undefined));  // from `start` on
   #ending = new AbortController();
   /** @type {Map<string, { kind: string, object: any }>} */
   #objects = new Map();
@@ -49,39 +52,42 @@ class Space extends EventTarget {
   #start_sender;
 
   /** @param {string} name @param {Options} options @param {() => void} forget */
-  constructor(name, options, forget) {
+  constructor(name, options, forget, tokens = new Tokens(options.token)) {
     super();
     this.name = name;
     this.#options = options;
     this.#forget = forget;
-    this.#driver = new Driver(this, undefined, options);
+    this.#tokens = tokens;
     this.addEventListener("close", () => (this.#ending.abort(), forget()));
   }
 
   /** @type {(space: Space, servers: string[], platform: Platform, must_exist?: boolean) => Promise<void>} */
   static async start(space, servers, platform, must_exist = false) {
     const options = space.#options;
-    if (platform.sends_after_close && servers.length !== 0) space.#start_sender = Space.#start_hidden.bind(undefined, space.name, options, servers, platform);
-    const [module, store] = await Promise.allSettled([load_module(platform, options.wasm), platform.open_store(space.name, options, must_exist)]);
+    if (platform.sends_after_close && servers.length !== 0) space.#start_sender = Space.#start_hidden.bind(undefined, space.name, options, space.#tokens, servers, platform);
+    const [instance, store] = await Promise.allSettled([load_instance(platform, options.wasm), platform.open_store(space.name, options, must_exist)]);
+    if (store.status === "rejected") throw (space.#forget(), store.reason);
+    if (instance.status === "rejected") throw (await store.value?.close(), space.#forget(), instance.reason);
+    space.#driver = new Driver(space, instance.value, store.value, options, space.#tokens);
     try {
-      if (store.status === "rejected") throw store.reason;
-      space.#driver = new Driver(space, store.value, options);
-      if (module.status === "rejected") throw module.reason;
       const user = options.token === undefined ? "" : String(options.user);  // a server with --dev has one name for everybody
-      await space.#driver.start(module.value, { servers, space: space.name, user });
+      await space.#driver.start({ servers, space: space.name, user });
       platform.watch?.(space.#driver, space.#ending.signal);
     } catch (error) {
       await space.#driver.end(/** @type {Error} */ (error), "close");
       throw error;
     }
   }
-  /** @type {(name: string, options: Options, servers: string[], platform: Platform) => Promise<Driver>} */
-  static async #start_hidden(name, options, servers, platform) {
-    const hidden = new Space(name, options, () => {});
+  /** @type {(name: string, options: Options, tokens: Tokens, servers: string[], platform: Platform) => Promise<Driver>} */
+  static async #start_hidden(name, options, tokens, servers, platform) {
+    const hidden = new Space(name, options, () => {}, tokens);
     return await Space.start(hidden, servers, platform, /* another tab may have discarded it */ true), hidden.#driver;
   }
-  /** @param {Space} space */
-  static count(space) { ++space.#opened; }
+  /** Notes a call of `open`. @type {(space: Space, options: Options) => void} */
+  static count(space, { token }) {
+    ++space.#opened;
+    if (token !== undefined && space.#tokens.add(token) && space.#driver?.status.problem) space.reconnect();
+  }
 
   get status() { return this.#driver.status; }
 
@@ -158,7 +164,7 @@ class Space extends EventTarget {
   async catch_up(options) {
     if (this.#options.server === undefined) throw new Error(`'${this.name}' has no server to catch up with: set the option server`);
     const driver = this.#driver;
-    return this.#wait("this device has not got the changes of the server", () => !driver.ended && driver.core.exports.caught_up() !== 0, options?.timeout);
+    return this.#wait("this device has not got the changes of the server", () => !driver.ended && driver.core.exports.caught_up(driver.core.number) !== 0, options?.timeout);
   }
   /** @param {{ timeout?: number }} [options] */
   async sync(options) {
@@ -171,7 +177,7 @@ class Space extends EventTarget {
     return this.#reach("kept", "this device has not saved the changes", options?.timeout);
   }
 
-  reconnect() { queueMicrotask(() => this.#driver.redial(false)); }
+  reconnect() { queueMicrotask(() => this.#driver.set_online(true)); }
 
   async close() {
     if (this.#opened === 0 || --this.#opened !== 0) return;
@@ -222,7 +228,7 @@ export async function open_on(platform, name, options = {}) {
     spaces.set(key, found = { space, settings, started });
   }
   if (found.settings !== settings) throw new Error(`'${name}' is open already, with the servers ${found.settings}: close it first`);
-  Space.count(found.space);
+  Space.count(found.space, options);
   await found.started;
   return found.space;
 }

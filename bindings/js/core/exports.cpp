@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The functions that replica_module.js calls. Each takes a number, the sizes of up to two strings in the
-// input buffer, and two further numbers. It returns -1 after `message::failure`.
+// The functions that replica_instance.js calls. Each takes the number of a space, another number, the sizes
+// of up to two strings in the input buffer, and two further numbers. It returns -1 after `message::failure`.
 
+#include <unordered_map>
 #include <vector>
 
 #include "space_replica.hpp"
@@ -13,15 +14,37 @@ namespace {
 /// The class of the error in JavaScript.
 enum class failure_kind : std::uint8_t { plain, type, range, forbidden, rethrown, memory };
 
-std::string input;
-std::unique_ptr<space_replica> space;
-std::vector<std::unique_ptr<handle>> handles;
+class sockets final : public spaces::connection_pool::host {
+  void dial(std::uint32_t which, const std::string& server) override { tell(message::dial, server, which); }
+  void send(std::uint32_t to, bytes data) override { tell(message::send, data, to); }
+  std::size_t unsent(std::uint32_t of) const override { return static_cast<std::size_t>(unsent_bytes(of)); }
+  void hang_up(std::uint32_t which) override { tell(message::hang_up, std::string_view(), which); }
+};
 
+sockets real_sockets;
+spaces::connection_pool connections(real_sockets);
+
+using space_number = std::uint32_t;
+struct open_space {
+  open_space(space_number number, const json& given, std::span<const std::byte> entries, bool stores)
+      : link(connections, given.at("group"), [number] { tell(message::wake, std::string_view(), number); }),
+        content({given.at("servers"), given.at("space"), given.at("user")}, link, entries, stores) {}
+
+  spaces::connection_pool::member link;
+  space_replica content;
+  std::vector<std::unique_ptr<handle>> handles;
+};
+
+std::string input;
+std::unordered_map<space_number, open_space> all_spaces;
+
+space_replica& space(space_number in) { return all_spaces.at(in).content; }
+handle& handle_at(space_number in, std::uint32_t which) { return *all_spaces.at(in).handles.at(which); }
 std::string_view first(std::size_t a) { return {input.data(), a}; }
 std::string_view second(std::size_t a, std::size_t b) { return {input.data() + a, b}; }
 std::span<const std::byte> bytes_in(std::string_view text) { return std::as_bytes(std::span(text)); }
 
-double guarded(detail::function_ref<void()> work) {
+double guarded(space_number in, detail::function_ref<void()> work) {
   const auto fail = [](failure_kind kind, std::string_view text) {
     return tell(message::failure, text, static_cast<std::uint32_t>(kind)), -1;
   };
@@ -32,7 +55,8 @@ double guarded(detail::function_ref<void()> work) {
   } catch (const std::bad_alloc&) {
     return fail(failure_kind::memory, {});
   } catch (const gossip::access_error& error) {
-    if (space->has_client()) space->client().renew_token(now());  // the user may have got the right meanwhile
+    if (space(in).has_client())
+      space(in).client().renew_token(now());  // the user may have got the right meanwhile
     return fail(failure_kind::forbidden, error.what());
   } catch (const std::invalid_argument& error) {
     return fail(failure_kind::type, error.what());
@@ -49,21 +73,19 @@ double guarded(detail::function_ref<void()> work) {
   }
 }
 
-void command(std::string_view what, std::string_view with, std::uint32_t slot) {
-  if (what == "token") space->client().on_token(std::string(with), now());
-  if (what == "no_token") space->client().on_no_token(std::string(with), now());
-  if (what == "opened") space->client().on_open(now());
-  if (what == "message") space->client().on_message(bytes_in(with), now());
-  if (what == "closed") space->client().on_close(std::string(with), now());
-  if (what == "online" || what == "offline") space->client().set_online(what == "online", now());
-  if (what == "greet_tab") space->greet_tab(slot);
-  if (what == "tab") space->on_tab(slot, bytes_in(with));
-  if (what == "forget_tab") space->forget_tab(slot);
-  if (what == "merge") space->merge(slot, bytes_in(with));
-  if (what == "erase") space->engine().erase(std::string(with), now());
-  if (what == "begin_anew") space->log().begin_anew();
+void command(space_number in, std::string_view what, std::string_view with, std::uint32_t slot) {
+  if (what == "token") space(in).client().on_token(std::string(with), now());
+  if (what == "no_token") space(in).client().on_no_token(std::string(with), now());
+  if (what == "stop") all_spaces.at(in).link.hang_up();
+  if (what == "online" || what == "offline") space(in).client().set_online(what == "online", now());
+  if (what == "greet_tab") space(in).greet_tab(slot);
+  if (what == "tab") space(in).on_tab(slot, bytes_in(with));
+  if (what == "forget_tab") space(in).forget_tab(slot);
+  if (what == "merge") space(in).merge(slot, bytes_in(with));
+  if (what == "erase") space(in).engine().erase(std::string(with), now());
+  if (what == "begin_anew") space(in).log().begin_anew();
   if (what == "take_entry") {
-    const record_log::entry next = space->take_entry();
+    const record_log::entry next = space(in).take_entry();
     tell(message::entry, next.data, next.replaces ? 1 : 0);
   }
 }
@@ -79,92 +101,108 @@ HEARSAY_EXPORT("room") const char* make_room(std::size_t size) try {
 
 /// Takes whether there is a slot, the options in JSON, and the entries of the slot. The result says whether
 /// they were damaged.
-HEARSAY_EXPORT("start") double start(std::uint32_t stores, std::size_t a, std::size_t b) {
-  return guarded([&] {
-    const json given = json::parse(first(a));
-    space = std::make_unique<space_replica>(
-        spaces::client::options{given.at("servers"), given.at("space"), given.at("user")},
-        bytes_in(second(a, b)), stores != 0);
-    tell_result(space->log().was_damaged());
+HEARSAY_EXPORT("start") double start(space_number in, std::uint32_t stores, std::size_t a, std::size_t b) {
+  return guarded(in, [&] {
+    all_spaces.try_emplace(in, in, json::parse(first(a)), bytes_in(second(a, b)), stores != 0);
+    tell_result(space(in).log().was_damaged());
   });
 }
 
-HEARSAY_EXPORT("command") double run_command(std::uint32_t slot, std::size_t a, std::size_t b) {
-  return guarded([&] { command(first(a), second(a, b), slot); });
+/// Frees a space that has had the command "stop".
+HEARSAY_EXPORT("drop") double drop(space_number in) { return all_spaces.erase(in), 0; }
+
+/// Takes an event of a socket, and its data. It needs no space.
+HEARSAY_EXPORT("socket")
+double on_socket(space_number in, std::uint32_t which, std::size_t a, std::size_t b) {
+  return guarded(in, [&] {
+    if (first(a) == "opened") connections.on_open(which);
+    if (first(a) == "message") connections.on_message(which, bytes_in(second(a, b)), now());
+    if (first(a) == "closed") connections.on_close(which, std::string(second(a, b)));
+  });
+}
+
+HEARSAY_EXPORT("command")
+double run_command(space_number in, std::uint32_t slot, std::size_t a, std::size_t b) {
+  return guarded(in, [&] { command(in, first(a), second(a, b), slot); });
 }
 
 /// Returns the milliseconds until the next turn.
-HEARSAY_EXPORT("turn") double run_turn() {
+HEARSAY_EXPORT("turn") double run_turn(space_number in) {
   gossip::duration pause{0};
-  return guarded([&] { pause = space->turn(); }) +
+  return guarded(in, [&] { pause = space(in).turn(); }) +
          std::max(std::chrono::duration<double, std::milli>(pause).count(), 0.0);
 }
 
 /// See `gossip::engine::take_discarded`. The second function takes the result of the first one.
-HEARSAY_EXPORT("start_wait") double start_wait() {
-  return guarded([] {
-    const auto [writes, discards, reported] = space->engine().start_wait(now());
+HEARSAY_EXPORT("start_wait") double start_wait(space_number in) {
+  return guarded(in, [&] {
+    const auto [writes, discards, reported] = space(in).engine().start_wait(now());
     tell_result(json::array({writes, discards, reported}));
   });
 }
-HEARSAY_EXPORT("take_discarded") double take_discarded(std::uint32_t, std::size_t a) {
-  return guarded([&] {
+HEARSAY_EXPORT("take_discarded") double take_discarded(space_number in, std::uint32_t, std::size_t a) {
+  return guarded(in, [&] {
     const json start = json::parse(first(a));
-    tell_result(space->engine().take_discarded({start.at(0), start.at(1), start.at(2)}));
+    tell_result(space(in).engine().take_discarded({start.at(0), start.at(1), start.at(2)}));
   });
 }
 
 /// `since` is a value of `performance.now()`.
-HEARSAY_EXPORT("refuses") double refuses(std::uint32_t, std::size_t, std::size_t, double since) {
-  return guarded(
-      [&] { tell_result(json(space->refuses(gossip::instant(static_cast<std::int64_t>(since * 1e6))))); });
+HEARSAY_EXPORT("refuses")
+double refuses(space_number in, std::uint32_t, std::size_t, std::size_t, double since) {
+  return guarded(in, [&] {
+    tell_result(json(space(in).refuses(gossip::instant(static_cast<std::int64_t>(since * 1e6)))));
+  });
 }
 
-HEARSAY_EXPORT("changes") double changes() { return static_cast<double>(space->changes()); }
-HEARSAY_EXPORT("saved") double saved() { return static_cast<double>(space->saved()); }
-HEARSAY_EXPORT("logged") double logged() { return static_cast<double>(space->logged()); }
-HEARSAY_EXPORT("has_entry") bool has_entry() { return space->log().has_changes(); }
-HEARSAY_EXPORT("written") bool is_written() { return space->engine().is_written(); }
-HEARSAY_EXPORT("complete") bool is_complete() {
-  return space->log().noted.complete || space->engine().caught_up();
+HEARSAY_EXPORT("changes") double changes(space_number in) { return static_cast<double>(space(in).changes()); }
+HEARSAY_EXPORT("saved") double saved(space_number in) { return static_cast<double>(space(in).saved()); }
+HEARSAY_EXPORT("logged") double logged(space_number in) { return static_cast<double>(space(in).logged()); }
+HEARSAY_EXPORT("has_entry") bool has_entry(space_number in) { return space(in).log().has_changes(); }
+HEARSAY_EXPORT("written") bool is_written(space_number in) { return space(in).engine().is_written(); }
+HEARSAY_EXPORT("complete") bool is_complete(space_number in) {
+  return space(in).log().noted.complete || space(in).engine().caught_up();
 }
-HEARSAY_EXPORT("caught_up") bool has_caught_up() { return space->engine().caught_up(); }
-HEARSAY_EXPORT("connected") bool is_connected() {
-  return space->has_client() && space->client().is_admitted();
+HEARSAY_EXPORT("caught_up") bool has_caught_up(space_number in) { return space(in).engine().caught_up(); }
+HEARSAY_EXPORT("connected") bool is_connected(space_number in) {
+  return space(in).has_client() && space(in).client().is_admitted();
 }
-HEARSAY_EXPORT("ban") int ban() { return static_cast<int>(space->engine().ban()); }
+HEARSAY_EXPORT("ban") int ban(space_number in) { return static_cast<int>(space(in).engine().ban()); }
 
 /// Takes the kind and the name, or the handle of a document, "inner_text" and a path. The result is the
 /// number of the new handle.
-HEARSAY_EXPORT("open") double open_object(std::uint32_t whole, std::size_t a, std::size_t b) {
-  return guarded([&] {
+HEARSAY_EXPORT("open")
+double open_object(space_number in, std::uint32_t whole, std::size_t a, std::size_t b) {
+  return guarded(in, [&] {
+    auto& handles = all_spaces.at(in).handles;
     const auto number = static_cast<std::uint32_t>(handles.size());
     const std::string name(second(a, b));
     handles.push_back(first(a) == "inner_text" ? open_inner_text(*handles.at(whole), name, number)
-                                               : open_handle(space->engine(), first(a), name, number));
+                                               : open_handle(space(in).engine(), first(a), name, number));
     tell_result(number);
   });
 }
 
 // See `handle`.
-HEARSAY_EXPORT("apply") double apply_to(std::uint32_t which, std::size_t a) {
-  return guarded([&] { tell_result(handles.at(which)->apply(json::parse(first(a)))); });
+HEARSAY_EXPORT("apply") double apply_to(space_number in, std::uint32_t which, std::size_t a) {
+  return guarded(in, [&] { tell_result(handle_at(in, which).apply(json::parse(first(a)))); });
 }
-HEARSAY_EXPORT("query") double query(std::uint32_t which, std::size_t a) {
-  return guarded([&] { tell_result(handles.at(which)->query(json::parse(first(a)))); });
+HEARSAY_EXPORT("query") double query(space_number in, std::uint32_t which, std::size_t a) {
+  return guarded(in, [&] { tell_result(handle_at(in, which).query(json::parse(first(a)))); });
 }
 HEARSAY_EXPORT("write")
-double write_to(std::uint32_t which, std::size_t a, std::size_t b, std::size_t x, std::size_t y) {
-  return guarded([&] { handles.at(which)->write(first(a), second(a, b), x, y); });
+double write_to(space_number in, std::uint32_t which, std::size_t a, std::size_t b, std::size_t x,
+                std::size_t y) {
+  return guarded(in, [&] { handle_at(in, which).write(first(a), second(a, b), x, y); });
 }
-HEARSAY_EXPORT("update") double update(std::uint32_t which) {
-  return guarded([&] { handles.at(which)->update(); });
+HEARSAY_EXPORT("update") double update(space_number in, std::uint32_t which) {
+  return guarded(in, [&] { handle_at(in, which).update(); });
 }
-HEARSAY_EXPORT("news") double take_news(std::uint32_t which) {
-  return guarded([&] { tell_result(handles.at(which)->take_news()); });
+HEARSAY_EXPORT("news") double take_news(space_number in, std::uint32_t which) {
+  return guarded(in, [&] { tell_result(handle_at(in, which).take_news()); });
 }
-HEARSAY_EXPORT("unfollow") double unfollow(std::uint32_t which) {
-  return guarded([&] { handles.at(which)->unfollow(); });
+HEARSAY_EXPORT("unfollow") double unfollow(space_number in, std::uint32_t which) {
+  return guarded(in, [&] { handle_at(in, which).unfollow(); });
 }
 
 }  // namespace hearsay::js

@@ -18,22 +18,23 @@
 #define HEARSAY_EXPORT(name)
 #endif
 
-/// The C++ half of `hearsay/replica`. Each space has an instance of the module; see
-/// docs/internals/replica.md.
+/// The C++ half of `hearsay/replica`; see docs/internals/replica.md.
 namespace hearsay::js {
 
 using nlohmann::json;
 
-/// What the module tells JavaScript. replica_module.js has the same list.
+/// What the module tells JavaScript, about the space of the running call. replica_instance.js has the same
+/// list.
 enum class message : std::uint8_t {
   failure,      ///< of the call: the text, and a `failure_kind`
   result,       ///< of the call, as JSON
   changed,      ///< the number of a handle that has news
   entry,        ///< for the storage, and whether it replaces all earlier ones
-  fetch_token,  ///< see `spaces::client::host` for this one and the next three
-  dial,         ///< the address
-  send,         ///< the message
-  hang_up,      ///< nothing
+  fetch_token,  ///< see `spaces::client::host`
+  dial,         ///< the address, and the number of the new socket
+  send,         ///< the message, and the socket
+  hang_up,      ///< the socket
+  wake,         ///< the number of any space that needs a turn
   to_tab,       ///< a frame, and the slot of the tab
   merged,       ///< a slot, as the number; the text says why it could not be merged
   problem,      ///< what keeps updates from the server, or an empty text
@@ -44,10 +45,10 @@ enum class message : std::uint8_t {
 HEARSAY_IMPORT("emit") void emit(message what, const void* data, std::size_t size, std::uint32_t number);
 /// Runs the function of `update`, which calls the module again. Returns false if it has thrown.
 HEARSAY_IMPORT("run_update") bool run_update();
-/// `performance.now()`, `Date.now()`, and the `bufferedAmount` of the socket.
+/// `performance.now()`, `Date.now()`, and the `bufferedAmount` of a socket.
 HEARSAY_IMPORT("steady_ms") double steady_ms();
 HEARSAY_IMPORT("wall_ms") double wall_ms();
-HEARSAY_IMPORT("unsent") double unsent_bytes();
+HEARSAY_IMPORT("unsent") double unsent_bytes(std::uint32_t socket);
 /// `crypto.getRandomValues`.
 HEARSAY_IMPORT("fill_random") void fill_random(void* data, std::size_t size);
 

@@ -7,9 +7,9 @@
 
 namespace hearsay::js {
 
-space_replica::space_replica(const spaces::client::options& given, std::span<const std::byte> entries,
-                             bool stores)
-    : own_(entries, stores) {
+space_replica::space_replica(const spaces::client::options& given, spaces::connection_pool::member& link,
+                             std::span<const std::byte> entries, bool stores)
+    : link_(link), own_(entries, stores) {
   spaces::check_name(given.space);
   if (!given.servers.empty())
     client_.emplace(given, engine(), static_cast<host&>(*this), replica_id::random().value, now());
@@ -103,6 +103,7 @@ gossip::duration space_replica::turn() {
   constexpr int most_steps = 16;  // the page has other work, too
   const gossip::instant time = now();
   if (engine().pending()) engine().flush(time);
+  while (client_ && link_.deliver(*client_, time)) own_.work(time), client_->tick(time);
   for (int step = 0; step < most_steps && (step == 0 || next() <= time || !guests_.empty()); ++step) {
     own_.work(time);
     count_changes();

@@ -11,6 +11,7 @@
 #include <hearsay/spaces/client.hpp>
 
 #include "local_copy.hpp"
+#include "transport/spaces/client_pool.hpp"
 
 namespace hearsay::js {
 
@@ -23,7 +24,8 @@ class space_replica final : spaces::client::host {
   static constexpr gossip::duration merging_time = std::chrono::seconds(30);
 
   /// Without servers, there is no `client`. See `local_copy` for the other arguments.
-  space_replica(const spaces::client::options& given, std::span<const std::byte> entries, bool stores);
+  space_replica(const spaces::client::options& given, spaces::connection_pool::member& link,
+                std::span<const std::byte> entries, bool stores);
 
   gossip::engine& engine() { return own_.engine; }
   spaces::client& client() { return client_.value(); }
@@ -75,14 +77,17 @@ class space_replica final : spaces::client::host {
   gossip::instant next() const;
 
   void fetch_token() override { tell(message::fetch_token); }
-  void dial(const std::string& server) override { tell(message::dial, server); }
-  void send(bytes data) override { tell(message::send, data); }
-  std::size_t unsent() const override { return static_cast<std::size_t>(unsent_bytes()); }
-  void hang_up() override { tell(message::hang_up); }
+  void dial(const std::string& server) override { link_.dial(server); }
+  void send(bytes data) override { link_.send(data); }
+  std::size_t unsent() const override { return link_.unsent(); }
+  void hang_up() override { link_.hang_up(); }
+  gossip::instant heard_at() const override { return link_.heard_at(); }
+  void on_silence() override { link_.on_silence(); }
   void admit(const std::string&, bool may_write) override { log().noted.may_write = may_write; }
   void on_server_time(std::uint64_t time) override { own_.time.set(static_cast<std::int64_t>(time)); }
   void pass_on(gossip::outgoing next) override;
 
+  spaces::connection_pool::member& link_;
   local_copy own_;
   std::optional<spaces::client> client_;
   std::list<guest> guests_;

@@ -37,7 +37,7 @@ test("a space gets its token from the route that is mounted", async (t) => {
 });
 
 test("the notes that were edited offline arrive after the page has gone on to others", async (t) => {
-  const { hub, page, go } = await application(t), names = Array.from({ length: 10 }, (_, index) => `note/${index}`);  // more than are sent at once
+  const { hub, page, go } = await application(t), names = Array.from({ length: 10 }, (_, index) => `note/${index}`);
   await hub.kill();
   for (const name of names) {
     await go({ name, token: token("ann", name) });
