@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 // hearsay/replica in a browser. replica.d.ts describes it.
-import { open_store } from "./replica_indexeddb.js";
 import { watch } from "./replica_lifecycle.js";
 import { open_on } from "./replica_space.js";
+import { open_store } from "./replica_tabs.js";
 
 export { as_atom, as_counter, as_text } from "./replica_kinds.js";
 export { Forbidden } from "./replica_module.js";
