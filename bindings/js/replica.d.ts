@@ -12,6 +12,22 @@ export type { Mark, Person, Step } from "./text.js";
 export function open(name: string, options?: Options): Promise<Space>;
 
 /**
+ * Lists the spaces that this device has, whether they are open or not, in the order of their names. With `user`, it lists only those of that user.
+ * Node.js needs `folder`. It reads each copy, and connects to no server.
+ */
+export function local_copies(options?: Pick<Options, "user" | "folder" | "wasm">): Promise<LocalCopy[]>;
+
+export interface LocalCopy {
+  /** This and `user` are empty for a copy in a folder that only version 0.4 has opened. */
+  readonly name: string;
+  readonly user: string;
+  /** As `Status.saved`, at the time of the list. False for a copy that cannot be read. */
+  readonly saved: boolean;
+  /** The same as `Space.discard`. */
+  discard(): Promise<void>;
+}
+
+/**
  * Parts of a value for the writes of a document or a tree. They read as plain JSON, and merge in another way: a string that several people
  * edit, a whole number to which everybody adds, and an array or object that is only replaced as a whole.
  */

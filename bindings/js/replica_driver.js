@@ -8,6 +8,7 @@ import { socket_group } from "./replica_socket.js";
  * @typedef {object} Store Where a device keeps the entries of a space; see core/record_log.hpp.
  * @property {Uint8Array} entries with which the engine begins
  * @property {boolean} [begins_empty] true if `write` does not continue these entries
+ * @property {number} [takeovers] the free slots that it is about to remove
  * @property {() => void} [freeze] lets further writes wait until `resume`
  * @property {() => void} [resume]
  * @property {() => Promise<void>} [come_back] follows a return from the back/forward cache
@@ -112,7 +113,7 @@ export class Driver {
 
   get stores() { return this.#store !== undefined; }
   /** Also while the engine has yet to hand over what it has received. */
-  get is_saving() { return this.#writing !== 0 || (this.stores && !this.ended && !this.core.exports.written(this.core.number)); }
+  get is_saving() { return this.#writing !== 0 || Boolean(this.#store?.takeovers) || (this.stores && !this.ended && !this.core.exports.written(this.core.number)); }
   /** True unless the last attempt to reach a server has failed. */
   get expects_server() { return this.#has_server && this.#problems.server === ""; }
 

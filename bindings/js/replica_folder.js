@@ -47,9 +47,12 @@ async function sync_names(folder) {
   await handle.sync().finally(() => handle.close());
 }
 
+/** Whose copy a folder has. Version 0.4 did not note that. @type {(path: string) => Promise<{ name: string, user: string }>} */
+const label_of = (path) => fs.readFile(join(path, "label"), "utf8").then(JSON.parse).catch(() => ({ name: "", user: "" }));
+
 class Folder {
   entries = new Uint8Array();
-  #path; #file;
+  #path; #file; #label;
   /** @type {fs.FileHandle | undefined} */
   #handle;
   /** @type {import("node:net").Server | undefined} */
@@ -57,8 +60,9 @@ class Folder {
   /** @type {Promise<unknown>} */
   #last = Promise.resolve();
 
-  /** @param {string} path */
-  constructor(path) {
+  /** @param {string} path @param {{ name: string, user: string }} [label] */
+  constructor(path, label) {
+    this.#label = label;
     this.#path = path;
     this.#file = join(path, "entries");
   }
@@ -68,6 +72,8 @@ class Folder {
     for (let made = this.#path; first && made.length >= first.length; made = dirname(made)) await sync_names(dirname(made));
     if (process.platform !== "win32") this.#handle = await fs.open(this.#path);
     this.#lock = await lock(this.#path, this.#handle);
+    // A full disk must not keep the space from opening.
+    if (this.#label && !(await label_of(this.#path)).name) await fs.writeFile(join(this.#path, "label"), JSON.stringify(this.#label), { flush: true }).catch(() => {});
   }
   async #release() {
     this.#lock?.close();
@@ -108,19 +114,34 @@ class Folder {
 
   async discard() {
     await this.#last.catch(() => {});
-    if (!this.#lock) await this.#take();
-    await fs.rm(this.#path, { recursive: true, force: true });
-    await this.#release();
+    try {
+      if (!this.#lock) await this.#take();
+      await fs.rm(this.#path, { recursive: true, force: true });
+    } finally {
+      await this.#release();
+    }
   }
 }
 
 /** @type {(folder: string, space: string, user: string) => Promise<import("./replica_driver.js").Store>} */
 export async function open_folder(folder, space, user) {
-  const made = new Folder(join(resolve(folder), `${space.replace(/[^\w-]+/g, "_").slice(0, 24)}-${digest(`${space} ${user}`)}`));
+  const made = new Folder(join(resolve(folder), `${space.replace(/[^\w-]+/g, "_").slice(0, 24)}-${digest(`${space} ${user}`)}`), { name: space, user });
   try {
     return await made.open(), made;
   } catch (error) {
     await made.close();
     throw error;
   }
+}
+
+/** @type {(folder: string) => Promise<import("./replica_space.js").StoredCopy[]>} */
+export async function copies_in(folder) {
+  const none_if_missing = (/** @type {any} */ error) => (["ENOENT", "ENOTDIR"].includes(error.code) ? [] : Promise.reject(error)), found = [];
+  for (const each of await fs.readdir(folder).catch(none_if_missing)) {
+    const path = resolve(folder, each), files = /^[\w-]{1,24}-[\da-f]{16}$/.test(each) ? await fs.readdir(path).catch(none_if_missing) : [];
+    if (!files.some((file) => file === "entries" || file === "label")) continue;
+    const read = () => fs.readFile(join(path, "entries")).then((entries) => [entries], none_if_missing);
+    found.push({ ...await label_of(path), read, remove: () => new Folder(path).discard() });
+  }
+  return found;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// `open`, and the space that it returns. replica.d.ts describes them.
+// `open`, the space that it returns, and `local_copies`. replica.d.ts describes them.
 import { JsonDocument } from "./replica_document.js";
 import { Driver } from "./replica_driver.js";
 import { instance_of } from "./replica_instance.js";
@@ -12,10 +12,13 @@ import { Tokens } from "./replica_tokens.js";
 
 /**
  * @typedef {import("./replica.js").Options} Options
+ * @typedef {{ name: string, user: string, read: () => Promise<Uint8Array[] | undefined>, remove: () => Promise<void> }} StoredCopy `read` returns the
+ *   entries of each slot, or nothing if the copy is gone.
  * @typedef {object} Platform What a browser and Node.js do in different ways.
  * @property {() => URL} wasm
  * @property {(from: string | URL) => Promise<BufferSource | Response>} read
  * @property {(name: string, options: Options, must_exist: boolean) => Promise<import("./replica_driver.js").Store | undefined>} open_store
+ * @property {(options: Options) => Promise<StoredCopy[]>} stored_copies
  * @property {(driver: Driver, signal: AbortSignal) => void} [watch]
  * @property {boolean} [sends_after_close] false in Node.js, where `close` has to release the folder and the process
  */
@@ -27,7 +30,13 @@ const spaces = new Map();
 /** @type {Map<string, Promise<void>>} of discarded copies, by the same keys */
 const removals = new Map();
 /** @type {(name: string, options: Options) => string} */
-const key_of = (name, { user, folder }) => JSON.stringify([user, folder, name]);
+const key_of = (name, { user = "", folder = "" }) => JSON.stringify([String(user), folder, name]);
+
+/** Lets the next `open` wait. @type {(key: string, removal: Promise<void>) => Promise<void>} */
+function note_removal(key, removal) {
+  removals.set(key, removal);
+  return removal.finally(() => removals.get(key) === removal && removals.delete(key));
+}
 
 /** @type {(platform: Platform, source: Options["wasm"]) => Promise<import("./replica_instance.js").Instance>} */
 async function load_instance(platform, source) {
@@ -202,17 +211,20 @@ class Space extends EventTarget {
     this.#forget();
     const key = key_of(this.name, this.#options), remove = () => this.#driver.end(discarded(`the space '${this.name}' was discarded`), "discard");
     // A sender that is still starting would create the database again.
-    const removal = this.#driver.ended ? stop_sending(key).then(remove) : remove();
-    removals.set(key, removal);
-    await removal.finally(() => removals.get(key) === removal && removals.delete(key));
+    await note_removal(key, this.#driver.ended ? stop_sending(key).then(remove) : remove());
   }
+}
+
+/** @param {Options} options */
+function check_names(options) {
+  const known = ["server", "user", "token", "name", "folder", "persist", "wasm", "WebSocket", "allow_insecure_network"];
+  for (const each of Object.keys(options)) if (!known.includes(each)) throw new TypeError(`there is no option '${each}'; the options are ${known.join(", ")}`);
 }
 
 /** @type {(platform: Platform, name: string, options?: Options) => Promise<any>} */
 export async function open_on(platform, name, options = {}) {
   string("the name of a space", name);
-  const known = ["server", "user", "token", "name", "folder", "persist", "wasm", "WebSocket", "allow_insecure_network"];
-  for (const each of Object.keys(options)) if (!known.includes(each)) throw new TypeError(`there is no option '${each}'; the options are ${known.join(", ")}`);
+  check_names(options);
   const servers = [options.server ?? []].flat().map((each) => server_address(each, options.allow_insecure_network));
   if (options.server !== undefined) {
     if (servers.length === 0) throw new TypeError("the option server has no address");
@@ -231,4 +243,30 @@ export async function open_on(platform, name, options = {}) {
   Space.count(found.space, options);
   await found.started;
   return found.space;
+}
+
+/** The space if this page has it open, or is opening it. @param {string} key */
+async function open_space(key) {
+  const found = spaces.get(key);
+  return await found?.started.catch(() => {}), found === spaces.get(key) ? found?.space : undefined;
+}
+
+/** @type {(platform: Platform, options?: Options) => Promise<import("./replica.js").LocalCopy[]>} */
+export async function copies_on(platform, options = {}) {
+  check_names(options);
+  const { folder = "" } = options, instance = await load_instance(platform, options.wasm), all = await platform.stored_copies(options), found = [];
+  const stored = new Set(all.map(({ name, user }) => key_of(name, { user, folder })));
+  for (const key of spaces.keys()) {  // a page without a storage has its copies only in memory
+    const [user, its_folder, name] = JSON.parse(key);
+    if (its_folder === folder && !stored.has(key)) all.push({ name, user, read: async () => undefined, remove: async () => {} });
+  }
+  for (const { name, user, read, remove } of all.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    if (options.user !== undefined && user !== String(options.user)) continue;
+    const key = key_of(name, { user, folder });
+    const saved = (await open_space(key))?.status.saved ??
+      await read().then((slots) => slots?.every((entries) => instance.call(0, "is_saved", 0, "", entries))).catch(() => false);
+    const discard = async () => (await open_space(key))?.discard() ?? note_removal(key, stop_sending(key).then(remove));
+    if (saved !== undefined) found.push({ name, user, saved, discard });
+  }
+  return found;
 }

@@ -24,6 +24,7 @@ function discard(database, from = 0) {
 class Slots {
   entries = new Uint8Array();
   begins_empty = true;
+  takeovers = 0;
   #name; #channel; #database;
   #slot = 0;
   #last = 0;  // the number of the last entry
@@ -166,7 +167,7 @@ class Slots {
       await this.#database.remove(slot, found.mark);  // its page may have lost the lock, and still write
     };
     // If this fails, the slot stays for the next page.
-    const once = () => inherit().catch(() => {}).finally(() => this.#watched.delete(slot));
+    const once = () => (++this.takeovers, inherit()).catch(() => {}).finally(() => (--this.takeovers, this.#watched.delete(slot), driver.turn()));
     if (!this.#watched.has(slot))
       this.#watched.set(slot, Promise.resolve(after).then(() => navigator.locks.request(`${this.#name} ${slot}`, { signal }, once)).catch(() => {}));
     return after;
@@ -199,4 +200,17 @@ export async function open_store(space, { user = "", folder, persist }, must_exi
     if (/** @type {any} */ (error)?.name === "SecurityError") return undefined;  // the person has blocked it
     throw new Error(`the browser cannot open its copy of '${space}': ${/** @type {Error} */ (error).message}. Try again`, { cause: error });
   }
+}
+
+/** @type {import("./replica_space.js").Platform["stored_copies"]} */
+export async function stored_copies() {
+  const all = await globalThis.indexedDB?.databases().catch((error) => (error?.name === "SecurityError" ? [] : Promise.reject(error))) ?? [];
+  return all.flatMap((each) => {
+    const [whole, name, user] = /^hearsay (\S+) (.*)$/s.exec(each.name ?? "") ?? [];
+    if (whole === undefined) return [];
+    let is_gone = false;
+    const database = new Database(whole, true, { deleted: () => { is_gone = true; } });
+    const read = () => database.read().then((slots) => [...slots.values()].map(({ entries }) => entries), (error) => (is_gone ? undefined : Promise.reject(error)));
+    return { name, user, read: () => read().finally(() => database.close()), remove: () => discard(database) };
+  });
 }

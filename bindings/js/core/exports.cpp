@@ -111,6 +111,15 @@ HEARSAY_EXPORT("start") double start(space_number in, std::uint32_t stores, std:
 /// Frees a space that has had the command "stop".
 HEARSAY_EXPORT("drop") double drop(space_number in) { return all_spaces.erase(in), 0; }
 
+/// Takes the entries of a slot as the second string, and needs no space. The result says whether a server has
+/// all their changes.
+HEARSAY_EXPORT("is_saved") double is_saved(space_number in, std::uint32_t, std::size_t a, std::size_t b) {
+  return guarded(in, [&] {
+    const record_log log(bytes_in(second(a, b)));
+    tell_result(!log.noted.unsaved && !log.was_damaged());
+  });
+}
+
 /// Takes an event of a socket, and its data. It needs no space.
 HEARSAY_EXPORT("socket")
 double on_socket(space_number in, std::uint32_t which, std::size_t a, std::size_t b) {

@@ -2,13 +2,14 @@
 // @ts-nocheck
 // What the spaces of one process share: an instance of the module, and sockets.
 import assert from "node:assert/strict";
+import * as fs from "node:fs";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { open } from "hearsay/replica";
+import { local_copies, open } from "hearsay/replica";
 import WebSocket from "ws";
 import { client, events } from "./clients.mjs";
-import { server, token, until } from "./support.mjs";
+import { folder, server, token, until } from "./support.mjs";
 
 const collect_garbage = (setFlagsFromString("--expose-gc"), runInNewContext("gc"));
 const instance_of = (space) => space.counter("hits").driver.core.instance;
@@ -64,4 +65,20 @@ test("a space tries the token of a later open, but only if its own one fails", a
   ann.counter("hits").add(), await ann.sync();
   await client(t, hub, "ann", { token: () => (asked = -Infinity) });
   await until(() => asked >= 2);
+});
+
+test("local_copies says which copies in a folder are saved, and removes only these", async (t) => {
+  const [hub, home] = [await server(), folder()], list = async (user) => (await local_copies({ folder: home, user })).map((each) => [each.name, each.user, each.saved]);
+  assert.deepEqual(await local_copies({ folder: `${home}/missing` }), []);
+  for (const space of [await client(t, hub, "ann", { folder: home }), await open("note/1", { user: "zoë b", folder: home })]) {
+    space.counter("hits").add(), space.name === "list" && await space.sync(), await space.close();
+  }
+  const running = await open("open", { user: "ann", folder: home });
+  for (const each of ["old-0c91dd162ace2900", "photos-0c91dd162ace2900"]) fs.mkdirSync(`${home}/${each}`);
+  fs.writeFileSync(`${home}/old-0c91dd162ace2900/entries`, "damaged");
+  assert.deepEqual(await list(), [["", "", false], ["list", "ann", true], ["note/1", "zoë b", false], ["open", "ann", true]]);
+  running.counter("hits").add();
+  assert.deepEqual(await list("ann"), [["list", "ann", true], ["open", "ann", false]]);
+  for (const each of await local_copies({ folder: `${home}/` })) await each.discard();
+  assert.deepEqual([fs.readdirSync(home), running.status.may_write], [["photos-0c91dd162ace2900"], false]);
 });
