@@ -133,6 +133,9 @@ export class Driver {
   /** Hangs up; or dials at once, unless there is a connection. @param {boolean} online */
   set_online(online) { if (this.#has_server) this.command(online ? "online" : "offline"); }
 
+  /** Leaves the writer id of this page to the next one, if that is safe. Later writes have a new id. */
+  hand_over() { if (this.status.connected && this.updating === undefined) this.core.instance.unattended(() => this.core.call("command", 0, "hand_over")); }
+
   /** Merges the entries of another slot. Returns why that has failed, or nothing. @type {(slot: number, entries: Uint8Array) => Promise<string>} */
   async merge(slot, entries) {
     while (this.#merges.has(slot) && !this.ended) await this.until(() => !this.#merges.has(slot)).catch(() => {});  // one copy of a slot at a time
@@ -307,6 +310,7 @@ export class Driver {
 
   /** Ends the space at once. @type {(reason: Error, how: "close" | "discard") => Promise<void>} */
   async end(reason, how) {
+    this.hand_over();
     if (!this.ended) this.#stop(reason, false);
     await this.#store?.[how]();
   }

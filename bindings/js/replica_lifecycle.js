@@ -22,7 +22,7 @@ function listen() {
   listen_last(document, "freeze", () => (save(), drivers.forEach((each) => each.set_frozen(true))));
   document.addEventListener("resume", () => (drivers.forEach((each) => each.set_frozen(false)), dial()));
   document.addEventListener("visibilitychange", () => (document.hidden ? save() : dial()));
-  globalThis.addEventListener("pagehide", save);
+  globalThis.addEventListener("pagehide", () => (drivers.forEach((each) => each.hand_over()), save()));
   globalThis.addEventListener("pageshow", ({ persisted }) => persisted && (drivers.forEach((each) => each.come_back()), dial_anew()));
 }
 

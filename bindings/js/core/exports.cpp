@@ -76,6 +76,7 @@ double guarded(space_number in, detail::function_ref<void()> work) {
 void command(space_number in, std::string_view what, std::string_view with, std::uint32_t slot) {
   if (what == "token") space(in).client().on_token(std::string(with), now());
   if (what == "no_token") space(in).client().on_no_token(std::string(with), now());
+  if (what == "hand_over") space(in).hand_over();
   if (what == "stop") all_spaces.at(in).link.hang_up();
   if (what == "online" || what == "offline") space(in).client().set_online(what == "online", now());
   if (what == "greet_tab") space(in).greet_tab(slot);

@@ -51,7 +51,6 @@ struct local_copy {
   gossip::options options(bool stores) const {
     gossip::options made{.endpoint = "client", .storage = stores ? log : nullptr};
     made.role = gossip::role::writer;
-    made.reuse_writers = false;  // it would not hand a ticket on
     made.make_object = make_object;
     // Opening replays the batches since the last checkpoint, and half of the log after a time offline.
     made.checkpoint_bytes = 64 << 10;

@@ -35,6 +35,8 @@ class space_replica final : spaces::client::host {
     awaited_until_ = now() + std::chrono::seconds(1);
     return saved_ != changes_ && client().refuses(since, now());
   }
+  /// See `spaces::client::hand_over`. The next holder needs the batch that it may make.
+  void hand_over() { client().hand_over(now()), turn(); }
   record_log& log() { return *own_.log; }
   record_log::entry take_entry() { return own_.time.note(), log().take(); }
 

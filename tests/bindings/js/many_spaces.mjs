@@ -9,7 +9,7 @@ import { runInNewContext } from "node:vm";
 import { local_copies, open } from "hearsay/replica";
 import WebSocket from "ws";
 import { client, events } from "./clients.mjs";
-import { folder, server, token, until } from "./support.mjs";
+import { folder, server, token, until, writer_in } from "./support.mjs";
 
 const collect_garbage = (setFlagsFromString("--expose-gc"), runInNewContext("gc"));
 const instance_of = (space) => space.counter("hits").driver.core.instance;
@@ -81,4 +81,18 @@ test("local_copies says which copies in a folder are saved, and removes only the
   assert.deepEqual(await list("ann"), [["list", "ann", true], ["open", "ann", false]]);
   for (const each of await local_copies({ folder: `${home}/` })) await each.discard();
   assert.deepEqual([fs.readdirSync(home), running.status.may_write], [["photos-0c91dd162ace2900"], false]);
+});
+
+test("visits that change every kind share one writer id", async (t) => {
+  const [hub, home, writers] = [await server(), folder(), new Set()];
+  for (let visit = 0; visit < 20; ++visit) {
+    const space = await client(t, hub, "ann", { folder: visit % 4 ? home : undefined }), plan = space.document("plan");
+    await space.catch_up();
+    plan.set("/list", []), plan.set("/list/-", visit), writers.add(writer_in(plan.stable("/list/0")));
+    space.counter("hits").add(), space.counters("by key").add(`${visit}`), space.set("set").add(`${visit}`), space.text("text").edit(0, 0, "a");
+    space.map("map").set(`${visit}`, "a"), space.expiring_map("brief").set(`${visit}`, "a", { lifetime: 60_000 }), space.tree("tree").insert("root", visit);
+    for (const each of [space.counters("by key"), space.set("set"), space.map("map"), space.expiring_map("brief")]) each.delete(`${visit - 1}`);
+    await space.sync(), await space.close();
+  }
+  assert.deepEqual([await hub.value("list", "hits"), await hub.value("list", "by key"), writers.size], [20, { 19: 1 }, 1]);
 });

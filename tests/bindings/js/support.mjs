@@ -11,6 +11,8 @@ export { free_port, kill, start, until };
 export const effort = Number(process.env.HEARSAY_EFFORT ?? 100);
 export const scaled = (full) => Math.max(1, Math.floor((full * effort) / 100));
 export const folder = () => mkdtempSync(`${tmpdir()}/t`);
+/** The id of the writer in the stable path of an element. */
+export const writer_in = (path) => /~@([\da-f]+)/.exec(path)[1];
 
 /** The seeds of a test. HEARSAY_SEED replays one. */
 export const seeds = (count) => (process.env.HEARSAY_SEED ? [Number(process.env.HEARSAY_SEED)]
