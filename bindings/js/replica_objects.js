@@ -2,6 +2,7 @@
 // The classes for all objects of a space except texts and documents. replica.d.ts describes them.
 import { assign, copy, creation, replacement } from "./replica_copies.js";
 import { json_of, position, string } from "./replica_module.js";
+import { TreeValue } from "./replica_tree_value.js";
 
 /** @typedef {import("./replica_driver.js").Driver} Driver */
 
@@ -94,8 +95,12 @@ class Keyed extends SharedObject {
   #values = new Map();
   /** @type {any} */
   #snapshot;
+  /** @type {Map<string, any> | undefined} the copy of the values for the program */
+  #lent;
 
-  get values() { return this.follow() ? this.#values : this.read_all(); }
+  /** Not for the program, which could change it. */
+  get stored() { return this.follow() ? this.#values : this.read_all(); }
+  get values() { return this.follow() ? this.#lent ??= structuredClone(this.#values) : this.read_all(); }
   get value() { return this.follow() ? this.#snapshot ??= this.value_from(this.#values) : this.value_from(this.read_all()); }
 
   /** @type {(values: Map<string, any>) => any} */
@@ -116,8 +121,16 @@ class Keyed extends SharedObject {
       if (value === null ? known.delete(key) : !this.equal(known.get(key), value) && known.set(key, value)) keys.push(key);
     }
     if (keys.length === 0) return undefined;
+    return this.on_change(keys), { keys, own };
+  }
+
+  /** @param {string[]} keys */
+  on_change(keys) {
     this.#snapshot = undefined;
-    return { keys, own };
+    for (const key of this.#lent ? keys : []) {
+      const value = this.#values.get(key);
+      value === undefined ? this.#lent?.delete(key) : this.#lent?.set(key, typeof value === "object" ? structuredClone(value) : value);
+    }
   }
 }
 
@@ -154,8 +167,8 @@ export class Elements extends Keyed {
   /** @type {Keyed["value_from"]} */
   value_from(values) { return new Set([...values.keys()].sort()); }
   read_all() { return new Map(this.ask({}).map((/** @type {string} */ each) => [each, true])); }
-  get size() { return this.values.size; }
-  [Symbol.iterator]() { return this.values.keys(); }
+  get size() { return this.stored.size; }
+  [Symbol.iterator]() { return this.stored.keys(); }
   /** @param {string} element */
   has(element) { return this.at(element) === true; }
   /** @param {string} element */
@@ -164,13 +177,9 @@ export class Elements extends Keyed {
   delete(element) { this.carry_out({ do: "set", key: element, value: null }); }
 }
 
-/** @typedef {{ id: string, value: any, children: Item[] }} Item */
-
 export class Tree extends Keyed {
-  /** @type {Map<string, Item[]>} the children of each item in the last value */
-  #lists = new Map();
-  /** @type {WeakMap<object, Item>} */
-  #items = new WeakMap();
+  /** @type {TreeValue | undefined} */
+  #value;
   /** @type {WeakMap<object, any>} */
   #shown = new WeakMap();
 
@@ -180,29 +189,17 @@ export class Tree extends Keyed {
     const all = /** @type {any[]} */ (this.ask({}));
     return new Map(all.map(({ id, parent, value }, index) => [id, { parent, value, order: String(index).padStart(10) }]));
   }
-  /** Items and lists that have not changed keep their identity. @type {Keyed["value_from"]} */
+  /** @type {Keyed["value_from"]} */
   value_from(values) {
-    /** @type {Map<string, string[]>} */
-    const below = new Map();
-    for (const [id, { parent }] of values) below.get(parent)?.push(id) ?? below.set(parent, [id]);
-    const parents = ["root"], before = this.#lists;
-    for (const each of parents) for (const id of below.get(each) ?? []) parents.push(id);
-    this.#lists = new Map();
-    for (const parent of parents.reverse()) {  // without recursion, since a tree can be deep
-      const list = (below.get(parent) ?? []).sort((a, b) => (values.get(a).order < values.get(b).order ? -1 : 1)).map((id) => {
-        const entry = values.get(id), children = /** @type {Item[]} */ (this.#lists.get(id));
-        if (this.#items.get(entry)?.children !== children) this.#items.set(entry, { id, value: this.#shown_for(entry), children });
-        return /** @type {Item} */ (this.#items.get(entry));
-      });
-      const old = before.get(parent);
-      this.#lists.set(parent, old?.length === list.length && old.every((each, index) => each === list[index]) ? old : list);
-    }
-    return this.#lists.get("root");
+    const make = () => new TreeValue(values, (entry) => this.#shown_for(entry));
+    return (this.follow() ? this.#value ??= make() : make()).snapshot;
   }
+  /** @type {Keyed["on_change"]} */
+  on_change(keys) { super.on_change(keys), this.#value?.note(keys); }
 
   /** @param {string} item */
   get(item) {
-    const entry = this.values.get(item);
+    const entry = this.stored.get(item);
     return entry && this.#shown_for(entry);
   }
   /** The same copy of an item's value, until the program changes it in place. @param {{ value: unknown }} entry */

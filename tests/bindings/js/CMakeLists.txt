@@ -5,7 +5,7 @@ endif()
 
 add_dependencies(programs_tests hearsay_npm hearsay-server hearsay_python)
 set(run ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR} --test-reporter=spec)
-foreach(part IN ITEMS objects assignments inner_texts mishaps many_spaces situations tabs erasures editors react manual tasks)
+foreach(part IN ITEMS objects values assignments inner_texts mishaps many_spaces situations tabs erasures editors react manual tasks)
   hearsay_test(js.${part} HOST_NETWORK COMMAND ${run} ${part}.mjs)
 endforeach()
 if(with_longest)
