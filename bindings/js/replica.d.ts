@@ -223,6 +223,11 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   /** The path with ids instead of indexes. It stays right while others insert, move and delete elements. */
   stable(path: string): string;
   /**
+   * The same for an object or an array in a list of `value`. Use this in a render: React can show an earlier value, whose indexes are wrong by now.
+   * Undefined if the element was deleted before the first call, or if the whole value was made anew, as after `close` and for each `update` that reads it.
+   */
+  stable(element: object): string | undefined;
+  /**
    * Replaces a value, or adds a key. A path that ends with "/-" appends to a list, and creates it. A text or a counter keeps its kind.
    * Missing parents become objects. But until the space is `ready`, a number below a missing parent throws a RangeError: the parent may be a
    * list that has not arrived yet.

@@ -8,6 +8,8 @@ import { DocumentValue } from "./replica_value.js";
 
 export class JsonDocument extends SharedObject {
   #value = new DocumentValue();
+  /** @type {DocumentValue | undefined} the value within `update`, where the module has no news */
+  #draft;
   #wants_history = false;
   /** @type {{ turn: number, text?: SharedText }} the last step of undo, or the turn -1 before the first one */
   #step = { turn: -1 };
@@ -47,14 +49,27 @@ export class JsonDocument extends SharedObject {
     if (!this.driver.status.ready && /\/(\d|-\/)/.test(path)) this.ask({ ask: "stable", path: path.replace(/\/-$/, ""), partly: true });
   }
 
-  get value() { return this.follow() ? this.#value.snapshot : this.ask({}); }
+  #current_draft() {
+    if (!this.#draft) queueMicrotask(() => (this.#draft = undefined));
+    this.#draft ??= new DocumentValue();
+    for (const each of this.ask({ ask: "draft" })) this.#draft.apply(each);
+    return this.#draft;
+  }
+
+  get value() { return this.follow() ? this.#value.snapshot : this.#current_draft().intact; }
   get(path = "") {
     if (!string("a path", path).includes("/~@") && this.follow()) return this.#value.get(path);
     return this.ask({ ask: "kind", path }).kind === "absent" ? undefined : this.ask({ ask: "value", path });
   }
   copy(path = "") { return copy(this, { path }); }
-  /** @param {string} path */
-  stable(path) { return this.ask({ ask: "stable", path }); }
+  /** @param {string | object} place */
+  stable(place) {
+    if (typeof place !== "object" || place === null) return this.ask({ ask: "stable", path: place });
+    if (!this.follow() && this.#draft?.has(place)) return this.#current_draft().stable(place, (path) => this.ask({ ask: "stable", path }));
+    if (!this.#value.has(place))
+      throw new TypeError(`stable needs a path, or an element of a list in the value of '${this.name}', and no copy of one. What is read within update counts only there`);
+    return this.#value.stable(place, (path) => this.ask({ ask: "stable", path, seen: true }));
+  }
   /** @type {(path: string, value: any) => void} */
   set(path, given) {
     this.#refuse_guess(string("a path", path));

@@ -6,11 +6,33 @@ import { steps_of } from "./json_value.js";
 class Branch {
   /** @type {unknown} what the program has got for it since its last change */
   shown;
+  /** @type {Branch | undefined} */
+  parent;
+  /** @type {string | number} its key there, or the last index that is known */
+  key = "";
+  /** @type {string | undefined} the last answer of `DocumentValue.stable` */
+  stable;
 
-  /** @param {object} value */
-  constructor(value) {
+  /** @param {object} value @param {WeakMap<object, Branch>} elements of the whole document */
+  constructor(value, elements) {
+    this.elements = elements;
     /** @type {unknown[] | Map<string, unknown>} */
-    this.parts = Array.isArray(value) ? value.map(part_of) : new Map(Object.entries(value).map(([key, each]) => [key, part_of(each)]));
+    this.parts = Array.isArray(value) ? value.map((each, index) => this.#adopt(part_of(each, elements), index))
+      : new Map(Object.entries(value).map(([key, each]) => [key, this.#adopt(part_of(each, elements), key)]));
+  }
+
+  /** @type {(part: unknown, key: string | number) => unknown} */
+  #adopt(part, key) {
+    if (part instanceof Branch) part.parent = this, part.key = key;
+    return part;
+  }
+
+  /** Its path, or undefined if it was removed. @type {(root: unknown) => string | undefined} */
+  path_in(root) {
+    const { parent } = this, above = parent?.path_in(root);
+    if (!parent || above === undefined) return this === root ? "" : undefined;
+    if (parent.at(String(this.key)) !== this) parent.parts.forEach((/** @type {unknown} */ part, /** @type {any} */ key) => parent.#adopt(part, key));
+    return parent.at(String(this.key)) === this ? `${above}/${String(this.key).replaceAll("~", "~0").replaceAll("/", "~1")}` : undefined;
   }
 
   /** @param {string} step */
@@ -19,6 +41,7 @@ class Branch {
   /** @type {(op: string, step: string, part: unknown) => void} */
   change(op, step, part) {
     const { parts } = this;
+    this.#adopt(part, step);
     if (Array.isArray(parts)) parts.splice(step === "-" ? parts.length : Number(step), op === "add" ? 0 : 1, ...op === "remove" ? [] : [part]);
     else if (op === "remove") parts.delete(step);
     else parts.set(step, part);
@@ -35,8 +58,14 @@ class Branch {
     return intact;
   }
 
-  /** @returns {unknown} */
-  plain() {
+  show() {
+    const made = this.shown = this.#plain();
+    if (Array.isArray(this.parent?.parts)) this.elements.set(made, this);
+    return made;
+  }
+
+  /** @returns {object} */
+  #plain() {
     if (Array.isArray(this.parts)) return this.parts.map(shown);
     const made = Object.create(null);  // so that "__proto__" is a key like any other
     this.parts.forEach((part, key) => { made[key] = shown(part); });
@@ -44,24 +73,37 @@ class Branch {
   }
 }
 
-/** @type {(value: unknown) => unknown} */
-const part_of = (value) => (typeof value === "object" && value !== null ? new Branch(value) : value);
+/** @type {(value: unknown, elements: WeakMap<object, Branch>) => unknown} */
+const part_of = (value, elements) => (typeof value === "object" && value !== null ? new Branch(value, elements) : value);
 /** @type {(part: unknown) => any} */
-const shown = (part) => (part instanceof Branch ? part.shown ??= part.plain() : part);
+const shown = (part) => (part instanceof Branch ? part.shown ?? part.show() : part);
 
 export class DocumentValue {
-  #root = part_of({});
+  /** @type {WeakMap<object, Branch>} by all values that the program has got for elements of lists */
+  #elements = new WeakMap();
+  #root = part_of({}, this.#elements);
   /** @type {Set<string>} the paths for which `get` has returned an array or an object since the last look */
   #lent = new Set();
 
   /** The parts that have not changed since the last one keep their identity. */
   get snapshot() { return this.#verify_lent(), shown(this.#root); }
 
+  /** The same without what the program has changed in place. That takes a look at each part. */
+  get intact() { return this.#root instanceof Branch && this.#root.verify(), shown(this.#root); }
+
   /** A part of that, or undefined. Programs look for it with `indexOf`, so it is no copy. But they also change it. @param {string} path */
   get(path) {
     const part = this.#find(path);
     if (part instanceof Branch) this.#verify(path), this.#lent.add(path);
     return shown(part);
+  }
+
+  /** Whether this or an earlier snapshot has that element in a list. @param {object} element */
+  has(element) { return this.#elements.has(element); }
+  /** Passes its current path to `pin`. Once it is removed, returns the last result. @type {(element: object, pin: (path: string) => string) => string | undefined} */
+  stable(element, pin) {
+    const branch = /** @type {Branch} */ (this.#elements.get(element)), path = branch.path_in(this.#root);
+    return path === undefined ? branch.stable : branch.stable = pin(path);
   }
 
   /** @param {string} path */
@@ -85,7 +127,7 @@ export class DocumentValue {
   /** @param {import("./json_value.js").Operation} operation of the module */
   apply({ op, path, from = "", value }) {
     this.#verify_lent();
-    if (op !== "move") return this.#change(op, path, part_of(value));
+    if (op !== "move") return this.#change(op, path, part_of(value, this.#elements));
     const moved = this.#find(from);
     this.#change("remove", from, undefined);
     this.#change("add", path, moved);
@@ -97,7 +139,7 @@ export class DocumentValue {
   /** @type {(op: string, path: string, part: unknown) => void} */
   #change(op, path, part) {
     const steps = steps_of(path), last = steps.pop();
-    if (last === undefined) return void (this.#root = op === "remove" ? part_of({}) : part);
+    if (last === undefined) return void (this.#root = op === "remove" ? part_of({}, this.#elements) : part);
     this.#touch(steps).change(op, last, part);
   }
 }

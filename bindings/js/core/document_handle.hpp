@@ -2,7 +2,10 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <vector>
+
+#include <hearsay/document/detail/transaction.hpp>
 
 #include "crdt/document/change.hpp"
 #include "crdt/document/route.hpp"
@@ -12,7 +15,8 @@
 namespace hearsay::js {
 
 /// A document with its undo history. It also has the question `stable`, which with `partly` allows the
-/// end of the path to be absent. The news are a JSON Patch.
+/// end of the path to be absent, and with `seen` refers to the news so far. The news are a JSON Patch. Within
+/// an update, the question `draft` returns such a patch since its last answer, or one with the whole value.
 class document_handle final : public object_handle<document> {
  public:
   using object_handle::object_handle;
@@ -31,8 +35,10 @@ class document_handle final : public object_handle<document> {
   json query(const json& question) override {
     if (!question.contains("ask")) return object_handle::query(question);
     return read([&](const document& state) {
+      if (question.at("ask") == "draft") return patch_draft(state);
       if (question.at("ask") != "stable") return steps_.answer(state, question);
       const json_path path(question.at("path").get<std::string>());
+      if (question.contains("seen")) return json(seen_.stable(path).str());
       if (!question.contains("partly")) return json(state.stable(path).str());
       return json(partly_stable(state, path).str());
     });
@@ -69,10 +75,11 @@ class document_handle final : public object_handle<document> {
     } catch (...) {
       for (; restorers_.size() > earlier; restorers_.pop_back()) restorers_.back()();
       running_update_ = outer;
+      draft_.reset();
       throw;
     }
     running_update_ = outer;
-    if (outer == 0) restorers_.clear();
+    if (outer == 0) restorers_.clear(), draft_.reset();
   }
   /// The number of the innermost call of `update` that is running, or 0.
   std::uint64_t running_update() const { return running_update_; }
@@ -88,6 +95,24 @@ class document_handle final : public object_handle<document> {
   void unfollow() override { object_handle::unfollow(), seen_ = {}; }
 
  private:
+  struct draft {
+    document shown, changes{};
+  };
+
+  void change(detail::function_ref<void(document&, replica&)> work) {
+    object_handle::change([&](document& state, replica& me) {
+      if (!draft_) return work(state, me);
+      const document delta = detail::transaction::run(state, me, [&] { work(state, me); });
+      if (draft_) draft_->changes.merge(delta);  // an inner update may have failed
+    });
+  }
+
+  json patch_draft(const document& state) {
+    if (draft_) return draft_->shown.apply(std::exchange(draft_->changes, {}));
+    draft_ = draft{state};
+    return state.whole_patch();
+  }
+
   // A write would create a map in place of a list that has not arrived yet, and that would hide the list.
   static json_path partly_stable(const document& state, const json_path& path) {
     const detail::path_store& store = detail::causal_access::store(state);
@@ -106,6 +131,7 @@ class document_handle final : public object_handle<document> {
 
   dynamic::undo_steps steps_;
   document seen_;  // by the news so far
+  std::optional<draft> draft_;
   std::uint64_t updates_ = 0, running_update_ = 0;
   std::vector<std::function<void()>> restorers_;
 };
