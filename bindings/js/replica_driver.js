@@ -235,6 +235,8 @@ export class Driver {
       this.#retry_at = performance.now() + this.#retry;
       this.#retry = Math.min(2 * this.#retry, last_retry);
       if (!this.ended) this.core.instance.unattended(() => this.core.call("command", 0, "begin_anew"));
+      // The stored batches still have what the person has deleted to make room.
+      if (error?.name === "QuotaExceededError" || ["ENOSPC", "EDQUOT"].includes(error?.code)) this.command("compact");
     }).finally(() => (--this.#writing, this.turn()));
     this.#entry = [new Uint8Array(), false];
   }

@@ -428,7 +428,7 @@ void engine::inherit(grant left, instant now) {
 }
 
 void engine::compact_storage() {
-  parts_->ledger.written.eras_known(true);  // or the batches of offline writes would stay
+  parts_->ledger.written.eras_known(false);  // or the batches of offline writes would stay
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();
 }
 

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { device, is_firefox, open_in, site } from "./browser.mjs";
-import { random, scaled, seeds, server, token, until } from "./support.mjs";
+import { free_port, random, scaled, seeds, server, token, until } from "./support.mjs";
 
 const chromium_test = is_firefox ? () => {} : test;  // no skip, since the run with Chromium has these cases
 
@@ -261,4 +261,19 @@ chromium_test("a page stores what its own listener writes when it is frozen", as
   await page.evaluate("document.addEventListener('freeze', () => space.counter('hits').add())");
   await (await page.createCDPSession()).send("Page.setWebLifecycleState", { state: "frozen" });
   await until(hits(await tab()), 1);
+});
+
+for (const offline of [false, true]) test(`after a quota error, deleting the large value helps, ${offline ? "offline" : "without a server"}`, async (t) => {
+  const { tab, load } = await tabs(t, offline ? [{ url: `ws://127.0.0.1:${await free_port()}` }] : []), page = await tab();
+  await page.evaluate(() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (entry, key) {
+      if (entry.length > 50_000) throw new DOMException("the quota is exceeded", "QuotaExceededError");
+      return put.call(this, entry, key);
+    };
+    space.document("plan").set("/photo", "x".repeat(60_000)), space.counter("hits").add();
+  });
+  await until(() => page.evaluate("/quota/.test(space.status.problem)"));
+  await page.evaluate("space.document('plan').delete('/photo'), space.keep({ timeout: 30_000 })");
+  assert.equal(await hits(await load(page))(), 1);
 });
