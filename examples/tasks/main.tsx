@@ -9,7 +9,7 @@ import { Board } from "./board";
 export interface Account { user: string; name: string; team: string; servers: string[] }
 
 const remembered = (): Account | null => JSON.parse(localStorage.account ?? "null");
-const post = (path: string, body = "") => fetch(path, { method: "POST", body });
+const post = (path: string, body = "") => fetch(path, { method: "POST", body, signal: AbortSignal.timeout(10_000) });
 
 function App() {
   const [account, setAccount] = useState(remembered);

@@ -8,7 +8,10 @@ addEventListener("install", (event) => event.waitUntil((async () => {
 })()));
 
 addEventListener("fetch", (event) => event.request.method === "GET" && event.respondWith((async () => {
-  const [cache, fresh] = [await caches.open("app"), await fetch(event.request).catch(() => undefined)];
-  if (fresh?.ok) event.waitUntil(cache.put(event.request, fresh.clone()));
-  return fresh?.ok ? fresh : await cache.match(event.request) ?? fresh ?? Response.error();
+  const cache = await caches.open("app"), kept = await cache.match(event.request);
+  if (kept && event.request.url.includes("/assets/")) return kept;  // these names change with the content
+  const fresh = await fetch(event.request, kept && { signal: AbortSignal.timeout(2000) }).catch(() => undefined);  // a network can hang
+  const stored = fresh?.ok && cache.put(event.request, fresh.clone()).then(() => true, () => false);
+  event.waitUntil(stored);
+  return kept && !await stored ? kept : fresh ?? Response.error();
 })()));

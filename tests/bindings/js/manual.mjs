@@ -47,7 +47,10 @@ test("the offline application with a login", async (t) => {
   await enter(ann, "title", "Milk\n");
   await shows(ann, "Milk", "Saved"), await shows(phone, "Milk", "Saved"), await shows(zoe, "Saved");
 
+  await phone.click("[type=checkbox]"), await ann.waitForSelector(":checked");
   await ann.evaluate("navigator.serviceWorker.ready");
+  for (const each of running) each.kill("SIGSTOP");  // a network that hangs
+  await ann.reload(), await shows(ann, "Milk", "Saved");
   await stop_all();
   await ann.reload();
   await enter(ann, "title", "Tea\n"), await enter(ann, "title", "Beer\n");
@@ -67,5 +70,6 @@ test("the offline application with a login", async (t) => {
   await ann.click("button::-p-text(Log out)");
   await shows(second_tab);
   await until(() => ann.evaluate("indexedDB.databases()"), []);
+  await stop_all(), await login(ann, "zoë"), await until(() => dialogs.length, 3), await start_all();
   await shows(await login(ann, "zoë"), "Saved"), await shows(second_tab, "Saved");
 });
