@@ -103,15 +103,22 @@ function Excerpt({ space, id }: { space: Space; id: string }) {
 }
 
 function Details({ space, plan, card, close }: { space: Space; plan: Plan; card: Card; close: () => void }) {
-  const dialog = useRef<HTMLDialogElement>(null), field = useRef<HTMLTextAreaElement>(null);
+  const dialog = useRef<HTMLDialogElement>(null), title = useRef<HTMLTextAreaElement>(null), field = useRef<HTMLTextAreaElement>(null);
   useEffect(() => {
     dialog.current!.showModal();
     return edit(space.text(`card ${card.id}`), field.current!);
   }, [space, card.id]);
+  const path = plan.stable(card);
+  useEffect(() => {
+    if (!path || !plan.get(path)) return undefined;  // somebody has just deleted the card
+    const text = plan.text(`${path}/title`), unbind = edit(text, title.current!);
+    return () => (unbind(), text.close());
+  }, [plan, path]);
   return (
     <dialog ref={dialog} onClose={close} aria-label={card.title}>
       <form method="dialog">
-        <input aria-label="Title" value={card.title} onChange={(event) => plan.set(`${path_of(plan, card.id)}/title`, event.target.value)} />
+        <textarea ref={title} aria-label="Title" rows={1}
+          onKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && (event.preventDefault(), dialog.current!.close())} />
         <label>Description<textarea ref={field} rows={8} /></label>
         <footer>
           <select aria-label="Column" value={card.column} onChange={(event) => place(plan, card.id, event.target.value)}>

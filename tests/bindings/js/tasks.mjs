@@ -66,17 +66,20 @@ test("two teams, two servers, a phone that is offline, and a script", async (t) 
   for (const key of ["ArrowDown", "ArrowRight", "ArrowUp", "Tab", "Enter"]) await bob.keyboard.press(key);
   await until(cards(ann), [[launch], [colours, icons], [interviews]]);
 
-  await bob.type("dialog textarea", "Contrast of at least 4.5 to 1.");
+  await bob.type("label textarea", "Contrast of at least 4.5 to 1.");
   await ann.click(`button.title::-p-text(${colours})`);
-  await until(() => ann.$eval("textarea", (field) => field.value), "Contrast of at least 4.5 to 1.");
-  await ann.type("dialog textarea", " Try them on a phone in the sun.");
-  await until(() => bob.$eval("textarea", (field) => field.value), "Contrast of at least 4.5 to 1. Try them on a phone in the sun.");
+  await until(() => ann.$eval("label textarea", (field) => field.value), "Contrast of at least 4.5 to 1.");
+  await ann.type("label textarea", " Try them on a phone in the sun.");
+  await until(() => bob.$eval("label textarea", (field) => field.value), "Contrast of at least 4.5 to 1. Try them on a phone in the sun.");
   await ann.waitForSelector("dialog .cursor");
   await look(ann, "card");
-  await ann.keyboard.press("Escape");
+  const retitle = (page, key, text) => page.focus("[aria-label=Title]").then(() => page.keyboard.press(key)).then(() => page.keyboard.type(text));
+  await Promise.all([retitle(ann, "End", " and for print"), retitle(bob, "PageUp", "Very urgent: ")]);
+  const renamed = `Very urgent: ${colours} and for print`;
+  await ann.keyboard.press("Enter");
 
   execFileSync(`${ROOT}/tests/bindings/python/installed`, [`${BUILD}/bindings/python/_native.abi3.so`, "sh", "-c", running.python]);
-  await until(cards(ann), [[launch, "From Python"], [colours, icons], [interviews]]);
+  await until(cards(ann), [[launch, "From Python"], [renamed, icons], [interviews]]);
   await ann.waitForSelector('li .face[title="Bob"]');
   await status(ann, "Saved"), await ann.click("h1"), await look(ann, "desktop");
   assert.deepEqual(await cards(carol)(), [[], ["Upgrade the database"], []]);
@@ -89,7 +92,7 @@ test("two teams, two servers, a phone that is offline, and a script", async (t) 
   running = await demo(t);
   running.kill(1);
   await login(bob, "bob");
-  await until(cards(ann), [[launch, "From Python", "Sketch on the train"], [colours, icons], [interviews]]);
+  await until(cards(ann), [[launch, "From Python", "Sketch on the train"], [renamed, icons], [interviews]]);
 
   // A proxy answers for a backend that is down.
   await ann.evaluate("fetch = async () => new Response('', { status: 502 }), confirm = () => true, alert = (text) => { window.told = text; }");
