@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-// Chromium, or the Firefox that FIREFOX names, and a site with the package as it is.
+/* global dispatchEvent, indexedDB, PageTransitionEvent */
+// Chromium, the Firefox that FIREFOX names, or WebKit if WEBKIT is set; and a site with the package as it is.
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -8,9 +9,10 @@ import { extname } from "node:path";
 import { after } from "node:test";
 import { start_browser } from "../../fixtures/support.mjs";
 import { token } from "./support.mjs";
+import { start_webkit } from "./webkit.mjs";
 
-export const is_firefox = Boolean(process.env.FIREFOX);
-export const browser = await start_browser();
+export const is_firefox = Boolean(process.env.FIREFOX), is_webkit = Boolean(process.env.WEBKIT);
+export const browser = await (is_webkit ? start_webkit() : start_browser());
 after(() => browser.close());
 
 const types = { ".js": "text/javascript", ".wasm": "application/wasm", ".html": "text/html", ".css": "text/css" };
@@ -53,3 +55,20 @@ export const open_in = (page, servers = [], options = {}) => page.evaluate(async
   };
   globalThis.space = await (await import(module)).open("list", { user, ...server.length !== 0 && { server, token }, ...options });
 }, servers.map((each) => each.url), options);
+
+export async function tabs(t, servers = []) {
+  const [home, new_tab] = [await site(t), await device(t)];
+  const load = async (page, options) => (await page.goto(`${home.address}/blank`), await open_in(page, servers, options), page);
+  return { home, new_tab, load, tab: async (options) => load(await new_tab("about:blank"), options) };
+}
+/** As WebKit does for a page in its back/forward cache. */
+export const break_locks = (page) => page.evaluate(async () => {
+  for (const { name } of (await navigator.locks.query()).held) await navigator.locks.request(name, { steal: true }, () => {});
+});
+export const come_back = (page) => page.evaluate(() => dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true })));
+export const slots = (page) => page.evaluate(() => new Promise((done) => {
+  indexedDB.open("hearsay list ann").onsuccess = ({ target: { result } }) => {
+    result.transaction("entries").objectStore("entries").getAllKeys().onsuccess = ({ target }) => done(new Set(target.result.map(([slot]) => slot)).size);
+    result.close();
+  };
+}));

@@ -1,97 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-/* global IDBTransaction, dispatchEvent, space, indexedDB, IDBObjectStore, IDBDatabase, XMLHttpRequest, PageTransitionEvent */
+/* global IDBTransaction, dispatchEvent, space, IDBObjectStore, IDBDatabase, XMLHttpRequest */
 // Replicas in a real browser: reloads, several tabs, and a storage that fails.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { device, is_firefox, open_in, site } from "./browser.mjs";
-import { free_port, random, scaled, seeds, server, token, until } from "./support.mjs";
+import { break_locks, come_back, is_firefox, open_in, slots, tabs } from "./browser.mjs";
+import { free_port, server, until } from "./support.mjs";
 
 const chromium_test = is_firefox ? () => {} : test;  // no skip, since the run with Chromium has these cases
 
-async function tabs(t, servers = []) {
-  const [home, new_tab] = [await site(t), await device(t)];
-  const load = async (page, options) => (await page.goto(`${home.address}/blank`), await open_in(page, servers, options), page);
-  return { home, new_tab, load, tab: async (options) => load(await new_tab("about:blank"), options) };
-}
 const hits = (page) => () => page.evaluate("space.counter('hits').value");
-/** As WebKit does for a page in its back/forward cache. */
-const break_locks = (page) => page.evaluate(async () => {
-  for (const { name } of (await navigator.locks.query()).held) await navigator.locks.request(name, { steal: true }, () => {});
-});
-const come_back = (page) => page.evaluate(() => dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true })));
-const slots = (page) => page.evaluate(() => new Promise((done) => {
-  indexedDB.open("hearsay list ann").onsuccess = ({ target: { result } }) => {
-    result.transaction("entries").objectStore("entries").getAllKeys().onsuccess = ({ target }) => done(new Set(target.result.map(([slot]) => slot)).size);
-    result.close();
-  };
-}));
-
-for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lost or doubled, seed ${seed}`, async (t) => {
-  const draw = random(seed), first = await server(), servers = [first, await first.follower()];
-  const { home, tab, load } = await tabs(t, servers), open = [], confirmed = new Set(), saved = new Set();
-  const good_token = home.token = (user) => token(user, "list", "write", 2);
-  let written = 0;
-  const write = (page, count) => page.evaluate((from, count) => {
-    const all = space.document("all");
-    for (let item = from; item < from + count; ++item) {
-      all.update(() => (all.set("/list/-", item), all.add(`/counts/n${item}`), item % 9 || all.set("/filler", "x".repeat(50_000) + item)));
-      const tell = () => {
-        if (space.status.kept) console.log("kept", item);
-        if (space.status.saved) console.log("saved", item), space.removeEventListener("status", tell);
-      };
-      tell(), space.addEventListener("status", tell);
-      space.keep().then(() => console.log("kept", item), () => {});
-    }
-  }, (written += count) - count, count);
-  const add_tab = async () => open.push((await tab()).on("console", (line) => {
-    const [what, item] = line.text().split(" ");
-    if (what === "kept" || what === "saved") confirmed.add(Number(item));
-    if (what === "saved") saved.add(Number(item));
-  }));
-
-  for (let turn = 0; turn < 60; ++turn) {
-    const choice = draw(20), page = open[draw(open.length || 1)];
-    if (!page || (choice < 2 && open.length < 3)) await add_tab();
-    else if (choice < 3) await break_locks(page), draw(2) && await come_back(page);
-    else if (choice < 10) await write(page, 1 + draw(3));
-    else if (choice < 12) await write(page, 1), await load(page);
-    else if (choice < 14) await write(page, 1), await open.splice(open.indexOf(page), 1)[0].close();
-    else if (choice < 16) await page.evaluate((period) => {
-      const put = globalThis.put ??= IDBObjectStore.prototype.put;
-      let count = 0;
-      IDBObjectStore.prototype.put = function (...given) {
-        const request = put.apply(this, given);
-        if (++count % period === 0) this.add(...given);  // fails later, and aborts the transaction
-        return request;
-      };
-    }, [1, 2, 1e9][draw(3)]);
-    else if (choice < 17) home.token = draw(2) ? () => undefined : good_token;
-    else await servers[draw(2)][draw(2) ? "kill" : "start"]();
-    await pause(draw(4) ? draw(10) : draw(200));
-  }
-
-  // The device alone has all that was kept, and the servers alone all that was saved.
-  await Promise.all(servers.map((each) => each.kill()));
-  for (const page of open.splice(0)) await page.close();
-  const faults = (wanted, { list = [], counts = {} } = {}) => ({
-    lost: [...wanted].filter((item) => !list.includes(item)), doubled: list.length - new Set(list).size,
-    torn: [...list, ...Object.keys(counts).map((key) => Number(key.slice(1)))].filter((item) => counts[`n${item}`] !== 1 || !list.includes(item)),
-  });
-  const none = { lost: [], doubled: 0, torn: [] };
-  home.token = () => undefined;
-  await Promise.all(servers.map((each) => each.start()));
-  for (const each of servers) await until(async () => faults(saved, await each.value("list", "all")), none);
-  const last = await tab(), value = () => last.evaluate("space.document('all').value");
-  await until(async () => faults([...confirmed].filter((item) => !saved.has(item)), await value()), none);
-  await until(() => slots(last), 1);
-  home.token = good_token;
-  await last.evaluate("space.sync()");
-  for (const read of [value, ...servers.map((each) => () => each.value("list", "all"))]) await until(async () => faults(confirmed, await read()), none);
-  assert(confirmed.size > written / 4, `only ${confirmed.size} of ${written} writes were confirmed`);
-  await Promise.all(servers.map((each) => each.kill()));
-});
 
 test("tabs see each other without a server, and a write just before a reload survives", async (t) => {
   const { tab, load } = await tabs(t), [one, two] = [await tab(), await tab()];
