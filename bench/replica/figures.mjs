@@ -13,9 +13,13 @@ import { LoroDoc, LoroMap } from "loro-crdt";
 import puppeteer from "puppeteer-core";
 import WebSocket from "ws";
 import * as Y from "yjs";
+import { shown, spaces } from "./shown.mjs";
 
 const [server_program, trace_file, ...wanted] = process.argv.slice(2);
-const trace = JSON.parse(gunzipSync(readFileSync(trace_file))), edits = trace.txns.flatMap((each) => each.patches);
+function read_trace() {
+  const trace = JSON.parse(gunzipSync(readFileSync(trace_file)));
+  return { trace, edits: trace.txns.flatMap((each) => each.patches) };
+}
 const home = mkdtempSync(`${tmpdir()}/replica`);
 process.on("exit", () => rmSync(home, { recursive: true }));
 
@@ -48,6 +52,7 @@ function start() {
 
 /** Each library encodes an update for every write. hearsay does that in a microtask, so the loop awaits one for all of them. */
 async function writes() {
+  const { trace, edits } = read_trace();
   const keys = Array.from({ length: 20_000 }, (_, index) => `key ${index}`), rows = keys.slice(0, 100);
   const splice = (text, [at, count, inserted]) => (count && text.delete(at, count), inserted && text.insert(at, inserted));
   const libraries = {
@@ -89,6 +94,7 @@ async function writes() {
 
 /** Types the trace into IndexedDB, and then loads the page again. The times include loading the library from the browser's cache. Yjs gets a compacted copy. */
 async function opening() {
+  const { trace, edits } = read_trace();
   const files = { "/replica.wasm": wasm, "/edits": JSON.stringify(edits), "/": "<!DOCTYPE html>",
     "/hearsay.js": bundle('export { open } from "hearsay/replica"'), "/yjs.js": bundle('export * as Y from "yjs"; export { IndexeddbPersistence, storeState } from "y-indexeddb"') };
   const types = { "/replica.wasm": "application/wasm", "/hearsay.js": "text/javascript", "/yjs.js": "text/javascript" };
@@ -122,7 +128,8 @@ async function opening() {
   return { "ms to open the stored text": { hearsay: median(times.hearsay), yjs: median(times.yjs) } };
 }
 
-async function loads(count = Number(process.env.LOADS ?? 10_000)) {
+async function loads() {
+  const count = Number(process.env.LOADS ?? 10_000);
   const port = 17_500, server = spawn(server_program, ["--dev", "--data-dir", `${home}/spaces`, "--listen", port], { stdio: "ignore" });
   process.on("exit", () => server.kill("SIGKILL"));
   let bytes = 0, done = 0;
@@ -146,6 +153,6 @@ async function loads(count = Number(process.env.LOADS ?? 10_000)) {
   return { [`bytes for a first write after ${count} loads`]: { hearsay: cost }, "bytes of that whole visit": { hearsay: bytes } };
 }
 
-const parts = { size, start, writes, opening, loads }, table = {};
-for (const each of wanted.length !== 0 ? wanted : Object.keys(parts)) Object.assign(table, await parts[each]());
+const parts = { size, start, spaces, writes, shown, opening, loads }, table = {};
+for (const each of wanted.length !== 0 ? wanted : Object.keys(parts)) Object.assign(table, await parts[each](server_program, home));
 console.table(table);
