@@ -12,7 +12,8 @@ const ids_of = new WeakMap();
 /** @param {string} path */
 export function steps_of(path) {
   if (path !== "" && !path.startsWith("/")) throw new TypeError(`'${path}' is no JSON Pointer: it has to be empty or begin with /`);
-  return path.split("/").slice(1).map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
+  const steps = path.split("/").slice(1);
+  return path.includes("~") ? steps.map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~")) : steps;
 }
 
 /** @type {(value: any, step: string) => any} */
