@@ -161,9 +161,7 @@ HEARSAY_EXPORT("take_discarded") double take_discarded(space_number in, std::uin
 /// `since` is a value of `performance.now()`.
 HEARSAY_EXPORT("refuses")
 double refuses(space_number in, std::uint32_t, std::size_t, std::size_t, double since) {
-  return guarded(in, [&] {
-    tell_result(json(space(in).refuses(gossip::instant(static_cast<std::int64_t>(since * 1e6)))));
-  });
+  return guarded(in, [&] { tell_result(json(space(in).refuses(instant_of(since)))); });
 }
 
 HEARSAY_EXPORT("changes") double changes(space_number in) { return static_cast<double>(space(in).changes()); }

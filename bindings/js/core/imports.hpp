@@ -63,6 +63,10 @@ inline void tell_result(const json& value) {
   tell(message::result, std::string_view(value.dump(-1, ' ', false, json::error_handler_t::replace)));
 }
 
-inline gossip::instant now() { return gossip::instant(static_cast<std::int64_t>(steady_ms() * 1e6)); }
+/// The engine takes the instant 0 for long ago, and `performance.now()` begins there with each load.
+inline gossip::instant instant_of(double steady) {
+  return std::chrono::hours(24) + gossip::instant(static_cast<std::int64_t>(steady * 1e6));
+}
+inline gossip::instant now() { return instant_of(steady_ms()); }
 
 }  // namespace hearsay::js
