@@ -229,7 +229,7 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   stable(element: object): string | undefined;
   /**
    * Replaces a value, or adds a key. A path that ends with "/-" appends to a list, and creates it. A text or a counter keeps its kind.
-   * Missing parents become objects. But until the space is `ready`, a number below a missing parent throws a RangeError: the parent may be a
+   * Missing parents become objects. But until the space is `ready`, a number up to 999 below a missing parent throws a RangeError: the parent may be a
    * list that has not arrived yet.
    */
   set(path: string, value: unknown): void;

@@ -46,7 +46,7 @@ export class JsonDocument extends SharedObject {
 
   /** A missing parent becomes an object, which would hide a list that has not arrived yet. Throws if the path suggests one. @param {string} path */
   #refuse_guess(path) {
-    if (!this.driver.status.ready && /\/(\d|-\/)/.test(path)) this.ask({ ask: "stable", path: path.replace(/\/-$/, ""), partly: true });
+    if (!this.driver.status.ready && /\/(\d{1,3}(\/|$)|-\/)/.test(path)) this.ask({ ask: "stable", path: path.replace(/\/-$/, ""), partly: true });
   }
 
   #current_draft() {

@@ -95,10 +95,11 @@ test("a new device cannot hide a list that it has not got yet", async (t) => {
   for (const write of [() => plan.set("/todos/0/done", true), () => plan.set("/todos/0", {}), () => plan.set("/todos/0/tags/-", "a"), () => plan.add("/todos/0/votes"),
     () => plan.set("/todos/-/done", true)]) assert.throws(write, { name: "RangeError", message: /no element .\/todos\/[0-].*wait for ready/ });
   plan.set("/votes", {}), plan.set("/votes/7", true), plan.set("/rows/-", {}), plan.set("/rows/0/cells/-", 1), plan.set("/years/2020s/best", 1);
+  plan.set("/budget/2027", 1);
   await hub.start(), bob.reconnect(), await bob.ready();
   plan.set("/todos/0/done", true), plan.set("/users/42/name", "Bob"), await bob.sync();
   assert.deepEqual(await hub.value("list", "plan"),
-    { todos: [{ done: true }], votes: { 7: true }, rows: [{ cells: [1] }], years: { "2020s": { best: 1 } }, users: { 42: { name: "Bob" } } });
+    { todos: [{ done: true }], votes: { 7: true }, rows: [{ cells: [1] }], years: { "2020s": { best: 1 } }, budget: { 2027: 1 }, users: { 42: { name: "Bob" } } });
 });
 
 test("a torn entry, damage and a removed folder lose no more than they must", async () => {
