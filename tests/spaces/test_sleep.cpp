@@ -234,4 +234,29 @@ TEST_CASE_METHOD(one_server, "a new token costs no frame") {
   CHECK(hellos() == before);
 }
 
+TEST_CASE_METHOD(one_server, "a client goes on if the server drops the first frames of an engine") {
+  device& ann = joined();
+  ann.add("milk");
+  REQUIRE(ann.sync());
+  ann.crash();
+  if (GENERATE(false, true)) sleep();
+  ann.loses = [this, until = all.now + 5s](const spaces::message& each) {
+    return all.now < until && std::holds_alternative<spaces::carried>(each);
+  };
+  ann.start();
+  CHECK(ann.sync(10s));
+}
+
+TEST_CASE_METHOD(one_server,
+                 "a client gets the update that woke a space if the server drops its first frames") {
+  device &ann = joined(), &bob = joined({.user = "bob"});
+  ann.add("milk"), all.run(1s);
+  sleep();
+  bob.loses = [this, until = all.now + 5s](const spaces::message& each) {
+    return all.now < until && std::holds_alternative<spaces::carried>(each);
+  };
+  ann.add("tea");
+  CHECK(shows(bob, {"milk", "tea"}, 1min));
+}
+
 }  // namespace spaces_test::sleep_test

@@ -17,6 +17,7 @@ void client_channel::on_joined(const joined& body, instant now) {
     earlier_writes_ = engine_.count_copies(2, now);
     confirmations_ = confirmations();
   }
+  if (admitted_.user.empty()) expect_frame(now);
   admitted_ = body;
   beat.on_joined(body, now);
   server_ahead_ = static_cast<std::int64_t>(body.time - engine_.self().time().wall());
@@ -27,6 +28,7 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
   const auto opened = open_frame(frame);
   if (!opened) return;
   rests_with_.reset();
+  greet_at_ = instant::max();
   const auto kind = static_cast<gossip::kind>(opened->kind);
   if (opened->sender != server_id_) damaged_since_ = instant::max();
   if (kind == gossip::kind::hello) {
@@ -43,6 +45,7 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
 
 void client_channel::on_resting(const fingerprint& with, instant now) {
   rests_with_ = with;
+  greet_at_ = instant::max();
   // A comparison counts as progress only if it is unfinished, since each load can cause one that brings
   // nothing. If the server has dropped its answers, the engine may have given it up by now.
   if (std::exchange(was_comparing_, false) || engine_.transferring()) last_rest_.reset();
@@ -89,16 +92,20 @@ std::optional<std::uint64_t> client_channel::lacks_room() const {
 }
 
 template <class Body>
+bytes client_channel::frame_of(replica_id sender, const Body& body) const {
+  return wire::seal(static_cast<std::uint8_t>(Body::id), wire::cluster_tag(engine_.options().cluster), sender,
+                    wire::encode(body));
+}
+
+template <class Body>
 void client_channel::answer(const Body& body, instant now) {
-  engine_.receive(wire::seal(static_cast<std::uint8_t>(Body::id),
-                             wire::cluster_tag(engine_.options().cluster), server_id_, wire::encode(body)),
-                  now);
+  engine_.receive(frame_of(server_id_, body), now);
 }
 
 // Returns true if the frame need not wake the space.
 bool client_channel::stands_in(const wire::frame& opened, instant now) {
   const auto kind = static_cast<gossip::kind>(opened.kind);
-  if (kind == gossip::kind::inquiry) beat.on_inquiry(now);
+  if (kind == gossip::kind::inquiry) beat.on_inquiry(now), expect_frame(now);
   if (kind == gossip::kind::farewell) return true;  // the end of the connection says that
   // The server would not answer, or would load the space only to find no ticket.
   const bool is_unheard = !admitted_.may_write || refused_;
@@ -135,6 +142,15 @@ std::uint64_t client_channel::confirmations() const {
   return engine_.stats().frames_in[static_cast<std::size_t>(gossip::kind::confirmation)];
 }
 
+// A server drops frames while the connection is full, also with the data of other spaces. Without the first
+// frame of an engine, this client lacks its id, and so gets no answer to an inquiry. A hello needs no id.
+void client_channel::greet(instant now) {
+  greet_at_ = now + greeting_pause;
+  if (host_.unsent() >= most_unsent) return;
+  const gossip::hello question{.endpoint = engine_.options().endpoint};
+  host_.send(encode(carried{number, frame_of(engine_.self().id(), question)}));
+}
+
 void client_channel::tick(instant now) {
   // Further inquiries would keep the space awake. The first answers may lack what the disk is about to
   // confirm.
@@ -142,6 +158,7 @@ void client_channel::tick(instant now) {
   if (earlier_writes_ && (earlier_writes_->enough || confirmations() >= confirmations_ + enough_answers))
     refused_writes_ = !std::exchange(earlier_writes_, nullptr)->enough;
   if (refused_ && refused_->next() <= now) look_for_room(now);
+  if (greet_at_ <= now) greet(now);
   // A server does not answer an update.
   if (std::exchange(sealed_, engine_.sealed()) != engine_.sealed())
     beat.probe_by(now + heartbeat::busy_pause);

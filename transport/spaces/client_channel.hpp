@@ -44,7 +44,9 @@ class client_channel {
   /// Asks for room again if that may succeed, and probes the server.
   void tick(instant now);
   /// When `tick` must be called next.
-  instant next() const { return std::min(beat.next(), refused_ ? refused_->next() : instant::max()); }
+  instant next() const {
+    return std::min({beat.next(), greet_at_, refused_ ? refused_->next() : instant::max()});
+  }
 
   /// The size that the space may have, if the server has refused updates and only erasing can help.
   std::optional<std::uint64_t> lacks_room() const;
@@ -64,7 +66,13 @@ class client_channel {
   heartbeat beat;
 
  private:
+  static constexpr gossip::duration greeting_pause = std::chrono::seconds(3);
+
+  void expect_frame(instant now) { greet_at_ = std::min(greet_at_, now + greeting_pause); }
+  void greet(instant now);
   bool stands_in(const wire::frame& opened, instant now);
+  template <class Body>
+  bytes frame_of(replica_id sender, const Body& body) const;
   template <class Body>
   void answer(const Body& body, instant now);
 
@@ -72,7 +80,8 @@ class client_channel {
   client::host& host_;
   const std::string server_;
   instant damaged_since_ = instant::max();
-  replica_id server_id_{};  // 0 until the server has said whether the space sleeps
+  instant greet_at_ = instant::max();  // unless the space has answered by then
+  replica_id server_id_{};             // 0 until the server has said whether the space sleeps
   joined admitted_{};
   repeat_filter repeats_;
   std::int64_t server_ahead_ = 0;  // in milliseconds
