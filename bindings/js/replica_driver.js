@@ -230,13 +230,13 @@ export class Driver {
       this.counts.kept = Math.max(this.counts.kept, logged);
       [this.#problems.storage, this.#retry] = ["", first_retry];
     }, (error) => {
+      const stays_full = this.#retry !== first_retry && (error?.name === "QuotaExceededError" || ["ENOSPC", "EDQUOT"].includes(error?.code));
       ++this.#failures;
       this.#problems.storage = `this device cannot save the space: ${error?.message || error?.name || "its storage has refused it"}`;
       this.#retry_at = performance.now() + this.#retry;
       this.#retry = Math.min(2 * this.#retry, last_retry);
       if (!this.ended) this.core.instance.unattended(() => this.core.call("command", 0, "begin_anew"));
-      // The stored batches still have what the person has deleted to make room.
-      if (error?.name === "QuotaExceededError" || ["ENOSPC", "EDQUOT"].includes(error?.code)) this.command("compact");
+      if (stays_full) this.command("compact");
     }).finally(() => (--this.#writing, this.turn()));
     this.#entry = [new Uint8Array(), false];
   }

@@ -84,7 +84,7 @@ void command(space_number in, std::string_view what, std::string_view with, std:
   if (what == "forget_tab") space(in).forget_tab(slot);
   if (what == "merge") space(in).merge(slot, bytes_in(with));
   if (what == "erase") space(in).engine().erase(std::string(with), now());
-  if (what == "compact") space(in).engine().compact_storage();
+  if (what == "compact") space(in).make_room();
   if (what == "begin_anew") space(in).log().begin_anew();
   if (what == "take_entry") {
     const record_log::entry next = space(in).take_entry();

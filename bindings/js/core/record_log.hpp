@@ -55,6 +55,8 @@ class record_log final : public gossip::storage {
 
   /// True if an entry was damaged that no crash can have torn.
   bool was_damaged() const { return damaged_; }
+  /// The bytes of all records.
+  std::size_t size() const { return record_bytes_; }
   /// True if `take` has something new.
   bool has_changes() const { return changed_ || noted != taken_; }
   /// Returns the next entry.

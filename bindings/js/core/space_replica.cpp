@@ -17,6 +17,12 @@ space_replica::space_replica(const spaces::client::options& given, spaces::conne
   changes_ = logged_ = log().noted.unsaved ? 1 : 0;
 }
 
+// Without their batches, offline writes cannot outlive an erasure. So this has to be worth it.
+void space_replica::make_room() {
+  constexpr std::size_t least_gain = 32 << 10;
+  if (log().size() > engine().size(now()) + least_gain) engine().compact_storage();
+}
+
 void space_replica::pass_on(gossip::outgoing next) {
   if (next.endpoint.front() == tab)
     return tell(message::to_tab, next.frame, static_cast<std::uint32_t>(std::stoul(next.endpoint.substr(1))));

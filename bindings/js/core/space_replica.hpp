@@ -37,6 +37,8 @@ class space_replica final : spaces::client::host {
   }
   /// See `spaces::client::hand_over`. The next holder needs the batch that it may make.
   void hand_over() { client().hand_over(now()), turn(); }
+  /// Drops the stored batches if they have much that was deleted since.
+  void make_room();
   record_log& log() { return *own_.log; }
   record_log::entry take_entry() { return own_.time.note(), log().take(); }
 
