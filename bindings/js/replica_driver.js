@@ -11,7 +11,8 @@ import { socket_group } from "./replica_socket.js";
  * @property {number} [takeovers] the free slots that it is about to remove
  * @property {() => void} [freeze] lets further writes wait until `resume`
  * @property {() => void} [resume]
- * @property {() => Promise<void>} [come_back] follows a return from the back/forward cache
+ * @property {() => void} [go_away] precedes a stay in the back/forward cache
+ * @property {() => Promise<void>} [come_back] follows it
  * @property {(entry: Uint8Array, replaces: boolean) => Promise<void>} write is fulfilled when the entry and all before it survive a crash
  * @property {(driver: Driver) => Promise<void>} [start] merges what else the device has
  * @property {() => Promise<void>} keep_damaged sets a copy of the entries aside
@@ -244,8 +245,14 @@ export class Driver {
   /** @param {boolean} frozen */
   set_frozen(frozen) { frozen ? this.#store?.freeze?.() : this.#store?.resume?.(); }
 
-  /** The page has returned from the back/forward cache. A storage that fails shows in the next write. */
-  come_back() { this.#store?.come_back?.().catch(() => {}); }
+  go_away() { this.#store?.go_away?.(); }
+
+  /** The page has returned from the back/forward cache. It sends nothing before it knows that no logout has discarded the space. */
+  async come_back() {
+    this.set_online(false);
+    await this.#store?.come_back?.().catch(() => {});  // a storage that fails shows in the next write
+    this.set_online(true);
+  }
 
   /** The storage has lost its entries. */
   save_again() {

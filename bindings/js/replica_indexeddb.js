@@ -41,6 +41,9 @@ export class Database {
   /** @type {Promise<unknown> | undefined} from `freeze` until `resume` */
   #frozen;
   resume = () => {};
+  #was_away = false;
+  /** @type {number | undefined} tells the database from a later one with its name */
+  #id;
 
   /**
    * @param {string} name
@@ -53,8 +56,12 @@ export class Database {
     this.#listeners = listeners;
   }
 
+  /** The page may miss a `discard` from now on. So the next connection has to find the same database. */
+  go_away() { this.#was_away = true; }
+
   /** A frozen page cannot close its database, which would block the `discard` of other tabs. */
   freeze() {
+    this.go_away();
     if (this.#frozen || !this.#opening) return;
     this.#frozen = new Promise((next) => { this.resume = () => next(undefined); });
     this.#opening?.then((database) => database.close(), () => {});
@@ -62,22 +69,30 @@ export class Database {
     this.#connect().catch(() => {});
   }
 
+  /** Connects anew, and so finds out whether the database is still there. */
+  async come_back() { this.freeze(), this.resume(), await this.#connect(); }
+
   #connect() {
     return this.#opening ??= (async () => {
-      const must_exist = this.#must_exist || this.#frozen !== undefined;
+      const was_away = this.#was_away;
       await this.#frozen;
       this.#frozen = undefined;
       this.#ending.signal.throwIfAborted();
       const request = indexedDB.open(this.name, 1);
-      request.onupgradeneeded = () => (must_exist ? (request.transaction?.abort(), this.#listeners.deleted()) : request.result.createObjectStore("entries"));
-      const database = this.#database = await result_of(request);
+      request.onupgradeneeded = () => (this.#must_exist || was_away ? (request.transaction?.abort(), this.#listeners.deleted())
+        : request.result.createObjectStore("entries").put(Math.random(), "id"));
+      const database = await result_of(request);
       database.onclose = () => {
         this.#opening = this.#database = undefined;
         this.#listeners.cleared?.();
       };
       database.onversionchange = () => this.#listeners.deleted();
+      const id = await result_of(database.transaction("entries").objectStore("entries").get("id")).catch((error) => (database.close(), Promise.reject(error)));
+      if (was_away && id !== this.#id) this.#listeners.deleted();
       if (this.#ending.signal.aborted) database.close();
-      return database;
+      if (was_away) this.#was_away = false;
+      this.#id = id;
+      return this.#database = database;
     })().catch((error) => {
       this.#opening = undefined;
       throw error;

@@ -22,8 +22,8 @@ function listen() {
   listen_last(document, "freeze", () => (save(), drivers.forEach((each) => each.set_frozen(true))));
   document.addEventListener("resume", () => (drivers.forEach((each) => each.set_frozen(false)), dial()));
   document.addEventListener("visibilitychange", () => (document.hidden ? save() : dial()));
-  globalThis.addEventListener("pagehide", () => (drivers.forEach((each) => each.hand_over()), save()));
-  globalThis.addEventListener("pageshow", ({ persisted }) => persisted && (drivers.forEach((each) => each.come_back()), dial_anew()));
+  globalThis.addEventListener("pagehide", () => (drivers.forEach((each) => each.hand_over()), save(), drivers.forEach((each) => each.go_away())));
+  globalThis.addEventListener("pageshow", ({ persisted }) => persisted && drivers.forEach((each) => each.come_back()));
 }
 
 /** @type {(driver: Driver, until: AbortSignal) => void} */

@@ -73,7 +73,7 @@ class Slots {
 
   /** WebKit releases the locks of a page in its back/forward cache, so another page may be taking its slot over. */
   async come_back() {
-    const driver = /** @type {Driver} */ (this.#driver), locked = this.#draw_slot();
+    const driver = /** @type {Driver} */ (this.#driver), locked = Promise.all([this.#database.come_back(), this.#draw_slot()]);
     driver.save_again();
     await locked;
     this.#others = await this.#database.read();
@@ -83,6 +83,7 @@ class Slots {
     await this.#meet_others();
   }
 
+  go_away() { this.#database.go_away(); }
   freeze() { this.#database.freeze(); }
   resume() { this.#database.resume(); }
 

@@ -68,7 +68,7 @@ export const break_locks = (page) => page.evaluate(async () => {
 export const come_back = (page) => page.evaluate(() => dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true })));
 export const slots = (page) => page.evaluate(() => new Promise((done) => {
   indexedDB.open("hearsay list ann").onsuccess = ({ target: { result } }) => {
-    result.transaction("entries").objectStore("entries").getAllKeys().onsuccess = ({ target }) => done(new Set(target.result.map(([slot]) => slot)).size);
+    result.transaction("entries").objectStore("entries").getAllKeys().onsuccess = ({ target }) => done(new Set(target.result.filter(Array.isArray).map(([slot]) => slot)).size);
     result.close();
   };
 }));

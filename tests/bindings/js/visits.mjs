@@ -100,6 +100,16 @@ test("a page that returns by Back loses nothing that the next one has kept", asy
   await until(() => page.evaluate("space.counter('hits').value"), 1111);
 });
 
+for (const reopens of [false, true]) test(`Back does not undo a logout${reopens ? ", also after the next login" : ""}`, async (t) => {
+  const { home, tab, load } = await tabs(t), page = await tab();
+  await page.evaluate("space.counter('hits').add(), space.keep()");
+  const back = await leave(page, home, []);
+  await page.evaluate("import('/replica.js').then((hearsay) => hearsay.local_copies()).then(([copy]) => copy.discard())");
+  if (reopens) await open_in(page);
+  if (await back()) await until(() => page.evaluate("space.status.problem"), "the space was discarded in another tab");
+  assert.equal(await (await load(page)).evaluate("space.counter('hits').value"), 0);
+});
+
 test("loads of a page share one writer id", async (t) => {
   const hub = await server(), { tab, load } = await tabs(t, [hub]), page = await tab(), writers = new Set();
   for (let visit = 0; visit < 5; ++visit, await load(page)) {
