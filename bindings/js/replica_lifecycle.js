@@ -8,6 +8,7 @@ const drivers = new Set();
 let listens = false;
 
 const save = () => drivers.forEach((each) => (each.turn(), each.save(true)));
+const hand_over = () => drivers.forEach((each) => each.hand_over());
 const dial = () => drivers.forEach((each) => each.set_online(true));
 /** The old sockets may be dead, and each ends only when all its spaces have left it. */
 const dial_anew = () => (drivers.forEach((each) => each.set_online(false)), dial());
@@ -22,7 +23,8 @@ function listen() {
   listen_last(document, "freeze", () => (save(), drivers.forEach((each) => each.set_frozen(true))));
   document.addEventListener("resume", () => (drivers.forEach((each) => each.set_frozen(false)), dial()));
   document.addEventListener("visibilitychange", () => (document.hidden ? save() : dial()));
-  globalThis.addEventListener("pagehide", () => (drivers.forEach((each) => each.hand_over()), save(), drivers.forEach((each) => each.go_away())));
+  globalThis.addEventListener("beforeunload", hand_over);  // Firefox closes the sockets before the next event
+  globalThis.addEventListener("pagehide", () => (hand_over(), save(), drivers.forEach((each) => each.go_away())));
   globalThis.addEventListener("pageshow", ({ persisted }) => persisted && drivers.forEach((each) => each.come_back()));
 }
 
