@@ -129,7 +129,7 @@ export interface Space extends Emits<{
   /** Ends the pause before the next attempt to connect, for example after a login. Probes an open connection. */
   reconnect(): void;
   /**
-   * Ends what one call of `open` has begun. The last one waits until the changes are kept, and for two seconds until they are saved. If they are
+   * Ends what one call of `open` has begun. The last one waits until the changes are kept, and up to two seconds until they are saved. If they are
    * neither after ten seconds, it fails, and the space stays open. A page goes on sending kept changes with its option `token`, until it ends or
    * calls `discard`.
    */
