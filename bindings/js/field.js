@@ -102,7 +102,7 @@ export function edit(text, field, history = text) {
   field.value = shown(text.value);
   text.ready().then(() => {
     if (!end.signal.aborted && field.selectionEnd === 0) field.setSelectionRange(field.value.length, field.value.length);
-  });
+  }, () => {});  // the space has ended first
   draw();
   return () => {
     if (composing) end_composition();

@@ -14,6 +14,7 @@ writeFileSync("index.html", `<!DOCTYPE html><title>Editors</title><textarea></te
   import { shared } from "hearsay/codemirror";
   import { edit } from "hearsay/field";
   import { open } from "hearsay/replica";
+  Object.assign(window, { open_space: open, edit });
   window.start = async (options, inner) => {
     const space = await open("list", options);
     await space.ready();
@@ -97,4 +98,11 @@ test("the example editor starts offline, and sends what was typed there", async 
   await ann.reload(), await shows(ann, ".cm-line", "Milk"), await ann.keyboard.type("Oat "), await shows(ann, "#saved", "Kept in this browser");
   await demo(), await ann.reload(), await bob.reload();
   await shows(bob, "#title", "Oat Milk");
+});
+
+test("a field reports no error if its space is closed before it is ready", async (t) => {
+  const page = await (await device(t))((await site(t, "dist")).address);
+  await page.evaluate(`open_space("list", { server: "ws://127.0.0.1:${await free_port()}" }).then((opened) => void (window.space = opened))`);
+  await page.evaluate("errors = [], onunhandledrejection = ({ reason }) => errors.push(reason.message), edit(space.text('note'), document.querySelector('textarea'))(), space.close()");
+  assert.deepEqual(await page.evaluate("new Promise((next) => setTimeout(next)).then(() => errors)"), []);
 });
