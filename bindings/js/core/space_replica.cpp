@@ -17,6 +17,13 @@ space_replica::space_replica(const spaces::client::options& given, spaces::conne
   changes_ = logged_ = log().noted.unsaved ? 1 : 0;
 }
 
+void space_replica::hand_over() {
+  const std::uint64_t before = engine().written().number;
+  client().hand_over(now());
+  writes_ += engine().written().number - before;  // its receipts are no changes of the person
+  turn();                                         // but the next holder needs them
+}
+
 // Without their batches, offline writes cannot outlive an erasure. So this has to be worth it.
 void space_replica::make_room() {
   constexpr std::size_t least_gain = 32 << 10;

@@ -35,8 +35,8 @@ class space_replica final : spaces::client::host {
     awaited_until_ = now() + std::chrono::seconds(1);
     return saved_ != changes_ && client().refuses(since, now());
   }
-  /// See `spaces::client::hand_over`. The next holder needs the batch that it may make.
-  void hand_over() { client().hand_over(now()), turn(); }
+  /// See `spaces::client::hand_over`.
+  void hand_over();
   /// Drops the stored batches if they have much that was deleted since.
   void make_room();
   record_log& log() { return *own_.log; }

@@ -96,3 +96,10 @@ test("visits that change every kind share one writer id", async (t) => {
   }
   assert.deepEqual([await hub.value("list", "hits"), await hub.value("list", "by key"), writers.size], [20, { 19: 1 }, 1]);
 });
+
+test("a page that is left stays saved", async (t) => {
+  const space = await client(t, await server(), "ann"), counts = space.counters("counts");
+  counts.add("a"), counts.add("b"), counts.delete("a"), space.map("map").set("key", "value"), await space.sync();
+  counts.driver.hand_over(), counts.driver.turn();
+  assert(space.status.saved);
+});
