@@ -130,7 +130,7 @@ async function opening() {
 
 async function loads() {
   const count = Number(process.env.LOADS ?? 10_000);
-  const port = 17_500, server = spawn(server_program, ["--dev", "--data-dir", `${home}/spaces`, "--listen", port], { stdio: "ignore" });
+  const port = 17_500, server = spawn(server_program, ["--dev", "--no-writer-reuse", "--data-dir", `${home}/spaces`, "--listen", port], { stdio: "ignore" });
   process.on("exit", () => server.kill("SIGKILL"));
   let bytes = 0, done = 0;
   class Counted extends WebSocket {
