@@ -147,7 +147,7 @@ test("a space without more memory ends, and what was kept opens again", async (t
     } catch {}`]);
   const [[line], ending] = await Promise.all([once(child.stdout, "data"), once(child, "exit")]), [kept, message] = JSON.parse(line);
   assert.deepEqual(ending, [0, null]);
-  assert.match(message, /needs more memory/);
+  assert.match(message, /need more memory/);
   const { size } = (await client(t, null, "ann", { folder: home })).map("map").values;
   assert(kept > 10 && size >= kept, `${kept} keys were kept, and ${size} are there`);
 });
