@@ -18,10 +18,12 @@ space_replica::space_replica(const spaces::client::options& given, spaces::conne
 }
 
 void space_replica::hand_over() {
-  const std::uint64_t before = engine().written().number;
+  count_changes();
+  const bool was_saved = saved_ == changes_ && !engine().pending() && guests_.empty();
   client().hand_over(now());
-  writes_ += engine().written().number - before;  // its receipts are no changes of the person
-  turn();                                         // but the next holder needs them
+  // The next holder needs the last receipts, so they leave as a change does. But nobody would miss them.
+  turn();
+  if (was_saved) saved_ = changes_;
 }
 
 // Without their batches, offline writes cannot outlive an erasure. So this has to be worth it.
