@@ -67,7 +67,8 @@ export class JsonDocument extends SharedObject {
     if (typeof place !== "object" || place === null) return this.ask({ ask: "stable", path: place });
     if (!this.follow() && this.#draft?.has(place)) return this.#current_draft().stable(place, (path) => this.ask({ ask: "stable", path }));
     if (!this.#value.has(place))
-      throw new TypeError(`stable needs a path, or an element of a list in the value of '${this.name}', and no copy of one. What is read within update counts only there`);
+      throw new TypeError(`stable cannot find this object in a list of '${this.name}'. It takes no copy, and no element that an earlier update has read. ` +
+        "Pass a path, or read the element from value again");
     return this.#value.stable(place, (path) => this.ask({ ask: "stable", path, seen: true }));
   }
   /** @type {(path: string, value: any) => void} */
