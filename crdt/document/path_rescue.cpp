@@ -102,8 +102,9 @@ class rescuer {
         if (kept_kind(each) != json_kind::absent && removes({by, run.lo}))
           unmarked.emplace(each.at, kept_kind(each));
         if (std::holds_alternative<path_store::birth>(each.inner)) numbers.rescue(each.at);
-        if (is_live_sum(each) && (removes({by, run.lo}) || erases_copy(each.at, {by, run.lo})))
-          note_damage(each.at);
+        if (!is_live_sum(each)) return true;
+        if (removes({by, run.lo}) && assume_erased(each.at)) unmarked.emplace(each.at, json_kind::counter);
+        if (removes({by, run.lo}) || erases_copy(each.at, {by, run.lo})) note_damage(each.at);
         return true;
       });
     });
@@ -156,7 +157,16 @@ class rescuer {
   }
 
  private:
-  bool removes(dot event) const { return is_removed(delta_, delta_seen_, event); }
+  bool removes(dot event) const { return is_removed(delta_, delta_seen_, event) || assumed_.contains(event); }
+
+  // A sweep removes only erased sums. If it takes a live one, it has overtaken the erase of the counter,
+  // which would come too late for a copy. Among several bases, nothing tells which of them that erase has
+  // seen.
+  bool assume_erased(slot_number counter) {
+    const path_store::markers marked = state_.markers_of(counter, json_kind::counter);
+    if (marked.claims.empty() || marked.bases.size() != 1) return false;
+    return assumed_.insert(marked.bases.front()), true;
+  }
 
   // The replica that makes the document strict may not know the remnants that are stored here.
   void exempt_remnants(dot strict) {
@@ -432,6 +442,7 @@ class rescuer {
   const path_store& delta_;
   const causal_context& delta_seen_;
   std::uint64_t salt_;
+  causal_context assumed_;  // bases whose removal is still on its way
   path_store::repair made_;
 };
 

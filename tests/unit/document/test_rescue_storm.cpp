@@ -52,7 +52,8 @@ class replicas {
   replicas(json_kind kind, std::size_t count) : kind_(kind), all_(count) {
     for (std::size_t i = 0; i < count; ++i)
       all_[i].me = replica(replica_id{i + 1}), all_[i].merged.resize(count);
-    const document first = all_[0].state.set(all_[0].me, "", {{"k", value_of(kind, "a")}});
+    replica founder(finished);
+    const document first = document().set(founder, "", {{"k", value_of(kind, "a")}});
     for (member& each : all_) each.state.merge(first);
   }
 
@@ -82,6 +83,20 @@ class replicas {
     return true;
   }
 
+  /// Removes erased sums, as a later process would. On its way to `to`, the delta overtakes the erase.
+  void sweep(std::size_t who, std::size_t to) {
+    member& at = all_[who];
+    detail::collection how{.by_age = false};
+    how.finished = [&](replica_id by) { return by == finished || by == at.me.id(); };
+    const document delta = at.state.collect(how);
+    if (delta.is_bottom()) return;
+    history_ += fmt::format("{} sweeps for {}; ", who, to);
+    // Whoever learns of these dots has not seen the `set`s that made them.
+    for (auto& each : standing_) each.second = each.second.minus(delta.context());
+    publish(who, delta);
+    publish(to, merge_and_repair(all_[to].state, sent(delta)));
+  }
+
   void copy_state(std::size_t from, std::size_t to) {
     history_ += fmt::format("{} copies {}; ", to, from);
     for (std::size_t i = 0; i < all_.size(); ++i)
@@ -106,6 +121,8 @@ class replicas {
   }
 
  private:
+  static constexpr replica_id finished{99};
+
   struct member {
     replica me;
     document state;
@@ -146,6 +163,8 @@ TEST_CASE("document: a set keeps its content through any number of erases that h
         all.write(who, 0);
       } else if (what == 6) {
         all.copy_state(other, who);
+      } else if (what == 7) {
+        all.sweep(who, other);
       } else {
         all.deliver(other, who);
       }
