@@ -9,6 +9,8 @@
 namespace spaces_test::pool_test {
 
 struct one_page : one_server {
+  using one_server::one_server;
+
   void open(std::size_t count, right access = right::write) {
     std::vector<std::string> names;
     for (const server_machine& each : all.servers) names.push_back(each.name);
@@ -37,6 +39,13 @@ TEST_CASE_METHOD(one_page,
   CHECK(all_ready(30s));
   all.run(30s);
   CHECK((all.sockets.dials == 2 && stats().channels == notes.size()));
+}
+
+TEST_CASE("a page takes more connections if its server allows fewer channels") {
+  one_page page({.connection_channels = 4});
+  page.open(40, right::admin);
+  CHECK(page.all_ready(5s));
+  CHECK(page.stats().connections == 10);
 }
 
 TEST_CASE_METHOD(one_page, "a space that is closed, refused or deleted leaves the others their connection") {

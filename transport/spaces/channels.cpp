@@ -29,7 +29,7 @@ void channels::on_join(server::connection from, join body, instant now) {
   const auto [first, last] = of_connection(from);
   if (const std::size_t most = with_.options.limits.connection_channels;
       !all_.contains(at) && std::cmp_greater_equal(std::distance(first, last), most))
-    return close(at, reason::busy, fmt::format("a connection may have {} channels", most), now);
+    return close(at, reason::busy, fmt::format("{}{} channels", connection_is_full, most), now);
   channel& which = all_.try_emplace(at, channel{body.space}).first->second;
   if (which.space != body.space)
     return close(at, reason::forbidden, "a channel cannot change its space", now);

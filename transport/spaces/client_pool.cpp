@@ -3,7 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cassert>
+#include <charconv>
 
 #include "transport/spaces/heartbeat.hpp"
 
@@ -45,13 +47,14 @@ void connection_pool::connection::pass_pulse(std::span<const std::byte> data) {
 
 connection_pool::connection& connection_pool::connection_to(const std::string& server,
                                                             const std::string& group) {
+  std::size_t room = most_channels;
   for (auto& [id, each] : all_) {
-    const bool has_room =
-        each.members.size() < most_channels && each.last_channel + 1 < heartbeat::refused_channel;
-    if (each.server == server && each.group == group && has_room) return each;
+    if (each.server != server || each.group != group) continue;
+    room = std::min(room, each.room);
+    if (each.members.size() < room && each.last_channel + 1 < heartbeat::refused_channel) return each;
   }
   host_.dial(++last_, server);
-  return all_[last_] = {last_, server, group};
+  return all_[last_] = {last_, server, group, room};
 }
 
 void connection_pool::on_open(socket which) {
@@ -68,6 +71,10 @@ void connection_pool::on_message(socket from, std::span<const std::byte> data, i
   if (!found) return;
   if (const std::uint32_t* const channel = channel_in(*found)) {
     if (std::holds_alternative<joined>(*found)) on.just_joined = *channel;
+    if (const auto* const end = std::get_if<channel_end>(&*found);
+        end != nullptr && end->text.starts_with(connection_is_full))
+      std::from_chars(end->text.data() + connection_is_full.size(), end->text.data() + end->text.size(),
+                      on.room);
     return on.pass(*channel, data);
   }
   // A server that cannot save says so after `joined`, without a probe. But this may also be an answer.

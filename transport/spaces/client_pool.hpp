@@ -23,7 +23,8 @@ class connection_pool {
   using instant = gossip::instant;
   using socket = std::uint32_t;
 
-  /// The default of `server_limits::connection_channels`. Further clients get another connection.
+  /// The default of `server_limits::connection_channels`, until a server names a lower one. Further clients
+  /// get another connection.
   static constexpr std::size_t most_channels = 1000;
   /// The first tokens that wait for an answer. A server reads only 64 in a second, and the updates of the
   /// other clients would wait behind them.
@@ -55,6 +56,7 @@ class connection_pool {
   struct connection {
     socket id = 0;
     std::string server, group;
+    std::size_t room = most_channels;
     bool is_open = false;
     instant heard_at{0};
     std::map<std::uint32_t, member*> members{};    // by their channels

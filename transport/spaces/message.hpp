@@ -209,6 +209,9 @@ inline channel_end end_of(std::uint32_t channel, reason cause, std::string text)
   return {channel, static_cast<std::uint8_t>(cause), std::move(text)};
 }
 
+/// Begins the text of a `channel_end` for a full connection, and the limit follows. Clients read both.
+inline constexpr std::string_view connection_is_full = "a connection may have ";
+
 /// Opens the frame of an engine. All spaces have the default name of a cluster. Nothing if it has a fault.
 std::optional<wire::frame> open_frame(std::span<const std::byte> frame);
 /// The fingerprint in a digest. Nothing for any other frame.
