@@ -13,6 +13,7 @@
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/folds.hpp"
 #include "transport/gossip/ledger/retention.hpp"
+#include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 
@@ -45,7 +46,9 @@ struct ledger {
   gossip::identity& identity;
 
   // What the node has.
-  batch_log log{options.log_bytes};
+  static constexpr std::size_t short_log = std::size_t{16} << 20;
+  batch_log log{role_rules(options).has_short_log ? std::min(options.log_bytes, short_log)
+                                                  : options.log_bytes};
   unfinished_trains trains;
   gossip::origins origins;
   const version_vector& versions = origins.versions();

@@ -67,6 +67,8 @@ class role_rules {
 
   /// A mirror only shows the data that another node keeps for it.
   bool counts_as_copy = !mirror_;
+  /// Peers get older batches from its keeper, and each process of a machine would have the same log.
+  bool has_short_log = mirror_;
   /// A process asks a mirror in order to learn what the mirror's program will read.
   bool confirms_what_it_shows = mirror_;
   /// The program of a mirror waits for the data before it opens an object.
