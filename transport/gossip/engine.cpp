@@ -189,7 +189,7 @@ instant engine::next_tick() const {
                    parts_->ledger.batches.next_retry(), parts_->comparison.next(), parts_->answers.next(),
                    parts_->presences.next(), parts_->housekeeping.next(), parts_->ledger.ttls.next(),
                    parts_->contacts.next(), parts_->delivery.next(), parts_->folds.next(),
-                   parts_->succession.next(), parts_->catching_up.next(),
+                   parts_->succession.next(), parts_->catching_up.next(), parts_->rejoining.next(),
                    parts_->group ? parts_->group->next() : instant::max()});
 }
 
@@ -282,6 +282,7 @@ void engine::set_endpoint(const std::string& endpoint, instant now) {
 void engine::reconnect(instant now) {
   parts_->peers.schedule_hellos(now);
   parts_->rounds.wake(now);
+ parts_->rejoining.begin(now);
   if (parts_->group) parts_->group->reconnect();
 }
 
@@ -542,6 +543,6 @@ void engine::open_known_types(instant now) { parts_->ledger.opener.open_known_ty
 
 bool engine::caught_up() const { return parts_->catching_up.done() && has_joined(); }
 
-bool engine::has_joined() const { return parts_->joining.done() && parts_->succession.has_chosen(); }
+bool engine::has_joined() const { return parts_->joining.done() && parts_->rejoining.done() && parts_->succession.has_chosen(); }
 
 }  // namespace hearsay::gossip

@@ -29,7 +29,7 @@ engine_parts::engine_parts(gossip::options& settings, gossip::identity& node, st
              std::bind_front(&engine_parts::on_shown, this), std::bind_front(&engine_parts::forgotten, this),
              now),
       catching_up({options, identity, ledger.postponed, ledger.durability, peers, standings, seeds, goals,
-                   joining, rounds, partners, dead},
+                   joining, rounds, partners, dead, rejoining},
                   now),
       ids({options, random, events, identity, ledger.objects, ledger.gaps, ledger.flushes, ledger.written,
            ledger.own, ledger.stamps, ledger.retention, peers, comparison, rounds, succession},

@@ -79,6 +79,7 @@ struct engine_parts {
   gossip::pushes pushes{{options, ledger.versions, peers, rounds, sender}};
   partner_copies partners{{ledger.durability, peers, standings, goals, rounds}};
   dead_entries dead{{identity, out, ledger.durability, copies, goals}};
+  gossip::rejoining rejoining{{options, identity, peers, out, seeds, goals, rounds}};
   gossip::catching_up catching_up;
 
   // delivery/

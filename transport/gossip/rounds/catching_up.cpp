@@ -21,6 +21,7 @@ void catching_up::on_attached(const peer& remote, instant now) {
 }
 
 void catching_up::on_hello(const peer& from, const hello& body, instant now) {
+  with_.rejoining.on_hello(from, body);
   const bool changed = with_.standings.on_hello(from, body);
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_hello(from, changed, now);
   if (const auto said = with_.standings.of(from)) met_abstainer_ |= said->abstains && !is_child(from, *said);
@@ -34,6 +35,7 @@ void catching_up::on_hello(const peer& from, const hello& body, instant now) {
 void catching_up::on_vector(const peer& from, std::span<const version_vector::entry> theirs,
                             const full_vector* whole) {
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_vector(from, theirs);
+  if (whole != nullptr) with_.rejoining.on_vector(from, whole->entries);
   if (vouches_) return;
   const bool is_equal = whole != nullptr && with_.goals.is_own(theirs);
   if (is_equal) theirs = {};
@@ -145,6 +147,7 @@ void catching_up::ask(const source_facts& is, instant now) {
 
 void catching_up::tick(instant now) {
   with_.joining.check();
+  with_.rejoining.tick(now);
   const bool serves = role_rules(with_.options).starts_caught_up;
   if (serves) {
     with_.partners.check();

@@ -10,6 +10,7 @@
 #include "transport/gossip/rounds/dead_entries.hpp"
 #include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/partner_copies.hpp"
+#include "transport/gossip/rounds/rejoining.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 #include "transport/gossip/rounds/sources.hpp"
 
@@ -34,6 +35,7 @@ class catching_up {
     gossip::rounds& rounds;
     partner_copies& partners;
     dead_entries& dead;
+    gossip::rejoining& rejoining;
   };
 
   /// See `is_ready`.
