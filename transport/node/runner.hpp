@@ -82,6 +82,12 @@ class runner {
   void add_peer(const std::string& endpoint);
   void set_online(bool online);
   bool online();
+  /// Calls `use` with the sockets, if the node is online.
+  void with_sockets(detail::function_ref<void(network&)> use) {
+    run([&](gossip::engine&) {
+      if (net_.online()) use(net_.sockets());
+    });
+  }
   /// These two need the engine's lock.
   uplink& link() const { return *link_; }
   const seed_sources& seeds() { return net_.seeds(); }

@@ -77,6 +77,16 @@ inbox::~inbox() {
   if (port_ == 0) zmq_unbind(socket_.handle(), endpoint_.c_str());
 }
 
+bool inbox::listen_beside(const std::string& path) {
+  may_have_messages_ = true;  // these calls can consume the signal of the file
+  if (!beside_.empty()) zmq_unbind(socket_.handle(), beside_.c_str());
+  beside_ = "ipc://" + path;
+  noted_[detail::unknown_socket] = detail::note_socket(detail::unknown_socket);
+  if (zmq_bind(socket_.handle(), beside_.c_str()) == 0) return true;
+  noted_.erase(detail::unknown_socket);
+  return false;
+}
+
 bool inbox::receive(transport_counters& counters, reporter& log, gossip::instant now,
                     const std::function<void(const message&)>& take) {
   zmq::message_t part;

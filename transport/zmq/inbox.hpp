@@ -44,6 +44,9 @@ class inbox {
   /// The bound endpoint, with its port.
   const std::string& endpoint() const { return endpoint_; }
 
+  /// Also listens at the Unix socket with this path, in place of an earlier one. Returns false if that fails.
+  bool listen_beside(const std::string& path);
+
   struct message {
     std::span<const std::byte> frame;
     std::string from;                             ///< the address of the peer
@@ -89,7 +92,7 @@ class inbox {
   zmq::socket_t socket_;
   std::optional<socket_monitor> monitor_;
   connection_guard guard_;
-  std::string endpoint_;
+  std::string endpoint_, beside_;
   std::uint16_t port_ = 0;  // 0 unless it is a tcp endpoint
   std::vector<int> closed_;
   // The file of a ZeroMQ socket reports only what happens after an attempt to read has found nothing.

@@ -103,7 +103,7 @@ void link_pool::dial(link& to, instant now) {
     // A peer that was unreachable may keep a link connecting most of the time, which must not slow each fork.
     const bool expected = to.where.scheme != parsed_endpoint::kind::inproc && to.failures == 0;
     auto noted = expected ? detail::note_socket(detail::unknown_socket) : nullptr;
-    socket.connect(to.where.address);
+    socket.connect(has_shortcut(to.where.text) ? "ipc://" + shortcut_.path : to.where.address);
     to.connection.emplace(monitored_socket{std::move(socket), std::move(monitor),
                                            detail::close_in_children(to.where.address), std::move(noted)});
   } catch (const zmq::error_t& error) {

@@ -59,6 +59,10 @@ class link_pool {
   /// Sets the first frame of each later tcp connection.
   void set_greeting(bytes frame) { greeting_ = std::move(frame); }
 
+  /// From now on, dials this one endpoint through the Unix socket with this path, unless that is empty.
+  void set_shortcut(std::string endpoint, std::string path) { shortcut_ = {std::move(endpoint), std::move(path)}; }
+  bool has_shortcut(const std::string& endpoint) const { return endpoint == shortcut_.endpoint && !shortcut_.path.empty(); }
+
   /// Takes a frame that has come back over the link to `where`. `far` is where the link keeps its tie.
   using receiver = std::function<void(const parsed_endpoint& where, std::optional<tie>& far,
                                       std::span<const std::byte> frame)>;
@@ -148,6 +152,7 @@ class link_pool {
   std::size_t last_item_ = 0;
   connection_guard guard_;
   bytes greeting_;
+ struct { std::string endpoint, path; } shortcut_;
   std::map<std::string, link> links_;
   std::deque<std::string> readable_;  // the links that may have received frames
   std::map<std::string, std::string> outcomes_;

@@ -161,7 +161,8 @@ void network::send(gossip::outgoing next, instant now) {
   if (const std::string* const alias = links_.alias_of(endpoint)) {
     const std::string dialled = *alias;
     links_.send(dialled, std::move(next.frame), now);
-    if (tie* const way = links_.tie_of(dialled)) dial_too(*way, now);
+    if (tie* const way = links_.tie_of(dialled); way != nullptr && !links_.has_shortcut(dialled))
+      dial_too(*way, now);
     return;
   }
   while (tie_table::entry* const back = ties_.to(endpoint)) {

@@ -40,6 +40,12 @@ class network {
   /// The bound endpoint, with its port.
   const std::string& endpoint() const { return in_.endpoint(); }
 
+  /// See `inbox` and `link_pool`.
+  bool listen_beside(const std::string& path) { return in_.listen_beside(path); }
+  void set_shortcut(const std::string& endpoint, const std::string& path) {
+    links_.set_shortcut(endpoint, path);
+  }
+
   /// Sets who this node is. If that has changed, closes the links, whose peers expect the earlier node.
   void introduce(replica_id id, const std::string& endpoint, bool can_move);
   /// Passes the next message to `take`, unless it is refused. Returns false if there is none.
