@@ -19,6 +19,7 @@
 #include <hearsay/gossip/storage.hpp>
 
 #include "transport/sqlite/data_folder.hpp"
+#include "transport/system/file.hpp"
 #include "transport/sqlite/record_file.hpp"
 #include "transport/sqlite/writer_ticket.hpp"
 
@@ -37,7 +38,7 @@ namespace hearsay::transport {
 class database final : public gossip::storage {
  public:
   using time_point = std::chrono::steady_clock::time_point;
-  static constexpr const char* file_name = "state.sqlite";  ///< in the folder
+  static constexpr const char* file_name = database_name;  ///< in the folder
 
   /// A transaction writes at least two pages, so one for each small batch would write a hundred times its
   /// size.

@@ -19,38 +19,68 @@
 namespace hearsay::transport {
 namespace {
 
+// Whose data a folder has. One of root may be open to a group, and then only its database tells.
+std::optional<struct stat> owner_of(int folder, bool has_data) {
+  struct stat found {};
+  if (::fstat(folder, &found) != 0) return std::nullopt;
+  struct stat data {};
+  return has_data && found.st_uid == 0 && ::fstatat(folder, database_name, &data, AT_SYMLINK_NOFOLLOW) == 0
+             ? data
+             : found;
+}
+
+int open_parent(const std::filesystem::path& of) {
+  return ::open((of.parent_path() / ".").c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
 // Calls `create(folder, name)`, which returns a descriptor or -1. The owner of the folder can replace any
 // name in it by a symbolic link at any time. So all steps use one descriptor of the folder.
 template <class Create>
-int create_for_owner(const std::filesystem::path& path, const Create& create) {
+int create_for_owner(const std::filesystem::path& path, bool beside_data, const Create& create) {
   if (::geteuid() != 0) return create(AT_FDCWD, path.c_str());
-  const int folder = ::open((path.parent_path() / ".").c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const int folder = open_parent(path);
   if (folder < 0) return -1;
   const int made = create(folder, path.filename().c_str());
   const int reason = errno;
-  if (struct stat owner{}; made >= 0 && ::fstat(folder, &owner) == 0)
-    std::ignore = ::fchown(made, owner.st_uid, owner.st_gid);
+  if (const auto owner = made >= 0 ? owner_of(folder, beside_data) : std::nullopt)
+    std::ignore = ::fchown(made, owner->st_uid, owner->st_gid);
   ::close(folder);
   errno = reason;
   return made;
 }
 
-}  // namespace
-
-int create_file(const std::filesystem::path& path, int flags) {
-  return create_for_owner(path, [flags](int folder, const char* name) {
-    return ::openat(folder, name, flags | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR);
-  });
-}
-
-bool create_folder(const std::filesystem::path& path, unsigned mode) {
-  const int made = create_for_owner(path, [mode](int folder, const char* name) {
+bool make_folder(const std::filesystem::path& path, unsigned mode, bool beside_data) {
+  const int made = create_for_owner(path, beside_data, [mode](int folder, const char* name) {
     if (::mkdirat(folder, name, static_cast<mode_t>(mode)) != 0) return -1;
     return ::openat(folder, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
   });
   if (made < 0 && errno != EEXIST) refuse_file("cannot create", path);
   if (made >= 0) ::close(made);
   return made >= 0;
+}
+
+}  // namespace
+
+int create_file(const std::filesystem::path& path, int flags) {
+  return create_for_owner(path, true, [flags](int folder, const char* name) {
+    return ::openat(folder, name, flags | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR);
+  });
+}
+
+bool create_folder(const std::filesystem::path& path, unsigned mode) { return make_folder(path, mode, true); }
+
+void create_path(const std::filesystem::path& path, unsigned mode) {
+  if (std::filesystem::is_directory(path)) return;
+  create_path(path.parent_path(), path.has_filename() ? 0777 : mode);
+  if (path.has_filename()) make_folder(path, mode, false);
+}
+
+void make_private(const std::filesystem::path& socket) {
+  const detail::descriptor folder(open_parent(socket));
+  const std::string name = socket.filename();
+  ::fchmodat(folder.get(), name.c_str(), S_IRUSR | S_IWUSR, AT_SYMLINK_NOFOLLOW);
+  if (const auto owner = ::geteuid() == 0 ? owner_of(folder.get(), true) : std::nullopt)
+    std::ignore = ::fchownat(folder.get(), name.c_str(), owner->st_uid, owner->st_gid, AT_SYMLINK_NOFOLLOW);
 }
 
 void refuse_file(const char* action, const std::filesystem::path& path) {

@@ -15,11 +15,20 @@ namespace hearsay::transport {
 /// Throws the `std::filesystem::filesystem_error` for `errno`.
 [[noreturn]] void refuse_file(const char* action, const std::filesystem::path& path);
 
+/// The database in a data folder.
+inline constexpr const char* database_name = "state.sqlite";
+
 /// Creates a file that only its owner can read. Returns what `open` returns for these flags and `O_EXCL`.
-/// If root creates it, it belongs to the owner of its folder: a script of root must not lock a service out.
+/// If root creates it, it belongs to the owner of its folder, or if that is root, of the database there: a
+/// script of root must not lock a service out.
 int create_file(const std::filesystem::path& path, int flags);
 /// Creates a folder with the same owner. Returns false if it exists. Throws as `refuse_file` does.
 bool create_folder(const std::filesystem::path& path, unsigned mode = 0777);
+/// Creates the missing folders of an absolute path, of which the last one gets `mode`. If root creates them,
+/// they belong to the owner of the folder above.
+void create_path(const std::filesystem::path& path, unsigned mode);
+/// Gives a Unix socket the mode and the owner of `create_file`, as far as the system allows that.
+void make_private(const std::filesystem::path& socket);
 
 /// An open file. Every function throws `std::filesystem::filesystem_error` if the system refuses.
 class open_file {
