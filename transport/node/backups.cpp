@@ -104,29 +104,39 @@ void require_export(transport::runner& here) {
   transport::require_no_lock();
 }
 
-// Only the keeper of a shared folder can read its database, so a temporary node copies the data.
-void export_copy(transport::node_role& role, const node_options& options, const std::string& file) {
-  const std::shared_ptr<void> removed(nullptr, [&](void*) {
-    std::error_code ignored;
-    std::filesystem::remove_all(options.data_dir, ignored);
-  });
-  transport::require_no_lock();
-  std::string flaw;
-  try {
-    role.save();
-  } catch (const gossip::storage_error& error) {
-    if (role.core->mail().closed()) throw;
-    flaw = error.what();
+/// Only the keeper of a shared folder can read its database, so a temporary node copies the data.
+class folder_copy {
+ public:
+  /// See `shared_folder::options_for_copy` for `backup`.
+  folder_copy(transport::node_role& role, const std::string& backup)
+      : role_(role), options_(role.shared()->options_for_copy(backup)) {}
+
+  node& holder() { return node_; }
+  /// Takes the core of `holder`. Returns the flaws of the copy.
+  std::vector<std::string> fill(transport::runner& core) {
+    std::vector<std::string> flaws;
+    try {
+      role_.save();
+    } catch (const gossip::storage_error& error) {
+      if (role_.core->mail().closed()) throw;
+      flaws.emplace_back(error.what());
+    }
+    role_.shared()->connect_copy(core);
+    if (!node_.catch_up(transport::shared_folder::patience, std::chrono::hours(24)))
+      throw gossip::storage_error(
+          "cannot export: the process that keeps the folder has not sent its data. Try again");
+    return flaws;
   }
-  node copy(options);
-  if (!copy.catch_up(transport::shared_folder::patience, std::chrono::hours(24)))
-    throw gossip::storage_error(
-        "cannot export: the process that keeps the folder has not sent its data. Try again");
-  copy.export_to(file);
-  copy.leave();
-  if (!flaw.empty())
-    throw gossip::storage_error(fmt::format("{} is written, but may be incomplete: {}", file, flaw));
-}
+
+ private:
+  transport::node_role& role_;
+  const node_options options_;
+  const std::shared_ptr<void> removed_{nullptr, [this](void*) {
+                                         std::error_code ignored;
+                                         std::filesystem::remove_all(options_.data_dir, ignored);
+                                       }};
+  node node_{options_};
+};
 
 void import_whole(const node& to, const std::string& file, const detail::import_plan& plan) {
   const backup_report done = detail::backup_access::import_from(to, source_of(file), plan);
@@ -138,6 +148,12 @@ void import_whole(const node& to, const std::string& file, const detail::import_
 }  // namespace
 
 std::vector<std::string> detail::backup_access::export_to(const node& from, const backup_sink& to) {
+  if (from.role_->shared() != nullptr) {
+    folder_copy copy(*from.role_, std::filesystem::temp_directory_path() / "hearsay");
+    std::vector<std::string> flaws = copy.fill(*copy.holder().core_);
+    std::ranges::move(export_to(copy.holder(), to), std::back_inserter(flaws));
+    return copy.holder().leave(), flaws;
+  }
   transport::runner& here = *from.core_;
   require_export(here);
   const auto kept = here.files()->keep_bytes();
@@ -189,7 +205,16 @@ backup_report detail::verify_backup(const backup_source& from) {
 backup_report verify_backup(const std::string& file) { return detail::verify_backup(source_of(file)); }
 
 void node::export_to(const std::string& file) const {
-  if (const auto copy = role_->exporter(file)) return export_copy(*role_, *copy, file);
+  if (role_->shared() != nullptr) {
+    transport::require_no_lock();
+    folder_copy copy(*role_, file);
+    const std::vector<std::string> flaws = copy.fill(*copy.holder().core_);
+    copy.holder().export_to(file);
+    copy.holder().leave();
+    if (flaws.empty()) return;
+    throw gossip::storage_error(
+        fmt::format("{} is written, but may be incomplete: {}", file, some_of(flaws)));
+  }
   require_export(*core_);
   std::vector<std::string> flaws;
   detail::write_backup(

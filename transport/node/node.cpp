@@ -127,7 +127,7 @@ node_stats node::stats() const { return core_->stats(); }
 std::vector<gossip::problem> node::health() const {
   std::vector<gossip::problem> all;
   core_->run([&](gossip::engine& engine) { all = engine.health(steady_now()); });
-  if (const auto found = role_->problem()) all.push_back(*found);
+  for (const auto& each : role_->problems()) all.push_back(each);
   return all;
 }
 

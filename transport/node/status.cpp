@@ -20,9 +20,9 @@
 namespace hearsay {
 namespace {
 
-disk_status disk_of(const transport::runner& here) {
+disk_status disk_of(const std::string& folder, const transport::database* own) {
   namespace fs = std::filesystem;
-  disk_status found{.path = here.data_dir(), .unsaved_bytes = here.disk()->waiting_bytes()};
+  disk_status found{.path = folder, .unsaved_bytes = own != nullptr ? own->waiting_bytes() : 0};
   std::error_code gone;
   for (const char* const end : {"", "-wal"}) {
     const std::uintmax_t size =
@@ -99,14 +99,14 @@ node_status node::status(time_limit patience) const {
   here.run([&](gossip::engine& engine) {
     static_cast<gossip::engine_status&>(all) = engine.status(transport::steady_now());
   });
-  if (auto found = role_->problem()) all.add(std::move(*found));
+  for (auto& each : role_->problems()) all.add(std::move(each));
   all.name = role_->name();
   all.id = id();
   all.endpoint = endpoint();
   all.version = fmt::format("{}.{}.{}", HEARSAY_VERSION_MAJOR, HEARSAY_VERSION_MINOR, HEARSAY_VERSION_PATCH);
-  if (here.disk() != nullptr) {
-    all.disk = disk_of(here);
-    add_file_bytes(all, here.files()->sizes());
+  if (here.disk() != nullptr) add_file_bytes(all, here.files()->sizes());
+  if (role_->stores()) {
+    all.disk = disk_of(role_->folder(), here.disk());
     add_storage_problems(all);
   }
   here.rollbacks().add_failure(all);

@@ -58,6 +58,10 @@ void locked_file::write(std::string_view text) const {
     refuse_file("cannot write", path_);
 }
 
+void locked_file::touch() const {
+  if (::ftruncate(file_, 0) != 0 || ::futimens(file_, nullptr) != 0) refuse_file("cannot write", path_);
+}
+
 bool locked_file::is_in_place() const {
   struct stat mine {};
   struct stat named {};

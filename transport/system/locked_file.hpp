@@ -23,6 +23,8 @@ class locked_file {
 
   /// Replaces the content. A reader can see a mixture of both for a moment.
   void write(std::string_view text) const;
+  /// Empties the file and sets its time, which needs no room on the disk.
+  void touch() const;
   /// False if somebody has removed or replaced the file.
   bool is_in_place() const;
   /// Removes the file, if that is possible.

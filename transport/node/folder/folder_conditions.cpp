@@ -35,6 +35,7 @@ void in_folder::check_failure(const gossip::engine& engine) const {
 }
 
 condition::progress folder_synced::look(gossip::engine& engine, instant now, bool stopped) {
+  if (reports_discards) folder_.restore();  // only for a wait of the program, and not at its end
   const progress so_far = shown_.look(engine, now, stopped);
   if (so_far.found.enough || (!stopped && now < end_)) return {so_far.found, std::min(so_far.next, end_)};
   if (so_far.found.members == 0)

@@ -17,6 +17,8 @@ namespace hearsay::transport {
 namespace {
 
 constexpr const char* note_name = "keeper";
+// Not empty, so that the file keeps its block. The next keeper may find the disk full.
+constexpr std::string_view no_note = "\n";
 
 }  // namespace
 
@@ -24,32 +26,41 @@ std::optional<keeper_note> keeper_note::read(const std::filesystem::path& folder
   std::istringstream text(locked_file::text_of(folder / note_name));
   keeper_note found;
   text >> found.endpoint >> found.process >> std::quoted(found.name) >> std::quoted(found.failure);
-  return text ? std::optional(std::move(found)) : std::nullopt;
+  if (!text) return std::nullopt;
+  text >> std::quoted(found.socket);  // since version 0.5
+  return found;
 }
 
 folder_keeper::folder_keeper(node_options options, bool for_folder)
     : options_(std::move(options)),
       for_folder_(for_folder),
-      note_(std::filesystem::path(options_.data_dir) / note_name) {
+      note_(std::filesystem::path(options_.data_dir) / note_name),
+      socket_(options_.data_dir),
+      only_here_(detail::close_in_children("ipc://" + socket_.address())) {
   checked_options(options_);
 }
 
 void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use) {
   const std::lock_guard alone(mutex_);
+  if (suspension_delay::is_due()) return end();
   if (running_ && running_->mail().closed()) end();  // it has failed, and has logged why
   if (running_ && !lock_->is_in_place()) {           // the folder was removed, and may be back
     if (auto again = locked_file::try_lock(note_)) {
       lock_ = std::move(again);
+      recovers_until_ = steady_now() + std::chrono::seconds(2);
     } else {
       end();  // the mirrors have the data, and pass it on to the keeper that has been faster
     }
   }
+  if (running_ && !listens_at_.empty() && !std::filesystem::is_socket(socket_.file())) listen_in_folder();
   if (running_) return;
   // Processes that start together enter the roster only after one of them has the lock.
   const bool takes_over = !options_.seeds.empty() && is_in_use();
+  std::unique_ptr<suspension_delay> delay;  // after a failure, it has to outlive the lock
   auto lock = locked_file::try_lock(note_);
   if (!lock) return;
-  lock->write("");
+  delay = std::make_unique<suspension_delay>();
+  lock->write(no_note);
   node_options options = options_;
   options.log = [&out](std::string_view line) { out.log().write(line); };
   options.log_info = [&out](std::string_view line) { out.inform(std::string(line)); };
@@ -57,8 +68,17 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   const bool is_new = !std::filesystem::exists(note_.parent_path() / database::file_name);
   running_ = runner::start(std::move(options), for_folder_);
   lock_ = std::move(lock);
+  delay_ = std::move(delay);
   trusted_.clear();
+  listen_in_folder();
   if (is_new || !takes_over) await_seeds(is_new);
+}
+
+// On a file system without sockets, the processes dial the TCP port, as those of version 0.4 do.
+void folder_keeper::listen_in_folder() {
+  const std::string address = socket_.address();
+  running_->with_sockets([&](network& all) { listens_at_ = all.listen_beside(address) ? address : ""; });
+  if (!listens_at_.empty()) make_private(socket_.file());
 }
 
 // The processes catch up with the keeper only. Without the data of its seeds, they would read old or empty
@@ -78,13 +98,13 @@ void folder_keeper::write_note() {
   const std::lock_guard alone(mutex_);
   if (!running_) return;
   const parsed_endpoint bound = parse_endpoint(running_->listen(), purpose::bind, reach::encrypted);
+  const bool fails = running_->disk()->failing() && steady_now() >= recovers_until_;
   std::ostringstream text;
   text << tcp_endpoint(bound.any_address ? "127.0.0.1" : bound.host, bound.port, running_->key()) << '\n'
        << ::getpid() << '\n'
        << std::quoted(options_.name) << '\n'
-       << std::quoted(running_->disk()->failing() ? running_->disk()->failure().substr(0, longest_failure)
-                                                  : "")
-       << '\n';
+       << std::quoted(fails ? running_->disk()->failure().substr(0, longest_failure) : "") << '\n'
+       << std::quoted(listens_at_) << '\n';
   if (text.str() != locked_file::text_of(note_)) lock_->write(text.str());
 }
 
@@ -103,8 +123,14 @@ void folder_keeper::end() {
   running_->stop();
   running_->out().join();
   running_.reset();
-  lock_->remove();
-  lock_.reset();  // last, because the next keeper needs the folder and the port
+  if (lock_->is_in_place()) ::unlink(socket_.file().c_str());
+  try {
+    lock_->write(no_note);
+  } catch (const std::filesystem::filesystem_error&) {
+    lock_->remove();
+  }
+  lock_.reset();  // only now, because the next keeper needs the folder and the port
+  delay_.reset();
 }
 
 void folder_keeper::learn(std::uint32_t type, open_objects::maker* make) {

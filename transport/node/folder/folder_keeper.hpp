@@ -12,8 +12,10 @@
 
 #include <hearsay/node/options.hpp>
 
+#include "transport/node/folder/folder_socket.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/system/locked_file.hpp"
+#include "transport/system/suspension.hpp"
 
 namespace hearsay::transport {
 
@@ -23,6 +25,7 @@ struct keeper_note {
   std::string name;      ///< among the members
   std::string process;   ///< the id of its process
   std::string failure;   ///< why it cannot save, or empty
+  std::string socket;    ///< the address of its Unix socket in that process, or empty
 
   /// Nothing while a keeper starts. The note of a killed one stays until the next one starts.
   static std::optional<keeper_note> read(const std::filesystem::path& folder);
@@ -30,7 +33,7 @@ struct keeper_note {
 
 /// The keeper of a shared folder is an ordinary node that has the folder as its `data_dir`. It runs beside
 /// the program's node, in the process that holds the lock of the file `keeper`. This class starts it in this
-/// process when that lock is free.
+/// process when that lock is free, and ends it before Ctrl-Z stops the process.
 class folder_keeper {
  public:
   /// Throws if no node can have these options. For `for_folder`, see `runner::start`.
@@ -54,17 +57,23 @@ class folder_keeper {
   std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
                                               const wire::limits& most);
   void await_seeds(bool is_new);
+  void listen_in_folder();
   void end();  // requires `mutex_`
 
   const node_options options_;
   const bool for_folder_;
   const std::filesystem::path note_;
+  const folder_socket socket_;
+  const std::shared_ptr<void> only_here_;  // no child process keeps that socket
 
   std::mutex types_mutex_;
   std::map<std::uint32_t, open_objects::maker*> types_;
 
   std::mutex mutex_;  // guards everything below
+  std::unique_ptr<suspension_delay> delay_;
   std::optional<locked_file> lock_;
+  gossip::instant recovers_until_{0};  // the disk needs a moment to find that the folder is back
+  std::string listens_at_;             // see `keeper_note::socket`
   std::shared_ptr<runner> running_;
   std::set<public_key> trusted_;
 };

@@ -2,7 +2,6 @@
 #include "transport/node/folder/folder_options.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <stdexcept>
@@ -15,7 +14,6 @@
 #include "transport/keys/secret.hpp"
 #include "transport/node/checked_options.hpp"
 #include "transport/node/folder/folder_roll_call.hpp"
-#include "transport/sqlite/data_folder.hpp"
 #include "transport/system/file.hpp"
 #include "transport/system/locked_file.hpp"
 
@@ -57,13 +55,18 @@ folder_options::folder_options(const node_options& given)
       own_secret_(given.secret.empty()) {
   common_.log = common_.log_info = nullptr;
   common_.on_event = nullptr;
-  // The first process may be a script of root, in a folder of the service.
-  const std::filesystem::path folder = path_;
-  if (::geteuid() == 0 && std::filesystem::is_directory(folder.parent_path())) create_folder(folder, 0700);
-  create_private_folder(path_);
+  create();
   if (!own_secret_) return;
+  // All stamps come from the clock of this machine. After it is set back, the earlier ones must not wait.
+  common_.gossip.max_clock_lead = gossip::for_ever;
   const std::string all = secrets_of(path_, key_pair().secret(), false);
   common_.secret = all.substr(0, all.find('\n'));
+}
+
+void folder_options::create() const try {
+  create_path(path_, 0700);
+} catch (const std::filesystem::filesystem_error& error) {
+  throw gossip::storage_error(fmt::format("cannot create the folder {}: {}", path_, error.code().message()));
 }
 
 std::optional<gossip::duration> folder_options::stop_timeout() const {

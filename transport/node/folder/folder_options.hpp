@@ -16,6 +16,8 @@ class folder_options {
   /// Creates the folder and its secret. Throws `option_error`, and `std::runtime_error` if that fails.
   explicit folder_options(const node_options& given);
 
+  /// Creates the folder unless it exists. Throws `gossip::storage_error`.
+  void create() const;
   /// The absolute path of the folder.
   const std::string& path() const { return path_; }
   /// True if the secret is that of the folder.

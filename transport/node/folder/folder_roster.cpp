@@ -16,11 +16,20 @@ namespace {
 
 constexpr std::string_view process_prefix = "process.", scratch_prefix = "scratch.";
 
+// The time of a file follows the wall clock, which can jump. So it counts only if there is no text to read.
+bool is_old(const std::filesystem::path& file) {
+  std::error_code gone;
+  const auto written = std::filesystem::last_write_time(file, gone);
+  return gone || std::chrono::abs(std::filesystem::file_time_type::clock::now() - written) >
+                     folder_roster::stopped_after;
+}
+
 bool is_stopped(const std::filesystem::path& file) {
+  const gossip::instant now = steady_now();  // first, since this process can be stopped, too
   const std::string text = locked_file::text_of(file);
   gossip::instant::rep last = 0;
-  return std::from_chars(text.data(), text.data() + text.size(), last).ec == std::errc() &&
-         gossip::instant(last) < steady_now() - folder_roster::stopped_after;
+  if (std::from_chars(text.data(), text.data() + text.size(), last).ec != std::errc()) return is_old(file);
+  return gossip::instant(last) < now - folder_roster::stopped_after;
 }
 
 }  // namespace
@@ -41,12 +50,28 @@ std::filesystem::path folder_roster::scratch() const {
 
 void folder_roster::beat() {
   const gossip::instant now = steady_now();
-  if (own_ && !own_->is_in_place()) own_.reset();
-  if (own_ && now < next_beat_) return;
+  if (own_ && !own_->is_in_place()) own_.reset(), lapsed_ = true;
+  if (own_ && last_beat_ && now < *last_beat_ + stopped_after / 5) return;
   // Another process removes a new file that it finds unlocked.
   while (!own_) own_ = locked_file::try_lock(folder_ / fmt::format("{}{}", process_prefix, name_));
-  own_->write(fmt::format("{:020}\n", now.count()));
-  next_beat_ = now + stopped_after / 5;
+  try {
+    own_->write(fmt::format("{:020}\n", now.count()));
+  } catch (const std::filesystem::filesystem_error&) {  // the disk is full
+    own_->touch();
+  }
+  lapsed_ |= last_beat_ && steady_now() >= *last_beat_ + stopped_after;
+  last_beat_ = now;
+}
+
+bool folder_roster::runs(const std::filesystem::path& file, const std::string& name) const try {
+  const auto ended = locked_file::try_lock(file, false);
+  if (!ended) return !is_stopped(file);
+  std::error_code ignored;
+  std::filesystem::remove_all(folder_ / fmt::format("{}{}", scratch_prefix, name), ignored);
+  return ended->remove(), false;
+} catch (const std::filesystem::filesystem_error& error) {
+  if (error.code() != std::errc::permission_denied) throw;
+  return !is_old(file);  // root has just created it, or has version 0.4
 }
 
 std::set<std::string> folder_roster::others() const {
@@ -54,14 +79,8 @@ std::set<std::string> folder_roster::others() const {
   for (const auto& each : std::filesystem::directory_iterator(folder_)) {
     const std::string file = each.path().filename();
     if (!file.starts_with(process_prefix) || file.ends_with(name_)) continue;
-    const std::string name = file.substr(process_prefix.size());
-    if (const auto ended = locked_file::try_lock(each.path(), false)) {
-      std::error_code ignored;
-      std::filesystem::remove_all(folder_ / fmt::format("{}{}", scratch_prefix, name), ignored);
-      ended->remove();
-    } else if (!is_stopped(each.path())) {
-      names.insert(name);
-    }
+    if (std::string name = file.substr(process_prefix.size()); runs(each.path(), name))
+      names.insert(std::move(name));
   }
   return names;
 }

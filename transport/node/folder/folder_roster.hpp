@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include <hearsay/gossip/options.hpp>
 
@@ -29,16 +30,23 @@ class folder_roster {
 
   /// Lists this process, or shows that it still runs. Only for one thread.
   void beat();
+  /// For that thread: when it has last written the time.
+  gossip::instant last_beat() const { return last_beat_.value_or(gossip::instant{0}); }
+  /// Likewise: true once if a `beat` has found that this process was missing, or counted as stopped.
+  bool take_lapse() { return std::exchange(lapsed_, false); }
   /// Removes this process. Requires that no thread calls `beat` any more.
   void leave() const noexcept;
   /// The names of the other processes that run. Removes the files of those that have ended.
   std::set<std::string> others() const;
 
  private:
+  bool runs(const std::filesystem::path& file, const std::string& name) const;
+
   const std::filesystem::path folder_;
   const std::string name_;
   std::optional<locked_file> own_;
-  gossip::instant next_beat_{0};
+  std::optional<gossip::instant> last_beat_;
+  bool lapsed_ = false;
 };
 
 }  // namespace hearsay::transport

@@ -2,11 +2,13 @@
 #include "transport/node/folder/shared_folder.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <exception>
 #include <limits>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
@@ -74,7 +76,7 @@ bool shared_folder::join() {
     if (!listed && followed_.answered) return false;
     bool done = false;
     mirror_->run([&](const gossip::engine& engine) { done = engine.has_joined(); });
-    if (done) {
+    if (done && (!listed || lease_.holds())) {
       roster_.others();  // removes the files of ended processes
       return listed;
     }
@@ -88,6 +90,10 @@ bool shared_folder::join() {
 // Returns whether this process is in the roster.
 bool shared_folder::follow() {
   if (mirror_->mail().closed()) return false;
+  if (in_use_ && is_gone()) {
+    if (suspension_delay::is_due()) keeper_.stop();
+    return lease_.extend(), false;
+  }
   if (!ends_) keeper_.start(mirror_->out(), [this] { return in_use_ || !roster_.others().empty(); });
   if (std::string now = options_.secrets(); now != secrets_) {
     trusted_.clear();
@@ -101,15 +107,17 @@ bool shared_folder::follow() {
   keeper_.write_note();
   const auto note = keeper_note::read(options_.path());
   if (!note) followed_.since = steady_now();
-  if (note && note->endpoint != followed_.endpoint) {
-    followed_ = {note->endpoint};
+  const auto way = [](const keeper_note& to) { return std::tie(to.endpoint, to.process, to.socket); };
+  if (note && way(*note) != way(followed_.note)) {
+    followed_ = {*note, detail::close_in_children("ipc://" + note->socket)};
     roster_.beat();
-    mirror_->run(
-        [&](gossip::engine& engine) { engine.set_seed(options_.path(), {note->endpoint}, steady_now()); });
+    dial(*mirror_, *note);
   }
+  socket_.address();  // the folder may be a new one
   followed_.answered = followed_.answered || (note && has_heard_since(followed_.since));
   const bool listed = is_in_reach();
   if (!listed) roster_.leave();
+  lease_.renew(roster_, *mirror_, followed_.answered ? instant::max() : followed_.since + contact_limit_);
   const auto is_its_key = [&](const public_key& each) { return note->endpoint.ends_with('/' + each.text()); };
   if (note && std::ranges::none_of(trusted_, is_its_key)) {
     throw std::runtime_error(
@@ -118,6 +126,22 @@ bool shared_folder::follow() {
                     note->process, options_.path()));
   }
   return listed;
+}
+
+void shared_folder::dial(runner& from, const keeper_note& keeper) const {
+  std::string address = socket_.address();
+  if (keeper.socket.empty() || ::access(address.c_str(), W_OK) != 0) address.clear();
+  from.with_sockets([&](network& all) { all.set_shortcut(keeper.endpoint, address); });
+  from.run([&](gossip::engine& engine) { engine.set_seed(path(), {keeper.endpoint}, steady_now()); });
+}
+
+void shared_folder::connect_copy(runner& copy) const {
+  if (const auto note = keeper_note::read(path())) dial(copy, *note);
+}
+
+bool shared_folder::is_gone() const {
+  std::error_code ignored;
+  return !std::filesystem::exists(path(), ignored);
 }
 
 bool shared_folder::has_heard_since(instant time) const {
@@ -134,7 +158,8 @@ void shared_folder::watch() {
     lock.unlock();
     bool failed = false;
     try {
-      follow();
+      if (!follow() && !doubt().empty())
+        mirror_->out().log().write("lost keeper", doubt() + ": " + about_keeper(), steady_now());
     } catch (const std::exception& error) {
       failed = true;
       mirror_->out().log().write("shared_dir", error.what(), steady_now());
@@ -173,10 +198,15 @@ std::string shared_folder::problem() const {
   return !why.empty() || answers ? why : about_keeper();
 }
 
+std::string shared_folder::doubt() const {
+  if (mirror_->mail().closed() || lease_.holds()) return {};
+  return fmt::format(
+      "this process may show old data of the folder {}, because it was stopped, or does not reach the keeper",
+      path());
+}
+
 std::string shared_folder::failure() const {
-  std::error_code ignored;
-  if (!std::filesystem::exists(options_.path(), ignored))
-    return fmt::format("updates cannot be saved: the folder {} is gone", options_.path());
+  if (is_gone()) return fmt::format("updates cannot be saved: the folder {} is gone", options_.path());
   const auto note = keeper_note::read(options_.path());
   return !note || note->failure.empty() ? std::string() : "updates cannot be saved: " + note->failure;
 }
@@ -187,10 +217,9 @@ std::string shared_folder::about_keeper() const {
     return fmt::format("no process has finished loading the folder {}. Look for one that is stopped",
                        options_.path());
   return fmt::format(
-      "process {} keeps the folder {}, but does not answer at {}. Check its log, and that it is not stopped, "
-      "has the same options, "
-      "and shares the network of this process",
-      note->process, options_.path(), note->endpoint.substr(0, note->endpoint.rfind('/')));
+      "process {} keeps the folder {}, but does not answer. Check its log, and that it is not stopped, and "
+      "has the same options{}",
+      note->process, options_.path(), note->socket.empty() ? " and the same network as this process" : "");
 }
 
 node_options shared_folder::options_for_copy(const std::string& backup) const {
@@ -207,7 +236,6 @@ node_options shared_folder::options_for_copy(const std::string& backup) const {
   }
   made.gossip.set_aside_bytes = std::numeric_limits<std::size_t>::max() / 4;
   made.log = [](std::string_view) {};
-  if (const auto note = keeper_note::read(options_.path())) made.seeds = {note->endpoint};
   return made;
 }
 

@@ -13,6 +13,7 @@
 #include <hearsay/node/options.hpp>
 
 #include "transport/node/folder/folder_keeper.hpp"
+#include "transport/node/folder/folder_lease.hpp"
 #include "transport/node/folder/folder_options.hpp"
 #include "transport/node/folder/folder_roster.hpp"
 #include "transport/node/runner.hpp"
@@ -46,9 +47,17 @@ class shared_folder {
   void prepare(const gossip::object& opened, open_objects::maker* make);
   /// Why updates cannot be saved at the moment, or empty.
   std::string problem() const;
+  /// Why this process may show old data, or empty.
+  std::string doubt() const;
+  /// Creates the folder again if somebody has removed it, as a new process would.
+  void restore() const {
+    if (!mirror_->mail().closed()) options_.create();
+  }
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
   /// That lies beside the `backup` if the folder lacks room.
   node_options options_for_copy(const std::string& backup) const;
+  /// Lets that node dial the keeper.
+  void connect_copy(runner& copy) const;
   /// Saves the last updates, and stops the program's node and the keeper. Returns whether they are saved.
   bool stop() noexcept;
 
@@ -67,7 +76,8 @@ class shared_folder {
 
  private:
   struct contact {  // with one keeper
-    std::string endpoint{};
+    keeper_note note{};
+    std::shared_ptr<void> only_here{};  // no child process keeps the connection
     instant since = steady_now();
     bool answered = false;
   };
@@ -75,6 +85,8 @@ class shared_folder {
   bool join();
   void end_nodes() noexcept;
   bool follow();
+  void dial(runner& from, const keeper_note& keeper) const;
+  bool is_gone() const;
   bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
   bool has_heard_since(instant time) const;
   void watch();
@@ -82,6 +94,8 @@ class shared_folder {
   const folder_options options_;
   folder_keeper keeper_;
   folder_roster roster_;
+  folder_lease lease_;
+  const folder_socket socket_{path()};
   std::shared_ptr<runner> mirror_;
 
   // For the thread that calls `follow`.

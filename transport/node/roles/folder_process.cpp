@@ -17,11 +17,14 @@ class folder_process final : public node_role {
   detail::role_traits traits() const override {
     return {.copies_for_child = 1, .resumes = true, .needs_leave = false, .interchangeable = true};
   }
-  std::optional<gossip::diagnosis> problem() const override {
-    std::string why = folder_->problem();
-    if (why.empty()) return std::nullopt;
-    return gossip::diagnosis{{gossip::problem::subject::storage, {}, std::move(why)},
-                             gossip::problem_kind::cannot_save};
+  std::vector<gossip::diagnosis> problems() const override {
+    using subject = gossip::problem::subject;
+    std::vector<gossip::diagnosis> all;
+    if (std::string why = folder_->problem(); !why.empty())
+      all.push_back({{subject::storage, {}, std::move(why)}, gossip::problem_kind::cannot_save});
+    if (std::string why = folder_->doubt(); !why.empty())
+      all.push_back({{subject::peer, "keeper", std::move(why)}, gossip::problem_kind::seed_silent});
+    return all;
   }
   void prepare(const gossip::object& opened, open_objects::maker* make) override {
     folder_->prepare(opened, make);
@@ -37,13 +40,15 @@ class folder_process final : public node_role {
   bool stores() const override { return true; }
   std::string folder() const override { return folder_->path(); }
   std::unique_ptr<condition> saved() override { return std::make_unique<folder_synced>(*folder_); }
-  void save() override { core->waiting().wait(saved(), steady_now() + gossip::for_ever); }
+  void save() override {
+    folder_->restore();
+    core->waiting().wait(saved(), steady_now() + gossip::for_ever);
+  }
   std::unique_ptr<condition> copied(std::size_t copies, sync_scope) override {
+    folder_->restore();
     return std::make_unique<folder_copies>(*folder_, copies);
   }
-  std::optional<node_options> exporter(const std::string& file) const override {
-    return folder_->options_for_copy(file);
-  }
+  const shared_folder* shared() const override { return folder_.get(); }
 
   // The folder stays a member in both cases, and the process never returns.
   bool leave(departure, detail::function_ref<void()> before_stop) override {

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <hearsay/node/detail/role_traits.hpp>
 
@@ -12,6 +12,8 @@
 #include "transport/node/runner.hpp"
 
 namespace hearsay::transport {
+
+class shared_folder;
 
 /// See `node::leave` and `node::leave_for_now`.
 enum class departure : std::uint8_t { for_good, for_now };
@@ -28,8 +30,8 @@ class node_role {
   virtual detail::role_traits traits() const = 0;
   /// See `node_status::name`.
   virtual std::string name() const { return core->options().members ? core->options().members->name : ""; }
-  /// A problem of which the engine does not know.
-  virtual std::optional<gossip::diagnosis> problem() const { return std::nullopt; }
+  /// The problems of which the engine does not know.
+  virtual std::vector<gossip::diagnosis> problems() const { return {}; }
   /// Returns when the program may use an object that it opens.
   virtual void prepare(const gossip::object&, open_objects::maker*) {}
   virtual void add_peer(const std::string& endpoint) { core->add_peer(endpoint); }
@@ -45,8 +47,8 @@ class node_role {
   virtual void save() { core->saving().save(); }
   /// What `node::sync(copies, timeout)` waits for. Throws `std::logic_error` if the role cannot count them.
   virtual std::unique_ptr<condition> copied(std::size_t copies, sync_scope scope) = 0;
-  /// If a temporary node has to make the export to this file, returns the options of that node.
-  virtual std::optional<node_options> exporter(const std::string&) const { return std::nullopt; }
+  /// Null unless the node has a `shared_dir`.
+  virtual const shared_folder* shared() const { return nullptr; }
 
   /// Calls `before_stop` as late as possible while the log and the disk still work.
   virtual bool leave(departure how, detail::function_ref<void()> before_stop) = 0;

@@ -27,10 +27,11 @@ class space_client final : public node_role {
             .needs_leave = !stores()};
   }
   std::string name() const override { return space_; }
-  std::optional<gossip::diagnosis> problem() const override {
+  std::vector<gossip::diagnosis> problems() const override {
     std::optional<gossip::diagnosis> found;
     core->run([&](const gossip::engine&) { found = core->link().problem(); });
-    return found;
+    if (!found) return {};
+    return {*found};
   }
   void add_peer(const std::string&) override {
     throw detail::worded<std::logic_error>(phrase::about_call("add_peer") + "a node with " +
