@@ -22,6 +22,12 @@ using std::chrono::system_clock;
 constexpr std::array<std::string_view, 3> rights{"read", "write", "admin"};  // in the order of `right`
 constexpr std::chrono::seconds clock_difference{60};  // by which the backend may be ahead
 
+void require_line_feeds(const std::string& pem, std::string_view what) {
+  if (pem.find("-----\r") != std::string::npos && pem.find('\n') == std::string::npos)
+    throw std::invalid_argument(
+        fmt::format("the lines of {} end with CR alone: save it with LF or CR LF", what));
+}
+
 bool is_p256(const std::string& pem, decltype(&PEM_read_bio_PUBKEY) read) {
   const std::unique_ptr<BIO, decltype(&BIO_free)> text(
       BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free);
@@ -70,6 +76,7 @@ system_clock::time_point time_claim(const json& all, const char* name) {
 
 std::vector<std::string> public_keys_in(const std::string& pem, const std::string& file) {
   constexpr std::string_view head = "-----BEGIN PUBLIC KEY";
+  require_line_feeds(pem, file);
   std::vector<std::string> keys;
   for (std::size_t at = pem.find(head); at != std::string::npos;) {
     const std::size_t next = pem.find(head, at + 1);
@@ -133,6 +140,7 @@ hearsay::spaces::grant token_check::read_claims(const std::string& claims, const
 
 std::string make_token(const std::string& pem, const std::string& audience, const std::string& issuer,
                        const std::string& space, const hearsay::spaces::grant& allowed) {
+  require_line_feeds(pem, "the private key");
   if (!is_p256(pem, PEM_read_bio_PrivateKey))
     throw std::invalid_argument("--key has to be a private key of the curve P-256, without a password");
   const auto seconds = [](system_clock::time_point time) {

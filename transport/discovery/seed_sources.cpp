@@ -27,6 +27,9 @@ constexpr std::size_t most_routes = 8;                // addresses of one seed t
 
 std::string check_seed(const std::string& seed, const node_options& options) {
   const reach allowed = reach_of(options);
+  if ((seed.starts_with("tcp:") || seed.starts_with(lan_seed)) && seed.find(',') != std::string::npos)
+    throw std::invalid_argument(
+        fmt::format("{:?} has a comma: give each seed as an element of its own in a list", seed));
   if (seed != lan_seed) {
     const parsed_endpoint where = parse_endpoint(seed, purpose::resolve, allowed);
     if (allowed != reach::encrypted || where.key || !options.secret.empty()) return where.text;
