@@ -9,6 +9,7 @@
 #include <array>
 #include <atomic>
 #include <functional>
+#include <future>
 #include <list>
 #include <map>
 #include <memory>
@@ -73,6 +74,13 @@ class agent {
     const auto& shown = name.empty() ? node_.endpoint() : name;
     print_started({fmt::format("{}", node_.id()), shown, node_.endpoint(), "alive", 0, tags_}, options_.ipc,
                   options_.json || options_.log_format == log_format::json);
+    return serve_until(signalled);
+  }
+
+  void end() { ending_ = true, stop_.notify(); }
+
+  /// Serves commands until `end`, `leave`, or until this descriptor is readable.
+  bool serve_until(int signalled) {
     for (;;) {
       std::array<pollfd, 3> found{pollfd{stop_.get(), POLLIN, 0}, pollfd{signalled, POLLIN, 0},
                                   pollfd{listener_.get(), POLLIN, 0}};
@@ -100,7 +108,7 @@ class agent {
     node.on_event = [this](const hearsay::gossip::event& event) {
       if (event.kind == hearsay::gossip::event_kind::erased) data_.dropped(event.object);
     };
-    node.keep_all_files = true;
+    node.keep_all_files = node.shared_dir.empty();
     return node;
   }
 
@@ -211,7 +219,7 @@ class agent {
 
   /// False in any case, for the same reason.
   bool serve_backups(const channel& client, const request& wanted, const std::function<bool(reply)>& answer) {
-    if (wanted.command == operation::stream_export && options_.settings.node.data_dir.empty())
+    if (wanted.command == operation::stream_export && !role_.resumes)
       throw std::invalid_argument("this agent has no disk, so it cannot export: start it with --data-dir");
     client.set_timeout({});
     const std::stop_callback ending(stopping_.get_token(), [&] { shutdown(client.get(), SHUT_RDWR); });
@@ -475,5 +483,17 @@ class agent {
 }  // namespace
 
 bool run_agent(agent_options options) { return agent(std::move(options)).run(); }
+
+bool with_own_agent(agent_options options, const std::function<void()>& command) {
+  agent own(std::move(options));
+  auto ended = std::async(std::launch::async, [&] { return own.serve_until(-1); });
+  try {
+    command();
+  } catch (...) {
+    own.end();
+    throw;
+  }
+  return own.end(), ended.get();
+}
 
 }  // namespace program

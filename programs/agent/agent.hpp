@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -26,5 +27,7 @@ struct agent_options {
 /// Runs a node and serves commands until `leave`, SIGINT or SIGTERM. Returns whether enough members have its
 /// last updates. Throws what `node` and `listener` throw, and `std::runtime_error` if the node fails.
 bool run_agent(agent_options options);
+/// The same while `command` runs, without any output.
+bool with_own_agent(agent_options options, const std::function<void()>& command);
 
 }  // namespace program

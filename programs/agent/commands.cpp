@@ -251,6 +251,8 @@ void add_program(CLI::App& app, arguments& given) {
   app.add_option("--ipc", given.client.ipc, "Socket of the agent, in a folder of mode 0700")
       ->envname("HEARSAY_IPC")
       ->capture_default_str();
+  app.add_option("--shared-dir", given.agent.settings.node.shared_dir,
+                 "Folder that processes share. The agent joins them, and other commands then need no agent");
   app.add_flag("--json", given.client.json, "Print JSON, one value a line");
   app.add_option("--timeout", given.seconds, "Seconds to wait for the agent")
       ->capture_default_str()

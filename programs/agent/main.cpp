@@ -8,8 +8,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdlib>
 #include <deque>
 #include <exception>
+#include <filesystem>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -56,6 +58,10 @@ int run_agent(arguments& given) {
   options.ipc = given.client.ipc;
   options.json = given.client.json;
   options.settings.read_environment();
+  std::string& shared = options.settings.node.shared_dir;
+  if (const char* const named = std::getenv("HEARSAY_SHARED_DIR"); named != nullptr && shared.empty())
+    shared = named;
+  if (!shared.empty()) options.settings.keys.clear();  // they are for the cluster of the machine's own agent
   options.settings.node.log = [format = options.log_format](std::string_view line) {
     write_log(format, program::log_level::warning, line);
   };
@@ -192,6 +198,50 @@ int run_batch(program::client& client, arguments& given) {
   return first_failure;
 }
 
+int run_command(arguments& given) {
+  if (given.watches)
+    program::watch_status(
+        given.client,
+        {.version = program::with_status, .command = operation::status, .all = given.wanted.all});
+  if (is_for_files(given.wanted.command))
+    return program::run_file_command(given.client, given.wanted), program::exit_done;
+  program::client client(given.client);
+  if (given.mode == arguments::batch) return run_batch(client, given);
+  send_command(client, given);
+  client.finish();
+  return program::exit_done;
+}
+
+/// Runs a command as a further process of a shared folder.
+int run_in_folder(arguments& given) {
+  hearsay::settings::node_settings& settings = given.agent.settings;
+  const std::filesystem::path folder = settings.node.shared_dir;
+  const operation what = given.wanted.command;
+  if (what == operation::leave || what == operation::tags)
+    throw std::invalid_argument(
+        "this command is for a running agent: name that with --ipc, and not --shared-dir");
+  if (what != operation::restore && what != operation::stream_import &&
+      !std::filesystem::exists(folder / "state.sqlite"))
+    throw std::runtime_error(fmt::format("{} has no data of hearsay: check --shared-dir", folder.native()));
+  // A secret that is meant for some cluster would lock out the processes of a folder that has none.
+  if (!std::filesystem::exists(folder / "closed")) {
+    for (const char* const each :
+         {"HEARSAY_SECRET", "HEARSAY_SECRET_FILE", "HEARSAY_SEED", "HEARSAY_SEEDS", "HEARSAY_LISTEN"})
+      ::unsetenv(each);
+  }
+  settings.read_environment();
+  settings.node.data_dir.clear();
+  settings.keys.clear();
+  settings.node.log_info = [](std::string_view) {};
+  settings.complete();
+  const program::temporary_folder place;
+  given.agent.ipc = given.client.ipc = place.path() / "agent";
+  int code = program::exit_done;
+  if (!program::with_own_agent(given.agent, [&] { code = run_command(given); }))
+    throw program::command_failed("the folder has not saved the last updates", program::exit_timeout);
+  return code;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -240,16 +290,6 @@ int main(int argc, char** argv) {
     given.client.timeout = std::chrono::milliseconds(static_cast<int>(given.seconds * 1000));
     if (given.mode == arguments::verify)
       return program::verify_backup(given.wanted.name, given.client.json), program::exit_done;
-    if (given.watches)
-      program::watch_status(
-          given.client,
-          {.version = program::with_status, .command = operation::status, .all = given.wanted.all});
-    if (is_for_files(given.wanted.command))
-      return program::run_file_command(given.client, given.wanted), program::exit_done;
-    program::client client(given.client);
-    if (given.mode == arguments::batch) return run_batch(client, given);
-    send_command(client, given);
-    client.finish();
-    return program::exit_done;
+    return settings.node.shared_dir.empty() ? run_command(given) : run_in_folder(given);
   });
 }
