@@ -4,7 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
+#include <functional>
+#include <map>
 #include <stdexcept>
 #include <tuple>
 #include <vector>
@@ -40,6 +43,15 @@ std::string key_of_piece(std::string_view key, std::size_t index) {
 const auto& writes_of(const lww_field_contents<std::string>& entry) {
   return detail::causal_access::store(entry);
 }
+
+// Entries whose sizes and TTLs have the same magnitudes. They probably serve the same purpose.
+struct entry_group {
+  std::vector<std::tuple<timestamp, std::string_view, std::size_t>> entries;  // written, key, size
+  std::size_t bytes = 0;
+};
+
+// About the logarithm to the base 4.
+int magnitude(std::uint64_t number) { return static_cast<int>(std::bit_width(number)) / 2; }
 
 }  // namespace
 
@@ -106,31 +118,42 @@ void write(state& map, replica& me, const dynamic::operation& wanted) {
     map.erase(me, stale);
 }
 
-std::size_t trim(state& map, replica& me, std::size_t most_keys, std::size_t most_bytes) {
-  std::vector<std::tuple<timestamp, const std::string*, std::size_t>> all;
-  std::size_t bytes = 0;
+std::size_t trim(state& map, replica& me, std::size_t most_keys, std::size_t most_bytes, order by) {
+  std::map<std::pair<int, int>, entry_group> groups;
+  std::size_t keys = 0, bytes = 0;
   for (const auto& [key, entry] : map) {
     if (is_piece(key)) continue;
     std::size_t size = key.size() + entry_bytes;
     writes_of(entry).for_each([&](dot, const auto& each) {
       size += as_long(each.value).value_or(long_value{{}, each.value.size()}).size;
     });
-    all.emplace_back(writes_of(entry).newest(), &key, size);
-    bytes += size;
+    const timestamp written = writes_of(entry).newest();
+    const std::uint64_t end = entry.until().milliseconds();
+    const std::uint64_t lifetime =
+        entry.until() == deadline() ? UINT64_MAX : end - std::min(end, written.milliseconds());
+    entry_group& group =
+        groups[by == order::oldest ? std::pair(0, 0) : std::pair(magnitude(size), magnitude(lifetime))];
+    group.entries.emplace_back(written, key, size);
+    group.bytes += size;
+    ++keys, bytes += size;
   }
-  if (all.size() <= most_keys && bytes <= most_bytes) return 0;
+  if (keys <= most_keys && bytes <= most_bytes) return 0;
   // All nodes choose the same keys, so those that trim at the same time do not remove twice as many.
-  std::ranges::sort(all, {},
-                    [](const auto& each) { return std::tie(std::get<0>(each), *std::get<1>(each)); });
-  std::vector<std::string> oldest;
-  for (const auto& [written, key, size] : all) {
-    if (all.size() - oldest.size() <= most_keys - most_keys / 10 && bytes <= most_bytes - most_bytes / 10)
-      break;
-    oldest.push_back(*key);
-    bytes -= size;
+  for (auto& each : groups) std::ranges::sort(each.second.entries, std::greater());
+  const auto is_too_large = [&] { return bytes > most_bytes - most_bytes / 10; };
+  const auto burden = [&](const auto& each) {  // the shift multiplies by the square root of an entry's size
+    return std::uint64_t{is_too_large() ? each.second.bytes : each.second.entries.size()} << each.first.first;
+  };
+  std::vector<std::string> chosen;
+  while (is_too_large() || keys - chosen.size() > most_keys - most_keys / 10) {
+    entry_group& heaviest = std::ranges::max_element(groups, {}, burden)->second;
+    const auto [written, key, size] = heaviest.entries.back();
+    heaviest.entries.pop_back();
+    heaviest.bytes -= size, bytes -= size;
+    chosen.emplace_back(key);
   }
-  for (const std::string& key : oldest) write(map, me, {.key = key, .removes = true});
-  return oldest.size();
+  for (const std::string& key : chosen) write(map, me, {.key = key, .removes = true});
+  return chosen.size();
 }
 
 }  // namespace hearsay::c::bytes_map

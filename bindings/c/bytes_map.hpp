@@ -40,7 +40,12 @@ std::size_t size(const state& map);
 void require_fit(const state& map, const dynamic::operation& wanted);
 /// Puts or removes a value.
 void write(state& map, replica& me, const dynamic::operation& wanted);
-/// See `hearsay_map_trim`. Returns the number of keys that it has removed.
-std::size_t trim(state& map, replica& me, std::size_t most_keys, std::size_t most_bytes);
+
+enum class order {
+  oldest,  ///< see `hearsay_map_trim`
+  fair,    ///< see `hearsay_map_evict`
+};
+/// Returns the number of keys that it has removed.
+std::size_t trim(state& map, replica& me, std::size_t most_keys, std::size_t most_bytes, order by);
 
 }  // namespace hearsay::c::bytes_map

@@ -107,6 +107,18 @@ hearsay_entry* packed(const std::vector<hearsay_entry>& all) {
   return made;
 }
 
+hearsay_status trim_map(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed,
+                        bytes_map::order by) {
+  reset(removed);
+  return guarded([&] {
+    update<expiring>(map, [&](auto& state, replica& me) {
+      if (!map->holds_bytes) refuse_kind(map->object, "is not opened as a map of bytes");
+      const std::size_t count = bytes_map::trim(state, me, max_keys, max_bytes, by);
+      if (removed != nullptr) *removed = count;
+    });
+  });
+}
+
 }  // namespace
 }  // namespace hearsay::c
 
@@ -262,14 +274,11 @@ hearsay_status hearsay_map_touch(hearsay_object* map, const char* key, size_t ke
 }
 
 hearsay_status hearsay_map_trim(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed) {
-  reset(removed);
-  return guarded([&] {
-    update<expiring>(map, [&](auto& state, hearsay::replica& me) {
-      if (!map->holds_bytes) refuse_kind(map->object, "is not opened as a map of bytes");
-      const std::size_t count = bytes_map::trim(state, me, max_keys, max_bytes);
-      if (removed != nullptr) *removed = count;
-    });
-  });
+  return trim_map(map, max_keys, max_bytes, removed, bytes_map::order::oldest);
+}
+
+hearsay_status hearsay_map_evict(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed) {
+  return trim_map(map, max_keys, max_bytes, removed, bytes_map::order::fair);
 }
 
 hearsay_status hearsay_set_toggle(hearsay_object* set, const hearsay_entry* entries, size_t count) {

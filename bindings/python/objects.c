@@ -133,11 +133,11 @@ FUNCTION(map_touch) {
 
 FUNCTION(map_trim) {
   hearsay_object* object;
-  int64_t keys, bytes;
+  int64_t keys, bytes, evicts;
   size_t removed;
   hearsay_status status;
-  ARGUMENTS("oii", &object, &keys, &bytes);
-  WITHOUT_GIL(status = hearsay_map_trim(object, (size_t)keys, (size_t)bytes, &removed));
+  ARGUMENTS("oiii", &object, &keys, &bytes, &evicts);
+  WITHOUT_GIL(status = (evicts ? hearsay_map_evict : hearsay_map_trim)(object, (size_t)keys, (size_t)bytes, &removed));
   return int_if(status, (int64_t)removed);
 }
 

@@ -272,7 +272,7 @@ class caller {
                   HEARSAY_NOT_FOUND,
               "the versions stay");
     hearsay_free(versions);
-    hearsay_map_trim(whole, SIZE_MAX, 300, nullptr);
+    hearsay_map_evict(whole, SIZE_MAX, 300, nullptr);
     hearsay_close(raw);
     hearsay_close(whole);
     return status;

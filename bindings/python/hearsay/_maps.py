@@ -171,7 +171,7 @@ class BytesMap(_Expiring[bytes]):
         """If the map exceeds a limit, removes the keys that were written longest ago, until it is a tenth below. Returns their number."""
         if min(max_keys, max_bytes) < 0:
             raise ValueError(f"a limit cannot be negative, but is {min(max_keys, max_bytes)}")
-        return _native.map_trim(self._handle, max_keys, max_bytes)
+        return _native.map_trim(self._handle, max_keys, max_bytes, False)
 
     def _item(self, news: dict[str, Any]) -> Change[bytes]:
         if news["all"]:
