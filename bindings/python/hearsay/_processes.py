@@ -208,8 +208,8 @@ def _close_all() -> None:
 
 
 def _close_at_exit() -> None:
-    # While one thread ends a worker of uWSGI, the others still take requests. With a stopped node, these would fail, or read old values.
-    serves_on = _uwsgi.has_threads() and multiprocessing.parent_process() is None
+    # Older functions of `atexit` run later than this one. And while one thread ends a worker of uWSGI, the others still take requests.
+    serves_on = multiprocessing.parent_process() is None
     for each in reversed(list(_open.values())):
         if not (serves_on and each.is_running and each.running().outlive_interpreter()):
             each.close()

@@ -18,11 +18,6 @@ def is_master() -> bool:
     return uwsgi is not None and hasattr(uwsgi, "masterpid") and bool(uwsgi.masterpid() == os.getpid())
 
 
-def has_threads() -> bool:
-    """Whether a worker takes requests on several threads."""
-    return bool(getattr(sys.modules.get("uwsgi"), "cores", 1) > 1)
-
-
 def prepare_master(node: _native.Node, interchangeable: bool) -> None:
     if interchangeable:  # the workers need only the folder
         _native.stop_before_fork(node)
