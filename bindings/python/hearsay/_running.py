@@ -20,6 +20,7 @@ T = TypeVar("T")
 Options = dict[str, Any]
 TokenSource = Callable[[], str]
 DELIVERY_MS = 2_000
+SHORT_WAIT_MS = 100  # Ctrl-C can wait that long, which spares most calls of `sync` a thread
 LISTENERS_END = 5.0  # seconds for which `close` waits for listeners that run
 
 
@@ -28,6 +29,14 @@ def _log_line(line: dict[str, Any]) -> None:
         log.warning("%d lines of the log were dropped", line["missed"])
     level = logging.INFO if line.get("info") else logging.WARNING
     log.log(level, "%s", line["text"].removeprefix("hearsay: "))
+
+
+def _in_time(wait: Callable[[], None]) -> bool:
+    try:
+        wait()
+    except TimeoutError:
+        return False
+    return True
 
 
 class Running:
@@ -75,15 +84,18 @@ class Running:
         """After Ctrl-C or a timeout of gevent, the wait goes on without its caller. The next call then raises its DiscardedError."""
         call = object()
 
-        def wait() -> None:
+        def wait(milliseconds: int) -> None:
             try:
-                _native.node_sync(self.handle, copies, timeout_ms)
+                _native.node_sync(self.handle, copies, milliseconds)
             except DiscardedError as error:
                 self._unheard[call] = error
                 raise
 
         try:
-            interruptibly(wait)
+            if copies != 1 or has_greenlets() or 0 <= timeout_ms <= SHORT_WAIT_MS:
+                interruptibly(lambda: wait(timeout_ms))
+            elif not _in_time(lambda: wait(SHORT_WAIT_MS)):
+                interruptibly(lambda: wait(max(timeout_ms - SHORT_WAIT_MS, -1)))
         except DiscardedError:
             self._unheard.pop(call, None)
             raise
