@@ -11,12 +11,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from . import _native, _uwsgi
+from ._cache_folder import Folder
 from ._cache_number import LASTING, MARK, NOTE, Number, age_of, new_counter
 from ._keyed import Change
-from ._node import Node
+from ._streams import log
 from ._waiting import Turns, cooperatively, timeout_ms, ttl_ms
 
-SYNC_TIMEOUT = 30
+LONGEST_VALUE = 8 << 20  # of a BytesMap
 COUNTER_OUTLIVES = 5  # seconds after its entry, whose deadline differs a little between concurrent writes
 ENTRY_ARRIVES = 60  # seconds for which a counter may be here without its entry
 TRIMS = 64  # looks at the size of a cache while it is filled once
@@ -33,7 +34,9 @@ class Store:
 
     def __init__(self, folder: str, options: Mapping[str, Any]) -> None:
         self.options = options
-        self.node = Node(shared_dir=folder, **options)
+        self.folder = Folder(folder, options)
+        self.node = self.folder.node
+        self.dropped = False  # by `store_for`
         self.entries = self.node.bytes_map("cache")
         self._counts = self.node.counters("cache counts")
         self._following_process = 0
@@ -47,47 +50,54 @@ class Store:
             return self._value(key, number)
         return versions[0] if versions else None
 
-    def put(self, values: Mapping[str, bytes | int], ttl: float | None, limits: tuple[int, int]) -> None:
+    def put(self, values: Mapping[str, bytes | int], ttl: float | None, limits: tuple[int, int]) -> set[str]:
+        """Returns the keys that it has removed instead, because their values are too large."""
         entries = {key: Number.fresh(value, added=False).encode() if isinstance(value, int) else value for key, value in values.items()}
-        _require_room(entries, limits)
-        _native.write_all(self.entries._handle, tuple(itertools.chain.from_iterable(entries.items())), ttl_ms(ttl))
-        self._bound(entries, limits)
+        fitting = {key: entry for key, entry in entries.items() if _fits(key, entry, limits)}
+        pairs = ((key, fitting.get(key, ...)) for key in entries)
+        _native.write_all(self.entries._handle, tuple(itertools.chain.from_iterable(pairs)), ttl_ms(ttl))
+        self._bound(fitting, limits)
         self._sync()
+        return entries.keys() - fitting.keys()
 
     def add(self, key: str, value: bytes | int, ttl: float | None, limits: tuple[int, int]) -> bool:
         entry = Number.fresh(value, added=True).encode() if isinstance(value, int) else value
-        _require_room({key: entry}, limits)
-        if not self._put_if(key, entry, ttl, []):
+        if key in self.entries or not _fits(key, entry, limits):
             return False
-        self._bound({key: entry}, limits)
-        self._settle_new_entry(key) if isinstance(value, int) else self._sync()
+        with self.folder.locked(key):
+            if not self._put_if(key, entry, ttl, []):
+                return False
+            self._bound({key: entry}, limits)
+            self._settle_new_entry(key) if isinstance(value, int) else self._sync()
         return True
 
     def touch(self, key: str, ttl: float | None) -> bool:
-        while versions := self._versions(key):
-            if number := self._number(key, versions):
-                if not number.lasts:
-                    number.totals[number.counter], number.counter = 0, new_counter(lasting=True)
-                self._note_totals(key, number)
-            if self._put_if(key, number.encode() if number else versions[0], ttl, versions):
-                self._settle_new_entry(key) if number else self._sync()
-                return True
+        with self.folder.locked(key):
+            while versions := self._versions(key):
+                if number := self._number(key, versions):
+                    if not number.lasts:
+                        number.totals[number.counter], number.counter = 0, new_counter(lasting=True)
+                    self._note_totals(key, number)
+                if self._put_if(key, number.encode() if number else versions[0], ttl, versions):
+                    self._settle_new_entry(key) if number else self._sync()
+                    return True
         return False
 
     def add_to(self, key: str, amount: int) -> int:
         """Returns the new number. Raises KeyError."""
-        amount, versions = operator.index(amount), self._versions(key)
-        number = self._number(key, versions)
-        if number is None:
-            raise TypeError(f"the value of {key!r} is no int") if versions else KeyError(key)
-        ttl = None if number.lasts else self.entries.ttl(key)
-        name = f"{number.counter} {key}"
-        is_new = name not in self._counts
-        self._counts.add(name, amount, ttl and ttl + COUNTER_OUTLIVES)
-        total = self._value(key, number)
-        if is_new and _random.random() * len(self._counts) < SWEEPS:
-            self._sweep()
-        self._settle(key)
+        with self.folder.locked(key):
+            amount, versions = operator.index(amount), self._versions(key)
+            number = self._number(key, versions)
+            if number is None:
+                raise TypeError(f"the value of {key!r} is no int") if versions else KeyError(key)
+            ttl = None if number.lasts else self.entries.ttl(key)
+            name = f"{number.counter} {key}"
+            is_new = name not in self._counts
+            self._counts.add(name, amount, ttl and ttl + COUNTER_OUTLIVES)
+            total = self._value(key, number)
+            if is_new and _random.random() * len(self._counts) < SWEEPS:
+                self._sweep()
+            self._settle(key)
         return total
 
     def remove(self, keys: Iterable[str]) -> bool:
@@ -105,7 +115,7 @@ class Store:
 
     def _sync(self) -> None:
         self._follow_other_machines()
-        self.node.sync(timeout=SYNC_TIMEOUT)
+        self.folder.sync()
 
     def _versions(self, key: str) -> list[bytes]:
         return _native.map_versions(self.entries._handle, key)
@@ -132,7 +142,7 @@ class Store:
             self._sync()
 
     def _settle_new_entry(self, key: str) -> None:
-        if self.options:  # other machines follow only the counters, and this one counts for nothing
+        if self.folder.may_have_peers:  # other machines follow only the counters, and this one counts for nothing
             self._counts.add(f"{new_counter()} {key}", 1, ENTRY_ARRIVES)
         self._settle(key)
 
@@ -159,14 +169,14 @@ class Store:
 
     def _follow_other_machines(self) -> None:
         """`sync` does not wait for them. So their writes can meet those that have returned here, and a thread has to settle that."""
-        if self.options and self._following_process != os.getpid() and not _uwsgi.is_master():
+        if self.folder.may_have_peers and self._following_process != os.getpid() and not _uwsgi.is_master():
             self._following_process = os.getpid()
             self._counts.on_change(self._settle_counted)
 
     def _settle_counted(self, counted: Change[int]) -> None:
         keys = {name.partition(" ")[2] for name in counted.updated}
         while keys := {key for key in keys if self._write_note(key)}:
-            cooperatively(lambda: self.node._link.running().sync_internally(1, timeout_ms(SYNC_TIMEOUT)))
+            cooperatively(lambda: self.node._link.running().sync_internally(1, timeout_ms(self.folder.timeout)))
 
     def _sweep(self) -> None:
         """Removes the counters that no entry names."""
@@ -182,23 +192,29 @@ class Store:
         """Trims by chance, so that it does not matter how many processes write, or how soon they end."""
         size = sum(len(key) + len(value) + ENTRY_BYTES for key, value in written.items())
         if _random.random() < TRIMS * max(len(written) / limits[0], size / limits[1]):
-            self.entries.trim(*limits)
+            _native.map_trim(self.entries._handle, *limits, True)
 
 
-def _require_room(entries: Mapping[str, bytes], limits: tuple[int, int]) -> None:
-    for key, value in entries.items():
-        if len(value) > limits[1] // 2:
-            raise ValueError(f"the value of {key!r} has {len(value)} bytes, more than half of the cache: raise MAX_BYTES from {limits[1]}")
+def _fits(key: str, entry: bytes, limits: tuple[int, int]) -> bool:
+    most = min(LONGEST_VALUE, limits[1] // 2)
+    if len(entry) > most:
+        log.warning("%r is not cached: its value has %d bytes, and this cache takes at most %d", key, len(entry), most)
+    return len(entry) <= most
 
 
 def store_for(folder: str, options: Mapping[str, Any]) -> Store:
     """All threads of a process use one node for a folder."""
     with _opening:
         if folder not in _stores:
+            # Tests give each case a temporary folder, and Django never tells that it is done with a cache.
+            for gone in [_stores.pop(each) for each in list(_stores) if not os.path.isdir(each)]:
+                gone.dropped = True
+                gone.node.close()
             _stores[folder] = Store(folder, options)
-    if _stores[folder].options != options:
-        raise ValueError(f"two caches have the LOCATION {folder}, but different options for their node: give both the same")
-    return _stores[folder]
+        found = _stores[folder]
+    if found.options != options:
+        raise ValueError(f"two caches have the LOCATION {folder}, but differ in other OPTIONS than their limits: give both the same")
+    return found
 
 
 def _after_fork() -> None:

@@ -5,23 +5,27 @@
 """
 from __future__ import annotations
 
+import contextlib
 import inspect
+import math
 import os
 import pickle
 import sys
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, TypeVar
 
 from asgiref.sync import sync_to_async
 from django.core.cache.backends.base import DEFAULT_TIMEOUT, BaseCache
 from django.core.exceptions import ImproperlyConfigured
 
+from ._cache_folder import TIMEOUT
 from ._cache_store import Store, store_for
 from ._node import Node
 
 MAX_BYTES = 128 << 20
 _FIXED_OPTIONS = {"shared_dir", "data_dir", "key_dir", "keep_writer", "catch_up", "allow_insecure_network"}
-_NODE_OPTIONS = sorted(inspect.signature(Node).parameters.keys() - _FIXED_OPTIONS)
+_OPTIONS = ["MAX_BYTES", "MAX_ENTRIES", "WAIT_TIMEOUT", *sorted(inspect.signature(Node).parameters.keys() - _FIXED_OPTIONS)]
+N = TypeVar("N", int, float)
 
 
 class Cache(BaseCache):  # type: ignore[misc]
@@ -32,19 +36,18 @@ class Cache(BaseCache):  # type: ignore[misc]
         if not isinstance(location, (str, os.PathLike)) or not os.path.isabs(location):
             raise ImproperlyConfigured(f"the LOCATION of a hearsay cache is the absolute path of a folder, not {location!r}")
         options = dict(params.get("OPTIONS", {}))
-        self._limits = options.pop("MAX_ENTRIES", sys.maxsize), options.pop("MAX_BYTES", MAX_BYTES)
-        if not all(isinstance(each, int) and each > 0 for each in self._limits):
-            raise ImproperlyConfigured(f"MAX_ENTRIES and MAX_BYTES have to be whole numbers above 0, not {self._limits}")
-        if unknown := sorted(options.keys() - _NODE_OPTIONS):
-            raise ImproperlyConfigured(f"a hearsay cache has no option {unknown[0]!r}; its OPTIONS are MAX_BYTES, MAX_ENTRIES, "
-                                       + ", ".join(_NODE_OPTIONS))
+        self._limits = _positive(int, options, "MAX_ENTRIES", sys.maxsize), _positive(int, options, "MAX_BYTES", MAX_BYTES)
+        options["WAIT_TIMEOUT"] = _positive(float, options, "WAIT_TIMEOUT", TIMEOUT)
+        options.pop("CULL_FREQUENCY", None)  # any backend of Django takes it
+        if unknown := sorted(options.keys() - _OPTIONS):
+            raise ImproperlyConfigured(f"a hearsay cache has no option {unknown[0]!r}; its OPTIONS are {', '.join(_OPTIONS)}")
         self._location, self._options = os.path.normpath(location), options
         self._opened: Store | None = None
 
     @property
     def node(self) -> Node:
         """The node of this process, for further objects in the same folder."""
-        return self._store.node
+        return self._open().node
 
     def get(self, key: Any, default: Any = None, version: int | None = None) -> Any:
         found = self._store.get(self._key(key, version))
@@ -67,10 +70,13 @@ class Cache(BaseCache):  # type: ignore[misc]
         ttl = self._seconds(timeout)
         if ttl == 0:
             self.delete_many(data, version)
-        else:
-            values = {self._key(key, version): _stored(value) for key, value in data.items()}
-            self._store.put(values, ttl, self._limits)
-        return []
+            return []
+        dropped = self._store.put({self._key(key, version): _stored(value) for key, value in data.items()}, ttl, self._limits)
+        return [key for key in data if dropped and self.make_key(key, version) in dropped]
+
+    async def aset_many(self, data: Mapping[Any, Any], timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> list[Any]:
+        """That of the base class waits once for each key, and so does its `adelete_many`."""
+        return list(await sync_to_async(self.set_many, thread_sensitive=True)(data, timeout, version))
 
     def add(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
         ttl = self._seconds(timeout)
@@ -98,12 +104,20 @@ class Cache(BaseCache):  # type: ignore[misc]
     def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
         self._store.remove(self._key(key, version) for key in keys)
 
+    async def adelete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
+        await sync_to_async(self.delete_many, thread_sensitive=True)(keys, version)
+
     def clear(self) -> None:
         self._store.clear()
 
     @property
     def _store(self) -> Store:
-        if self._opened is None:
+        store = self._open()
+        store.folder.require_current()
+        return store
+
+    def _open(self) -> Store:
+        if self._opened is None or self._opened.dropped:
             self._opened = store_for(self._location, self._options)
         return self._opened
 
@@ -115,6 +129,15 @@ class Cache(BaseCache):  # type: ignore[misc]
     def _seconds(self, timeout: Any) -> float | None:
         seconds = self.default_timeout if timeout is DEFAULT_TIMEOUT else timeout
         return None if seconds is None else max(float(seconds), 0)
+
+
+def _positive(kind: type[N], options: dict[str, Any], name: str, default: N) -> N:
+    """Removes an option. It may be a text, as from the environment."""
+    given = options.pop(name, default)
+    with contextlib.suppress(TypeError, ValueError, OverflowError):
+        if 0 < kind(given) < math.inf:
+            return kind(given)
+    raise ImproperlyConfigured(f"{name} has to be a number above 0, not {given!r}")
 
 
 def _stored(value: Any) -> bytes | int:

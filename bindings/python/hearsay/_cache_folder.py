@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: BSL-1.0
+"""All for which a cache waits in its shared folder."""
+from __future__ import annotations
+
+import contextlib
+import math
+import os
+import time
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from . import _key_locks
+from ._errors import StorageError
+from ._node import Node
+
+TIMEOUT = 30  # seconds
+NOTICE = 1  # seconds; see `folder_lease::notice`
+
+
+class Folder:
+    """`options` are those of the node, and WAIT_TIMEOUT."""
+
+    def __init__(self, path: str, options: Mapping[str, Any]) -> None:
+        of_node = dict(options)
+        self.path = path
+        self.timeout: float = of_node.pop("WAIT_TIMEOUT", TIMEOUT)
+        self.may_have_peers = bool(of_node)
+        self.node = Node(shared_dir=path, **of_node)
+        self._looked = -math.inf
+        self._behind_since = math.inf
+
+    def sync(self) -> None:
+        steps = math.ceil(self.timeout)
+        for _ in range(steps - 1):
+            with contextlib.suppress(TimeoutError):
+                return self.node.sync(timeout=self.timeout / steps)
+            _key_locks.show_life()
+        self.node.sync(timeout=self.timeout / steps)
+
+    def require_current(self) -> None:
+        """Returns when this process shows all writes that have returned. Once that has timed out, it raises without waiting."""
+        if 0 <= time.monotonic() - self._looked < NOTICE:
+            return
+        while True:
+            now, problems = time.monotonic(), self.node.health()
+            doubts = [each.text for each in problems if (each.about, each.name) == ("peer", "keeper")]
+            if not doubts:
+                self._looked, self._behind_since = now, math.inf
+                return
+            self._behind_since = min(self._behind_since, now)
+            if now >= self._behind_since + self.timeout:
+                raise StorageError("; ".join(doubts + [each.text for each in problems if each.about == "storage"]))
+            _key_locks.show_life()
+            time.sleep(0.01)
+
+    @contextlib.contextmanager
+    def locked(self, key: str) -> Iterator[None]:
+        """The holder sees the writes of all earlier holders, since each of them syncs before it lets go."""
+        if not os.path.isdir(self.path):
+            self.sync()  # brings back a folder that was removed
+        with _key_locks.locked(self.path, key, self.timeout):
+            self.require_current()
+            yield
