@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-"""A site whose view reads ten entries of the cache, and writes one in every tenth request."""
+"""A site whose front page reads ten entries of the cache, and writes one in every tenth request. Its other view writes once."""
 import itertools
 import os
 
@@ -22,6 +22,11 @@ def front_page(request: HttpRequest) -> HttpResponse:
     return HttpResponse("".join(cache.get(f"post-{each}")["title"] for each in range(10)))
 
 
-urlpatterns = [path("", front_page)]
+def comment(request: HttpRequest) -> HttpResponse:
+    cache.set(f"comment-{next(requests) % 100}", POST)
+    return HttpResponse("saved")
+
+
+urlpatterns = [path("", front_page), path("comment", comment)]
 application = get_wsgi_application()
 cache.set_many({f"post-{each}": POST for each in range(10)})

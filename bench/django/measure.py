@@ -50,21 +50,32 @@ def redis_backend() -> str:
     return f"{built_in}.RedisCache" if importlib.util.find_spec(built_in) else "django_redis.cache.RedisCache"
 
 
-def requests_a_second(backend: str, location: str) -> float:
+def processor_time(parent: int) -> float:
+    """The seconds that all running descendants of a process have used."""
+    children = map(int, pathlib.Path(f"/proc/{parent}/task/{parent}/children").read_text().split())
+    return sum(sum(map(int, pathlib.Path(f"/proc/{each}/stat").read_text().rpartition(")")[2].split()[11:13])) / os.sysconf("SC_CLK_TCK")
+               + processor_time(each) for each in children)
+
+
+def load(backend: str, location: str, page: str) -> tuple[float, float]:
+    """Returns the requests a second, and the µs of processor time for each."""
     with socket.create_server(("127.0.0.1", 0)) as server, running(
             sys.executable, "-m", "gunicorn", "--workers=4", "--log-level=warning", f"--bind=fd://{server.fileno()}", "blog",
             pass_fds=[server.fileno()], cwd=pathlib.Path(__file__).parent, env={**os.environ, "BACKEND": backend, "LOCATION": location}):
-        url = f"http://127.0.0.1:{server.getsockname()[1]}/"
+        url = f"http://127.0.0.1:{server.getsockname()[1]}/{page}"
         for seconds in (3, 5):  # the first run warms up
+            before = processor_time(os.getpid())
             report = subprocess.check_output(["wrk", "-t1", "-c8", f"-d{seconds}", url], text=True)
+        used = processor_time(os.getpid()) - before
     assert "Non-2xx" not in report, report
-    return float(re.findall(r"Requests/sec:\s*([\d.]+)", report)[0])
+    return float(re.findall(r"Requests/sec:\s*([\d.]+)", report)[0]), used * 1e6 / int(re.findall(r"(\d+) requests in", report)[0])
 
 
-def compare_requests(folder: str, url: str) -> None:
-    runs = [(requests_a_second("hearsay.django.Cache", folder), requests_a_second(redis_backend(), url)) for _ in range(3)]
-    ours, theirs = (statistics.median(run[side] for run in runs) for side in (0, 1))
-    print(f"requests a second: {ours:.0f}; Redis {theirs:.0f}; ratio {ours / theirs:.2f}")
+def compare_requests(folder: str, url: str, page: str) -> None:
+    runs = [(load("hearsay.django.Cache", folder, page), load(redis_backend(), url, page)) for _ in range(3)]
+    for index, figure in enumerate(("requests a second", "µs of processor time for a request")):
+        ours, theirs = (statistics.median(run[side][index] for run in runs) for side in (0, 1))
+        print(f"/{page}, {figure}: {ours:.0f}; Redis {theirs:.0f}; ratio {ours / theirs:.2f}")
 
 
 def compare_calls(folder: str, url: str) -> None:
@@ -99,6 +110,20 @@ def measure_copies(folder: str) -> None:
             print(f"a new worker right after SIGKILL of the keeper: {time.monotonic() - begin:.2f} s")
 
 
+def measure_full_cache(folder: str) -> None:
+    from hearsay.django import MAX_BYTES, Cache
+
+    def memory(process: int) -> str:
+        return str(int(re.findall(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{process}/status").read_text())[0]) // 1000) + " MB"
+
+    with worker(folder) as (keeper, _), worker(folder) as (reader, _), (cache := Cache(folder, {})).node:
+        for page in range(3 * MAX_BYTES // 50_000):
+            cache.set(page, os.urandom(50_000), 600)
+        with worker(folder) as (_, fresh):
+            print(f"a full cache: a writer {memory(os.getpid())}, a reader {memory(reader.pid)}, with the keeper {memory(keeper.pid)}; "
+                  f"a new worker {fresh}")
+
+
 def main(part: str | None = None) -> None:
     if packages := os.environ.get("DJANGO"):
         sys.path.insert(0, packages)
@@ -108,7 +133,11 @@ def main(part: str | None = None) -> None:
         port = free.getsockname()[1]
     with tempfile.TemporaryDirectory() as folder, running("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", cwd=folder):
         if part in (None, "requests"):
-            compare_requests(f"{folder}/requests", f"redis://127.0.0.1:{port}")
+            compare_requests(f"{folder}/requests", f"redis://127.0.0.1:{port}", "")
+        if part in (None, "writes"):
+            compare_requests(f"{folder}/writes", f"redis://127.0.0.1:{port}", "comment")
+        if part in (None, "full"):
+            measure_full_cache(f"{folder}/full")
         if part in (None, "copies"):
             measure_copies(f"{folder}/copies")
         if part in (None, "calls"):
