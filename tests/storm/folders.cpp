@@ -44,6 +44,7 @@ void folders::start(process& at) {
   if (at.lasting) return cluster::start(at);
   network.clock_of(at.number) = network.clock_of(keeper_of(at).number);
   at.opens = false;
+  behind_.erase(&at);
   cluster::start(at);
   await(at, "the start", [this, &at] {
     at.opens = at.node->has_joined();
@@ -65,7 +66,7 @@ std::function<bool()> folders::call_roll(process& at, bool of_all) {
   const auto others = [this, &at] {
     std::set<std::string> names;
     for (const process* each : workers_of(keeper_of(at))) {
-      if (each != &at) names.insert(each->node->options().members->name);
+      if (each != &at && each != unlisted_) names.insert(each->node->options().members->name);
     }
     return names;
   };
@@ -91,7 +92,7 @@ deployment::confirmation folders::wait_for_copies(process& at, std::size_t wante
 
 void folders::on_synced(process& at) {
   for (process* each : workers_of(keeper_of(at))) {
-    if (each->opens) check_copy(*each->node, {}, shown_.at(keeper_of(at).number));
+    if (each->opens && !behind_.contains(each)) check_copy(*each->node, {}, shown_.at(keeper_of(at).number));
   }
 }
 
@@ -126,13 +127,32 @@ void folders::write_during_start(const process& worker) {
   lose_frames(0);
 }
 
+// As if the worker were stopped for some seconds; see `folder_lease`.
+void folders::lapse(process& worker) {
+  process& writer = *draw.any_of(workers_of(keeper_of(worker)));
+  if (!worker.opens || !writer.opens || writer.ending || destroys || !behind_.insert(&worker).second) return;
+  unlisted_ = &worker;
+  add_ballast(writer, draw.below(20'000));
+  write(writer, subjects.front());
+  sync(writer, 1, 1s);
+  unlisted_ = nullptr;
+  if (worker.node == nullptr || worker.ending) return;
+  worker.node->reconnect(now());
+  await(worker, "the end of its lapse", [this, &worker] {
+    if (!worker.node->has_joined()) return false;
+    check_copy(*worker.node, {}, shown_.at(keeper_of(worker).number));
+    return behind_.erase(&worker), true;
+  });
+}
+
 void folders::come_or_go() {
   process& at = job(draw.below(job_places));
   if (at.node == nullptr || draw.one_in(4)) {
     start(at);
     return write_during_start(at);
   }
-  if (draw.one_in(2)) draw.one_in(3) ? kill(at) : shut_down(at);
+  if (draw.one_in(2)) return draw.one_in(3) ? kill(at) : shut_down(at);
+  lapse(at);
 }
 
 void folders::strike(const promise& said) {

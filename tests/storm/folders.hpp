@@ -21,6 +21,7 @@ class folders final : public cluster {
   process& keeper_of(const process& worker) { return processes.at(worker.number % lasting_); }
   std::vector<process*> workers_of(const process& keeper);
   void write_during_start(const process& worker);
+  void lapse(process& worker);
   std::function<bool()> call_roll(process& at, bool of_all);
 
   gossip::options options_for(const process& at) override;
@@ -30,7 +31,9 @@ class folders final : public cluster {
   confirmation wait_for_copies(process& at, std::size_t wanted) override;
   void on_synced(process& at) override;
 
-  std::vector<copy> shown_;  // for each folder: stands for what all its workers show
+  std::vector<copy> shown_;            // for each folder: stands for what all its workers show
+  const process* unlisted_ = nullptr;  // no writer waits for this worker
+  std::set<const process*> behind_;    // these may lack what was confirmed in that time
 };
 
 }  // namespace storm
