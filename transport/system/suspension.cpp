@@ -27,19 +27,22 @@ detail::object_mutex& delays_mutex() {
   return only;
 }
 
-void replace_handler(void (*expected)(int), void (*next)(int)) {
+void replace_handler(int signal, void (*expected)(int), void (*next)(int)) {
   struct sigaction action {};
-  ::sigaction(SIGTSTP, nullptr, &action);
+  ::sigaction(signal, nullptr, &action);
   if (action.sa_handler != expected) return;
   action.sa_handler = next;
   action.sa_flags = SA_RESTART;
-  ::sigaction(SIGTSTP, &action, nullptr);
+  ::sigaction(signal, &action, nullptr);
 }
 
 void on_suspension(int);
+// Nobody would continue the process a second time.
+void on_continuation(int) { is_signalled = false; }
 
 void resume_suspension() {
-  replace_handler(on_suspension, SIG_DFL);
+  replace_handler(SIGTSTP, on_suspension, SIG_DFL);
+  replace_handler(SIGCONT, on_continuation, SIG_DFL);
   if (!is_signalled) return;
   stops_by = steady_now() + std::chrono::seconds(1);
   if (is_signalled.exchange(false)) ::kill(::getpid(), SIGTSTP);
@@ -48,6 +51,7 @@ void resume_suspension() {
 void on_suspension(int) {
   const int saved = errno;
   is_signalled = true;
+  replace_handler(SIGCONT, SIG_DFL, on_continuation);
   if (delaying_process != ::getpid() || delays == 0) resume_suspension();
   // A line editor signals itself, and takes the terminal back when that returns. But this thread cannot wait
   // for long, since it may hold a lock that the owners need.
@@ -61,7 +65,7 @@ suspension_delay::suspension_delay() {
   const std::lock_guard lock(delays_mutex());
   if (delaying_process.exchange(::getpid()) != ::getpid()) delays = 0, is_signalled = false;
   ++delays;
-  replace_handler(SIG_DFL, on_suspension);
+  replace_handler(SIGTSTP, SIG_DFL, on_suspension);
 }
 
 suspension_delay::~suspension_delay() {
