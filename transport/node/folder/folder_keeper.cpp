@@ -27,13 +27,13 @@ std::optional<keeper_note> keeper_note::read(const std::filesystem::path& folder
   keeper_note found;
   text >> found.endpoint >> found.process >> std::quoted(found.name) >> std::quoted(found.failure);
   if (!text) return std::nullopt;
-  text >> std::quoted(found.socket);  // since version 0.5
+  text >> std::quoted(found.socket) >> std::quoted(found.silent_seed);  // since version 0.5
   return found;
 }
 
-folder_keeper::folder_keeper(node_options options, bool for_folder)
-    : options_(std::move(options)),
-      for_folder_(for_folder),
+folder_keeper::folder_keeper(const folder_options& of)
+    : folder_(of),
+      options_(of.for_keeper()),
       note_(std::filesystem::path(options_.data_dir) / note_name),
       socket_(options_.data_dir),
       only_here_(detail::close_in_children("ipc://" + socket_.address())) {
@@ -53,6 +53,7 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
     }
   }
   if (running_ && !listens_at_.empty() && !std::filesystem::is_socket(socket_.file())) listen_in_folder();
+  if (running_) follow_clock_back(*running_);
   if (running_) return;
   // Processes that start together enter the roster only after one of them has the lock.
   const bool takes_over = !options_.seeds.empty() && is_in_use();
@@ -61,12 +62,13 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   if (!lock) return;
   delay = std::make_unique<suspension_delay>();
   lock->write(no_note);
-  node_options options = options_;
+  node_options options = folder_.for_keeper();
   options.log = [&out](std::string_view line) { out.log().write(line); };
   options.log_info = [&out](std::string_view line) { out.inform(std::string(line)); };
   options.gossip.make_object = std::bind_front(&folder_keeper::make_object, this);
   const bool is_new = !std::filesystem::exists(note_.parent_path() / database::file_name);
-  running_ = runner::start(std::move(options), for_folder_);
+  running_ = runner::start(options, folder_.has_own_secret());
+  folder_.save(options);
   lock_ = std::move(lock);
   delay_ = std::move(delay);
   trusted_.clear();
@@ -93,18 +95,31 @@ void folder_keeper::await_seeds(bool is_new) {
                                             options_.data_dir, is_new ? "empty" : "with what it had"));
 }
 
+// Only the keeper dials the seeds, but the operator asks some process.
+void folder_keeper::look_at_seeds() {
+  if (!folder_.has_seeds() || steady_now() < next_look_) return;
+  next_look_ = steady_now() + std::chrono::seconds(1);
+  running_->run([this](gossip::engine& engine) {
+    const auto all = engine.status(steady_now()).problems;
+    const auto found = std::ranges::find(all, gossip::problem_kind::seed_silent, &gossip::diagnosis::kind);
+    silent_seed_ = found != all.end() ? found->name + ": " + found->text : "";
+  });
+}
+
 void folder_keeper::write_note() {
   constexpr std::size_t longest_failure = 200;
   const std::lock_guard alone(mutex_);
   if (!running_) return;
   const parsed_endpoint bound = parse_endpoint(running_->listen(), purpose::bind, reach::encrypted);
+  look_at_seeds();
   const bool fails = running_->disk()->failing() && steady_now() >= recovers_until_;
   std::ostringstream text;
   text << tcp_endpoint(bound.any_address ? "127.0.0.1" : bound.host, bound.port, running_->key()) << '\n'
        << ::getpid() << '\n'
-       << std::quoted(options_.name) << '\n'
+       << std::quoted(running_->options().members->name) << '\n'
        << std::quoted(fails ? running_->disk()->failure().substr(0, longest_failure) : "") << '\n'
-       << std::quoted(listens_at_) << '\n';
+       << std::quoted(listens_at_) << '\n'
+       << std::quoted(silent_seed_.substr(0, longest_failure)) << '\n';
   if (text.str() != locked_file::text_of(note_)) lock_->write(text.str());
 }
 

@@ -12,6 +12,7 @@
 
 #include <hearsay/node/options.hpp>
 
+#include "transport/node/folder/folder_options.hpp"
 #include "transport/node/folder/folder_socket.hpp"
 #include "transport/node/runner.hpp"
 #include "transport/system/locked_file.hpp"
@@ -21,23 +22,32 @@ namespace hearsay::transport {
 
 /// What the keeper of a shared folder says about itself there.
 struct keeper_note {
-  std::string endpoint;  ///< on this machine, with the key
-  std::string name;      ///< among the members
-  std::string process;   ///< the id of its process
-  std::string failure;   ///< why it cannot save, or empty
-  std::string socket;    ///< the address of its Unix socket in that process, or empty
+  std::string endpoint;     ///< on this machine, with the key
+  std::string name;         ///< among the members
+  std::string process;      ///< the id of its process
+  std::string failure;      ///< why it cannot save, or empty
+  std::string socket;       ///< the address of its Unix socket in that process, or empty
+  std::string silent_seed;  ///< the text of such a problem, or empty
 
   /// Nothing while a keeper starts. The note of a killed one stays until the next one starts.
   static std::optional<keeper_note> read(const std::filesystem::path& folder);
 };
+
+/// Lets a node follow at once if its clock was set back. New processes do, and their entries with a TTL would
+/// have ended for the others.
+inline void follow_clock_back(const runner& of) {
+  clock& time = of.self().time();
+  time.wall();
+  if (const std::int64_t jump = time.ignored_jump(); jump < 0) time.correct(jump);
+}
 
 /// The keeper of a shared folder is an ordinary node that has the folder as its `data_dir`. It runs beside
 /// the program's node, in the process that holds the lock of the file `keeper`. This class starts it in this
 /// process when that lock is free, and ends it before Ctrl-Z stops the process.
 class folder_keeper {
  public:
-  /// Throws if no node can have these options. For `for_folder`, see `runner::start`.
-  folder_keeper(node_options options, bool for_folder);
+  /// Throws if no node can have these options.
+  explicit folder_keeper(const folder_options& of);
   folder_keeper(const folder_keeper&) = delete;
   folder_keeper& operator=(const folder_keeper&) = delete;
   ~folder_keeper() { stop(); }
@@ -58,10 +68,11 @@ class folder_keeper {
                                               const wire::limits& most);
   void await_seeds(bool is_new);
   void listen_in_folder();
+  void look_at_seeds();
   void end();  // requires `mutex_`
 
+  const folder_options& folder_;
   const node_options options_;
-  const bool for_folder_;
   const std::filesystem::path note_;
   const folder_socket socket_;
   const std::shared_ptr<void> only_here_;  // no child process keeps that socket
@@ -74,6 +85,8 @@ class folder_keeper {
   std::optional<locked_file> lock_;
   gossip::instant recovers_until_{0};  // the disk needs a moment to find that the folder is back
   std::string listens_at_;             // see `keeper_note::socket`
+  std::string silent_seed_;
+  gossip::instant next_look_{0};
   std::shared_ptr<runner> running_;
   std::set<public_key> trusted_;
 };

@@ -27,7 +27,7 @@ class folder_lease {
     if (behind_) mirror.run([this](const gossip::engine& engine) { behind_ = !engine.has_joined(); });
     if (!behind_) until_ = std::min(roster.last_beat() + folder_roster::stopped_after, listed_until);
   }
-  /// For the same thread, while the folder is gone. Nobody can confirm a write then.
+  /// For the same thread, while the folder is gone. Its keeper can confirm no write then.
   void extend() {
     if (holds()) until_ = steady_now() + folder_roster::stopped_after;
   }

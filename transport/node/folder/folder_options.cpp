@@ -2,6 +2,8 @@
 #include "transport/node/folder/folder_options.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <stdexcept>
@@ -19,6 +21,9 @@
 
 namespace hearsay::transport {
 namespace {
+
+constexpr const char* saved_options = "/keeper.options";
+constexpr std::string_view name_option = "name ";
 
 // Returns the secrets of a folder, the first one for new processes. Adds `own` if there is none, or if it is
 // `in_use`. There are several only if the folder was made anew while processes ran.
@@ -47,18 +52,28 @@ std::string secrets_of(const std::filesystem::path& folder, const std::string& o
                   folder.string(), error.code().message()));
 }
 
+// A symbolic link on the way, as in the folder of a release, can go while this process runs.
+std::string resolved(const std::string& path) {
+  std::error_code failed;
+  const std::filesystem::path whole = std::filesystem::absolute(path),
+                              found = std::filesystem::weakly_canonical(whole, failed);
+  return failed ? whole : found;
+}
+
 }  // namespace
 
 folder_options::folder_options(const node_options& given)
     : common_(without_shared_dir(given)),
-      path_(std::filesystem::absolute(given.shared_dir)),
+      default_name_(detail::name_for_folder(given.shared_dir)),
+      path_(resolved(given.shared_dir)),
       own_secret_(given.secret.empty()) {
   common_.log = common_.log_info = nullptr;
   common_.on_event = nullptr;
   create();
+  struct stat folder {};
+  may_restore_ = ::geteuid() != 0 || (::stat(path_.c_str(), &folder) == 0 && folder.st_uid == 0 &&
+                                      (folder.st_mode & (S_IWGRP | S_IWOTH)) == 0);
   if (!own_secret_) return;
-  // All stamps come from the clock of this machine. After it is set back, the earlier ones must not wait.
-  common_.gossip.max_clock_lead = gossip::for_ever;
   const std::string all = secrets_of(path_, key_pair().secret(), false);
   common_.secret = all.substr(0, all.find('\n'));
 }
@@ -77,8 +92,23 @@ std::optional<gossip::duration> folder_options::stop_timeout() const {
 node_options folder_options::for_keeper() const {
   node_options made = common_;
   made.data_dir = path_;
-  if (made.name.empty()) made.name = detail::name_for_folder(path_);
+  // Containers differ in their host names and paths. Under a new name, a keeper would take the earlier one
+  // for a dead member. But in a cluster, the copy of a folder needs another name.
+  if (const std::string saved =
+          made.name.empty() && own_secret_ ? locked_file::text_of(path_ + saved_options) : "";
+      saved.starts_with(name_option))
+    made.name = saved.substr(0, saved.find('\n')).substr(name_option.size(), membership::max_name_bytes);
+  if (made.name.empty()) made.name = default_name_;
   return made;
+}
+
+void folder_options::save(const node_options& of_keeper) const try {
+  std::string text = fmt::format("{}{}\ncluster {}\nlisten {}\n", name_option, of_keeper.name,
+                                 of_keeper.cluster, of_keeper.listen);
+  if (!of_keeper.advertise.empty()) text += fmt::format("advertise {}\n", of_keeper.advertise);
+  for (const std::string& each : of_keeper.seeds) text += fmt::format("seed {}\n", each);
+  if (const auto file = locked_file::try_lock(path_ + saved_options)) file->write(text);
+} catch (const std::filesystem::filesystem_error&) {  // a full disk must not keep the keeper from starting
 }
 
 node_options folder_options::for_mirror(const std::string& name, node_options given) const {
@@ -88,6 +118,9 @@ node_options folder_options::for_mirror(const std::string& name, node_options gi
   made.advertise = no_address;
   made.seeds.clear();
   made.gossip = as_mirror(common_.gossip, name);
+  // The keeper judges the stamps. After the clock is set back, it has some that a new process would hold
+  // back.
+  made.gossip.max_clock_lead = gossip::for_ever;
   made.log = std::move(given.log);
   made.log_info = std::move(given.log_info);
   made.on_event = std::move(given.on_event);

@@ -16,8 +16,11 @@ class folder_options {
   /// Creates the folder and its secret. Throws `option_error`, and `std::runtime_error` if that fails.
   explicit folder_options(const node_options& given);
 
-  /// Creates the folder unless it exists. Throws `gossip::storage_error`.
-  void create() const;
+  /// Creates the folder again if it is gone, unless that could lock its owner out. Throws
+  /// `gossip::storage_error`.
+  void restore() const {
+    if (may_restore_) create();
+  }
   /// The absolute path of the folder.
   const std::string& path() const { return path_; }
   /// True if the secret is that of the folder.
@@ -27,6 +30,8 @@ class folder_options {
   std::optional<gossip::duration> stop_timeout() const;
 
   node_options for_keeper() const;
+  /// Notes them in the folder, for the next keeper and for the commands of the program `hearsay`.
+  void save(const node_options& of_keeper) const;
   /// Takes only the callbacks from `given`.
   node_options for_mirror(const std::string& name, node_options given) const;
 
@@ -35,9 +40,12 @@ class folder_options {
   std::string secrets() const;
 
  private:
+  void create() const;
+
   node_options common_;  // without callbacks
-  const std::string path_;
+  const std::string default_name_, path_;
   const bool own_secret_;
+  bool may_restore_ = false;
 };
 
 }  // namespace hearsay::transport

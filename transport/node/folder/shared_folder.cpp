@@ -29,7 +29,7 @@ constexpr gossip::duration failure_pause = 1s;   // after a keeper could not sta
 }  // namespace
 
 shared_folder::shared_folder(const node_options& options)
-    : options_(options), keeper_(options_.for_keeper(), options_.has_own_secret()), roster_(options_.path()) {
+    : options_(options), keeper_(options_), roster_(options_.path()) {
   const auto give_up = [this] {
     if (!mirror_) return;
     end_nodes();
@@ -92,8 +92,11 @@ bool shared_folder::follow() {
   if (mirror_->mail().closed()) return false;
   if (in_use_ && is_gone()) {
     if (suspension_delay::is_due()) keeper_.stop();
-    return lease_.extend(), false;
+    // Another keeper could have the folder under another path.
+    if (has_heard_since(steady_now() - folder_roster::stopped_after)) lease_.extend();
+    return false;
   }
+  follow_clock_back(*mirror_);
   if (!ends_) keeper_.start(mirror_->out(), [this] { return in_use_ || !roster_.others().empty(); });
   if (std::string now = options_.secrets(); now != secrets_) {
     trusted_.clear();

@@ -51,7 +51,7 @@ class shared_folder {
   std::string doubt() const;
   /// Creates the folder again if somebody has removed it, as a new process would.
   void restore() const {
-    if (!mirror_->mail().closed()) options_.create();
+    if (!mirror_->mail().closed()) options_.restore();
   }
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
   /// That lies beside the `backup` if the folder lacks room.
