@@ -11,7 +11,6 @@
 #include <cstdlib>
 #include <deque>
 #include <exception>
-#include <filesystem>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -34,6 +33,7 @@
 #include "common/error_text.hpp"
 #include "common/system.hpp"
 #include "file_commands.hpp"
+#include "folder_settings.hpp"
 #include "output.hpp"
 #include "status_text.hpp"
 #include "transport/settings/key_folder.hpp"
@@ -69,6 +69,7 @@ int run_agent(arguments& given) {
     write_log(format, program::log_level::info, line);
   };
   options.settings.complete();
+  if (!shared.empty()) program::require_fitting_secret(options.settings.node);
   if (!program::run_agent(std::move(options))) {
     throw program::command_failed("this agent has left, but not enough members have its last updates",
                                   program::exit_timeout);
@@ -215,25 +216,14 @@ int run_command(arguments& given) {
 /// Runs a command as a further process of a shared folder.
 int run_in_folder(arguments& given) {
   hearsay::settings::node_settings& settings = given.agent.settings;
-  const std::filesystem::path folder = settings.node.shared_dir;
   const operation what = given.wanted.command;
   if (what == operation::leave || what == operation::tags)
     throw std::invalid_argument(
         "this command is for a running agent: name that with --ipc, and not --shared-dir");
-  if (what != operation::restore && what != operation::stream_import &&
-      !std::filesystem::exists(folder / "state.sqlite"))
-    throw std::runtime_error(fmt::format("{} has no data of hearsay: check --shared-dir", folder.native()));
-  // A secret that is meant for some cluster would lock out the processes of a folder that has none.
-  if (!std::filesystem::exists(folder / "closed")) {
-    for (const char* const each :
-         {"HEARSAY_SECRET", "HEARSAY_SECRET_FILE", "HEARSAY_SEED", "HEARSAY_SEEDS", "HEARSAY_LISTEN"})
-      ::unsetenv(each);
-  }
-  settings.read_environment();
-  settings.node.data_dir.clear();
-  settings.keys.clear();
+  program::require_folder(settings.node.shared_dir,
+                          what == operation::restore || what == operation::stream_import);
+  program::complete_from_folder(settings);
   settings.node.log_info = [](std::string_view) {};
-  settings.complete();
   const program::temporary_folder place;
   given.agent.ipc = given.client.ipc = place.path() / "agent";
   int code = program::exit_done;
