@@ -48,6 +48,12 @@ const auto& writes_of(const lww_field_contents<std::string>& entry) {
 struct entry_group {
   std::vector<std::tuple<timestamp, std::string_view, std::size_t>> entries;  // written, key, size
   std::size_t bytes = 0;
+  std::uint64_t weight = 1;  // of a byte
+
+  // Requires the newest entry in front. That one goes last, since somebody may just have written it.
+  std::uint64_t burden(bool by_size) const {
+    return by_size && !entries.empty() ? 1 + weight * (bytes - std::get<2>(entries.front())) : entries.size();
+  }
 };
 
 // About the logarithm to the base 4.
@@ -135,15 +141,15 @@ std::size_t trim(state& map, replica& me, std::size_t most_keys, std::size_t mos
         groups[by == order::oldest ? std::pair(0, 0) : std::pair(magnitude(size), magnitude(lifetime))];
     group.entries.emplace_back(written, key, size);
     group.bytes += size;
+    // Small entries get more room, unless they would keep it for ever.
+    if (magnitude(size) >= magnitude(2048) || lifetime == UINT64_MAX) group.weight = 4;
     ++keys, bytes += size;
   }
   if (keys <= most_keys && bytes <= most_bytes) return 0;
   // All nodes choose the same keys, so those that trim at the same time do not remove twice as many.
   for (auto& each : groups) std::ranges::sort(each.second.entries, std::greater());
   const auto is_too_large = [&] { return bytes > most_bytes - most_bytes / 10; };
-  const auto burden = [&](const auto& each) {  // the shift multiplies by the square root of an entry's size
-    return std::uint64_t{is_too_large() ? each.second.bytes : each.second.entries.size()} << each.first.first;
-  };
+  const auto burden = [&](const auto& each) { return each.second.burden(is_too_large()); };
   std::vector<std::string> chosen;
   while (is_too_large() || keys - chosen.size() > most_keys - most_keys / 10) {
     entry_group& heaviest = std::ranges::max_element(groups, {}, burden)->second;
