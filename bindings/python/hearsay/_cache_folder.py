@@ -22,12 +22,11 @@ class Folder:
 
     def __init__(self, path: str, options: Mapping[str, Any]) -> None:
         of_node = dict(options)
-        self.path = path
+        self.path = os.path.realpath(path)  # as in the node
         self.timeout: float = of_node.pop("WAIT_TIMEOUT", TIMEOUT)
         self.may_have_peers = bool(of_node)
         self.node = Node(shared_dir=path, **of_node)
-        self._looked = -math.inf
-        self._behind_since = math.inf
+        self._looked = self._gave_up = -math.inf
 
     def sync(self) -> None:
         steps = math.ceil(self.timeout)
@@ -38,17 +37,19 @@ class Folder:
         self.node.sync(timeout=self.timeout / steps)
 
     def require_current(self) -> None:
-        """Returns when this process shows all writes that have returned. Once that has timed out, it raises without waiting."""
-        if 0 <= time.monotonic() - self._looked < NOTICE:
+        """Returns when this process shows all writes that have returned. The calls right after a timeout do not wait again."""
+        began = time.monotonic()
+        if 0 <= began - self._looked < NOTICE:
             return
         while True:
             now, problems = time.monotonic(), self.node.health()
             doubts = [each.text for each in problems if (each.about, each.name) == ("peer", "keeper")]
             if not doubts:
-                self._looked, self._behind_since = now, math.inf
+                self._looked = now
                 return
-            self._behind_since = min(self._behind_since, now)
-            if now >= self._behind_since + self.timeout:
+            self._restore()
+            if now >= began + self.timeout or began < self._gave_up + NOTICE:
+                self._gave_up = now
                 raise StorageError("; ".join(doubts + [each.text for each in problems if each.about == "storage"]))
             _key_locks.show_life()
             time.sleep(0.01)
@@ -56,8 +57,11 @@ class Folder:
     @contextlib.contextmanager
     def locked(self, key: str) -> Iterator[None]:
         """The holder sees the writes of all earlier holders, since each of them syncs before it lets go."""
-        if not os.path.isdir(self.path):
-            self.sync()  # brings back a folder that was removed
+        self._restore()
         with _key_locks.locked(self.path, key, self.timeout):
             self.require_current()
             yield
+
+    def _restore(self) -> None:
+        if not os.path.isdir(self.path):
+            self.sync()  # brings back a folder that was removed

@@ -7,6 +7,7 @@ import itertools
 import operator
 import os
 import random
+import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
@@ -22,6 +23,7 @@ COUNTER_OUTLIVES = 5  # seconds after its entry, whose deadline differs a little
 ENTRY_ARRIVES = 60  # seconds for which a counter may be here without its entry
 TRIMS = 64  # looks at the size of a cache while it is filled once
 SWEEPS = 4  # looks at a counter for each new one
+MOST_WITHOUT_FOLDER = 4  # stores that keep their data although their folders are gone
 ENTRY_BYTES = 200  # see BytesMap.trim
 
 _stores: dict[str, Store] = {}
@@ -67,8 +69,13 @@ class Store:
         with self.folder.locked(key):
             if not self._put_if(key, entry, ttl, []):
                 return False
+            began = time.monotonic()
             self._bound({key: entry}, limits)
             self._settle_new_entry(key) if isinstance(value, int) else self._sync()
+            # A stopped worker has used up much of the TTL. The caller may take it for the time of a lock.
+            if ttl and time.monotonic() - began > max(1, ttl / 4):
+                if self._put_if(key, entry, ttl, [entry]) or self._put_if(key, entry, ttl, []):
+                    self._sync()
         return True
 
     def touch(self, key: str, ttl: float | None) -> bool:
@@ -99,6 +106,11 @@ class Store:
                 self._sweep()
             self._settle(key)
         return total
+
+    def take(self, key: str) -> bool:
+        """Removes a key. Only one caller gets True."""
+        with self.folder.locked(key):
+            return self.remove([key])
 
     def remove(self, keys: Iterable[str]) -> bool:
         """Returns whether one of them was there."""
@@ -207,7 +219,8 @@ def store_for(folder: str, options: Mapping[str, Any]) -> Store:
     with _opening:
         if folder not in _stores:
             # Tests give each case a temporary folder, and Django never tells that it is done with a cache.
-            for gone in [_stores.pop(each) for each in list(_stores) if not os.path.isdir(each)]:
+            for name in [name for name, each in _stores.items() if not os.path.isdir(each.folder.path)][:-MOST_WITHOUT_FOLDER]:
+                gone = _stores.pop(name)
                 gone.dropped = True
                 gone.node.close()
             _stores[folder] = Store(folder, options)

@@ -64,7 +64,7 @@ def _acquire(file: int, timeout: float) -> bool:
             alive = now
         if now >= min(alive + STOPPED_AFTER, began + timeout):
             return False
-        time.sleep(0.001 + (now - alive) / 100)
+        time.sleep(0.001 * len(_open) + (now - alive) / 100)  # all waiters of a process together look once a millisecond
 
 
 def _open_stripe(folder: str, stripe: str) -> int:
@@ -75,13 +75,8 @@ def _open_stripe(folder: str, stripe: str) -> int:
     locks = os.open(f"{folder}/locks", os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     try:
         _give_away(locks, folder)
-        # Under another name first, so that no worker meets a file that still belongs to root.
-        draft = os.urandom(8).hex()
-        with open(os.open(draft, os.O_CREAT | os.O_EXCL, 0o600, dir_fd=locks)) as made:
+        with contextlib.suppress(FileExistsError), open(os.open(stripe, os.O_CREAT | os.O_EXCL, 0o600, dir_fd=locks)) as made:
             _give_away(made.fileno(), folder)
-        with contextlib.suppress(FileExistsError):
-            os.link(draft, stripe, src_dir_fd=locks, dst_dir_fd=locks, follow_symlinks=False)
-        os.unlink(draft, dir_fd=locks)
         return os.open(stripe, os.O_RDONLY | os.O_NOFOLLOW, dir_fd=locks)
     finally:
         os.close(locks)

@@ -99,7 +99,7 @@ class Cache(BaseCache):  # type: ignore[misc]
         return int(await sync_to_async(self.incr, thread_sensitive=True)(key, delta, version))
 
     def delete(self, key: Any, version: int | None = None) -> bool:
-        return self._store.remove([self._key(key, version)])
+        return self._store.take(self._key(key, version))
 
     def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
         self._store.remove(self._key(key, version) for key in keys)
