@@ -138,7 +138,7 @@ foreach(release IN LISTS releases)
     set_tests_properties(released.${release}.redis PROPERTIES ENVIRONMENT REDIS_MODULE=$<TARGET_FILE:hearsay_redis>)
   endif()
 
-  # The first run builds the programs of the release, which takes too long for .ci/run. Both tests use one build folder.
+  # The first run builds the programs of the release, which takes too long for .ci/run. These tests use one build folder.
   file(STRINGS commits.txt commit REGEX "^${release} ")
   if(commit AND TARGET hearsay AND HEARSAY_PYTHON AND with_longest)
     string(REPLACE "${release} " "" commit "${commit}")
@@ -149,6 +149,11 @@ foreach(release IN LISTS releases)
       hearsay_test(released.${release}.mixed_spaces BUILDS_LIBRARY HOST_NETWORK
                    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mixed_spaces ${PROJECT_BINARY_DIR} ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
       list(APPEND mixed released.${release}.mixed_spaces)
+    endif()
+    if(with_package AND release VERSION_GREATER_EQUAL 0.4)
+      hearsay_test(released.${release}.mixed_folder BUILDS_LIBRARY
+                   COMMAND ${with_package} ${CMAKE_CURRENT_SOURCE_DIR}/mixed_folder ${commit} ${CMAKE_CURRENT_BINARY_DIR}/${commit})
+      list(APPEND mixed released.${release}.mixed_folder)
     endif()
     set_tests_properties(${mixed} PROPERTIES COST 5 RESOURCE_LOCK build_of_${commit}
                          ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER};CMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}")

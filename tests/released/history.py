@@ -22,6 +22,7 @@ def build(commit, folder, *targets):
     archive = subprocess.run([*git, "archive", commit], stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(["tar", "-x", "-C", source], input=archive, check=True)  # keeps the times, so a second run compiles nothing
     subprocess.run(["cmake", "-S", source, "-B", binary, "-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-O0",
-                    "-DHEARSAY_BUILD_TESTS=OFF", "-DHEARSAY_INSTALL=OFF", "-DHEARSAY_WERROR=OFF"], check=True)
+                    "-DHEARSAY_BUILD_TESTS=OFF", "-DHEARSAY_INSTALL=OFF", "-DHEARSAY_WERROR=OFF",
+                    *["-DHEARSAY_BUILD_PYTHON=ON"] * ("hearsay_python" in targets)], check=True)
     subprocess.run(["cmake", "--build", binary, "--target", *targets], check=True)
     return binary

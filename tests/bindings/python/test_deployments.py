@@ -115,7 +115,8 @@ def test_a_site_counts_exactly_and_knows_its_users(settings, name):
             return process(*(each.format(fd=listening.fileno()) for each in SERVERS[name]), pass_fds=[listening.fileno()], **settings)
 
         def kill_a_worker():
-            keeper = int(pathlib.Path(settings["env"]["SHOP_CACHE"], "keeper").read_text().split()[1])
+            note = pathlib.Path(settings["env"]["SHOP_CACHE"], "keeper").read_text().split()  # empty while a worker takes over
+            keeper = note and int(note[1])
             os.kill(keeper if keeper in clients.workers else clients.workers[-1], signal.SIGKILL)
 
         with serve() as server:

@@ -195,13 +195,64 @@ def test_the_oldest_entries_make_room(worker, limit):
         workers[key % 2].set(key, bytes(9_700), None)
     kept = sorted(workers[0].get_many(range(400)))
     assert 80 <= len(kept) <= 130 and kept == list(range(400 - len(kept), 400))
-    with pytest.raises(ValueError, match="bytes"):
-        workers[0].set("large", bytes(limit.get("MAX_BYTES", 9 << 20)))
-    assert 399 in workers[1]
+    large = bytes(limit.get("MAX_BYTES", 9 << 20))
+    assert asyncio.run(workers[0].aset_many({398: large, 399: "small"})) == [398] and not workers[0].add("large", large)
+    assert workers[1].get_many([398, 399, "large"]) == {399: "small"}
+
+
+@pytest.mark.parametrize("limit", [{"MAX_ENTRIES": "300", "CULL_FREQUENCY": 3}, {"MAX_BYTES": 1_000_000}], ids=["entries", "bytes"])
+@pytest.mark.parametrize("size, timeout", [(2_000, 600), (50_000, 600), (5_000, 86_400), (5_000, None)])
+def test_a_flood_of_pages_spares_sessions_locks_and_counts(worker, limit, size, timeout):
+    cache, sessions = worker(**limit), {f"session-{each}": bytes(100 + 50 * each) for each in range(20)}
+    cache.set_many(sessions, 1_209_600)
+    assert cache.add("lock", "taken", 30) and cache.add("count", 0, 60) and cache.incr("count") == 1
+    pages = 3_000_000 // size
+    for first in range(0, pages, 10):  # `cache_page` also keeps the headers of each
+        cache.set_many({key: value for page in range(first, first + 10) for key, value in [(page, bytes(size)), (~page, [])]}, timeout)
+    assert cache.get_many([*sessions, "lock", "count"]) == {**sessions, "lock": "taken", "count": 1} and pages - 1 in cache
+    kept = len(cache.get_many(range(pages)))
+    assert kept <= 300 if "MAX_ENTRIES" in limit else kept * size <= 1_000_000
+
+
+def test_one_add_wins_and_each_seat_is_sold_once(worker):
+    threads, together = [worker(), worker()] * 2, threading.Barrier(4, timeout=PATIENCE)
+    threads[0].set("seats", 30)
+
+    def buy(cache):
+        return [(together.wait(), cache.add(lock, "taken"), together.wait(), cache.delete(lock), together.wait(), cache.decr("seats"))[1::2]
+                for lock in range(20)]
+
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        rounds = list(zip(*pool.map(buy, threads)))
+    assert {(sum(added), sum(deleted)) for added, deleted, _ in (zip(*each) for each in rounds)} == {(1, 1)}
+    assert sorted(seat for each in rounds for *_, seat in each) == list(range(-50, 30))
+
+
+def test_small_entries_that_never_end_leave_room_for_pages(worker):
+    cache = worker(MAX_BYTES=4 << 20)
+    cache.set_many({f"old-{key}": bytes(200) for key in range(9_500)}, None)
+    for page in range(21):
+        cache.set(page, bytes(50_000 if page else 900_000))
+    assert len(cache.get_many(range(21))) == 21
+
+
+def test_a_removed_folder_returns_with_a_write_and_otherwise_frees_its_descriptors(worker, tmp_path):
+    first = worker()
+    first.set("a", 1)
+    os.rename(tmp_path / "cache", tmp_path / "away")
+    assert first.add("b", 2) and worker().get_many("ab") == {"a": 1, "b": 2}
+    counts = []
+    for case in range(_cache_store.MOST_WITHOUT_FOLDER + 3):
+        Cache(tmp_path / str(case), {}).set("key", case)
+        counts.append(len(os.listdir("/dev/fd")))
+        os.rename(tmp_path / str(case), tmp_path / f"gone-{case}")
+    for each in _cache_store._stores.values():
+        each.node.close()
+    assert counts[-1] < counts[-3] + 20 and not (tmp_path / "0").exists()
 
 
 @pytest.mark.parametrize("location, options", [("redis://127.0.0.1:6379", {}), ("cache", {}), (["/a", "/b"], {}), ("/a", {"db": 1}),
-                                               ("/a", {"MAX_BYTES": "1G"}), ("/a", {"data_dir": "/b"})])
+                                               ("/a", {"MAX_BYTES": "1G"}), ("/a", {"data_dir": "/b"}), ("/a", {"WAIT_TIMEOUT": 0})])
 def test_wrong_settings_are_refused(location, options):
     with pytest.raises(ImproperlyConfigured):
         Cache(location, {"OPTIONS": options})

@@ -219,3 +219,8 @@ def test_nodes_and_listeners_leave_no_descriptor_or_thread_behind():
     for _ in range(5):
         use()
     until(lambda: all(now <= then for now, then in zip(resources(), before)))
+
+
+def test_two_seeds_in_one_text_are_refused_for_that_reason():
+    with pytest.raises(ValueError, match="has a comma"):
+        hearsay.Node(seeds="tcp://127.0.0.1:1,tcp://127.0.0.1:2")

@@ -212,3 +212,9 @@ def test_a_server_with_an_issuer_refuses_other_issuers(site):
     tokens = [site.token("backend", "*", "admin", iss=each) for each in (None, "other", "login")]
     made = command("token", "--key", site.folder / "private.pem", "--audience", "eu", "--issuer", "login", "--user", "b", "--admin", "*")
     assert [server.ask("GET", "/spaces", each)[0] for each in (*tokens, made.stdout.strip())] == [401, 401, 200, 200]
+
+
+def test_a_key_with_cr_line_ends_is_refused_for_that_reason(site):
+    file = site.file("mac.pem", public_text(site.key).replace("\n", "\r"))
+    ended = command("--data-dir", site.folder / "server", "--listen", free_port(), "--token-key", file, "--audience", "eu")
+    assert ended.returncode == 2 and "end with CR" in ended.stderr

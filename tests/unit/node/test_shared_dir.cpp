@@ -212,21 +212,18 @@ TEST_CASE_METHOD(shared_folder_test,
   CHECK_THROWS_AS(start()->set_online(false), std::logic_error);
 }
 
-TEST_CASE_METHOD(shared_folder_test,
-                 "sync fails while the folder is gone, and everything is saved when it is back") {
+TEST_CASE_METHOD(shared_folder_test, "sync brings a removed folder back, and everything is saved there") {
   {
     const auto first = start(), second = start();
     visits(*second).update(plus(1));
     second->sync();
-    fs::remove_all(path);
+    fs::rename(path, path + "-2");
     visits(*second).update(plus(1));
-    CHECK_THROWS_AS(second->sync(), hearsay::gossip::storage_error);
     CHECK_FALSE(second->health().empty());
-    fs::create_directory(path);
-    REQUIRE(eventually([&] {
-      return fs::exists(path + "/state.sqlite") && fs::exists(path + "/secret") && second->health().empty();
-    }));
     second->sync();
+    CHECK(second->status().disk.value().database_bytes > 0);
+    REQUIRE(
+        eventually([&] { return fs::is_socket(path + "/keeper.socket") && fs::exists(path + "/secret"); }));
     CHECK(visits(*start()).value() == 2);
   }
   CHECK(visits(*start()).value() == 2);
@@ -271,7 +268,10 @@ TEST_CASE_METHOD(shared_folder_test, "a copy of a folder that is in use stays ap
   visits(*original).update(plus(1));
   original->sync();
   auto other = options();
-  fs::copy(path, other.shared_dir += "-2");
+  fs::create_directory(other.shared_dir += "-2");
+  for (const auto& each : fs::directory_iterator(path)) {
+    if (!each.is_socket()) fs::copy(each, other.shared_dir);
+  }
   node copy(other);
   visits(copy).update(plus(1));
   CHECK_FALSE(copy.sync(2, 2s).enough);
