@@ -16,6 +16,10 @@
 #include <netinet/tcp.h>
 #endif
 
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
+
 #include <cerrno>
 #include <cstddef>
 
@@ -61,6 +65,12 @@ std::optional<file_facts> facts_of(const std::string& path) {
   };
   return file_facts{static_cast<std::uint64_t>(found.st_dev), found.st_ino,
                     static_cast<std::uint64_t>(found.st_size), nanoseconds(written), nanoseconds(changed)};
+}
+
+void return_free_memory() {
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
 }
 
 int open_nameless([[maybe_unused]] const std::string& folder) {

@@ -62,4 +62,7 @@ class socket_activity {
   detail::descriptor epoll_;
 };
 
+/// Gives the memory that the process has freed back to the system, where the allocator can do that.
+void return_free_memory();
+
 }  // namespace hearsay::transport

@@ -46,6 +46,7 @@ shared_folder::shared_folder(const node_options& options)
     }
     contact_limit_ = folder_roster::stopped_after;
     in_use_ = true;
+    return_free_memory();  // the copy has passed through large buffers
     thread_ = start_quiet_thread([this] { watch(); });
   } catch (...) {
     give_up();
