@@ -65,7 +65,7 @@ class Clients:
 
     def __init__(self, address):
         self.address, self.lock = address, threading.Lock()
-        self.counts, self.workers = collections.Counter(), []
+        self.counts, self.workers, self.unique = collections.Counter(), [], []
 
     def get(self, action, cookie=""):
         connection = http.client.HTTPConnection(*self.address, timeout=2 * PATIENCE)
@@ -79,6 +79,7 @@ class Clients:
         if not body:
             raise ConnectionError("the worker has ended after the headers")
         self.workers.append(int(body.split()[0]))
+        self.unique.extend(body.split()[2:])
         return body.split()[1], answer.getheader("Set-Cookie", "").split(";")[0]
 
     def visit(self):
@@ -134,6 +135,7 @@ def test_a_site_counts_exactly_and_knows_its_users(settings, name):
                 successor.terminate()
                 successor.wait(PATIENCE)
     print(clients.counts, len(set(clients.workers)), "workers")
+    assert len(set(clients.unique)) == len(clients.unique) > clients.counts["confirmed"]
     assert clients.counts["confirmed"] >= VISITS * 3 // 4
     assert 0 <= visits_in(settings) - clients.counts["confirmed"] <= clients.counts["unconfirmed"]
 

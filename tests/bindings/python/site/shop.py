@@ -20,17 +20,21 @@ settings.configure(
 
 def visit():
     """Also the job for RQ."""
-    cache.set(f"page-{cache.incr('visits') % 4}", bytes(int(os.environ["SHOP_PAGE_BYTES"])))
+    ticket = cache.incr("visits")
+    cache.set(f"page-{ticket % 4}", bytes(int(os.environ["SHOP_PAGE_BYTES"])))
+    return ticket
 
 
 def view(request, action):
+    unique = ""  # what no other request may get
     if action == "visit":
-        visit()
+        ticket = visit()
+        unique = f"{ticket} lock-{ticket // 8}" if cache.add(f"lock-{ticket // 8}", "taken", None) else ticket
     elif action == "login":
         request.session["user"] = "ann"
     elif action == "logout":
         request.session.flush()
-    return HttpResponse(f"{os.getpid()} {request.session.get('user')}")
+    return HttpResponse(f"{os.getpid()} {request.session.get('user')} {unique}")
 
 
 urlpatterns = [path("<action>", view)]
