@@ -2,7 +2,6 @@
 #include "transport/node/folder/shared_folder.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <exception>
@@ -134,7 +133,10 @@ bool shared_folder::follow() {
 
 void shared_folder::dial(runner& from, const keeper_note& keeper) const {
   std::string address = socket_.address();
-  if (keeper.socket.empty() || ::access(address.c_str(), W_OK) != 0) address.clear();
+  // Without /proc, a long path has no address. The socket itself is missing for a moment when the keeper
+  // changes.
+  if (keeper.socket.empty() || !std::filesystem::exists(std::filesystem::path(address).parent_path()))
+    address.clear();
   from.with_sockets([&](network& all) { all.set_shortcut(keeper.endpoint, address); });
   from.run([&](gossip::engine& engine) { engine.set_seed(path(), {keeper.endpoint}, steady_now()); });
 }
