@@ -153,6 +153,7 @@ TEST_CASE_METHOD(temporary_folder, "in a shared folder, a timeout of zero finds 
   alone.sync();
   CHECK(alone.sync(1, 0s).enough);
   std::filesystem::rename(path, elsewhere.path);
+  std::filesystem::create_symlink(elsewhere.path + "/nowhere", path);  // so the folder cannot return
   visits(alone).update(plus(1));
   answer lost;
   alone.sync(1, 0s, lost.callback());

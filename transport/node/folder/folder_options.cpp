@@ -84,6 +84,11 @@ void folder_options::create() const try {
   throw gossip::storage_error(fmt::format("cannot create the folder {}: {}", path_, error.code().message()));
 }
 
+void folder_options::restore() const try {
+  if (may_restore_) create();
+} catch (const gossip::storage_error&) {  // the wait reports that the folder is gone, also to a callback
+}
+
 std::optional<gossip::duration> folder_options::stop_timeout() const {
   return common_.stop_timeout != node_options::while_progressing ? std::optional(common_.stop_timeout)
                                                                  : std::nullopt;

@@ -16,11 +16,8 @@ class folder_options {
   /// Creates the folder and its secret. Throws `option_error`, and `std::runtime_error` if that fails.
   explicit folder_options(const node_options& given);
 
-  /// Creates the folder again if it is gone, unless that could lock its owner out. Throws
-  /// `gossip::storage_error`.
-  void restore() const {
-    if (may_restore_) create();
-  }
+  /// Creates the folder again if it is gone, unless that could lock its owner out.
+  void restore() const;
   /// The absolute path of the folder.
   const std::string& path() const { return path_; }
   /// True if the secret is that of the folder.
