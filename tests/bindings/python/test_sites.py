@@ -241,12 +241,13 @@ def test_an_agent_keeps_a_standby_current(start, tmp_path):
     assert start(tmp_path / "standby", secret=secret, listen="tcp://127.0.0.1:*").first_read == 5
 
 
-@pytest.mark.skipif("OLD_PACKAGE" not in os.environ, reason="tests/released/mixed_folder runs this")
-def test_workers_of_an_earlier_release_share_the_folder(start):
+def test_workers_take_over_from_each_other_in_a_reload(start):
+    """tests/released/mixed_folder gives half of them an earlier release."""
+    old = {"PYTHONPATH": os.environ["OLD_PACKAGE"]} if "OLD_PACKAGE" in os.environ else {}
     running, price = [start()], 0
     running[0]("cache.set('price', 0, None)")
     for step, is_old in enumerate([True, False, True, True, False, False, True, False]):
-        running.append(start(env={"PYTHONPATH": os.environ["OLD_PACKAGE"]} if is_old else {}))
+        running.append(start(env=old if is_old else {}))
         for each in running:
             assert each("cache.incr('price')") == (price := price + 1)
         running.pop(0).kill() if step % 3 == 0 else running.pop(0).end()

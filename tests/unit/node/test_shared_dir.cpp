@@ -59,7 +59,8 @@ TEST_CASE_METHOD(shared_folder_test,
   // A node can end while it dials the next keeper, which logs that. No other line is expected.
   CAPTURE(log.text());
   CHECK(log.count("") == log.count("without a ZeroMQ handshake"));
-  CHECK(std::distance(fs::directory_iterator(path), {}) == 2);  // the database and the secret
+  CHECK(std::distance(fs::directory_iterator(path), {}) ==
+        4);  // state.sqlite, secret, keeper, keeper.options
 }
 
 TEST_CASE_METHOD(shared_folder_test, "a node that starts during writes shows all that were confirmed") {
