@@ -208,7 +208,9 @@ hearsay_status hearsay_map_touch(hearsay_object* map, const char* key, size_t ke
  * it is a tenth below both. An entry counts as its key, its value and 200 bytes. Looks at all entries.
  *  `removed` gets the number of these keys, unless it is null. */
 hearsay_status hearsay_map_trim(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed);
-/** The same for a cache, in which a flood of pages must not displace sessions or locks. It groups the entries by size and TTL, and removes the oldest ones of the groups that take the most room. Large entries weigh more. */
+/** The same for a cache, in which a flood of pages must not displace sessions or locks. It groups the entries
+ * by size and TTL, and removes the oldest ones of the groups that take the most room. Large entries weigh
+ * more. */
 hearsay_status hearsay_map_evict(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed);
 /** Removes the keys of these entries that are in a set, and adds the others, in one update. */
 hearsay_status hearsay_set_toggle(hearsay_object* set, const hearsay_entry* entries, size_t count);

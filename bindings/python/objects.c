@@ -137,7 +137,8 @@ FUNCTION(map_trim) {
   size_t removed;
   hearsay_status status;
   ARGUMENTS("oiii", &object, &keys, &bytes, &evicts);
-  WITHOUT_GIL(status = (evicts ? hearsay_map_evict : hearsay_map_trim)(object, (size_t)keys, (size_t)bytes, &removed));
+  WITHOUT_GIL(status = (evicts ? hearsay_map_evict : hearsay_map_trim)(object, (size_t)keys, (size_t)bytes,
+                                                                       &removed));
   return int_if(status, (int64_t)removed);
 }
 
