@@ -84,6 +84,13 @@ TEST_CASE_METHOD(with_list, "a space may differ until the disk has it") {
   CHECK(second.core->stats().comparing != 0);
 }
 
+TEST_CASE_METHOD(with_list, "a new follower is ready only when its disk has the spaces") {
+  all.disk_time = GENERATE(2ms, 500ms);
+  server_machine& second = add_follower();
+  REQUIRE(all.run(1min, [&] { return second.core->stats().ready; }));
+  CHECK(second.stored_items("list") == strings{"milk"});
+}
+
 TEST_CASE_METHOD(with_list, "nobody catches up with a damaged space") {
   damage();
   device& bob = all.add_device({"bob"});

@@ -16,7 +16,7 @@ class differences {
  public:
   /// Notes that a partner has the space, and with which content if it rests there.
   void add(server::connection partner, const std::optional<fingerprint>& theirs) {
-    partners_[partner] = theirs;
+    partners_[partner] = {theirs};
   }
   void remove(server::connection partner) { partners_.erase(partner); }
 
@@ -37,7 +37,12 @@ class differences {
  private:
   static constexpr std::uint64_t unknown_write = UINT64_MAX;
 
-  std::map<server::connection, std::optional<fingerprint>> partners_;
+  struct difference {
+    std::optional<fingerprint> theirs;
+    std::uint64_t ends_with = unknown_write;  // the store's number of the write that completes the copy
+  };
+
+  std::map<server::connection, difference> partners_;
   std::uint64_t awaited_write_ = 0;
 };
 
