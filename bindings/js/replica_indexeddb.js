@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 // The database in which a browser keeps one space of one user. Its keys are [slot, number]; see docs/internals/replica.md.
+//
+// WebKit treats the transactions of a page that enters its back/forward cache in two ways that the code has to allow for:
+// - One that the page has neither committed nor aborted blocks the database for all other pages.
+// - One that has not begun yet loses each `put`, and commits the rest. So no transaction both puts and deletes.
 
 /** @typedef {{ entries: Uint8Array, mark: string }} Content of a slot, with the `mark_of` its last entry */
 
@@ -19,11 +23,19 @@ const end_of = (transaction) => new Promise((done, fail) => {
   transaction.db.addEventListener("close", end);
   transaction.commit?.();
 });
+/** Reads in a transaction that needs nothing more from the page. @type {(database: IDBDatabase, ask: (store: IDBObjectStore) => IDBRequest[]) => Promise<any[]>} */
+function query(database, ask) {
+  const transaction = database.transaction("entries"), results = ask(transaction.objectStore("entries")).map(result_of);
+  return transaction.commit?.(), Promise.all(results);
+}
 /** @param {number} slot */
 const keys_of = (slot) => IDBKeyRange.bound([slot], [slot + 1]);
 
 /** Begins with its checksum, which covers all earlier entries. @param {Uint8Array} [entry] */
 const mark_of = (entry) => String(entry?.subarray(0, 8));
+
+/** True if an entry has all records, and so follows no other one. @param {Uint8Array} entry */
+const begins_list = (entry) => entry.length >= 24 && entry.subarray(16, 24).every((each) => each === 0);
 
 /** @param {Uint8Array[]} parts */
 function joined(parts) {
@@ -42,6 +54,8 @@ export class Database {
   #frozen;
   resume = () => {};
   #was_away = false;
+  /** @type {Set<() => void>} each aborts a transaction that still needs this page */
+  #aborts = new Set();
   /** @type {number | undefined} tells the database from a later one with its name */
   #id;
 
@@ -57,7 +71,10 @@ export class Database {
   }
 
   /** The page may miss a `discard` from now on. So the next connection has to find the same database. */
-  go_away() { this.#was_away = true; }
+  go_away() {
+    this.#was_away = true;
+    this.#aborts.forEach((abort) => abort());
+  }
 
   /** A frozen page cannot close its database, which would block the `discard` of other tabs. */
   freeze() {
@@ -87,7 +104,7 @@ export class Database {
         this.#listeners.cleared?.();
       };
       database.onversionchange = () => this.#listeners.deleted();
-      const id = await result_of(database.transaction("entries").objectStore("entries").get("id")).catch((error) => (database.close(), Promise.reject(error)));
+      const [id] = await query(database, (store) => [store.get("id")]).catch((error) => (database.close(), Promise.reject(error)));
       if (was_away && id !== this.#id) this.#listeners.deleted();
       if (this.#ending.signal.aborted) database.close();
       if (was_away) this.#was_away = false;
@@ -101,11 +118,14 @@ export class Database {
 
   /** The entries of one slot, or of all, at one moment. @param {number} [only] */
   async read(only) {
-    const store = (await this.#connect()).transaction("entries").objectStore("entries"), range = only === undefined ? IDBKeyRange.lowerBound([0]) : keys_of(only);
-    const [keys, values] = await Promise.all([result_of(store.getAllKeys(range)), result_of(store.getAll(range))]);
+    const range = only === undefined ? IDBKeyRange.lowerBound([0]) : keys_of(only);
+    const [keys, values] = await query(await this.#connect(), (store) => [store.getAllKeys(range), store.getAll(range)]);
     /** @type {Map<number, Uint8Array[]>} */
     const parts = new Map();
-    /** @type {number[][]} */ (keys).forEach(([slot], index) => parts.get(slot)?.push(values[index]) ?? parts.set(slot, [values[index]]));
+    /** @type {number[][]} */ (keys).forEach(([slot], index) => {
+      const entry = values[index], list = begins_list(entry) ? undefined : parts.get(slot);
+      list?.push(entry) ?? parts.set(slot, [entry]);
+    });
     return new Map([...parts].map(([slot, each]) => [slot, { entries: joined(each), mark: mark_of(each.at(-1)) }]));
   }
 
@@ -122,10 +142,11 @@ export class Database {
       // Without a pause if possible, since the page may be leaving.
       const transaction = (this.#database ?? await this.#connect()).transaction("entries", "readwrite", { durability: "strict" });
       const store = transaction.objectStore("entries"), earlier = replaces ? undefined : store.count([slot, number - 1]);
-      if (replaces) store.delete(keys_of(slot));
-      store.put(entry, [slot, number]);
+      const put = store.put(entry, [slot, number]);
       await end_of(transaction);
+      if (!put.result) throw new Error("the browser has dropped its last entry");
       if (earlier?.result === 0) throw new Error("its earlier entries are gone");
+      if (replaces && number !== 1) await this.#drop_before(slot, number);
     } catch (error) {
       // Safari loses the connection to a database without an event.
       if (["InvalidStateError", "UnknownError"].includes(/** @type {any} */ (error)?.name)) {
@@ -136,14 +157,25 @@ export class Database {
     }
   }
 
-  /** Removes a slot, unless it has changed. @type {(slot: number, mark: string) => Promise<void>} */
-  async remove(slot, mark) {
-    const store = (await this.#connect()).transaction("entries", "readwrite").objectStore("entries");
-    const last = await result_of(store.openCursor(keys_of(slot), "prev"));
-    if (mark_of(last?.value) === mark) store.delete(keys_of(slot));
-    await end_of(store.transaction);
+  /** Version 0.4 would stop reading at the end of the earlier list. @type {(slot: number, number: number) => Promise<void>} */
+  async #drop_before(slot, number) {
+    const transaction = (await this.#connect()).transaction("entries", "readwrite", { durability: "strict" });
+    transaction.objectStore("entries").delete(IDBKeyRange.bound([slot], [slot, number - 1]));
+    await end_of(transaction);
   }
 
-  close() { this.#database?.close(), this.#ending.abort(), this.resume(); }
+  /** Removes a slot, unless it has changed, or this page is leaving. @type {(slot: number, mark: string) => Promise<void>} */
+  async remove(slot, mark) {
+    const database = await this.#connect();
+    if (this.#was_away) return;
+    const transaction = database.transaction("entries", "readwrite"), store = transaction.objectStore("entries");
+    const abort = () => { try { transaction.abort(); } catch { /* it has just failed */ } };
+    this.#aborts.add(abort);
+    const last = await result_of(store.openCursor(keys_of(slot), "prev")).finally(() => this.#aborts.delete(abort));
+    if (mark_of(last?.value) === mark) store.delete(keys_of(slot));
+    await end_of(transaction);
+  }
+
+  close() { this.#aborts.forEach((abort) => abort()), this.#database?.close(), this.#ending.abort(), this.resume(); }
   async delete() { await result_of(indexedDB.deleteDatabase(this.name)); }
 }

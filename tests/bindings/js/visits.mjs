@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-/* global space, IDBObjectStore */
+/* global addEventListener, space, IDBObjectStore, indexedDB */
 // visits.mjs [BUILD]: pages that are loaded, left, frozen and closed, in any of the three browsers. With BUILD, some tabs run that earlier release.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -21,6 +21,18 @@ async function leave(page, home, servers) {
 async function freeze(page) {
   const tools = await page.createCDPSession(), become = (state) => tools.send("Page.setWebLifecycleState", { state });
   return await become("frozen"), () => become("active");
+}
+
+/** Lets all transactions of the space wait, until the result is called. */
+async function block_database(page) {
+  await page.evaluate(() => new Promise((done) => {
+    indexedDB.open("hearsay list ann").onsuccess = ({ target: { result } }) => {
+      const store = result.transaction("entries", "readwrite").objectStore("entries");
+      const go_on = () => { store.count().onsuccess = () => (done(), globalThis.released ? result.close() : go_on()); };
+      go_on();
+    };
+  }));
+  return () => page.evaluate("globalThis.released = true");
 }
 
 for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lost or doubled, seed ${seed}`, async (t) => {
@@ -98,6 +110,44 @@ test("a page that returns by Back loses nothing that the next one has kept", asy
   assert(await back() || !is_webkit, "the page was not in the back/forward cache");
   await add(1000), await load(page);
   await until(() => page.evaluate("space.counter('hits').value"), 1111);
+});
+
+test("a page that is left while it replaces its entries loses nothing that it has kept", async (t) => {
+  const { home, tab, load } = await tabs(t), page = await tab();
+  await page.evaluate("space.counter('hits').add(), space.keep()");
+  await page.evaluate(() => {  // after a failure, a page writes all its records again
+    const put = IDBObjectStore.prototype.put;
+    IDBObjectStore.prototype.put = function () { throw this.transaction.abort(), new Error("it fails"); };
+    addEventListener("pagehide", () => (IDBObjectStore.prototype.put = put), { capture: true });
+    space.counter("other").add();
+  });
+  await until(() => page.evaluate("space.status.problem !== undefined"), true);
+  await leave(page, home, []), await load(page);
+  assert.equal(await page.evaluate("space.counter('hits').value"), 1);
+});
+
+test("a page that is left while it reads the database holds up no other page", async (t) => {
+  const { home, new_tab, tab, load } = await tabs(t), page = await tab();
+  await page.evaluate("space.close()");
+  const release = await block_database(await new_tab(`${home.address}/blank`));
+  await page.evaluate(() => new Promise((done) => {
+    const get = IDBObjectStore.prototype.get;
+    IDBObjectStore.prototype.get = function (key) { return done(), get.call(this, key); };
+    import("/replica.js").then((hearsay) => hearsay.local_copies());
+  }));
+  await leave(page, home, []), await release(), await load(page);
+  await page.evaluate("space.counter('hits').add(), space.keep({ timeout: 30_000 })");
+});
+
+test("a page that is left while it removes a slot holds up no other page", async (t) => {
+  const { home, tab, load } = await tabs(t), page = await tab(), other = await tab();
+  await other.evaluate("space.counter('hits').add(), space.keep()");
+  await page.evaluate(() => {
+    IDBObjectStore.prototype.openCursor = function never_ends() { return globalThis.removes = true, this.count().onsuccess = never_ends.bind(this), {}; };
+  });
+  await other.evaluate("space.close()"), await until(() => page.evaluate("globalThis.removes"), true);
+  await leave(page, home, []), await load(page);
+  assert.equal(await page.evaluate("space.counter('hits').value"), 1);
 });
 
 for (const reopens of [false, true]) test(`Back does not undo a logout${reopens ? ", also after the next login" : ""}`, async (t) => {
