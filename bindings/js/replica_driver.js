@@ -264,7 +264,7 @@ export class Driver {
   #publish(saved, kept) {
     const { core: { exports, number }, ended } = this;
     /** @type {Status} */
-    const now = ended ? { ...this.status, connected: false, may_write: false, problem: ended.message } : {
+    const now = ended ? { ...this.status, connected: false, kept: this.status.kept && ended.name !== "Discarded", may_write: false, problem: ended.message } : {
       connected: exports.connected(number) !== 0, saved, kept, ready: !this.#has_server || exports.complete(number) !== 0, may_write: exports.ban(number) === 0,
       problem: this.#problems.storage || this.#problems.server || undefined,
     };

@@ -95,6 +95,7 @@ test("discard ends the space in all tabs, and leaves nothing", async (t) => {
   await two.evaluate("space.counter('hits').add(), space.keep()");
   await one.evaluate("space.discard()");
   await assert.rejects(two.evaluate("space.counter('hits').add()"), /discarded in another tab/);
+  await assert.rejects(two.evaluate("space.keep()"), /discarded in another tab/);
   assert.deepEqual(await one.evaluate("indexedDB.databases()"), []);
 });
 
