@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 // The database in which a browser keeps one space of one user. Its keys are [slot, number]; see docs/internals/replica.md.
 //
-// WebKit treats the transactions of a page that enters its back/forward cache in two ways that the code has to allow for:
-// - One that the page has neither committed nor aborted blocks the database for all other pages.
+// When a page is left, WebKit does three things that the code has to allow for:
+// - A transaction that the page has neither committed nor aborted blocks the database for all other pages.
 // - One that has not begun yet loses each `put`, and commits the rest. So no transaction both puts and deletes.
+// - A connection that is busy can stay open, and block the deletion of the database. So an empty database counts as deleted.
 
 /** @typedef {{ entries: Uint8Array, mark: string }} Content of a slot, with the `mark_of` its last entry */
+
+const deletion_patience = 1000;  // ms
 
 /** @type {<T>(request: IDBRequest<T>) => Promise<T>} */
 const result_of = (request) => new Promise((done, fail) => {
@@ -41,6 +44,22 @@ const begins_list = (entry) => entry.length >= 24 && entry.subarray(16, 24).ever
 function joined(parts) {
   const all = new Uint8Array(parts.reduce((size, each) => size + each.length, 0));
   return parts.reduce((at, each) => (all.set(each, at), at + each.length), 0), all;
+}
+
+/** @type {HTMLIFrameElement | undefined} in which the running deletions were requested. A worker has none. */
+let frame;
+let deletions = 0;
+
+/** Returns false if that stays blocked. Later requests would wait behind it, and only the removal of its frame withdraws it. @param {string} name */
+async function try_to_delete(name) {
+  try {
+    if (++deletions === 1) frame = globalThis.document?.documentElement.appendChild(Object.assign(document.createElement("iframe"), { hidden: true }));
+    const request = (frame?.contentWindow ?? globalThis).indexedDB.deleteDatabase(name);
+    const blocked = new Promise((done) => { request.onblocked = () => setTimeout(done, deletion_patience, false); });
+    return await Promise.race([result_of(request).then(() => true), blocked]);
+  } finally {
+    if (--deletions === 0) frame?.remove();
+  }
 }
 
 export class Database {
@@ -96,15 +115,15 @@ export class Database {
       this.#frozen = undefined;
       this.#ending.signal.throwIfAborted();
       const request = indexedDB.open(this.name, 1);
-      request.onupgradeneeded = () => (this.#must_exist || was_away ? (request.transaction?.abort(), this.#listeners.deleted())
-        : request.result.createObjectStore("entries").put(Math.random(), "id"));
+      const must_exist = this.#must_exist || was_away;
+      request.onupgradeneeded = () => (must_exist ? (request.transaction?.abort(), this.#listeners.deleted()) : request.result.createObjectStore("entries"));
       const database = await result_of(request);
       database.onclose = () => {
         this.#opening = this.#database = undefined;
         this.#listeners.cleared?.();
       };
       database.onversionchange = () => this.#listeners.deleted();
-      const [id] = await query(database, (store) => [store.get("id")]).catch((error) => (database.close(), Promise.reject(error)));
+      const id = await this.#identify(database, must_exist).catch((error) => (database.close(), Promise.reject(error)));
       if (was_away && id !== this.#id) this.#listeners.deleted();
       if (this.#ending.signal.aborted) database.close();
       if (was_away) this.#was_away = false;
@@ -114,6 +133,17 @@ export class Database {
       this.#opening = undefined;
       throw error;
     });
+  }
+
+  /** Returns the id of a database, and gives it one if it is new. @type {(database: IDBDatabase, must_exist: boolean) => Promise<number>} */
+  async #identify(database, must_exist) {
+    const [id, any_key] = await query(database, (store) => [store.get("id"), store.getKey(IDBKeyRange.lowerBound(0))]);
+    if (id !== undefined) return id;
+    if (must_exist && any_key === undefined) throw (this.#listeners.deleted(), new Error("it was deleted"));
+    const transaction = database.transaction("entries", "readwrite", { durability: "relaxed" });
+    transaction.objectStore("entries").add(Math.random(), "id");
+    await end_of(transaction).catch(() => {});  // another tab was faster, or the storage is full
+    return (await query(database, (store) => [store.get("id")]))[0];
   }
 
   /** The entries of one slot, or of all, at one moment. @param {number} [only] */
@@ -177,5 +207,14 @@ export class Database {
   }
 
   close() { this.#aborts.forEach((abort) => abort()), this.#database?.close(), this.#ending.abort(), this.resume(); }
-  async delete() { await result_of(indexedDB.deleteDatabase(this.name)); }
+
+  async delete() {
+    if (await try_to_delete(this.name)) return;
+    let is_gone = false;
+    const rest = new Database(this.name, true, { deleted: () => { is_gone = true; } });
+    await rest.#connect().then((database) => {
+      const transaction = database.transaction("entries", "readwrite", { durability: "strict" });
+      return transaction.objectStore("entries").clear(), end_of(transaction);
+    }, (error) => is_gone || Promise.reject(error)).finally(() => rest.close());
+  }
 }

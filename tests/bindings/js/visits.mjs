@@ -160,6 +160,16 @@ for (const reopens of [false, true]) test(`Back does not undo a logout${reopens 
   assert.equal(await (await load(page)).evaluate("space.counter('hits').value"), 0);
 });
 
+if (is_webkit) test("a connection that never closes holds up neither a logout nor the next login", async (t) => {
+  const { home, new_tab, tab } = await tabs(t), page = await tab(), other = await new_tab(`${home.address}/blank`);
+  await page.evaluate("space.counter('hits').add(), space.keep()");
+  await other.evaluate(() => new Promise((done) => { indexedDB.open("hearsay list ann").onsuccess = ({ target }) => done(void (globalThis.leak = target.result)); }));
+  await page.evaluate("space.discard()");
+  assert.deepEqual(await page.evaluate("import('/replica.js').then((hearsay) => hearsay.local_copies())"), []);
+  await open_in(page);
+  assert.equal(await page.evaluate("space.counter('hits').value"), 0);
+});
+
 test("loads of a page share one writer id", async (t) => {
   const hub = await server(), { tab, load } = await tabs(t, [hub]), page = await tab(), writers = new Set();
   for (let visit = 0; visit < 5; ++visit, await load(page)) {
