@@ -231,6 +231,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
   remote->answers_inquiries = (body.abilities & hello::answers_inquiries) != 0;
   remote->handles_churn = (body.abilities & hello::handles_churn) != 0;
+  remote->has_one_source = (body.abilities & hello::has_one_source) != 0;
   with_.catching_up.on_hello(*remote, body, now);
   const hello answer = with_.survey.on_hello(*remote, body, now);
   if (!body.answer) with_.out.answer(body.endpoint, answer);

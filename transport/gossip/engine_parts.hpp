@@ -91,8 +91,8 @@ struct engine_parts {
                                  ledger.tickets, ledger.written, ledger.own, ledger.retention, joining,
                                  tickets}};
   std::unique_ptr<gossip::group> group;  ///< null without members
-  gossip::inquiries inquiries{{options, identity, ledger.origins, ledger.versions, ledger.durability, peers,
-                               out, joining, rounds, holders, group},
+  gossip::inquiries inquiries{{options, identity, ledger.origins, ledger.durability, peers, out, joining,
+                               rounds, pushes, holders, group},
                               [this](confirmation& answer) { delivery.describe(answer); }};
   gossip::delivery delivery{{options,
                              identity,

@@ -176,6 +176,8 @@ struct hello {
   static constexpr std::uint64_t is_incomplete = 1024;  ///< likewise: some of its objects lack updates
   /// From this bit on, an engine says whether it has caught up and has a disk; see docs/internals/wire.md.
   static constexpr unsigned standing_shift = 11;
+  /// The sender has no other peer, so the reader sends it small batches of any origin without a request.
+  static constexpr std::uint64_t has_one_source = std::uint64_t{1} << 22;
   /// The abilities of every engine of this version.
   static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries | handles_churn;
 

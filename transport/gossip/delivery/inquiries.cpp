@@ -15,16 +15,16 @@ void inquiries::on_inquiry(replica_id sender, const inquiry& body, instant now) 
   if (body.holder != with_.identity.id()) {
     peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
     if (holder == nullptr) return;
-    // A leaf would hear of the batches only with the next of the `pushes`.
-    const std::uint64_t hash = with_.versions.hash();
-    if (with_.peers.one_way().contains(holder->id) && std::exchange(holder->pushed, hash) != hash)
-      with_.rounds.offer_to(*holder, now);
+    with_.pushes.hurry(*holder, now);
     return with_.out.send(holder->endpoint, body);
   }
   asked_at_ = now;
   // An asker that repeats its inquiry must not take this node for silent, if the disk is slow or hangs.
   const bool repeated = unanswered_.erase(body.asker) != 0;
   with_.durability.hurry();
+  // The keeper takes the batches for delivered, so only a digest would show that their frame was lost.
+  if (repeated && role_rules(with_.options).confirms_what_it_shows && expects_more(body))
+    with_.rounds.wake(now);
   if (repeated || unanswered_.size() >= most_unanswered || !expects_more(body)) return answer(sender, body);
   unanswered_.emplace(body.asker, open_inquiry{sender, body});
 }

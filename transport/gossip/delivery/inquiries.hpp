@@ -20,6 +20,7 @@
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/peers/outbox.hpp"
 #include "transport/gossip/rounds/joining.hpp"
+#include "transport/gossip/rounds/pushes.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 
 namespace hearsay::gossip {
@@ -34,12 +35,12 @@ class inquiries {
     const gossip::options& options;
     const gossip::identity& identity;
     const gossip::origins& origins;
-    const version_vector& versions;
     gossip::durability& durability;
     peer_table& peers;
     outbox& out;
     gossip::joining& joining;
     gossip::rounds& rounds;
+    gossip::pushes& pushes;
     gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
   };

@@ -16,6 +16,7 @@
 #include <hearsay/wire/codec.hpp>
 
 #include "transport/gossip/peers/standing.hpp"
+#include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 
@@ -41,6 +42,7 @@ class outbox {
   /// Queues a hello, with the abilities and the standing of this engine.
   void send(const std::string& endpoint, hello body) {
     body.abilities |= hello::of_engine | standing_.bits();
+    if (role_rules(options_).has_one_source) body.abilities |= hello::has_one_source;
     send(endpoint, hello::id, wire::encode(body));
   }
   /// Queues a vector. One that names its reader gets the caveats of this engine.

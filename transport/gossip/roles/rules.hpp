@@ -29,9 +29,9 @@ class role_rules {
   bool bequeaths_rights = !in_space_;
   /// The connections of a space hardly ever lose a frame, and each frame costs its server a wakeup.
   bool postpones_rounds = in_space_;
-  /// A server sends the batches of all origins without a request, so an update costs one frame for each
-  /// client.
-  bool relays_unasked = in_space_;
+  /// A server or a keeper sends the batches of all origins without a request, so an update costs one frame
+  /// for each client or mirror.
+  bool has_one_source = in_space_ || mirror_;
   /// No operator looks after the folder of a client, and what a user deletes must not stay on a server.
   bool keeps_rollback_files = !in_space_;
 

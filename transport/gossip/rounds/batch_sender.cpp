@@ -129,7 +129,7 @@ bool batch_sender::send_since(peer& to, const version_vector& known, instant now
   std::size_t size = 0;
   for (const version_vector::entry& own : with_.versions.entries()) {
     const std::uint64_t first = known.at(own.origin) + 1;
-    if (own.sequence < first) continue;
+    if (own.sequence < first || own.origin == to.id) continue;
     if (own.is_fold() || !with_.log.shows(own.origin, first, to.hidden_batches)) return false;
     origin_run& run = unasked.runs.emplace_back(origin_run{own.origin, first, {}});
     for (size += run_overhead; first + run.batches.size() <= own.sequence;) {

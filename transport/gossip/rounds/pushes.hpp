@@ -18,7 +18,7 @@ namespace hearsay::gossip {
 /// other, so the node to which they are connected sends a digest to every one of them. A leaf with three hubs
 /// thus gets three digests. If only the first hub sent one, updates would be late while that hub is failing.
 ///
-/// The client of a space has no other source, so its server sends it small batches in place of the digest.
+/// A client or a mirror has no other source, so it gets small batches in place of the digest.
 class pushes {
  public:
   struct needs {
@@ -34,6 +34,8 @@ class pushes {
 
   explicit pushes(const needs& with) : with_(with) {}
 
+  /// Tells a peer of the latest change at once, because another node waits until it has that.
+  void hurry(peer& to, instant now);
   /// Sends the digests that are due.
   void tick(instant now);
   /// When `tick` must be called next. A change of the version vector makes it earlier.
@@ -42,7 +44,7 @@ class pushes {
  private:
   const needs with_;
   std::uint64_t done_ = 0;  // the hash of the last version vector that all of them were told
-  version_vector told_;     // that vector, on a server
+  version_vector told_;     // that vector, if some of them take batches
   replica_id last_{};       // the peer that was told last
   instant earliest_{0};
 };

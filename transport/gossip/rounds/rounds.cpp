@@ -478,7 +478,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
       lacking.push_back({run.origin, batch_requests::backlog});
     // An earlier frame was lost, and the peer does not know that.
     if (unasked && outcome == batch_intake::outcome::gap &&
-        (run.origin == from.id || role_rules(with_.options).relays_unasked))
+        (run.origin == from.id || role_rules(with_.options).has_one_source))
       lacking.push_back({run.origin, run.first});
     with_.requests.end(run.origin, more ? batch_requests::backlog : received);
   }

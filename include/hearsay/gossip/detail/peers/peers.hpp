@@ -51,10 +51,12 @@ struct peer {
   std::uint64_t clock = 0;   ///< a time in milliseconds that its clock and this node's had both passed
   std::uint64_t strays = 0;  ///< see `fetch::checked`
   std::uint64_t pushed = 0;  ///< the hash of the version vector in the last digest of `pushes`
+  std::uint64_t in_step = 0;                   ///< the last of these that it had, or was sent as batches
   std::optional<std::uint16_t> origins_tag{};  ///< in its last digest that this node could not read
   std::optional<bool> takes_fragments{};       ///< from its last hello; a member may have sent none yet
   std::optional<bool> answers_inquiries{};     ///< likewise
   std::optional<bool> handles_churn{};         ///< likewise
+  bool has_one_source = false;                 ///< likewise; also true for a client of this node
   bool joining = true;                         ///< see `newcomers`
   std::string failure{};             ///< why the transport has failed to connect to it since its last frame
   std::optional<role> attached{};    ///< see `engine::attach`; such a peer gets no regular hellos
