@@ -87,6 +87,14 @@ containers dead_on_arrival(const path_store& state, const causal_context& seen, 
   return found;
 }
 
+// A repair can overtake the erase that has made its document strict, and a disk that is behind saves it
+// first. Its copies would then show as a record without the other fields.
+void repeat_strict_note(const path_store& from, path_store::repair& to) {
+  dot last;
+  for_each_note(from, from.root(), note::strict, [&](dot which, std::uint64_t) { last = which; });
+  if (last != dot()) add_note(from, {}, 0, note::strict, last, to);
+}
+
 class rescuer {
  public:
   rescuer(const path_store& state, const causal_context& seen, const path_store& delta,
@@ -477,6 +485,7 @@ path_store::repair path_store::rescue(const causal_context& seen, const path_sto
                           .answer_for_writer(dead_on_arrival(*this, seen, delta, delta_seen));
   copy_leaves(more.store, more.context.minus(made.context), made.store);
   made.context.merge(more.context);
+  if (!made.store.empty()) repeat_strict_note(is_strict() ? *this : delta, made);
   return made;
 }
 

@@ -73,6 +73,17 @@ TEST_CASE("document: without its repair, a set loses against an erase of the rec
   CHECK(both.met()["t"] == plain_trip("Naples"));
 }
 
+TEST_CASE("document: a repair that overtakes all that it follows shows no record") {
+  two both({{"t", trip()}});
+  const document erase = both.a.erase(both.alice, "/t");
+  both.b.set(both.bob, "/t", trip("Naples"));
+  document fresh;
+  merge_and_repair(fresh, merge_and_repair(both.b, erase));
+  CHECK_FALSE(fresh.contains("/t"));
+  merge_and_repair(fresh, both.b);
+  CHECK(fresh.get("/t") == plain_trip("Naples"));
+}
+
 TEST_CASE("document: a record that has outlived an erase can lose keys") {
   two both({{"t", trip()}});
   both.a.erase(both.alice, "/t"), both.b.set(both.bob, "/t", trip()), both.b.erase(both.bob, "/t/note");
