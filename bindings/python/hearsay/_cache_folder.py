@@ -55,10 +55,10 @@ class Folder:
             time.sleep(0.01)
 
     @contextlib.contextmanager
-    def locked(self, key: str) -> Iterator[None]:
+    def locked(self, key: str, required: bool = True) -> Iterator[None]:
         """The holder sees the writes of all earlier holders, since each of them syncs before it lets go."""
         self._restore()
-        with _key_locks.locked(self.path, key, self.timeout):
+        with _key_locks.locked(self.path, key, self.timeout if required else min(self.timeout, _key_locks.STOPPED_AFTER), required):
             self.require_current()
             yield
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import math
 import operator
 import os
 import random
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence, Set
 from typing import Any
 
 from . import _native, _uwsgi
@@ -21,6 +22,7 @@ from ._waiting import Turns, cooperatively, timeout_ms, ttl_ms
 LONGEST_VALUE = 8 << 20  # of a BytesMap
 COUNTER_OUTLIVES = 5  # seconds after its entry, whose deadline differs a little between concurrent writes
 ENTRY_ARRIVES = 60  # seconds for which a counter may be here without its entry
+EARLY_EXPIRY = 1  # seconds before the end of its TTL from which an entry may have expired, since that follows another clock
 TRIMS = 64  # looks at the size of a cache while it is filled once
 SWEEPS = 4  # looks at a counter for each new one
 MOST_WITHOUT_FOLDER = 4  # stores that keep their data although their folders are gone
@@ -52,7 +54,7 @@ class Store:
             return self._value(key, number)
         return versions[0] if versions else None
 
-    def put(self, values: Mapping[str, bytes | int], ttl: float | None, limits: tuple[int, int]) -> set[str]:
+    def put(self, values: Mapping[str, bytes | int], ttl: float | None, limits: tuple[int, int]) -> Set[str]:
         """Returns the keys that it has removed instead, because their values are too large."""
         entries = {key: Number.fresh(value, added=False).encode() if isinstance(value, int) else value for key, value in values.items()}
         fitting = {key: entry for key, entry in entries.items() if _fits(key, entry, limits)}
@@ -61,6 +63,17 @@ class Store:
         self._bound(fitting, limits)
         self._sync()
         return entries.keys() - fitting.keys()
+
+    def set(self, key: str, value: bytes | int, ttl: float | None, limits: tuple[int, int]) -> None:
+        """A removal at the same time counts as the later call. Otherwise a request that saves its session would undo a logout."""
+        try:
+            expires = time.monotonic() + (math.inf if (left := self.entries.ttl(key)) is None else left) - EARLY_EXPIRY
+        except KeyError:
+            self.put({key: value}, ttl, limits)
+            return
+        with self.folder.locked(key, required=False):
+            if key in self.entries or time.monotonic() >= expires:
+                self.put({key: value}, ttl, limits)
 
     def add(self, key: str, value: bytes | int, ttl: float | None, limits: tuple[int, int]) -> bool:
         entry = Number.fresh(value, added=True).encode() if isinstance(value, int) else value

@@ -22,8 +22,8 @@ _open: dict[int, bool] = {}  # by descriptor: whether it holds its lock
 
 
 @contextlib.contextmanager
-def locked(folder: str, key: str, timeout: float) -> Iterator[None]:
-    """Raises TimeoutError behind a stopped holder, or after the timeout."""
+def locked(folder: str, key: str, timeout: float, required: bool = True) -> Iterator[None]:
+    """Raises TimeoutError behind a stopped holder, or after the timeout. Unless the lock is `required`, the caller goes on without it."""
     stripe = str(zlib.crc32(key.encode(errors="surrogatepass")) % STRIPES)
     try:
         file = _open_stripe(folder, stripe)
@@ -31,11 +31,12 @@ def locked(folder: str, key: str, timeout: float) -> Iterator[None]:
         raise StorageError(f"cannot lock {key!r} in {folder}/locks: {error.strerror}") from error
     try:
         _open[file] = False
-        if not _acquire(file, timeout):
+        if _acquire(file, timeout):
+            _open[file] = True
+            os.utime(file)
+        elif required:
             raise TimeoutError(f"{key!r} is unchanged, because another process holds the lock {folder}/locks/{stripe}. "
                                "If that process is stopped, continue it or kill it; `lslocks` names it")
-        _open[file] = True
-        os.utime(file)
         yield
     finally:
         if _open.pop(file, None) is not None:

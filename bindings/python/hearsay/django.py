@@ -64,7 +64,11 @@ class Cache(BaseCache):  # type: ignore[misc]
             return 0
 
     def set(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> None:
-        self.set_many({key: value}, timeout, version)
+        ttl = self._seconds(timeout)
+        if ttl == 0:
+            self.delete_many([key], version)
+        else:
+            self._store.set(self._key(key, version), _stored(value), ttl, self._limits)
 
     def set_many(self, data: Mapping[Any, Any], timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> list[Any]:
         ttl = self._seconds(timeout)

@@ -16,7 +16,7 @@ pytest.importorskip("django")
 from django.core.exceptions import ImproperlyConfigured  # noqa: E402
 
 import hearsay  # noqa: E402
-from hearsay import _cache_store  # noqa: E402
+from hearsay import _cache_store, _key_locks  # noqa: E402
 from hearsay.django import Cache  # noqa: E402
 
 
@@ -226,6 +226,21 @@ def test_one_add_wins_and_each_seat_is_sold_once(worker):
         rounds = list(zip(*pool.map(buy, threads)))
     assert {(sum(added), sum(deleted)) for added, deleted, _ in (zip(*each) for each in rounds)} == {(1, 1)}
     assert sorted(seat for each in rounds for *_, seat in each) == list(range(-50, 30))
+
+
+@pytest.mark.parametrize("logs_out", [True, False])
+def test_a_set_loses_against_a_delete_at_the_same_time_but_not_against_an_expiry(worker, monkeypatch, logs_out):
+    here, there = worker(), worker()
+    here.set("session", "ann", 600 if logs_out else 0.5)
+
+    def acquire_later(*given):
+        monkeypatch.undo()
+        there.delete("session") if logs_out else until(lambda: "session" not in here)
+        return _key_locks._acquire(*given)
+
+    monkeypatch.setattr(_key_locks, "_acquire", acquire_later)
+    here.set("session", "ann, with a cart")
+    assert there.get("session") == (None if logs_out else "ann, with a cart")
 
 
 def test_small_entries_that_never_end_leave_room_for_pages(worker):

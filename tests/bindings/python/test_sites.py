@@ -129,8 +129,9 @@ def test_a_stopped_holder_of_a_lock_fails_the_call_and_a_killed_one_does_not(sta
     job.stop()
     assert "is unchanged, because another process holds the lock" in web("cache.decr('seats')")
     assert web("cache.add('other', 1), cache.get('seats')") == (True, 30)
+    assert web("cache.set('seats', 20), cache.get('seats')") == (None, 20)
     job.kill()
-    assert web("cache.decr('seats')") == 29
+    assert web("cache.decr('seats')") == 19
 
 
 def test_the_cache_works_in_atexit(start):
