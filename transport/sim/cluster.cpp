@@ -92,7 +92,9 @@ std::shared_ptr<disk> cluster::new_disk(std::size_t i) {
   const auto later = [this, i](std::function<void()> done) {
     at(now_ + *disk_latency_, [this, i, done = std::move(done)] {
       done();
-      if (alive(i) && !paused(i)) nodes_[i].engine->stored(now_);
+      if (!alive(i) || paused(i)) return;
+      nodes_[i].engine->stored(now_);
+      drain(i);
     });
   };
   return std::make_shared<disk>(later, [this] { return random_(); });
