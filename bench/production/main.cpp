@@ -2,7 +2,7 @@
 //
 // bench_production REDIS_SERVER [PART [DATA]]: two nodes with a secret, a disk, members and `watch`, beside
 // two plain nodes and beside Redis with a replica.
-//   PART  `flood`, `quiet`, `steady`, `rates`, `large` or `all`
+//   PART  `flood`, `quiet`, `steady`, `events`, `idle`, `rates`, `large` or `all`
 //   DATA  a file for the latencies by rate, from which plot.gnuplot draws
 #include <fmt/format.h>
 #include <fmt/os.h>
@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "bench/isolated.hpp"
+#include "bench/production/events.hpp"
 #include "bench/production/services.hpp"
 #include "bench/production/traffic.hpp"
 #include "bench/production/waits.hpp"
@@ -66,6 +67,14 @@ void print_steady(const std::string& redis) {
              theirs.copy_bytes);
 }
 
+void print_events() {
+  for (const bool confirmed : {false, true}) {
+    const events found = isolated([confirmed] { return small_updates(confirmed); });
+    fmt::print("one small update{}: {:.2f} frames, {:.0f} bytes, {:.1f} sleeps\n",
+               confirmed ? " and sync(2)" : "", found.frames, found.bytes, found.sleeps);
+  }
+}
+
 void print_rates(const std::string& redis, const char* file) {
   std::string table =
       "# confirmed writes a second; milliseconds of hearsay (median, p99) and of Redis (median, p99)\n";
@@ -102,6 +111,9 @@ int main(int argc, char** argv) try {
   if (wanted("flood")) print_flood();
   if (wanted("quiet")) print_quiet(redis);
   if (wanted("steady")) print_steady(redis);
+  if (wanted("events")) print_events();
+  if (wanted("idle"))
+    fmt::print("two idle nodes with 100,000 objects: {:.2f} % of a core\n", 100 * isolated(idle_objects));
   if (wanted("rates")) print_rates(redis, argc > 3 ? argv[3] : nullptr);
   if (wanted("large")) print_large();
 } catch (const std::exception& error) {
