@@ -49,15 +49,18 @@ void connection_guard::closed(int socket, std::uint64_t number) {
     connections_.erase(found);
 }
 
-gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items, instant now) const {
+gossip::instant connection_guard::add_to(std::vector<zmq_pollitem_t>& items, instant now) {
+  item_.reset();
   if (connections_.empty()) return instant::max();
-  // While messages arrive, the node wakes for each of them anyway. Their bytes would wake it a second time.
+  // While many messages arrive, the node wakes for each of them anyway. Their bytes would wake it a second
+  // time.
   if (now < trusts_until_) return trusts_until_;
   // Only a check that was put off is a reason to wake up. Otherwise each check would cause the next one.
   if (put_off_) return next_;
   // Without a descriptor, nothing would wake the node for a message that never ends.
-  if (activity_.get() < 0) return measure_all_;
+  if (activity_.get() < 0) return std::max(measure_all_, next_);
   // Readable while a connection has bytes that libzmq has not read yet.
+  item_ = items.size();
   items.push_back({nullptr, activity_.get(), ZMQ_POLLIN, 0});
   return instant::max();
 }
@@ -66,13 +69,20 @@ void connection_guard::delivered(int socket, const std::string& owner, instant n
   const auto found = connections_.find(socket);
   if (found == connections_.end()) return;
   found->second.delivered = true;
-  if (!suspicious_) trusts_until_ = now + longest_trust;
+  put_off_ = false;  // any other bytes wake the node again
+  // After a single message, the end of the trust would be one more reason to wake up.
+  if (std::exchange(delivered_at_, now) > now - longest_trust && !suspicious_)
+    trusts_until_ = now + longest_trust;
   if (found->second.owner != owner) found->second.owner = owner;
 }
 
+void connection_guard::on_poll(const std::vector<zmq_pollitem_t>& items) {
+  put_off_ |= item_ && items[*item_].revents != 0;
+}
+
 std::size_t connection_guard::check(instant now) {
-  put_off_ = now < next_;
-  if (put_off_) return 0;
+  if (now < next_) return 0;
+  put_off_ = false;
   // Both guards of a node get the same time. Otherwise each would wake the node too early for the other.
   next_ = (now / check_every + 1) * check_every;
   const bool all = now >= measure_all_;

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -44,7 +45,9 @@ class connection_guard {
   void delivered(int socket, const std::string& owner, instant now);
 
   /// Adds what `zmq_poll` has to watch. Returns when it has to end at the latest.
-  instant add_to(std::vector<zmq_pollitem_t>& items, instant now) const;
+  instant add_to(std::vector<zmq_pollitem_t>& items, instant now);
+  /// Takes the result of `zmq_poll`.
+  void on_poll(const std::vector<zmq_pollitem_t>& items);
   /// Closes connections if there are too many, if those of one owner have too many bytes, or if a handshake
   /// does. Returns how many were closed. Has to be called after each `zmq_poll`, also after a timeout.
   std::size_t check(instant now);
@@ -83,9 +86,10 @@ class connection_guard {
   std::unordered_map<int, connection> connections_;
   std::uint64_t opened_ = 0;
   bool uncounted_ = false, warned_ = false;
-  instant next_{0}, measure_all_{0}, trusts_until_{0};
+  instant next_{0}, measure_all_{0}, trusts_until_{0}, delivered_at_{0};
+  std::optional<std::size_t> item_;  ///< of `activity_` in the last `add_to`
   bool suspicious_ = false;  ///< an owner had many bytes without a complete message at the last check
-  bool put_off_ = false;     ///< a check came before `next_`, and has to be made up for
+  bool put_off_ = false;     ///< bytes have arrived before `next_`, and no message since
 };
 
 }  // namespace hearsay::transport

@@ -155,6 +155,7 @@ gossip::instant inbox::add_to(std::vector<zmq_pollitem_t>& items, gossip::instan
 }
 
 bool inbox::on_poll(const std::vector<zmq_pollitem_t>& items) {
+  guard_.on_poll(items);
   may_have_messages_ |= items[first_item_].revents != 0;
   return may_have_events_ |= items[first_item_ + 1].revents != 0 || items[first_item_ + 2].revents != 0;
 }

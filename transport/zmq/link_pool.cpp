@@ -268,6 +268,7 @@ void link_pool::on_poll(const std::vector<zmq_pollitem_t>& items, instant now) {
       on_event(each, *event, now);
     }
   }
+  guard_.on_poll(items);
   if (const std::size_t greedy = guard_.check(now); greedy != 0) {
     counters_.greedy += greedy;
     log_.write("greedy link", "closed an outgoing connection: its peer sends messages without an end", now);
