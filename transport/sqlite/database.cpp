@@ -77,24 +77,26 @@ void database::write(gossip::storage_write changes) { add(std::move(changes), {}
 void database::write_later(gossip::storage_write changes) { add(std::move(changes), collect_time); }
 
 void database::hurry() {
-  const std::lock_guard lock(mutex_);
-  write_by(steady::now());
+  std::unique_lock lock(mutex_);
+  write_by(steady::now(), lock);
 }
 
 void database::add(gossip::storage_write changes, std::chrono::milliseconds delay) {
   // Collected writes must not make the storage `full`.
   if ((waiting_bytes_ += size_of(changes)) >= std::min(most_collected, most_waiting_ / 4)) delay = {};
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   if (stopping_) return;
   waiting_.push_back(std::move(changes));
   ++written_;
-  write_by(steady::now() + delay);
+  write_by(steady::now() + delay, lock);
 }
 
-void database::write_by(time_point when) {
-  if (waiting_.empty() || due_ <= when) return;
-  due_ = when;
-  work_.notify_one();
+// Releases the lock, or the thread would wake up only to wait for that.
+void database::write_by(time_point when, std::unique_lock<std::mutex>& lock) {
+  const bool is_sooner = !waiting_.empty() && when < due_;
+  if (is_sooner) due_ = when;
+  lock.unlock();
+  if (is_sooner) work_.notify_one();
 }
 
 std::string database::problem() const {
@@ -140,16 +142,16 @@ void database::run() {
 void database::sync(std::uint64_t last) {
   std::unique_lock lock(mutex_);
   if (!writing_ && confirmed_ < last && failure_.empty() && !stopping_) write_waiting(lock);
-  if (confirmed_ < last) write_by(steady::now());
+  if (confirmed_ < last) write_by(steady::now(), lock), lock.lock();
   written_out_.wait(lock, [&] { return saved(last) || failing_ || stopping_; });
   if (!saved(last)) refuse();
 }
 
 bool database::try_sync(std::uint64_t last) {
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   if (saved(last)) return true;
   if (failing_ || stopping_) refuse();
-  write_by(steady::now());
+  write_by(steady::now(), lock);
   return false;
 }
 

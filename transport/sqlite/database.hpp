@@ -98,7 +98,7 @@ class database final : public gossip::storage {
 
  private:
   void add(gossip::storage_write changes, std::chrono::milliseconds delay);
-  void write_by(time_point when);  // requires `mutex_`
+  void write_by(time_point when, std::unique_lock<std::mutex>& lock);
   void run();
   void wait_for_work(std::unique_lock<std::mutex>& lock);
   void write_waiting(std::unique_lock<std::mutex>& lock);
