@@ -92,7 +92,7 @@ class Running:
                 raise
 
         try:
-            if copies != 1 or has_greenlets() or 0 <= timeout_ms <= SHORT_WAIT_MS:
+            if has_greenlets() or 0 <= timeout_ms <= SHORT_WAIT_MS:
                 interruptibly(lambda: wait(timeout_ms))
             elif not _in_time(lambda: wait(SHORT_WAIT_MS)):
                 interruptibly(lambda: wait(max(timeout_ms - SHORT_WAIT_MS, -1)))
