@@ -10,6 +10,8 @@ namespace {
 
 constexpr duration comparison_pause = std::chrono::minutes(1);
 constexpr duration check_pause = std::chrono::minutes(10);
+constexpr duration idle_pause_for_object =
+    std::chrono::milliseconds(5);  // an audit takes some microseconds for each
 
 }  // namespace
 
@@ -18,13 +20,21 @@ void auditor::postpone_check(instant now) {
   if (pause > duration{0} && pause < instant::max() / 4) next_check_ = now + std::max(check_pause, 2 * pause);
 }
 
+// While nothing changes, audits of many objects would be all that a node does. They still go on, since each
+// has another peer, and a state can change without the version vector.
+bool auditor::would_repeat(instant now) const {
+  const duration pause = idle_pause_for_object * static_cast<std::int64_t>(with_.objects.size());
+  return last_.vector == with_.versions.hash() && now < last_.made + std::min(pause, check_pause / 2);
+}
+
 void auditor::tick(instant now) {
   if (next_check_ <= now) {
     postpone_check(now);
     if (const peer* const with = with_.peers.random_peer(with_.random, now))
       with_.comparison.check(*with, now);
   }
-  const bool own = with_.options.audit_interval > duration{0} && next_ <= now && !ready_;
+  const bool own =
+      with_.options.audit_interval > duration{0} && next_ <= now && !ready_ && !would_repeat(now);
   if (!own && !asked_) return;
   const object_state::progress made = prepare_hash_of_all(with_.objects, with_.retention.expired());
   working_ = made == object_state::progress::more;
@@ -51,7 +61,7 @@ std::optional<std::uint64_t> auditor::take(instant now) {
   const bool current = prepare_hash_of_all(with_.objects, with_.retention.expired()) ==
                        object_state::progress::done;  // else an object has changed since
   const auto hash = current ? hash_of_all(with_.objects, with_.retention.expired()) : std::nullopt;
-  if (hash) postpone_check(now);
+  if (hash) postpone_check(now), last_ = {with_.versions.hash(), now};
   return hash;
 }
 

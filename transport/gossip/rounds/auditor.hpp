@@ -67,10 +67,17 @@ class auditor {
     std::uint64_t states;
   };
 
+  struct audit {
+    std::optional<std::uint64_t> vector;  // the hash of the version vector
+    instant made{0};
+  };
+
+  bool would_repeat(instant now) const;
   void postpone_check(instant now);
 
   const needs with_;
   instant next_;
+  audit last_;  // of this node
   bool working_ = false;
   bool ready_ = false;
   std::optional<question> asked_;
