@@ -14,7 +14,7 @@ namespace {
 
 constexpr duration clock_pause = std::chrono::seconds(2);  // between two digests with this node's clock
 constexpr int growth = 4;  // factor by which the pause between rounds grows when there are no changes
-constexpr int calm = 8;    // times `round_min`: the longest pause while batches travel without rounds
+constexpr int calm = 8;    // times `round_min`: the longest wait for the next batch of a series
 constexpr int longest_postponement = 5;  // times `round_max`
 
 constexpr std::size_t worth_a_round = 8192;  // bytes of new batches of this node
@@ -61,8 +61,7 @@ void rounds::notice(instant now) {
   const std::uint64_t own = with_.versions.at(with_.identity.id());
   const bool written = own > std::exchange(noticed_own_, own);
   const bool sent = written && with_.sender.send_unasked(now);
-  if (role_rules(with_.options).postpones_rounds &&
-      (all_agree() || with_.peers.one_way().size() == with_.peers.all().size()))
+  if (role_rules(with_.options).postpones_rounds && (all_agree() || with_.peers.all().empty()))
     return postpone(now);
   if (all_agree()) return calm_down(sent, now);
   const bool ends_pause = written && interval_ > with_.options.round_min;
@@ -76,24 +75,31 @@ void rounds::notice(instant now) {
   }
 }
 
-// True if all peers have this node's version vector, or have been sent what they lack. With two nodes, that
-// is the rule while they write at a moderate rate.
+// True if all peers have this node's version vector, have been sent what they lack, or get that from
+// `pushes`. With two nodes, that is the rule while they write at a moderate rate.
 bool rounds::all_agree() const {
   return with_.peers.known() != 0 && std::ranges::all_of(with_.peers.all(), [this](const auto& each) {
-           return each.second.id == replica_id{} || each.second.agreed == with_.versions.hash();
+           const peer& remote = each.second;
+           return remote.id == replica_id{} || remote.agreed == with_.versions.hash() ||
+                  (remote.has_one_source && with_.peers.one_way().contains(remote.id));
          });
 }
 
-// Rounds only have to find out whether the last batch was lost. The next one would show that, too.
+// Only the sender of the last batch has to find out whether that was lost. Its next batch would show that,
+// too. So while they come regularly, a round begins only if the next one is overdue.
 void rounds::calm_down(bool sent, instant now) {
   spread_hash_ = with_.versions.hash();
   acked_hash_ = 0;
-  calm_until_ = std::min(calm_until_, now + calm * with_.options.round_min);
-  next_round_ = std::min(sent ? now + with_.options.round_min : next_round_, calm_until_);
-  interval_ = std::min(interval_, (sent ? growth : calm) * with_.options.round_min);
+  if (!sent) return;
+  const duration least = with_.options.round_min, most = calm * least;
+  const instant before = std::exchange(sent_at_, now);
+  const duration pause = before > now - most ? std::clamp(2 * (now - before), least, most) : least;
+  calm_until_ = std::min(calm_until_, now + std::max(with_.options.round_max, least));
+  next_round_ = std::min(now + pause, calm_until_);
+  interval_ = std::min(interval_, growth * most);
 }
 
-// All peers have the change, or this node is a server without partners and has nobody to contact.
+// All peers have the change or get it, or this node has none.
 void rounds::postpone(instant now) {
   spread_hash_ = with_.versions.hash();
   if (interval_ < with_.options.round_max) return;  // something else has woken the rounds

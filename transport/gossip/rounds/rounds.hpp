@@ -172,6 +172,7 @@ class rounds {
   instant next_clock_;                   // earliest digest with this node's wall clock
   instant soonest_round_{0};             // earliest round because of changes
   instant calm_until_ = instant::max();  // latest round after changes that needed none
+  instant sent_at_ = instant::min();     // of the last batch that needed no round
   instant introduce_until_{0};
   std::uint64_t flushed_bytes_ = 0;  // of this node, at the last round
   std::uint64_t noticed_own_ = 0;    // this node's sequence at the last `notice`
