@@ -43,6 +43,9 @@ class element_count {
       for (const auto& run : hearsay::wire::decode<gossip::exchange>(frame.body).runs) {
         for (std::size_t i = 0; i < run.batches.size(); ++i) add(run.batches[i], {run.origin, run.first + i});
       }
+    } else if (frame.kind == static_cast<std::uint8_t>(gossip::kind::update)) {
+      const auto own = hearsay::wire::decode<gossip::update>(frame.body);
+      for (std::size_t i = 0; i < own.batches.size(); ++i) add(own.batches[i], {frame.sender, own.first + i});
     } else if (frame.kind == static_cast<std::uint8_t>(gossip::kind::chunk)) {
       for (const auto& piece : hearsay::wire::decode<gossip::chunk>(frame.body).pieces) {
         for (const auto& part : piece.parts)

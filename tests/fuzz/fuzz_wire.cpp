@@ -72,6 +72,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       decode<gossip::unfold>,
       decode<gossip::claim>,
       decode<gossip::grant>,
+      decode<gossip::update>,
   };
   targets[data[0] % std::size(targets)](std::as_bytes(std::span(data, size).subspan(1)));
   return 0;

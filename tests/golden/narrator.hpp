@@ -33,6 +33,11 @@ struct narrator {
         return "I have " + say(as(gossip::full_vector()).entries);
       case gossip::kind::exchange:
         return say(as(gossip::exchange()), reader.versions());
+      case gossip::kind::update: {
+        const gossip::update body = as(gossip::update());
+        return say({.runs = {{frame.sender, body.first, body.batches}}, .request = {}, .missing = {}},
+                   reader.versions());
+      }
       case gossip::kind::offer:
         return "I have " + say(as(gossip::offer()).vector) + ", but not in my log";
       case gossip::kind::fetch:

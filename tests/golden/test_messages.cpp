@@ -98,6 +98,8 @@ TEST_CASE("the golden messages", "[golden]") {
   is_message(file, "fragment", gossip::fragment{large, 301, 300, 9, wire::encode(1)});
   is_message(file, "offer to merge", gossip::offer{{}, false, 7, {visits}, true});
   is_message(file, "inquiry", gossip::inquiry{7, a, b, {{a, 300}}, {visits}});
+  is_message(file, "update", gossip::update{300, {delta}});
+  is_message(file, "update with inquiry", gossip::update{300, {delta}, 7, {visits}});
   is_message(file, "confirmation", gossip::confirmation{7, a, b, {300}, {visits}, 3, true});
   const std::vector<gossip::version_vector::entry> folded{{a, 300}, {b, 1}};
   is_message(file, "fold", gossip::fold{5, {gossip::fold_name(folded)}, folded});

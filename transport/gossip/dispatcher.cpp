@@ -107,6 +107,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
   if (with_.group) with_.group->heard(frame.sender, now);
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
   if (kind == kind::inquiry) return with_.inquiries.on_inquiry(frame.sender, body(inquiry()), now);
+  if (kind == kind::update) return on_update(frame.sender, from, body(update()), now);
   if (kind == kind::confirmation) return on_confirmation(frame.sender, body(confirmation()), now);
   if (kind == kind::grant) return with_.tickets.on_grant(frame.sender, body(grant()), now);
   const auto has_said_hello = [](const auto& each) { return each.second.answers_inquiries.has_value(); };
@@ -161,6 +162,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     // These need no known peer, and were handled above. Without a default, the compiler names a missing kind.
     case kind::hello:
     case kind::inquiry:
+    case kind::update:
     case kind::confirmation:
     case kind::grant:
     case kind::ping:
@@ -190,6 +192,8 @@ void dispatcher::serve_reader(peer& from, const wire::frame& frame, instant now)
       return on_next(from, body(next_fragment()), now);
     case kind::inquiry:
       return with_.inquiries.on_inquiry(from.id, body(inquiry()), now);
+    case kind::update:
+      return on_update(from.id, nullptr, body(update()), now);
     case kind::presence:
       // A withdrawn value stays in the table for a while, so a reader could fill the table with them.
       return on_presence(from, body(presence()), /*frees_places=*/false, now);
@@ -231,6 +235,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->takes_fragments = (body.abilities & hello::takes_fragments) != 0;
   remote->answers_inquiries = (body.abilities & hello::answers_inquiries) != 0;
   remote->handles_churn = (body.abilities & hello::handles_churn) != 0;
+  remote->takes_updates = (body.abilities & hello::takes_updates) != 0;
   remote->has_one_source = (body.abilities & hello::has_one_source) != 0;
   with_.catching_up.on_hello(*remote, body, now);
   const hello answer = with_.survey.on_hello(*remote, body, now);
@@ -314,6 +319,21 @@ void dispatcher::on_confirmation(replica_id sender, const confirmation& body, in
   peer* const from = early_.contains(sender) ? with_.peers.find(sender) : nullptr;
   if (from != nullptr && !with_.delivery.awaits_eras(*from, now))
     on_exchange(*from, std::move(early_.extract(sender).mapped().body), now);
+}
+
+// `from` is null if this node takes no batches from the sender. The inquiry has an answer in any case.
+void dispatcher::on_update(replica_id sender, peer* from, update body, instant now) {
+  const inquiry asked = body.asked(sender, with_.identity.id());
+  exchange unasked;
+  unasked.runs.push_back({sender, body.first, std::move(body.batches)});
+  if (from == nullptr) {
+    ++with_.stats.unknown_sender;
+  } else if (with_.delivery.awaits_eras(*from, now)) {
+    keep_early(sender, std::move(unasked), now);
+  } else {
+    on_exchange(*from, std::move(unasked), now);
+  }
+  if (asked.number != 0) with_.inquiries.on_inquiry(sender, asked, now);
 }
 
 void dispatcher::on_exchange(peer& from, exchange body, instant now) {

@@ -102,6 +102,7 @@ class dispatcher {
   void on_offer(peer& from, const offer& body, instant now);
   void keep_early(replica_id sender, exchange body, instant now);
   void on_confirmation(replica_id sender, const confirmation& body, instant now);
+  void on_update(replica_id sender, peer* from, update body, instant now);
   void on_exchange(peer& from, exchange body, instant now);
   void on_fragment(peer& from, fragment body, instant now);
   void on_next(peer& from, next_fragment body, instant now);

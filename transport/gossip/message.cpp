@@ -59,10 +59,10 @@ std::uint64_t next_era(const std::string& name, std::uint64_t era, std::uint64_t
 }
 
 std::string_view to_string(kind which) noexcept {
-  constexpr std::array names{"?",        "hello", "digest",   "vector",   "exchange", "offer",
-                             "fetch",    "chunk", "ahead",    "presence", "ping",     "ack",
-                             "relay",    "nack",  "fragment", "next",     "inquiry",  "confirmation",
-                             "farewell", "fold",  "unfold",   "bequest",  "claim",    "grant"};
+  constexpr std::array names{"?",        "hello", "digest",   "vector",       "exchange", "offer", "fetch",
+                             "chunk",    "ahead", "presence", "ping",         "ack",      "relay", "nack",
+                             "fragment", "next",  "inquiry",  "confirmation", "farewell", "fold",  "unfold",
+                             "bequest",  "claim", "grant",    "update"};
   static_assert(names.size() == kinds, "each kind of frame needs a name");
   const auto index = static_cast<std::size_t>(which);
   return names[index < kinds ? index : 0];

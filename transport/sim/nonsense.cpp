@@ -161,6 +161,8 @@ bytes nonsense(std::span<const std::byte> frame, std::uint32_t cluster, std::spa
         return change(gossip::next_fragment());
       case kind::inquiry:
         return change(gossip::inquiry());
+      case kind::update:
+        return change(gossip::update());
       case kind::confirmation:
         return change(gossip::confirmation());
       case kind::farewell:

@@ -36,7 +36,8 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
     damaged_since_ = said.caught_up ? instant::max() : std::min(damaged_since_, now);
   }
   // Only data count as progress. A reader with a fold that a restored server lacks gets offers without end.
-  if (kind == gossip::kind::exchange || kind == gossip::kind::fragment) last_rest_.reset();
+  if (kind == gossip::kind::exchange || kind == gossip::kind::update || kind == gossip::kind::fragment)
+    last_rest_.reset();
   if (std::exchange(server_id_, opened->sender) != opened->sender)  // each load has a new id
     engine_.attach(server_, server_id_, gossip::role::server, now);
   engine_.receive(frame, now);
@@ -105,7 +106,10 @@ void client_channel::answer(const Body& body, instant now) {
 // Returns true if the frame need not wake the space.
 bool client_channel::stands_in(const wire::frame& opened, instant now) {
   const auto kind = static_cast<gossip::kind>(opened.kind);
-  if (kind == gossip::kind::inquiry) beat.on_inquiry(now), expect_frame(now);
+  const bool inquires =
+      kind == gossip::kind::inquiry ||
+      (kind == gossip::kind::update && gossip::read<gossip::update>(opened.body, {}).number != 0);
+  if (inquires) beat.on_inquiry(now), expect_frame(now);
   if (kind == gossip::kind::farewell) return true;  // the end of the connection says that
   // The server would not answer, or would load the space only to find no ticket.
   const bool is_unheard = !admitted_.may_write || refused_;

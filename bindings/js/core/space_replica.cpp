@@ -119,6 +119,8 @@ gossip::duration space_replica::turn() {
   const gossip::instant time = now();
   if (engine().pending()) engine().flush(time);
   while (client_ && link_.deliver(*client_, time)) own_.work(time), client_->tick(time);
+  count_changes();
+  if (client_) confirm(time);  // before the update leaves, so that the inquiry becomes a part of it
   for (int step = 0; step < most_steps && (step == 0 || next() <= time || !guests_.empty()); ++step) {
     own_.work(time);
     count_changes();

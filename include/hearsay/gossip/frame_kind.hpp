@@ -26,16 +26,17 @@ enum class kind : std::uint8_t {
   next,          ///< asks for a fragment
   inquiry,       ///< asks which batches a node keeps; see inquiry.hpp
   confirmation,  ///< answers an inquiry
-  farewell,      ///< the sender's process ends; see churn.hpp for this and the remaining kinds
+  farewell,      ///< the sender's process ends; see churn.hpp for this and the next five kinds
   fold,          ///< names the entries of version vectors that other entries have replaced
   unfold,        ///< asks the reader to keep such entries, because an older node takes part
   bequest,       ///< offers the writer ids of a process that ends
   claim,         ///< asks for writer ids
   grant,         ///< answers a claim
+  update,        ///< the latest batches of the sender, perhaps with an inquiry; see inquiry.hpp
 };
 /// The name of the enumerator.
 std::string_view to_string(kind which) noexcept;
 /// The size of an array that is indexed by `kind`.
-inline constexpr std::size_t kinds = static_cast<std::size_t>(kind::grant) + 1;
+inline constexpr std::size_t kinds = static_cast<std::size_t>(kind::update) + 1;
 
 }  // namespace hearsay::gossip

@@ -22,10 +22,36 @@ struct inquiry {
   std::vector<version_vector::entry> batches{};  ///< the asker has these
   std::vector<object_key> written{};             ///< the asker has written to these objects, in these eras
 
+  /// Compares all fields.
+  bool operator==(const inquiry&) const = default;
+
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number, asker, holder, batches, written);
+  }
+};
+
+/// The short form of an `exchange` that nobody has requested, and of an `inquiry` that follows it. Only peers
+/// with `hello::takes_updates` understand it.
+struct update {
+  static constexpr gossip::kind id = kind::update;  ///< the kind of frame
+
+  std::uint64_t first = 0;            ///< the sequence of the first batch; the others follow without gaps
+  std::vector<bytes> batches{};       ///< of the sender
+  std::uint32_t number = 0;           ///< of the inquiry, or 0 without one
+  std::vector<object_key> written{};  ///< see `inquiry`
+
+  /// The inquiry, which asks the reader about these batches.
+  inquiry asked(replica_id sender, replica_id reader) const {
+    return {number, sender, reader, {{sender, first + batches.size() - 1}}, written};
+  }
+
+  /// For cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(first, batches);
+    appended(archive, number, written);
   }
 };
 
@@ -42,7 +68,7 @@ struct confirmation {
   std::uint32_t voters = 0;          ///< how many members count in a majority, as far as the holder knows
   bool leaving = false;              ///< true if the holder is about to give up its data
   std::vector<bytes> erasures{};     ///< what the holder knows of each of `erased`; empty before version 0.5
-  std::uint64_t standing = 0;        ///< of the holder, as in its hellos; 0 before version 0.5
+  std::uint64_t standing = 0;        ///< bits of the holder's `hello::abilities`; 0 before version 0.5
 
   /// For cereal.
   template <class Archive>

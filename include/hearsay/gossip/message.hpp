@@ -178,8 +178,11 @@ struct hello {
   static constexpr unsigned standing_shift = 11;
   /// The sender has no other peer, so the reader sends it small batches of any origin without a request.
   static constexpr std::uint64_t has_one_source = std::uint64_t{1} << 22;
+  /// In every hello, and in `confirmation::standing`: the sender understands an `update`.
+  static constexpr std::uint64_t takes_updates = std::uint64_t{1} << 23;
   /// The abilities of every engine of this version.
-  static constexpr std::uint64_t of_engine = takes_fragments | answers_inquiries | handles_churn;
+  static constexpr std::uint64_t of_engine =
+      takes_fragments | answers_inquiries | handles_churn | takes_updates;
 
   std::string endpoint;                       ///< the address of the sender
   bool answer = false;                        ///< true in the answer to a hello

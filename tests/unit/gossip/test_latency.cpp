@@ -42,14 +42,29 @@ struct members : network {
 TEST_CASE("between two nodes, each of 250 updates a second takes one frame and one trip") {
   members both(2);
   const std::size_t writers = GENERATE(1U, 2U);
-  const std::uint64_t exchanges = both.frames(kind::exchange), digests = both.frames(kind::digest);
+  const auto with_batches = [&] { return both.frames(kind::exchange) + both.frames(kind::update); };
+  const std::uint64_t before = with_batches(), digests = both.frames(kind::digest);
   for (std::size_t i = 0; i < 200; ++i, both.run_for(4ms - 2 * trip)) {
     both.write(i % writers);
     both.run_for(2 * trip);
     REQUIRE(both.count(0) == both.count(1));
   }
-  CHECK(both.frames(kind::exchange) - exchanges <= 205);
-  CHECK(both.frames(kind::digest) - digests <= 30);
+  CHECK(with_batches() - before <= 205);
+  CHECK(both.frames(kind::digest) - digests <= 6);
+}
+
+TEST_CASE("the last of regular updates is repaired when the next one is overdue") {
+  members both(2);
+  const duration pause = GENERATE(4ms, 20ms, 70ms);
+  const std::uint64_t digests = both.frames(kind::digest);
+  for (int i = 0; i < 10; ++i, both.run_for(pause)) both.write(0);
+  CHECK(both.frames(kind::digest) - digests <= 3);
+  both.cut(0, 1);
+  both.write(0);
+  both.run_for(1ms);
+  both.heal();
+  both.run_for(std::clamp<duration>(2 * pause, 10ms, 80ms));
+  CHECK(both.count(1) == 13);
 }
 
 TEST_CASE("an update whose only frame was lost arrives with the next one, or soon after") {
@@ -64,7 +79,7 @@ TEST_CASE("an update whose only frame was lost arrives with the next one, or soo
   CHECK(both.count(1) == (more ? 4 : 3));
 }
 
-TEST_CASE("sync takes one inquiry, one round trip, and one write on each of the two disks") {
+TEST_CASE("sync takes one frame, one round trip, and one write on each of the two disks") {
   constexpr duration disk = 10ms;
   members all(GENERATE(2U, 3U), disk);
   all.write(0);
@@ -74,8 +89,26 @@ TEST_CASE("sync takes one inquiry, one round trip, and one write on each of the 
     const std::uint64_t before = all.frames(kind::inquiry);
     all.write(0);
     REQUIRE(all.sync(0, 2, 3 * disk + 2 * trip));
-    CHECK(all.frames(kind::inquiry) - before < all.size());
+    CHECK(all.frames(kind::inquiry) - before <=
+          2 * (all.size() - 2));  // between two, it is part of the update
   }
+}
+
+TEST_CASE("a peer that has not said that it takes updates gets exchanges and inquiries") {
+  members both(2, 1ms);
+  both[0].receive(
+      hearsay::wire::seal(static_cast<std::uint8_t>(kind::hello), hearsay::wire::cluster_tag("hearsay"),
+                          both[1].self().id(),
+                          hearsay::wire::encode(gossip::hello{
+                              .endpoint = "n1",
+                              .answer = true,
+                              .abilities = gossip::hello::of_engine & ~gossip::hello::takes_updates})),
+      both.now());
+  const std::uint64_t updates = both.frames(kind::update), inquiries = both.frames(kind::inquiry);
+  both.write(0);
+  REQUIRE(both.sync(0, 2, 4ms));
+  CHECK(both.frames(kind::update) == updates);
+  CHECK(both.frames(kind::inquiry) == inquiries + 1);
 }
 
 TEST_CASE("a member whose disk hangs answers repeated inquiries, and confirms nothing") {

@@ -37,10 +37,15 @@ TEST_CASE("a server takes from a reader only requests, and nothing that it takes
   send(kind::vector, wire::encode(gossip::full_vector{3, {{client, 1}}}));
   CHECK(has_sent(kind::exchange) == writes);
 
-  gossip::exchange update;
-  update.runs = {{client, 1, {gossip::encode_batch({}, {client, 1})}}};
-  send(kind::exchange, wire::encode(update));
+  gossip::exchange first;
+  first.runs = {{client, 1, {gossip::encode_batch({}, {client, 1})}}};
+  send(kind::exchange, wire::encode(first));
   CHECK((server.versions().at(client) == 1) == writes);
+
+  const std::uint64_t next = writes ? 2 : 1;
+  send(kind::update, wire::encode(gossip::update{next, {gossip::encode_batch({}, {client, next})}, 7}));
+  CHECK(server.versions().at(client) == (writes ? 2 : 0));
+  CHECK(has_sent(kind::confirmation));
 
   if (writes) return;
   // All other kinds are dropped before they are decoded, so their content does not matter.
@@ -51,7 +56,7 @@ TEST_CASE("a server takes from a reader only requests, and nothing that it takes
     if (server.stats().unknown_sender == dropped) decoded.insert(static_cast<kind>(number));
   }
   CHECK(decoded == std::set{kind::hello, kind::digest, kind::vector, kind::exchange, kind::fetch, kind::next,
-                            kind::inquiry, kind::presence});
+                            kind::inquiry, kind::update, kind::presence});
 }
 
 }  // namespace readers_test

@@ -130,6 +130,8 @@ std::size_t delivery::least_voters() const {
 
 void delivery::describe(confirmation& answer) const {
   answer.leaving = !stays();
+  // The nodes of a space need not say hello.
+  if (role_rules(with_.options).has_only_attached_peers) answer.standing = hello::takes_updates;
   if (!with_.group) return;
   answer.voters = static_cast<std::uint32_t>(std::max(with_.group->voters().voters, least_voters()));
   answer.standing = with_.standings.own().bits();
@@ -465,23 +467,26 @@ void delivery::ask(replica_id who, std::span<const mark* const> marks, instant n
 void delivery::tick(instant now) {
   if (next_ > now || closed_) return;
   next_ = now + delivery_pause;
+  for (sync_wait& each : syncs_) {
+    if (const auto result = each.result.lock()) count_copies(each, *result, now);
+  }
   std::erase_if(syncs_, [](const sync_wait& each) {
     const auto result = each.result.lock();
     return !result || is_over(*result);
   });
-  for (sync_wait& each : syncs_) {
-    if (const auto result = each.result.lock()) count_copies(each, *result, now);
-  }
   std::erase_if(rolls_, [](const roll_wait& each) { return each.result.expired(); });
+  bool all_called = true;
   for (roll_wait& each : rolls_) {
-    if (const auto call = each.result.lock()) proceed_roll(each, *call, now);
+    const auto call = each.result.lock();
+    if (call) proceed_roll(each, *call, now);
+    all_called &= !call || call->complete;
   }
   // Nobody confirms a write to a restored object until this node has the content.
   if ((leave_ || stop_) && with_.origins.beyond_vector() && with_.gaps.awaits_erasure()) progressed(now);
   if (leave_ && !leave_->over) proceed_leave(now);
   if (stop_ && !stop_->over) proceed_stop(now);
   for (const auto& [who, marks] : std::exchange(wanted_, {})) ask(who, marks, now);
-  if (syncs_.empty() && rolls_.empty() && (!leave_ || leave_->over) && (!stop_ || stop_->over))
+  if (syncs_.empty() && all_called && (!leave_ || leave_->over) && (!stop_ || stop_->over))
     next_ = instant::max();
 }
 

@@ -89,7 +89,8 @@ void holders::ask(replica_id who, const peer& via, std::span<const mark* const> 
   if (!via.answers_inquiries || known.asked)
     with_.out.send(via.endpoint, hello{with_.options.endpoint, via.answers_inquiries.has_value()});
   if (!known.asked) known.asked = compose(who, via, marks);
-  with_.out.send(via.endpoint, *known.asked);
+  if (!with_.out.add_to_update(via.endpoint, via.id, *known.asked))
+    with_.out.send(via.endpoint, *known.asked);
 }
 
 bytes holders::describe(const object_key& erased) const {
@@ -152,6 +153,10 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
     all &= body.kept[i] >= sequence;
   }
   known.acked = std::max(known.acked, known.kept.at(asked.asker));
+  if (peer* const remote = with_.peers.find(body.holder)) {
+    remote->takes_updates |= (body.standing & hello::takes_updates) != 0;
+    if (known.kept.at(remote->sent.origin) >= remote->sent.sequence) remote->sent = {};  // it has arrived
+  }
   known.leaving = body.leaving;
   known.voters = body.voters;
   known.said = standing::in(body.standing);

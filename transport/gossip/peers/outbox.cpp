@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/peers/outbox.hpp"
 
+#include <algorithm>
+
 #include <hearsay/wire/frame.hpp>
 
 namespace hearsay::gossip {
@@ -17,6 +19,23 @@ void outbox::send(const std::string& endpoint, kind kind, std::span<const std::b
     ++stats_.dropped_frames;
   }
   frames_.push_back({endpoint, std::move(frame)});
+}
+
+bool outbox::add_to_update(const std::string& endpoint, replica_id reader, const inquiry& asked) {
+  const auto is_for_it = [&](const outgoing& each) { return each.endpoint == endpoint; };
+  const auto last = std::find_if(frames_.rbegin(), frames_.rend(), is_for_it);
+  if (last == frames_.rend() || asked.number == 0) return false;
+  const wire::frame queued = wire::open(last->frame, cluster_, options_.wire).first;
+  if (static_cast<kind>(queued.kind) != update::id) return false;
+  auto body = wire::decode<update>(queued.body, wire::limits::none());
+  if (std::exchange(body.number, asked.number) != 0) return false;
+  body.written = asked.written;
+  if (body.asked(queued.sender, reader) != asked) return false;
+  bytes frame = wire::seal(queued.kind, cluster_, queued.sender, wire::encode(body));
+  if (frame.size() > options_.wire.frame_bytes) return false;
+  stats_.bytes_out[queued.kind] += frame.size() - last->frame.size();
+  last->frame = std::move(frame);
+  return true;
 }
 
 std::optional<outgoing> outbox::poll() {

@@ -11,6 +11,7 @@
 
 #include <hearsay/crdt/bytes.hpp>
 #include <hearsay/gossip/event.hpp>
+#include <hearsay/gossip/inquiry.hpp>
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/wire/codec.hpp>
@@ -50,6 +51,9 @@ class outbox {
     if (body.reader != 0) body.caveats = standing_.caveats();
     send(endpoint, full_vector::id, wire::encode(body));
   }
+  /// Makes an inquiry part of the last frame for a peer, if that is an `update` with the batches in question.
+  /// Returns whether it has.
+  bool add_to_update(const std::string& endpoint, replica_id reader, const inquiry& asked);
   /// Queues the answer to a hello.
   void answer(const std::string& endpoint, const hello& body) {
     send(endpoint, body);

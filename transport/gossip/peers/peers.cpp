@@ -103,7 +103,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.sent = {};
     remote.answers_inquiries.reset();
     remote.handles_churn.reset();
-    remote.has_one_source = false;
+    remote.takes_updates = remote.has_one_source = false;
     remote.joining = true;
     remote.agreed = remote.in_step = remote.clock = remote.strays = 0;
     remote.demoted_until = remote.next_offer = {};

@@ -71,6 +71,11 @@ bool batch_sender::add_run(exchange& body, const peer& to, const demand& demand,
 }
 
 void batch_sender::send(peer& to, const exchange& body, instant now) {
+  note_sent(to, body, now);
+  with_.out.send(to.endpoint, body);
+}
+
+void batch_sender::note_sent(peer& to, const exchange& body, instant now) {
   const std::size_t size = payload(body);
   with_.stats.payload_out += size;
   with_.peers.count_sent(to, size, now);
@@ -85,7 +90,6 @@ void batch_sender::send(peer& to, const exchange& body, instant now) {
     to.own_sent = {run.origin, run.first + run.batches.size() - 1};
     own_sent_ = {run.origin, std::max(own_sent(), to.own_sent.counter)};
   }
-  with_.out.send(to.endpoint, body);
 }
 
 // This saves the round trip of a digest, and no other node has these batches. A peer gets the next ones only
@@ -119,7 +123,12 @@ bool batch_sender::send_own(peer& to, std::uint64_t known, instant now) {
     if (next == nullptr || (size += next->size() + batch_overhead) > room) return false;
     run.batches.push_back(*next);
   }
-  send(to, unasked, now);
+  note_sent(to, unasked, now);
+  if (to.takes_updates) {
+    with_.out.send(to.endpoint, update{run.first, std::move(run.batches)});
+  } else {
+    with_.out.send(to.endpoint, unasked);
+  }
   if (to.agreed == hash_up_to(known)) to.agreed = with_.versions.hash();
   return true;
 }

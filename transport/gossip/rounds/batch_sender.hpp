@@ -62,6 +62,7 @@ class batch_sender {
   std::uint64_t own_sent() const { return own_sent_.by == with_.identity.id() ? own_sent_.counter : 0; }
 
  private:
+  void note_sent(peer& to, const exchange& body, instant now);
   std::uint64_t hash_up_to(std::uint64_t own) const;
 
   const needs with_;
