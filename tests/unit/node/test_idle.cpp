@@ -70,7 +70,7 @@ TEST_CASE("the two guards of a node do not keep waking each other", "[node]") {
   ::close(own);
 }
 
-TEST_CASE("after a message, a guard ignores new bytes for a short time, and then watches them again") {
+TEST_CASE("after two close messages, a guard ignores new bytes for a short time, and then watches them again") {
   const hearsay::node peer(quick_options());
   const std::uint16_t port = port_of(peer.endpoint());
   const int own = testing::new_socket(AF_INET, SOCK_STREAM);
@@ -78,9 +78,14 @@ TEST_CASE("after a message, a guard ignores new bytes for a short time, and then
   REQUIRE(::connect(own, to.get(), to.size) == 0);
   hearsay::transport::connection_guard guard(quick_options(), 1);
   guard.opened(own, {port, true});
+  std::vector<zmq_pollitem_t> items;
+  guard.delivered(own, "peer", 990ms);
+  guard.check(990ms);
+  guard.check(991ms);
+  CHECK(guard.add_to(items, 991ms) > 1100ms);  // a single message causes no timer
+  items.clear();
   guard.delivered(own, "peer", 1s);
   guard.check(1s);
-  std::vector<zmq_pollitem_t> items;
   CHECK(guard.add_to(items, 1s) == 1015ms);
   CHECK(items.empty());
   guard.check(1015ms);
