@@ -8,7 +8,7 @@
 
 /** @typedef {{ entries: Uint8Array, mark: string }} Content of a slot, with the `mark_of` its last entry */
 
-const deletion_patience = 1000;  // ms
+const deletion_patience = { blocked: 1000, queued: 10_000 };  // ms; a request behind a blocked one gets no event
 
 /** @type {<T>(request: IDBRequest<T>) => Promise<T>} */
 const result_of = (request) => new Promise((done, fail) => {
@@ -55,7 +55,10 @@ async function try_to_delete(name) {
   try {
     if (++deletions === 1) frame = globalThis.document?.documentElement.appendChild(Object.assign(document.createElement("iframe"), { hidden: true }));
     const request = (frame?.contentWindow ?? globalThis).indexedDB.deleteDatabase(name);
-    const blocked = new Promise((done) => { request.onblocked = () => setTimeout(done, deletion_patience, false); });
+    const blocked = new Promise((done) => {
+      request.onblocked = () => setTimeout(done, deletion_patience.blocked, false);
+      setTimeout(done, deletion_patience.queued, false);
+    });
     return await Promise.race([result_of(request).then(() => true), blocked]);
   } finally {
     if (--deletions === 0) frame?.remove();
@@ -73,6 +76,8 @@ export class Database {
   #frozen;
   resume = () => {};
   #was_away = false;
+  /** @type {Promise<void> | undefined} the removal of the list that the last one has replaced */
+  #dropping;
   /** @type {Set<() => void>} each aborts a transaction that still needs this page */
   #aborts = new Set();
   /** @type {number | undefined} tells the database from a later one with its name */
@@ -176,7 +181,8 @@ export class Database {
       await end_of(transaction);
       if (!put.result) throw new Error("the browser has dropped its last entry");
       if (earlier?.result === 0) throw new Error("its earlier entries are gone");
-      if (replaces && number !== 1) await this.#drop_before(slot, number);
+      if (replaces) this.#dropping = number === 1 ? undefined : this.#drop_before(slot, number);
+      await this.#dropping;
     } catch (error) {
       // Safari loses the connection to a database without an event.
       if (["InvalidStateError", "UnknownError"].includes(/** @type {any} */ (error)?.name)) {

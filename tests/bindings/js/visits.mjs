@@ -164,7 +164,7 @@ if (is_webkit) test("a connection that never closes holds up neither a logout no
   const { home, new_tab, tab } = await tabs(t), page = await tab(), other = await new_tab(`${home.address}/blank`);
   await page.evaluate("space.counter('hits').add(), space.keep()");
   await other.evaluate(() => new Promise((done) => { indexedDB.open("hearsay list ann").onsuccess = ({ target }) => done(void (globalThis.leak = target.result)); }));
-  await page.evaluate("space.discard()");
+  await page.evaluate("Promise.all([space.discard(), space.discard()]).then(() => {})");
   assert.deepEqual(await page.evaluate("import('/replica.js').then((hearsay) => hearsay.local_copies())"), []);
   await open_in(page);
   assert.equal(await page.evaluate("space.counter('hits').value"), 0);
