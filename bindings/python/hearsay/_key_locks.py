@@ -31,7 +31,7 @@ def locked(folder: str, key: str, timeout: float, required: bool = True) -> Iter
         raise StorageError(f"cannot lock {key!r} in {folder}/locks: {error.strerror}") from error
     try:
         _open[file] = False
-        if _acquire(file, timeout):
+        if _acquire(file, timeout, required):
             _open[file] = True
             os.utime(file)
         elif required:
@@ -52,7 +52,7 @@ def show_life() -> None:
                 os.utime(file)
 
 
-def _acquire(file: int, timeout: float) -> bool:
+def _acquire(file: int, timeout: float, required: bool) -> bool:
     """Polls, because a blocking `flock` has no timeout, and would stop all greenlets."""
     began = alive = time.monotonic()
     touched = None
@@ -64,6 +64,9 @@ def _acquire(file: int, timeout: float) -> bool:
         if touched != (touched := os.fstat(file).st_mtime_ns):
             alive = now
         if now >= min(alive + STOPPED_AFTER, began + timeout):
+            return False
+        # A wrong clock can mislead this. A new holder has set the time of the file by now.
+        if not required and now - alive > 0.1 and time.time() - touched / 1e9 > STOPPED_AFTER:
             return False
         time.sleep(0.001 * len(_open) + (now - alive) / 100)  # all waiters of a process together look once a millisecond
 
