@@ -117,6 +117,20 @@ TEST_CASE("a new mirror joins although it has confirmed a batch whose origin is 
   CHECK(all.run_until(all.now() + 1min, [&] { return mirror.has_joined(); }));
 }
 
+TEST_CASE("a new mirror waits for its keeper, although it reaches another machine") {
+  site all(true);
+  gossip::options own = all.options_for("mirror");
+  own.mirror = true;
+  own.seeds = {site::name(0)};
+  all.cut(0, site::job);
+  gossip::engine& mirror = all.restart_without_disk(site::job, own);
+  all[1].add_peer(site::name(site::job), all.now());
+  CHECK_FALSE(all.run_until(all.now() + 1min, [&] { return mirror.has_joined(); }));
+  REQUIRE(mirror.peers().known() != 0);
+  all.heal();
+  CHECK(all.run_until(all.now() + 1min, [&] { return mirror.has_joined(); }));
+}
+
 TEST_CASE("jobs share one writer id among 200 members", "[longest]") {
   site all(true);
   for (std::size_t i = site::job + 1; i <= 200; ++i) all.add(all.options_for(site::name(i))), all.hits(i);

@@ -65,7 +65,7 @@ struct engine_parts {
 
   // rounds/
   gossip::goals goals{{options, ledger.origins, ledger.objects, ledger.postponed}};
-  gossip::joining joining{{options, ledger.gaps, ledger.written, ledger.late, peers, goals}};
+  gossip::joining joining{{options, ledger.gaps, ledger.written, ledger.late, peers, seeds, goals}};
   auditor audit;
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};

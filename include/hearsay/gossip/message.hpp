@@ -176,8 +176,8 @@ struct hello {
   static constexpr std::uint64_t is_incomplete = 1024;  ///< likewise: some of its objects lack updates
   /// From this bit on, an engine says whether it has caught up and has a disk; see docs/internals/wire.md.
   static constexpr unsigned standing_shift = 11;
-  /// The sender has no other peer, so the reader sends it small batches of any origin without a request.
-  static constexpr std::uint64_t has_one_source = std::uint64_t{1} << 22;
+  /// The reader is the keeper of the sender, and sends it small batches of any origin without a request.
+  static constexpr std::uint64_t takes_pushes = std::uint64_t{1} << 22;
   /// In every hello, and in `confirmation::standing`: the sender understands an `update`.
   static constexpr std::uint64_t takes_updates = std::uint64_t{1} << 23;
   /// The abilities of every engine of this version.

@@ -39,6 +39,56 @@ struct members : network {
   }
 };
 
+// The node 0 is the keeper of three processes.
+struct folder : members {
+  folder() : members(1, 1ms) {
+    for (auto options = defaults(1); size() < 4;) {
+      options.members.emplace();
+      options.mirror = true;
+      add(options);
+      set_behind_nat(size() - 1);
+      restart_without_disk(size() - 1, options);
+    }
+    run_for(2s);
+    for (std::size_t i = 1; i < size(); ++i) write(i), run_for(2s);
+  }
+  bool all_count(std::uint64_t wanted, duration within) {
+    return run_until(now() + within,
+                     [&] { return count(1) == wanted && count(2) == wanted && count(3) == wanted; });
+  }
+};
+
+TEST_CASE("a keeper passes a small update on in one frame for each process") {
+  folder all;
+  const std::uint64_t exchanges = all.frames(kind::exchange);
+  all.write(1);
+  CHECK(all.all_count(5, 2 * trip));
+  CHECK(all.frames(kind::exchange) - exchanges == 2);
+}
+
+TEST_CASE("a keeper repairs the loss of that frame") {
+  folder all;
+  all.cut(0, 3);
+  all.write(1);
+  all.run_for(4ms);
+  all.heal();
+  CHECK(all.all_count(5, 80ms));
+}
+
+TEST_CASE("a process that makes a large update misses no small one of another") {
+  folder all;
+  for (std::uint64_t turn = 0; turn < 30; ++turn, all.run_for(700ms)) {
+    CAPTURE(turn);
+    const auto add = [&](auto& set, auto& me) {
+      return set.add(me, std::to_string(turn) + std::string(5000, 'x'));
+    };
+    all[1].update(all[1].open<hearsay::g_set<std::string>>("large"), add, all.now());
+    all.run_for(turn * 100us);
+    all.write(2);
+    REQUIRE(all.all_count(5 + turn, 15ms));
+  }
+}
+
 TEST_CASE("between two nodes, each of 250 updates a second takes one frame and one trip") {
   members both(2);
   const std::size_t writers = GENERATE(1U, 2U);

@@ -17,7 +17,6 @@
 #include <hearsay/wire/codec.hpp>
 
 #include "transport/gossip/peers/standing.hpp"
-#include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 
@@ -43,7 +42,7 @@ class outbox {
   /// Queues a hello, with the abilities and the standing of this engine.
   void send(const std::string& endpoint, hello body) {
     body.abilities |= hello::of_engine | standing_.bits();
-    if (role_rules(options_).has_one_source) body.abilities |= hello::has_one_source;
+    if (keeper_ == endpoint) body.abilities |= hello::takes_pushes;
     send(endpoint, hello::id, wire::encode(body));
   }
   /// Queues a vector. One that names its reader gets the caveats of this engine.
@@ -64,6 +63,9 @@ class outbox {
 
   /// Changes the sender of all later frames.
   void set_sender(replica_id sender) { sender_ = sender; }
+  /// Lets the hellos to this endpoint ask for batches; see `pushes`. The other hubs of a mirror would repeat
+  /// them.
+  void set_keeper(std::string endpoint) { keeper_ = std::move(endpoint); }
   /// Changes the standing in all later frames.
   void set_standing(const standing& own) { standing_ = own; }
 
@@ -75,6 +77,7 @@ class outbox {
   std::uint32_t cluster_;
   replica_id sender_;
   standing standing_;
+  std::optional<std::string> keeper_;
   counters& stats_;
   std::deque<outgoing> frames_;
 };

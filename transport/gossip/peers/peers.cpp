@@ -103,7 +103,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.sent = {};
     remote.answers_inquiries.reset();
     remote.handles_churn.reset();
-    remote.takes_updates = remote.has_one_source = false;
+    remote.takes_updates = remote.takes_pushes = false;
     remote.joining = true;
     remote.agreed = remote.in_step = remote.clock = remote.strays = 0;
     remote.demoted_until = remote.next_offer = {};
@@ -118,7 +118,7 @@ peer& peer_table::attach(replica_id id, const std::string& endpoint, role as, in
   remote.attached = as;
   on_hello(id, endpoint, now, fresh);
   remote.takes_fragments = remote.answers_inquiries = remote.handles_churn = true;
-  remote.has_one_source = remote.is_client();
+  remote.takes_pushes = remote.is_client();
   if (as == role::reader) {
     readers_.insert(sources_.extract(id));
     remote.last_digest.reset();  // its clock no longer counts

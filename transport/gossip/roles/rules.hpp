@@ -31,7 +31,7 @@ class role_rules {
   bool postpones_rounds = in_space_;
   /// A server or a keeper sends the batches of all origins without a request, so an update costs one frame
   /// for each client or mirror.
-  bool has_one_source = in_space_ || mirror_;
+  bool takes_pushes = in_space_ || mirror_;
   /// No operator looks after the folder of a client, and what a user deletes must not stay on a server.
   bool keeps_rollback_files = !in_space_;
 
@@ -65,6 +65,8 @@ class role_rules {
   /// The server would drop the batches of a reader, so their vectors would differ for ever.
   bool starts_banned = reader_;
 
+  /// The only seed of a mirror has all that its folder has confirmed. Its other hubs may lack that.
+  bool has_keeper = mirror_;
   /// A mirror only shows the data that another node keeps for it.
   bool counts_as_copy = !mirror_;
   /// Peers get older batches from its keeper, and each process of a machine would have the same log.

@@ -9,6 +9,7 @@
 
 #include "transport/gossip/ledger/late_erasures.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/gossip/peers/seed_list.hpp"
 #include "transport/gossip/roles/rules.hpp"
 #include "transport/gossip/rounds/goals.hpp"
 
@@ -25,6 +26,7 @@ class joining {
     own_writes& written;
     late_erasures& late;
     peer_table& peers;
+    const seed_list& seeds;
     const gossip::goals& goals;
   };
 
@@ -36,6 +38,7 @@ class joining {
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
   /// True if that call would change the goal.
   bool takes_vector(const peer& from, std::span<const version_vector::entry> theirs) const {
+    if (role_rules(with_.options).has_keeper && !with_.seeds.nodes().contains(from.id)) return false;
     return needs_vector(from.last_heard) || is_folded(from, theirs);
   }
   /// Drops the promises of `show` for the origins that a peer with this whole vector has folded.

@@ -4,16 +4,32 @@
 #include <cassert>
 #include <utility>
 
-namespace hearsay::gossip {
+#include "transport/gossip/roles/rules.hpp"
 
-instant pushes::next() const {
+namespace hearsay::gossip {
+namespace {
+
+constexpr int recheck_rounds = 8;  // times `round_min` after the last push
+
+}  // namespace
+
+instant pushes::next_push() const {
   const bool idle = with_.peers.one_way().empty() || done_ == with_.versions.hash();
   return idle ? instant::max() : earliest_;
 }
 
+// No round follows a push to a mirror, and no further push has shown whether the last one was lost.
+void pushes::recheck(instant now) {
+  recheck_at_ = instant::max();
+  for (const replica_id who : with_.peers.one_way()) {
+    const peer& each = *with_.peers.find(who);
+    if (each.takes_pushes && !each.closed && each.unanswered == 0) with_.rounds.offer_to(each, now);
+  }
+}
+
 void pushes::hurry(peer& to, instant now) {
   const std::uint64_t hash = with_.versions.hash();
-  if (to.has_one_source) {
+  if (to.takes_pushes) {
     earliest_ = now;  // the asker waits for all mirrors
     tick(now);
   }
@@ -22,7 +38,7 @@ void pushes::hurry(peer& to, instant now) {
 }
 
 void pushes::tick(instant now) {
-  if (next() > now) return;
+  if (next_push() > now) return recheck_at_ <= now ? recheck(now) : void();
   const std::uint64_t hash = with_.versions.hash();
   const auto& all = with_.peers.one_way();
   std::size_t sent = 0;
@@ -33,9 +49,9 @@ void pushes::tick(instant now) {
     if (next == all.end()) next = all.begin();
     peer* const to = with_.peers.find(*next);
     assert(to != nullptr && "the table removes a peer from this set when it forgets the peer");
-    any_takes_batches |= to->has_one_source;
+    any_takes_batches |= to->takes_pushes;
     if (to->closed || to->unanswered != 0 || to->pushed == hash) continue;
-    if (to->has_one_source && to->agreed == hash) {  // it has sent the change
+    if (to->takes_pushes && to->agreed == hash) {  // it has sent the change
       to->pushed = to->in_step = hash;
       continue;
     }
@@ -43,7 +59,9 @@ void pushes::tick(instant now) {
     to->pushed = hash;
     last_ = to->id;
     earliest_ = now + with_.options.round_min;
-    const bool had_all = to->has_one_source && (to->agreed == done_ || to->in_step == done_);
+    if (to->takes_pushes && !role_rules(with_.options).postpones_rounds)
+      recheck_at_ = now + recheck_rounds * with_.options.round_min;
+    const bool had_all = to->takes_pushes && (to->agreed == done_ || to->in_step == done_);
     if (had_all && told_.hash() == done_ && with_.sender.send_since(*to, told_, now)) {
       to->in_step = hash;
     } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -18,7 +19,7 @@ namespace hearsay::gossip {
 /// other, so the node to which they are connected sends a digest to every one of them. A leaf with three hubs
 /// thus gets three digests. If only the first hub sent one, updates would be late while that hub is failing.
 ///
-/// A client or a mirror has no other source, so it gets small batches in place of the digest.
+/// A server sends its clients small batches in place of the digest, and so does a keeper for its mirrors.
 class pushes {
  public:
   struct needs {
@@ -39,14 +40,18 @@ class pushes {
   /// Sends the digests that are due.
   void tick(instant now);
   /// When `tick` must be called next. A change of the version vector makes it earlier.
-  instant next() const;
+  instant next() const { return std::min(next_push(), recheck_at_); }
 
  private:
+  instant next_push() const;
+  void recheck(instant now);
+
   const needs with_;
   std::uint64_t done_ = 0;  // the hash of the last version vector that all of them were told
   version_vector told_;     // that vector, if some of them take batches
   replica_id last_{};       // the peer that was told last
   instant earliest_{0};
+  instant recheck_at_ = instant::max();
 };
 
 }  // namespace hearsay::gossip

@@ -81,7 +81,7 @@ bool rounds::all_agree() const {
   return with_.peers.known() != 0 && std::ranges::all_of(with_.peers.all(), [this](const auto& each) {
            const peer& remote = each.second;
            return remote.id == replica_id{} || remote.agreed == with_.versions.hash() ||
-                  (remote.has_one_source && with_.peers.one_way().contains(remote.id));
+                  (remote.takes_pushes && with_.peers.one_way().contains(remote.id));
          });
 }
 
@@ -96,7 +96,7 @@ void rounds::calm_down(bool sent, instant now) {
   const duration pause = before > now - most ? std::clamp(2 * (now - before), least, most) : least;
   calm_until_ = std::min(calm_until_, now + std::max(with_.options.round_max, least));
   next_round_ = std::min(now + pause, calm_until_);
-  interval_ = std::min(interval_, growth * most);
+  interval_ = std::min(interval_, growth * least);
 }
 
 // All peers have the change or get it, or this node has none.
@@ -484,7 +484,7 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
       lacking.push_back({run.origin, batch_requests::backlog});
     // An earlier frame was lost, and the peer does not know that.
     if (unasked && outcome == batch_intake::outcome::gap &&
-        (run.origin == from.id || role_rules(with_.options).has_one_source))
+        (run.origin == from.id || role_rules(with_.options).takes_pushes))
       lacking.push_back({run.origin, run.first});
     with_.requests.end(run.origin, more ? batch_requests::backlog : received);
   }
@@ -494,8 +494,8 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
   if (usable) with_.comparison.on_batches(now);
   // This node may never see the vector of a peer that only dials out.
   with_.folds.on_vector(from, sent, now);
-  // Most likely, once the peer has the answer. That is not enough for a client, which `pushes` would skip.
-  if (agreed || (!unasked && !from.is_client())) from.agreed = with_.versions.hash();
+  // Most likely, once the peer has the answer. That is not enough for one that `pushes` would then skip.
+  if (agreed || (!unasked && !from.takes_pushes)) from.agreed = with_.versions.hash();
   exchange answer;
   answer.answers = body.demand.time;
   if (!lacking.empty()) {

@@ -57,7 +57,7 @@ struct peer {
   std::optional<bool> answers_inquiries{};     ///< likewise
   std::optional<bool> handles_churn{};         ///< likewise
   bool takes_updates = false;                  ///< likewise, or from its last confirmation
-  bool has_one_source = false;                 ///< likewise; also true for a client of this node
+  bool takes_pushes = false;                   ///< likewise; also true for a client of this node
   bool joining = true;                         ///< see `newcomers`
   std::string failure{};             ///< why the transport has failed to connect to it since its last frame
   std::optional<role> attached{};    ///< see `engine::attach`; such a peer gets no regular hellos
