@@ -53,6 +53,8 @@ for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lo
       space.keep().then(() => localStorage.setItem(`kept ${item}`, ""), () => {});
     }
   }, (written += count) - count, count);
+  // In WebKit, version 0.4 empties its own slot if it replaces the entries while its page is left.
+  const spare_old = (page) => is_webkit && old.has(page) && page.evaluate("void (IDBDatabase.prototype.transaction = () => { throw new Error('it leaves'); })");
   const add_tab = async (is_old) => (open.push(await tab(is_old ? { module: "/package/replica.js" } : {})), is_old && old.add(open.at(-1)));
 
   for (let turn = 0; turn < 60; ++turn) {
@@ -63,8 +65,8 @@ for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lo
     else if (choice < 3 && !old_build) await break_locks(page), draw(2) && await come_back(page);
     else if (choice >= 20 && !old.has(page)) await write(page, 1), asleep.set(page, await (is_webkit || is_firefox || draw(2) ? leave(page, home, servers) : freeze(page)));
     else if (choice < 10) await write(page, 1 + draw(3));
-    else if (choice < 12) await write(page, 1), await load(page), old.delete(page);
-    else if (choice < 14) await write(page, 1), await open.splice(open.indexOf(page), 1)[0].close();
+    else if (choice < 12) await write(page, 1), await spare_old(page), await load(page), old.delete(page);
+    else if (choice < 14) await write(page, 1), await spare_old(page), await open.splice(open.indexOf(page), 1)[0].close();
     else if (choice < 16) await page.evaluate((period) => {
       const put = globalThis.put ??= IDBObjectStore.prototype.put;
       let count = 0;
@@ -81,7 +83,7 @@ for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lo
 
   // The device alone has all that was kept, and the servers alone all that was saved.
   await Promise.all(servers.map((each) => each.kill()));
-  for (const page of open.splice(0)) await page.close();
+  for (const page of open.splice(0)) await spare_old(page), await page.close();
   const claims = await witness.evaluate("Object.keys(localStorage)");
   const [confirmed, saved] = ["", "saved"].map((word) => new Set(claims.filter((each) => each.startsWith(word)).map((each) => Number(each.split(" ")[1]))));
   const faults = (wanted, { list = [], counts = {} } = {}) => ({
