@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // The frames and the waits between an update and its confirmation.
+#include <memory>
 #include <string>
+#include <vector>
 
 #include <hearsay/crdt.hpp>
 
@@ -168,6 +170,26 @@ TEST_CASE("a member whose disk hangs answers repeated inquiries, and confirms no
   const std::uint64_t before = both.frames(kind::confirmation);
   CHECK_FALSE(both.sync(0, 2, 1s));
   CHECK(both.frames(kind::confirmation) - before > 10);
+}
+
+TEST_CASE("a node with many objects audits them rarely, until they change") {
+  members both(2);
+  std::vector<std::shared_ptr<gossip::object>> held;
+  while (held.size() < 8000) held.push_back(both[0].open<g_counter>(std::to_string(held.size())));
+  both.run_for(1min);
+  std::size_t audits = 0;
+  both.on_frame = [&](std::size_t from, std::size_t, const hearsay::bytes& data) {
+    const auto frame = hearsay::wire::open(data, hearsay::wire::cluster_tag("hearsay")).first;
+    if (from == 0 && static_cast<kind>(frame.kind) == kind::digest)
+      audits += hearsay::wire::decode<gossip::digest>(frame.body).states ? 1U : 0U;
+  };
+  REQUIRE(both.run_until(both.now() + 45s, [&] { return audits == 1; }));
+  both.run_for(39s);
+  CHECK(audits == 1);
+  REQUIRE(both.run_until(both.now() + 5s, [&] { return audits == 2; }));
+  both.write(0);
+  both.run_for(13s);
+  CHECK(audits == 3);
 }
 
 TEST_CASE("only so many inquiries wait for the disk") {
