@@ -130,6 +130,7 @@ bool right(const std::string& what, const std::string& folder, int files, std::o
   if (what == "exec")
     return in_child([] { return execl("/bin/sh", "sh", "-c", count_files, nullptr); }) == files;
   if (what == "new node") {
+    if (!all->goes_on()) return false;  // the child's copy of `same` gets no later update
     const std::string seed = all->there.endpoint();
     return in_child([&] {
              hearsay::node own({.seeds = {seed}});
