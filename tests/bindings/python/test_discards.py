@@ -68,6 +68,7 @@ def test_an_interrupted_sync_leaves_the_error_to_the_next_call(eraser, monkeypat
     with hearsay.Node(**options_for(eraser)) as node:
         discard(eraser, node.bytes_map("cache"))
         with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+            patch.setattr(_running, "_in_time", lambda wait: False)
             patch.setattr(_running, "interruptibly", interrupted)
             node.sync()
         if leaves:
