@@ -70,7 +70,7 @@ TEST_CASE("the two guards of a node do not keep waking each other", "[node]") {
   ::close(own);
 }
 
-TEST_CASE("after two close messages, a guard ignores new bytes for a short time, and then watches them again") {
+TEST_CASE("after two close messages, a guard ignores new bytes briefly, and then watches them again") {
   const hearsay::node peer(quick_options());
   const std::uint16_t port = port_of(peer.endpoint());
   const int own = testing::new_socket(AF_INET, SOCK_STREAM);
