@@ -9,29 +9,29 @@
 
 #include <hearsay/crdt/marks.hpp>
 
+#include "located_marks.hpp"
+
 namespace hearsay {
 namespace {
 
+using detail::located_write;
 using detail::mark_write;
 
-/// A write, and the characters that it covers now.
-struct located_write {
-  dot event;
-  const mark_write* write;
-  std::size_t from, to;
-
-  bool overlaps(std::size_t first, std::size_t end) const {
-    return std::max(from, first) < std::min(to, end);
-  }
-};
-
-/// The writes of which the text knows both ends, by name.
-auto locate(const detail::dot_marks& all, const text_contents& in) {
-  std::map<std::string_view, std::vector<located_write>> found;
+/// The writes of which the text knows both ends. With a name, only the writes to it.
+std::vector<located_write> locate(const detail::dot_marks& all, const text_contents& in,
+                                  const std::string* name = nullptr) {
+  std::vector<located_write> found;
   all.for_each([&](dot event, const mark_write& each) {
+    if (name != nullptr && each.name != *name) return;
     const auto from = in.position(each.from), to = each.to ? in.position(*each.to) : in.size();
-    if (from && to) found[each.name].push_back({event, &each, *from, std::max(*from, *to)});
+    if (from && to) found.push_back({event, &each, *from, std::max(*from, *to)});
   });
+  return found;
+}
+
+auto by_name(const std::vector<located_write>& writes) {
+  std::map<std::string_view, std::vector<located_write>> found;
+  for (const located_write& each : writes) found[each.write->name].push_back(each);
   return found;
 }
 
@@ -57,11 +57,15 @@ void add_spans(const std::vector<located_write>& writes, std::vector<marked_span
 
 }  // namespace
 
-std::vector<marked_span> marks_contents::spans(const text_contents& in) const {
+std::vector<marked_span> detail::spans_of(const std::vector<located_write>& writes) {
   std::vector<marked_span> all;
-  for (const auto& [name, writes] : locate(store_, in)) add_spans(writes, all);
+  for (const auto& [name, some] : by_name(writes)) add_spans(some, all);
   std::ranges::sort(all);
   return all;
+}
+
+std::vector<marked_span> marks_contents::spans(const text_contents& in) const {
+  return detail::spans_of(locate(store_, in));
 }
 
 std::string marks_contents::printed() const {
@@ -72,53 +76,74 @@ std::string marks_contents::printed() const {
   return fmt::format("{{{}}}", all);
 }
 
-marks marks::write(replica& by, const text_contents& in, const marked_span& span, bool adds) {
+detail::mark_change detail::plan_write(const text_contents& in, const std::vector<located_write>& earlier,
+                                       const marked_span& span, bool adds, std::uint64_t rank) {
   const std::size_t from = span.position, to = from + span.count;
   if (to < from || to > in.size())
     throw std::out_of_range(
         fmt::format("marks: {} characters from position {} on end after {}", span.count, from, in.size()));
-  marks delta;
-  if (from == to) return delta;
-
-  std::vector<dot> replaced;           // the writes that the new one covers
-  const mark_write* hidden = nullptr;  // a mark that it covers in part
-  auto earlier = locate(store_, in);
-  for (const located_write& each : earlier[span.name]) {
-    if (!each.overlaps(from, to)) continue;
+  mark_change planned;
+  const located_write* hidden = nullptr;  // a mark that the new write covers in part
+  for (const located_write& each : earlier) {
+    if (!each.overlaps(from, to) || each.write->name != span.name) continue;
     if (from <= each.from && each.to <= to) {
-      replaced.push_back(each.event);
-      delta.context_.insert(each.event);
-    } else if (each.write->value) {
-      hidden = each.write;
+      planned.gone.emplace_back(each.event, *each.write);
+    } else if (each.write->value && (hidden == nullptr || hidden->event < each.event)) {
+      hidden = &each;
     }
   }
+  if (from == to || (!adds && hidden == nullptr)) return planned;
 
-  if (adds || hidden) {
-    // The removal covers new text at its ends, except directly after a mark that grows.
-    const bool grows_left = !adds && !hidden->grows(), grows_right = !adds || span.grows;
-    mark_write made{.name = span.name,
-                    .from = in.anchor(from, grows_left ? text_side::left : text_side::right)};
-    if (adds) made.value = span.value;
-    if (!grows_right || to != in.size())
-      made.to = in.anchor(to, grows_right ? text_side::right : text_side::left);
-    store_.for_each([&](dot, const mark_write& each) {
-      if (each.name == span.name) made.rank = std::max(made.rank, each.rank + 1);
-    });
+  // The removal covers new text at its ends, except directly after a mark that grows.
+  const bool grows_left = !adds && !hidden->write->grows(), grows_right = !adds || span.grows;
+  mark_write made{.name = span.name,
+                  .from = in.anchor(from, grows_left ? text_side::left : text_side::right),
+                  .rank = rank};
+  if (adds) made.value = span.value;
+  if (!grows_right || to != in.size())
+    made.to = in.anchor(to, grows_right ? text_side::right : text_side::left);
+  planned.made.emplace_back(dot{}, std::move(made));
+  return planned;
+}
+
+detail::mark_change detail::plan_write(const text_contents& in, const marks& all, const marked_span& span,
+                                       bool adds, std::uint64_t rank) {
+  const dot_marks& store = causal_access::store(all);
+  store.for_each([&](dot, const mark_write& each) {
+    if (each.name == span.name) rank = std::max(rank, each.rank + 1);
+  });
+  return plan_write(in, locate(store, in, &span.name), span, adds, rank);
+}
+
+marks detail::change_marks(marks& x, replica& by, mark_change& planned) {
+  marks delta;
+  for (const auto& [event, each] : planned.gone) causal_access::context(delta).insert(event);
+  if (!planned.made.empty()) {
     marks fresh;
-    const dot event{by.author(), context_.next(by.author())};
-    fresh.context_.insert(event);
-    fresh.store_.insert(event, std::move(made));
+    std::uint64_t counter = x.context().next(by.author());
+    for (auto& [event, each] : planned.made) {
+      event = {by.author(), counter++};
+      each.idle = 0;
+      causal_access::context(fresh).insert(event);
+      causal_access::store(fresh).insert(event, each);
+    }
     delta.merge(fresh);
-    merge(fresh);  // throws if the mark cannot be sent
+    x.merge(fresh);  // throws if a mark cannot be sent
   }
-  for (const dot event : replaced) store_.erase(event.by, {event.counter, event.counter}, nullptr);
-  return report(*this, std::move(delta));
+  for (const auto& [event, each] : planned.gone)
+    causal_access::store(x).erase(event.by, {event.counter, event.counter}, nullptr);
+  return report(x, std::move(delta));
+}
+
+marks marks::write(replica& by, const text_contents& in, const marked_span& span, bool adds) {
+  detail::mark_change planned = detail::plan_write(in, *this, span, adds, 0);
+  return detail::change_marks(*this, by, planned);
 }
 
 void detail::dot_marks::collect(text& in, causal_context& removed, collection& how) {
   if ((!how.by_age && how.earlier == nullptr) || empty() || causal_access::store(in).empty()) return;
   std::vector<dot> over;
-  for (const auto& [name, writes] : locate(*this, in)) {
+  for (const auto& [name, writes] : by_name(locate(*this, in))) {
     for (const located_write& each : writes) {
       // For a while, an undo can bring back its characters, and the mark that it hides can be on its way.
       const auto marks_there = [&](const auto& other) {

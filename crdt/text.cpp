@@ -8,6 +8,8 @@
 #include <hearsay/crdt/marks.hpp>
 #include <hearsay/crdt/text.hpp>
 
+#include "text_positions.hpp"
+
 namespace hearsay {
 namespace {
 
@@ -23,14 +25,15 @@ std::string text_contents::substr(std::size_t position, std::size_t count) const
   return store_.substr(position, std::min(count, size() - position));
 }
 
-std::size_t text_contents::convert(std::size_t position, text_unit from, text_unit to) const {
-  require_position(position, store_.extent().in(from));
-  auto [piece, reached] =
-      store_.last([&](const detail::text_extent& before) { return before.in(from) <= position; });
+std::size_t detail::converted(const dot_text& in, std::size_t position, text_unit from, text_unit to) {
+  const text_extent whole = in.extent();
+  require_position(position, whole.in(from));
+  if (whole.in(from) == whole.characters && whole.in(to) == whole.characters) return position;
+  auto [piece, reached] = in.last([&](const text_extent& before) { return before.in(from) <= position; });
   for (std::string_view left = piece->text; reached.in(from) < position;) {
     std::uint32_t size = 1;
-    while (size != left.size() && !detail::begins_character(left[size])) ++size;
-    reached = reached + detail::text_extent{1, size, size == 4 ? 2u : 1u};
+    while (size != left.size() && !begins_character(left[size])) ++size;
+    reached = reached + text_extent{1, size, size == 4 ? 2u : 1u};
     left.remove_prefix(size);
   }
   if (reached.in(from) != position)
@@ -38,17 +41,39 @@ std::size_t text_contents::convert(std::size_t position, text_unit from, text_un
   return reached.in(to);
 }
 
+text_anchor detail::anchor_in(const dot_text& in, std::size_t position, text_side side) {
+  require_position(position, in.size());
+  if (side == text_side::right && position < in.size()) return {in.at(position), false};
+  return position == 0 ? text_anchor{} : text_anchor{in.at(position - 1), true};
+}
+
+std::optional<std::size_t> detail::position_in(const dot_text& in, const text_anchor& anchor) {
+  if (anchor.neighbour.counter == 0) return 0;
+  const auto found = in.find(in.stand_in(anchor.neighbour));
+  if (!found) return std::nullopt;
+  return found->first + (found->second && anchor.after ? 1 : 0);
+}
+
+std::size_t detail::length_in(text_unit unit, std::string_view string) {
+  if (unit == text_unit::utf8) return string.size();
+  std::size_t sum = 0;
+  for (const char each : string) {
+    if (begins_character(each)) ++sum;
+    if (unit == text_unit::utf16 && static_cast<unsigned char>(each) >= 0xf0) ++sum;
+  }
+  return sum;
+}
+
+std::size_t text_contents::convert(std::size_t position, text_unit from, text_unit to) const {
+  return detail::converted(store_, position, from, to);
+}
+
 text_anchor text_contents::anchor(std::size_t position, text_side side) const {
-  require_position(position, size());
-  if (side == text_side::right && position < size()) return {store_.at(position), false};
-  return position == 0 ? text_anchor{} : text_anchor{store_.at(position - 1), true};
+  return detail::anchor_in(store_, position, side);
 }
 
 std::optional<std::size_t> text_contents::position(const text_anchor& anchor) const {
-  if (anchor.neighbour.counter == 0) return 0;
-  const auto found = store_.find(store_.stand_in(anchor.neighbour));
-  if (!found) return std::nullopt;
-  return found->first + (found->second && anchor.after ? 1 : 0);
+  return detail::position_in(store_, anchor);
 }
 
 std::string text_contents::printed() const { return str(); }

@@ -243,7 +243,8 @@ hearsay_status hearsay_text_get(hearsay_object* text, int64_t begin, int64_t end
 hearsay_status hearsay_text_splice(hearsay_object* text, int64_t begin, int64_t end, const char* characters,
                                    size_t size);
 
-/* Documents and trees. docs/guide/kinds.md lists the operations and the questions. */
+/* Documents and trees, and the marks and versions of texts. docs/guide/kinds.md lists the operations and the
+ * questions. */
 
 /** Carries out an operation such as {"do": "set", "path": "/shop/price", "value": 1.5}. `outcome` gets
  *  {"existed": ..., "value": ...}, unless it is null. */

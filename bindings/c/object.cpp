@@ -12,6 +12,7 @@
 #include "object_access.hpp"
 #include "transport/dynamic/carry_out.hpp"
 #include "transport/dynamic/structured.hpp"
+#include "transport/dynamic/text_json.hpp"
 
 namespace hearsay::c {
 namespace {
@@ -42,14 +43,16 @@ hearsay_status write_at(hearsay_object* handle, const char* path, std::size_t pa
 any_object::outcome carry_out(hearsay_object& handle, document& state, replica& me, const json& operation) {
   return handle.steps.carry_out(state, me, operation);
 }
-any_object::outcome carry_out(hearsay_object&, tree<document>& state, replica& me, const json& operation) {
+template <class T>
+any_object::outcome carry_out(hearsay_object&, T& state, replica& me, const json& operation) {
   return dynamic::carry_out(state, me, operation);
 }
 
 json answer_of(const hearsay_object& handle, const document& state, const json& question) {
   return handle.steps.answer(state, question);
 }
-json answer_of(const hearsay_object&, const tree<document>& state, const json& question) {
+template <class T>
+json answer_of(const hearsay_object&, const T& state, const json& question) {
   return dynamic::answer(state, question);
 }
 

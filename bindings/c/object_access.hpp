@@ -29,7 +29,7 @@ using maps = one_of<common::map, common::expiring_map>;
 using expiring = one_of<common::expiring_map>;
 using sets_and_maps = one_of<common::set, common::map, common::expiring_map>;
 using keyed = one_of<common::counters, common::set, common::map, common::expiring_map>;
-using structured = one_of<document, tree<document>>;
+using structured = one_of<document, tree<document>, common::text>;
 using sized = one_of<common::counters, common::set, common::map, common::expiring_map, common::text>;
 
 [[noreturn]] inline void refuse_kind(const any_object& object, std::string_view what) {

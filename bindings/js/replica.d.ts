@@ -263,7 +263,44 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
 }
 
 /** A text that many people edit at once. */
-export interface Text extends EditedText, SharedObject {}
+export interface Text extends EditedText, SharedObject {
+  /**
+   * Replaces a part of the text. The new characters get exactly these `marks`. By default, they get the marks around them, those that grow into them,
+   * and those of what they replace.
+   */
+  edit(at: number, removed: number, inserted: string, options?: { marks?: readonly { name: string; value?: string; grows?: boolean }[] }): void;
+  /** The parts of `marks` that lie within a range. */
+  marks_in(from: number, to: number): Mark[];
+  /**
+   * For bindings: like `bind`, and calls the listener with the changes of the characters and of their marks, in order. The call comes before any
+   * event, and before a write returns.
+   */
+  track(listener: (changes: TextChange[]) => void): () => void;
+
+  /** Ends a step of undo. So do a pause of a second and a mark that does not join. All writes of an `update` are undone together. */
+  end_step(): void;
+  readonly can_undo: boolean;
+  readonly can_redo: boolean;
+
+  /** The current version. It is plain JSON, which you can keep wherever you like. */
+  snapshot(): Version;
+  /** Compares two versions by lines, words and marks. The parts are in the order of the text. */
+  difference(before: Version, after: Version): VersionPart[];
+  /** Makes the text equal to a version, as one step of undo. Only what differs is written, so the concurrent typing of others stays. */
+  restore(version: Version): void;
+}
+
+/** So many units from `at` on were replaced. If they were only `formatted`, they are still there, and their marks may have changed. */
+export interface TextChange { at: number; removed: number; inserted: number; formatted: boolean }
+
+/** A version of a text. It is the same in all languages, so its positions count code points, and not the units of JavaScript strings. */
+export interface Version {
+  value: string;
+  marks: readonly { position: number; count: number; name: string; value?: string; grows?: boolean }[];
+}
+
+/** Characters to which the same has happened between two versions. They have the marks of the later version, unless they were removed. */
+export interface VersionPart extends Version { change: "same" | "added" | "removed" | "formatted" }
 
 export interface Item<Value> {
   readonly id: string;

@@ -53,6 +53,8 @@ export class Driver {
   #changed = new Set();
   /** @type {[EventTarget, Event][]} */
   #events = [];
+  /** @type {[EventTarget, Event][]} */
+  #first_events = [];
   /** @type {Set<() => boolean>} */
   #waits = new Set();
   /** @type {Map<number, (failure: string) => void>} */
@@ -280,6 +282,8 @@ export class Driver {
 
   /** Queues an event. @type {(target: EventTarget, event: Event) => void} */
   post(target, event) { this.#events.push([target, event]); }
+  /** The same for one that comes before all others, also if a listener is running. @type {Driver["post"]} */
+  post_first(target, event) { this.#first_events.push([target, event]); }
 
   /**
    * Brings all objects up to date, and only then calls the listeners. If one of them writes, the others still get the events in order.
@@ -293,6 +297,7 @@ export class Driver {
       const object = this.followed.get(handle);
       if (!this.core.trapped) object?.refresh(object.owner === own);
     }
+    for (let next; (next = this.#first_events.shift());) next[0].dispatchEvent(next[1]);
     if (this.#dispatching || this.#events.length === 0) return;
     this.#dispatching = true;
     for (const [target, event] of this.#events) target.dispatchEvent(event);

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 // A text of a space, with its marks, cursors and undo. replica.d.ts describes it.
 import { brought, follow, taken } from "./marks.js";
+import { MarkCopy } from "./replica_marks.js";
 import { position, string } from "./replica_module.js";
 import { SharedObject } from "./replica_objects.js";
 
 /**
  * @typedef {import("./text.js").Step} Step
  * @typedef {import("./marks.js").Cut} Cut
+ * @typedef {import("./replica.js").Text} Text
+ * @typedef {import("./replica.js").TextChange} TextChange
  * @typedef {{ all: import("./replica_objects.js").Presence, person: () => string, at?: SharedText }} Cursors A page has one, in the text `at`.
  */
 
@@ -33,14 +36,16 @@ function edited_by_all(value, steps) {
 
 export class SharedText extends SharedObject {
   #value = "";
-  /** @type {import("./text.js").Mark[] | undefined} */
-  #marks;
+  #marks = new MarkCopy();
+  /** @type {Map<EventTarget, TextChange[]>} what each call of `track` has yet to hear of */
+  #trackers = new Map();
   /** @type {Cut | undefined} */
   #cut_out;
   #cursors;
   #whole;
   #reverting = false;
   #held = false;
+  #within_step = false;  // whether the running update has begun its step of undo
   #typed_at = -Infinity;  // Infinity during a composition, whose unfinished letters undo must not bring back
 
   /**
@@ -58,7 +63,23 @@ export class SharedText extends SharedObject {
   /** @type {SharedObject["write"]} */
   write(...given) { return this.#whole?.begin_step(this), super.write(...given); }
   /** @param {() => any} writes */
-  update(writes) { return this.#whole?.begin_step(this), super.update(writes); }
+  update(writes) {
+    this.#whole?.begin_step(this);
+    this.#within_step &&= this.driver.updating === this.owner;
+    return super.update(writes);
+  }
+
+  /** Comes before each write. @param {boolean} continues whether it belongs to the last step of undo */
+  #begin_step(continues) {
+    const updating = this.driver.updating === this.owner;
+    if (!continues && !(updating && this.#within_step)) this.driver.core.call("apply", this.handle, '{"do":"end_step"}');
+    this.#within_step = updating;
+  }
+
+  end_step() {
+    this.#typed_at = -Infinity;
+    if (!this.#whole && !this.driver.ended) this.#begin_step(false);
+  }
 
   /** Notes an edit, and returns whether it belongs to the same step of undo as the last one. */
   types_on() {
@@ -73,10 +94,15 @@ export class SharedText extends SharedObject {
   refresh(own) { super.refresh(own), this.announce(); }
 
   /** @type {SharedObject["receive"]} */
-  receive(news, own) {
+  receive([news, ranges], own) {
     /** @type {Step[]} */
     const steps = typeof news !== "string" ? news : news === this.#value ? [] : [[0, this.#value.length, news]];
-    [this.#value, this.#marks] = [edited_by_all(this.#value, steps), undefined];
+    /** @type {TextChange[]} */
+    const changes = steps.map(([at, removed, { length }]) => ({ at, removed, inserted: length, formatted: false }));
+    for (const [at, end] of typeof news === "string" ? [[0, news.length]] : ranges) changes.push({ at, removed: end - at, inserted: end - at, formatted: true });
+    this.#marks.note(this.#value.length, changes);
+    this.#value = edited_by_all(this.#value, steps);
+    for (const [target, earlier] of this.#trackers) this.#trackers.set(target, earlier.concat(changes)), this.driver.post_first(target, new Event("change"));
     if (steps.length === 0) return undefined;
     if (!this.#reverting) return own ? { steps: [], own: steps } : { steps, own: [] };
     return { steps, own: [], cursor: steps.reduce((end, [at, removed, inserted]) => Math.max(end, at + removed) - removed + inserted.length, 0) };
@@ -86,8 +112,27 @@ export class SharedText extends SharedObject {
   #has_copy() { return (!this.#whole || this.driver.followed.has(this.handle)) && this.follow(); }
 
   get value() { return this.#has_copy() ? this.#value : this.ask({}); }
-  /** @returns {import("./text.js").Mark[]} */
-  get marks() { return this.#has_copy() ? this.#marks ??= this.ask({ ask: "marks" }) : this.ask({ ask: "marks" }); }
+  get marks() { return this.#has_copy() ? this.#marks.all(this.#value.length, (from, to) => this.marks_in(from, to)) : this.marks_in(0, 2 ** 31 - 1); }
+  /** @type {Text["marks_in"]} */
+  marks_in(from, to) {
+    const found = this.ask({ ask: "spans", from: position(from), to: position(to) }), all = [];
+    for (let at = 0; at < found.length; at += 5) all.push({ from: found[at], to: found[at + 1], name: found[at + 2], value: found[at + 3], grows: found[at + 4] });
+    return all;
+  }
+
+  /** @type {Text["track"]} */
+  track(listener) {
+    if (this.#whole) throw new TypeError("a text within a document has no marks to track: use the function text of the space");
+    if (!this.follow()) throw new Error("track cannot begin within an update of its text");
+    const target = new EventTarget(), release = this.bind();
+    this.#trackers.set(target, []);
+    target.addEventListener("change", () => {
+      const changes = this.#trackers.get(target)?.splice(0) ?? [];
+      if (changes.length !== 0) listener(changes);
+    });
+    return () => (this.#trackers.delete(target), release());
+  }
+
   get others() {
     return this.driver.ended ? [] : [...this.#cursors.all.others].flatMap(([key, each]) => {
       const found = each?.text === this.name && each.within === this.#whole?.name && this.ask({ ask: "positions", anchors: each.anchors ?? null });
@@ -95,10 +140,12 @@ export class SharedText extends SharedObject {
     });
   }
 
-  /** @type {(at: number, removed: number, inserted: string) => void} */
-  edit(at, removed, inserted = "") {
-    if (!this.#whole && !this.types_on()) this.driver.core.call("apply", this.handle, '{"do":"end_step"}');
-    this.write("write", string("the inserted text", inserted), "", position(at), position(removed));
+  /** @type {Text["edit"]} */
+  edit(at, removed, inserted = "", { marks } = {}) {
+    const text = string("the inserted text", inserted);
+    if (!this.#whole) this.#begin_step(this.types_on());
+    if (!marks) return void this.write("write", text, "", position(at), position(removed));
+    this.carry_out({ do: "edit", at: position(at), count: position(removed), text, marks: marks.map(({ name, value, grows }) => ({ name, value, grows })) });
   }
 
   /** @param {Step[]} steps */
@@ -130,11 +177,24 @@ export class SharedText extends SharedObject {
 
   /** @type {(from: number, to: number, name: string, options?: { value?: string | null, grows?: boolean, joins?: boolean }) => void} */
   mark(from, to, name, { value = "", grows = false, joins = false } = {}) {
-    this.carry_out({ do: "mark", from: position(from), to: position(to), name, value, grows, joins });
+    if (!joins) this.#typed_at = -Infinity;
+    if (!this.#whole) this.#begin_step(joins);
+    this.carry_out({ do: "mark", from: position(from), to: position(to), name, value, grows });
   }
   /** @type {(from: number, to: number, name: string, options?: { joins?: boolean }) => void} */
   unmark(from, to, name, options) { this.mark(from, to, name, { ...options, value: null }); }
 
+  snapshot() { return this.ask({ ask: "snapshot" }); }
+  /** @type {Text["difference"]} */
+  difference(before, after) { return this.ask({ ask: "difference", before, after }); }
+  /** @type {Text["restore"]} */
+  restore(version) {
+    this.hold(false), this.end_step();
+    this.carry_out({ do: "restore", version });
+  }
+
+  get can_undo() { return !this.driver.ended && this.ask({ ask: "history" }).can_undo; }
+  get can_redo() { return !this.driver.ended && this.ask({ ask: "history" }).can_redo; }
   undo() { this.#revert("undo"); }
   redo() { this.#revert("redo"); }
   /** @param {string} what */

@@ -44,7 +44,7 @@ list(FILTER documents EXCLUDE REGEX "/dynamic/(any_object|status).cpp$") # these
 hearsay_glob(engine RECURSE ${root}/transport/gossip/*.cpp ${root}/transport/membership/*.cpp)
 hearsay_glob(client ${root}/transport/spaces/access.cpp ${root}/transport/spaces/client*.cpp ${root}/transport/spaces/message.cpp)
 # Each write passes through `core` and `hot`. Of the copies of an inline function, the linker keeps the first one.
-string(JOIN | hot_names archives causal_context dot_index dot_text journal key_index slot_table text_tree assignment change document draft
+string(JOIN | hot_names archives causal_context dot_index dot_text journal key_index mark_index marked_editor marks slot_table text text_tree assignment change document draft
   first_content path_encoding path_store route transaction values apply notes path_view records
   batch_log flush_queue object_state origins own_batches pending_updates recorder)
 set(hot ${types} ${documents} ${engine})

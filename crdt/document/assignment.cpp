@@ -11,12 +11,12 @@
 #include <utility>
 
 #include "copies.hpp"
+#include "crdt/text_edits.hpp"
 #include "defaults.hpp"
 #include "list_plan.hpp"
 #include "matching.hpp"
 #include "number_lists.hpp"
 #include "records.hpp"
-#include "text_edits.hpp"
 #include "values.hpp"
 
 namespace hearsay::detail {
@@ -258,7 +258,7 @@ void assignment::write_text(const target& to, const json* before, const json& va
     draft_.remove_markers(to.old);
     return first_.fill_empty(to, as_text(wanted));
   }
-  const std::vector<text_edit> edits = text_edits(read && count_characters(*read) ? *read : now, wanted, now);
+  const std::vector<byte_edit> edits = text_edits(read && count_characters(*read) ? *read : now, wanted, now);
   if (again) claim(to, json_kind::text);
   if (edits.empty()) return;
   if (!again) draft_.keep(to);
@@ -267,7 +267,7 @@ void assignment::write_text(const target& to, const json* before, const json& va
     return static_cast<std::size_t>(count_characters(part).value_or(0));
   };
   std::size_t position = 0, passed = 0;
-  for (const text_edit& each : edits) {
+  for (const byte_edit& each : edits) {
     position += length(std::string_view(now).substr(passed, each.from - passed));
     draft_.splice(to, copy, position, length(std::string_view(now).substr(each.from, each.to - each.from)),
                   each.inserted);

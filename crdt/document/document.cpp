@@ -136,7 +136,12 @@ document document::splice(replica& by, const json_path& path, std::size_t positi
   if (!marker.is_bottom()) transaction::commit(*this, marker);
   const detail::slot_number text = marker.is_bottom() ? x : wanted.require(store_);  // a merge can renumber
   if (transaction::is_open(*this)) {
-    causal_context dots = store_.dots_of(text, detail::path_store::kinds::only(json_kind::text));
+    causal_context dots;
+    if (count != 0) {
+      store_[text].more->text.for_each_part(
+          stored_position, count,
+          [&](const detail::text_piece& piece, interval erased) { dots.insert(piece.first.by, erased); });
+    }
     const std::uint64_t next = context_.next(by.author());
     dots.insert(by.author(), {next, next + characters.size()});
     transaction::prepare(*this, dots);

@@ -61,6 +61,11 @@ class document_history::parts {
     return delta;
   }
 
+  // The action that further typing may continue; see `join_typing`.
+  const action* last_action() const {
+    return running.empty() && is_open && !done.back().empty() ? &done.back().back() : nullptr;
+  }
+
   std::deque<step> done, undone;
   step running;          // the actions of the outermost `together`
   bool is_open = false;  // whether the last step goes on
@@ -88,7 +93,7 @@ class document_history::parts {
     });
   }
 
-  // Each action has two copies of its text, so typing must not make one for each key.
+  // Each action has two copies of some text, so typing must not make one for each key.
   void join_typing() {
     if (done.back().empty()) return;
     const action& last = done.back().back();
@@ -141,6 +146,15 @@ document document_history::together(document& x, replica& by, detail::function_r
 document document_history::record(document& x, replica& by, const json_path& path,
                                   detail::function_ref<void()> change) {
   return together(x, by, [&] { detail::undoing::observe(x, by, path, change, parts_->running); });
+}
+
+document document_history::splice(document& x, replica& by, const json_path& path, std::size_t position,
+                                  std::size_t count, std::string_view characters) {
+  const auto change = [&] { x.splice(by, path, position, count, characters); };
+  if (x.kind(path) != json_kind::text) return record(x, by, path, change);
+  return together(x, by, [&] {
+    detail::undoing::observe_splice(x, path, position, count, change, parts_->last_action(), parts_->running);
+  });
 }
 
 document document_history::patch(document& x, replica& by, const json& operations) {

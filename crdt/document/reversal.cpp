@@ -200,6 +200,20 @@ struct reversal {
     return !has_old_marker;
   }
 
+  // A copy of a text has other dots, so only its characters tell where the edit is.
+  void reverse_in_copy(const action& done) {
+    if (!done.is_excerpt) return void(x.assign(by, done.path, done.after.value, done.before.value));
+    const std::string now = x.get(done.path);
+    const auto &before = done.before.value.get_ref<const std::string&>(),
+               &after = done.after.value.get_ref<const std::string&>();
+    const std::size_t left = now.rfind(after, done.index), right = now.find(after, done.index);
+    const bool is_left = right == now.npos || (left != now.npos && done.index - left < right - done.index);
+    const std::size_t found = is_left ? left : right;
+    const std::string head(first_characters(now, found != now.npos ? found : done.index)),
+        tail = now.substr(first_characters(now, head.size() + after.size()).size());
+    x.assign(by, done.path, head + after + tail, head + before + tail);
+  }
+
   void run(const action& done) {
     const std::string &path = done.path, parent = parent_of(path);
     if (!path.empty() && x.kind(parent) < json_kind::list) return;  // somebody has replaced it
@@ -228,7 +242,7 @@ struct reversal {
         return write(path, [&] {
           const auto& old = done.before.value.get_ref<const std::string&>();
           if (!reverse_edit(x, by, slot_at(x, path), old, done.before.runs, done.after.runs))
-            x.assign(by, path, done.after.value, done.before.value);
+            reverse_in_copy(done);
         });
       case sort::inserted:
         if (found != json_kind::absent) write(path, [&] { x.erase(by, path); });

@@ -58,15 +58,19 @@ void restore_characters(draft& change, const draft::target& at, dot_text& text, 
 
 }  // namespace
 
-character_runs runs_at(const document& x, slot_number text) {
+character_runs runs_in(const dot_text& text, std::size_t position, std::size_t count) {
   character_runs all;
-  const shown_text shown(causal_access::store(x), text);
-  shown->for_each_part(0, shown->size(), [&](const text_piece& piece, interval part) {
+  text.for_each_part(position, count, [&](const text_piece& piece, interval part) {
     if (all.empty() || all.back().by != piece.first.by || all.back().last + 1 != part.lo)
       all.push_back({piece.first.by, part.lo, part.hi});
     all.back().last = part.hi;
   });
   return all;
+}
+
+character_runs runs_at(const document& x, slot_number text) {
+  const shown_text shown(causal_access::store(x), text);
+  return runs_in(*shown, 0, shown->size());
 }
 
 bool reverse_edit(document& x, replica& by, slot_number text, std::string_view old,

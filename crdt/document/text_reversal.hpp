@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -18,9 +19,11 @@ struct character_run {
 
   friend bool operator==(const character_run&, const character_run&) = default;
 };
-/// The dots of a whole text, in its order. Each run is as long as possible.
+/// The dots of a text, in its order. Each run is as long as possible.
 using character_runs = std::vector<character_run>;
 
+/// The runs of some characters.
+character_runs runs_in(const dot_text& text, std::size_t position, std::size_t count);
 /// The runs of the text at a node.
 character_runs runs_at(const document& x, slot_number text);
 

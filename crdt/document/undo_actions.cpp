@@ -8,6 +8,8 @@
 
 #include <hearsay/document/detail/transaction.hpp>
 
+#include "crdt/text_positions.hpp"
+#include "defaults.hpp"
 #include "pictures.hpp"
 #include "route.hpp"
 
@@ -183,7 +185,46 @@ void note_writes(const document& x, action& of) {
   for (action& each : of.parts) note_writes(x, each);
 }
 
+picture excerpt_of(const dot_text& text, std::size_t from, std::size_t count) {
+  return {.kind = json_kind::text, .value = text.substr(from, count), .runs = runs_in(text, from, count)};
+}
+
+// The characters that an excerpt has now, unless somebody has changed them.
+std::optional<std::pair<std::size_t, std::size_t>> place_of(const picture& excerpt, const dot_text& text) {
+  if (excerpt.runs.empty()) return std::nullopt;
+  const auto first = text.find({excerpt.runs.front().by, excerpt.runs.front().first});
+  const std::size_t count = length_in(text_unit::characters, excerpt.value.get_ref<const std::string&>());
+  if (!first || count > text.size() - first->first || runs_in(text, first->first, count) != excerpt.runs)
+    return std::nullopt;
+  return std::pair(first->first, first->first + count);
+}
+
 }  // namespace
+
+void observe_splice(const document& x, const json_path& path, std::size_t position, std::size_t count,
+                    function_ref<void()> change, const action* last, std::vector<action>& to) {
+  constexpr std::size_t margin = 256;  // characters, by which an undo finds the place in a copy of the text
+  action made{.is = sort::edited, .path = x.stable(path).str()};
+  const auto characters = [&] { return shown_text(causal_access::store(x), slot_at(x, made.path)); };
+  std::size_t from = 0, behind = 0;  // the numbers of characters before and after the excerpt
+  {
+    const shown_text text = characters();
+    const std::size_t size = text->size(), at = std::min(position, size),
+                      end = at + std::min(count, size - at);
+    const bool continues = last != nullptr && last->is == sort::edited && last->path == made.path;
+    auto place = continues ? place_of(last->after, *text) : std::nullopt;
+    if (!place || at < place->first || end > place->second)
+      place.emplace(at - std::min(at, margin), std::min(end + margin, size));
+    from = place->first, behind = size - place->second;
+    made.before = excerpt_of(*text, from, place->second - from);
+    made.index = converted(*text, from, text_unit::characters, text_unit::utf8);
+  }
+  change();
+  const shown_text text = characters();
+  made.after = excerpt_of(*text, from, text->size() - behind - from);
+  made.is_excerpt = from != 0 || behind != 0;
+  if (made.before.runs != made.after.runs) to.push_back(std::move(made));
+}
 
 std::size_t action::size_bytes() const {
   std::size_t sum = sizeof(*this) + path.size() + writes.size() * sizeof(dot) + bytes_of(after);

@@ -46,11 +46,12 @@ struct action {
   sort is;
   std::string path;
   picture before{}, after{};
-  std::string follows{};      ///< the step of the element behind which an erased or moved one was
-  std::size_t index = 0;      ///< where it was, in case that one is gone
+  std::string follows{};  ///< the step of the element behind which an erased or moved one was
+  std::size_t index = 0;  ///< where it was, in case that one is gone; or the byte at which an excerpt began
   std::vector<dot> writes{};  ///< the scalars, markers and moves that were at the path afterwards
   std::vector<action> parts{};
   std::shared_ptr<const document> leaves{};  ///< what the change has removed, if that includes `before`
+  bool is_excerpt = false;  ///< whether `before` and `after` have only the part of a text around an edit
 
   /// About its memory.
   std::size_t size_bytes() const;
@@ -61,6 +62,11 @@ struct action {
 /// Calls `change()`, and appends what it has done at a path; see `document_history::record`.
 void observe(document& x, replica& by, const json_path& path, function_ref<void()> change,
              std::vector<action>& to);
+
+/// The same for a `change()` that replaces some characters of a text. If they are within the excerpt of the
+/// `last` action, the new action has that excerpt, too.
+void observe_splice(const document& x, const json_path& path, std::size_t position, std::size_t count,
+                    function_ref<void()> change, const action* last, std::vector<action>& to);
 
 /// Takes an action back as far as nobody has overwritten it. Appends what that does to `inverse`.
 new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse);

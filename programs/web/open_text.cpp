@@ -222,7 +222,10 @@ json open_text::mark(page& by, const json& request) {
     if (adds && dumped(spans()).size() + span.name.size() + span.value.size() > most_mark_bytes)
       throw refused(413, fmt::format("The marks of a text can have {} KiB in all. Remove some.",
                                      most_mark_bytes >> 10));
-    by.marks_of(by.who.text).write(marks, live, me, span, adds, joins);
+    hearsay::text_history& mine = by.history_of(by.who.text);
+    if (!joins) mine.end_step();
+    adds ? mine.mark(marks, me, live, span)
+         : mine.unmark(marks, me, live, span.position, span.count, span.name);
   });
   refresh();
   return {{"seen", version()}};
@@ -233,11 +236,9 @@ json open_text::revert(page& by, const json& request) {
   by.pause();
   const bool redo = request.at("do") == "redo";
   if (of_.update_marks) {
-    bool typed = false;
-    of_.update_marks([&](hearsay::marks& marks, const hearsay::text& live, hearsay::replica& me) {
-      typed = by.marks_of(request.at("object")).revert(marks, live, me, redo);
+    of_.update_marks([&](hearsay::marks& marks, const hearsay::text&, hearsay::replica& me) {
+      redo ? mine.redo(marks, me) : mine.undo(marks, me);
     });
-    if (!typed) return refresh(), json::object();
   }
   of_.update(by.who, [&](hearsay::text& live, hearsay::replica& me) {
     const std::lock_guard lock(mutex_);

@@ -21,7 +21,6 @@ void page::type(const std::string& text) {
   if (typing_ == text && std::chrono::steady_clock::now() - before < pause) return;
   typing_ = text;
   steps.end_step();
-  marks_of(text).typed();
   if (on_step_) on_step_(*this, text);
 }
 

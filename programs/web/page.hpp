@@ -10,15 +10,12 @@
 #include <mutex>
 #include <string>
 
-#include <hearsay/crdt/detail/mark_history.hpp>
 #include <hearsay/crdt/text_history.hpp>
 
 #include "object.hpp"
 #include "person.hpp"
 
 namespace web {
-
-using hearsay::detail::mark_history;
 
 /// A page in a browser, and what this node remembers of it. A page keeps its id when it is reloaded.
 class page {
@@ -28,8 +25,6 @@ class page {
 
   /// The undo history of a text. Forgets that of another text if there are too many.
   hearsay::text_history& history_of(const std::string& text);
-  /// The same for its marks.
-  mark_history& marks_of(const std::string& text) { return history_of(text), histories_[text].marks; }
   /// Has to be called before an edit of a text. Edits without a pause between them are one step.
   void type(const std::string& text);
   /// Makes the next edit a step of its own.
@@ -47,8 +42,7 @@ class page {
   json last_answer_;
   std::deque<std::size_t> done_;  // hashes of the ids of its latest requests
   struct history {
-    hearsay::text_history steps{mark_history::most_steps};
-    mark_history marks;
+    hearsay::text_history steps{100};
     std::chrono::steady_clock::time_point used{};
   };
   std::map<std::string, history> histories_;

@@ -125,13 +125,22 @@ subscription follow(shared<document>& object, std::function<void(document& chang
       [listen = std::move(listen)](auto& news) { listen(news.changes, news.again); }});
 }
 
-std::optional<std::pair<kind, json>> whole_value(const gossip::object& of) {
+json whole_value(const gossip::object& of) {
   const std::optional<kind> found = kind_of_type(of.type_name());
-  if (!found) return std::nullopt;
-  return with_type(*found, [&]<class T>(std::type_identity<T>) {
-    const auto look = [](const T& state) { return whole_json(state); };
-    return std::pair(*found, static_cast<const detail::node_object<T>&>(of).read(look));
+  if (!found) return json::object();
+  json made = with_type(*found, [&]<class T>(std::type_identity<T>) {
+    return static_cast<const detail::node_object<T>&>(of).read([](const T& state) -> json {
+      if constexpr (std::same_as<T, common::text>) {
+        return json_of(common::snapshot(state));
+      } else {
+        json only;
+        only["value"] = whole_json(state);
+        return only;
+      }
+    });
   });
+  made["kind"] = to_string(*found);
+  return made;
 }
 
 }  // namespace dynamic
@@ -196,6 +205,7 @@ any_object::outcome any_object::apply(const json& operation) const {
 
 any_object::json any_object::query(const json& question) const {
   const auto look = [&](const auto& state) { return dynamic::answer(state, question); };
+  if (type() == kind::text) return as<common::text>().read(look);
   return type() == kind::tree ? as<tree<document>>().read(look) : as<document>().read(look);
 }
 

@@ -10,9 +10,10 @@
 
 #include <hearsay/common.hpp>
 
+#include "crdt/marked_editor.hpp"
 #include "operation.hpp"
 
-/// What an operation does to each kind. Each function calls one mutator, which changes nothing if it throws.
+/// What an operation does to each kind. Each function changes nothing if it throws.
 namespace hearsay::dynamic {
 
 inline std::uint64_t magnitude(std::int64_t amount) {
@@ -63,8 +64,7 @@ inline void carry_out(common::text& state, replica& me, const operation& wanted)
         fmt::format("text: cannot replace {} characters at position {}, since there are only {}",
                     wanted.count, at, size));
   }
-  state.update(&common::text_fields::text,
-               [&](text& characters) { characters.replace(me, at, wanted.count, wanted.value); });
+  detail::marked_editor().replace(state, me, at, wanted.count, wanted.value);
 }
 
 }  // namespace hearsay::dynamic

@@ -16,7 +16,7 @@ void read_edit(operation_reader& in, const std::string& what, operation& made) {
     made.at = static_cast<std::size_t>(in.number("at", 0));
     made.count = static_cast<std::size_t>(in.number("count", 0));
   } else if (what != "append") {
-    in.refuse("do", R"("append" or "replace")");
+    in.refuse("do", R"("append", "replace" or "restore")");
   }
   made.value = in.string("text");
 }

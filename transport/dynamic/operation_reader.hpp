@@ -27,13 +27,15 @@ inline std::string excerpt(const nlohmann::json& value) {
 /// Hands out the members of an operation, and remembers which were asked for.
 class operation_reader {
  public:
-  operation_reader(kind of, const nlohmann::json& given) : kind_(of), given_(given) {
-    if (!given.is_object()) refuse("an operation has to be a JSON object, not " + excerpt(given));
+  /// `what` names `given` in the messages.
+  operation_reader(kind of, const nlohmann::json& given, std::string_view what = "the operation")
+      : kind_(of), given_(given), what_(what) {
+    if (!given.is_object()) refuse(fmt::format("{} has to be a JSON object, not {}", what, excerpt(given)));
   }
 
   const nlohmann::json& member(std::string_view name) {
     const auto found = given_.find(name);
-    if (found == given_.end()) refuse(fmt::format(R"(the operation needs "{}")", name));
+    if (found == given_.end()) refuse(fmt::format(R"({} needs "{}")", what_, name));
     asked_.push_back(name);
     return *found;
   }
@@ -52,7 +54,11 @@ class operation_reader {
       refuse(name, fmt::format("a whole number from {} to {}", least, most));
     return found.get<std::int64_t>();
   }
-  std::size_t size(std::string_view name) { return static_cast<std::size_t>(number(name, 0)); }
+  /// With 32 bits, a larger number becomes the largest one.
+  std::size_t size(std::string_view name) {
+    return static_cast<std::size_t>(
+        std::min<std::uint64_t>(static_cast<std::uint64_t>(number(name, 0)), SIZE_MAX));
+  }
   void require_no_others() const {
     for (auto each = given_.begin(); each != given_.end(); ++each) {
       if (std::ranges::find(asked_, each.key()) == asked_.end())
@@ -71,6 +77,7 @@ class operation_reader {
 
   kind kind_;
   const nlohmann::json& given_;
+  std::string_view what_;
   boost::container::small_vector<std::string_view, 8> asked_;
 };
 

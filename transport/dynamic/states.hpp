@@ -11,6 +11,7 @@
 
 #include "carry_out.hpp"
 #include "structured.hpp"
+#include "text_json.hpp"
 
 /// The eight kinds as plain states that are read and changed as JSON. This needs no node, so the replica for
 /// JavaScript uses it, too.
@@ -93,15 +94,14 @@ json json_at(const T& state, std::string_view key) {
 /// See `any_object::apply`.
 template <class T>
 any_object::outcome apply_to(T& state, replica& me, kind type, const json& given) {
-  if constexpr (structured<T>) {
+  if constexpr (structured<T> || std::same_as<T, common::text>) {
     return carry_out(state, me, given);
   } else {
     const operation wanted = parse_operation(type, given);
     any_object::outcome result{.existed = true};
     if constexpr (!single_value<T>) result.existed = state.contains(wanted.key);
     carry_out(state, me, wanted);
-    if constexpr (!std::same_as<T, common::text>)
-      result.value = json_at(state, single_value<T> ? only_key : wanted.key);
+    result.value = json_at(state, single_value<T> ? only_key : wanted.key);
     return result;
   }
 }

@@ -62,6 +62,13 @@ void undo_steps::write(document& state, replica& me, const json_path& path,
   end_single_step();
 }
 
+void undo_steps::splice(document& state, replica& me, const json_path& path, std::size_t position,
+                        std::size_t count, std::string_view characters) {
+  if (!history_) return void(state.splice(me, path, position, count, characters));
+  history_->splice(state, me, path, position, count, characters);
+  end_single_step();
+}
+
 void undo_steps::together(document& state, replica& me, detail::function_ref<void()> writes) {
   history_ ? history_->together(state, me, writes) : detail::transaction::run(state, me, writes);
 }

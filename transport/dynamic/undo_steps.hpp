@@ -3,7 +3,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include <cstddef>
 #include <optional>
+#include <string_view>
 
 #include <hearsay/document/document_history.hpp>
 #include <hearsay/dynamic/any_object.hpp>
@@ -27,6 +29,9 @@ class undo_steps {
 
   /// Calls `change()`, which changes only what is at `path`.
   void write(document& state, replica& me, const json_path& path, detail::function_ref<void()> change);
+  /// See `document::splice`.
+  void splice(document& state, replica& me, const json_path& path, std::size_t position, std::size_t count,
+              std::string_view characters);
   /// Calls `writes()`, which calls the functions above. If it throws, all its changes are taken back.
   void together(document& state, replica& me, detail::function_ref<void()> writes);
 

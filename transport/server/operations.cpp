@@ -24,8 +24,8 @@ nlohmann::json describe_object(const gossip::object_table& objects, const gossip
                       {"kind", nullptr},
                       {"value", nullptr}};
   try {
-    if (auto found = entry.state ? dynamic::whole_value(*entry.state) : std::nullopt)
-      made["kind"] = to_string(found->first), made["value"] = std::move(found->second);
+    nlohmann::json found = entry.state ? dynamic::whole_value(*entry.state) : nlohmann::json::object();
+    for (const auto& each : found.items()) made[each.key()] = std::move(each.value());
   } catch (const std::overflow_error& error) {  // one writer must not make the other objects unreadable
     made["error"] = error.what();
   }

@@ -53,16 +53,11 @@ class document_handle final : public object_handle<document> {
     });
   }
 
-  /// Calls `prepare`, which undo leaves alone, and then `work`, which changes only what is at a path. If one
-  /// of them throws, all their changes are taken back.
-  void change_at(const json_path& path, detail::function_ref<void(document&, replica&)> prepare,
-                 detail::function_ref<void(document&, replica&)> work) {
-    change([&](document& state, replica& me) {
-      steps_.together(state, me, [&] {
-        prepare(state, me);
-        steps_.write(state, me, path, [&] { work(state, me); });
-      });
-    });
+  /// Calls `work`, whose changes can be undone if it makes them through the steps. If it throws, all are
+  /// taken back.
+  void change_together(detail::function_ref<void(document&, replica&, dynamic::undo_steps&)> work) {
+    change(
+        [&](document& state, replica& me) { steps_.together(state, me, [&] { work(state, me, steps_); }); });
   }
 
   void update() override {

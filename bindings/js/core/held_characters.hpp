@@ -11,7 +11,8 @@
 
 #include "crdt/document/defaults.hpp"
 #include "crdt/document/route.hpp"
-#include "crdt/document/text_edits.hpp"
+#include "crdt/document/text_reversal.hpp"
+#include "crdt/text_edits.hpp"
 
 namespace hearsay::js {
 
@@ -64,6 +65,21 @@ class held_characters {
     append(edited, *characters_at(state, path), position, characters_in(inserted));
     edited.insert(edited.end(), dots_.begin() + static_cast<std::ptrdiff_t>(at + count), dots_.end());
     dots_ = std::move(edited);
+  }
+
+  /// The dots as runs. A character without a dot gets one that no text has.
+  detail::undoing::character_runs runs() const {
+    detail::undoing::character_runs all;
+    for (const auto& [by, counter] : dots_) {
+      if (counter == 0) {
+        all.push_back({by, UINT64_MAX - 1, UINT64_MAX - 1});
+      } else if (all.empty() || all.back().by != by || all.back().last + 1 != counter) {
+        all.push_back({by, counter, counter});
+      } else {
+        ++all.back().last;
+      }
+    }
+    return all;
   }
 
  private:

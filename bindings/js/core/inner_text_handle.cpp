@@ -6,23 +6,9 @@
 namespace hearsay::js {
 namespace {
 
-std::size_t units_of(char byte) {
-  return !detail::begins_character(byte) ? 0 : static_cast<unsigned char>(byte) >= 0xf0 ? 2 : 1;
-}
-
-std::size_t units_in(std::string_view bytes) {
-  std::size_t sum = 0;
-  for (const char each : bytes) sum += units_of(each);
-  return sum;
-}
-
-// The beginning of a string with so many units.
-std::string_view first_units(std::string_view of, std::size_t count) {
-  std::size_t size = 0, units = 0;
-  while (size < of.size() && (units < count || !detail::begins_character(of[size])))
-    units += units_of(of[size++]);
-  if (units != count) throw std::out_of_range("text: the edit ends after the text, or splits a character");
-  return of.substr(0, size);
+[[noreturn]] void refuse_marks() {
+  throw std::invalid_argument(
+      "a text within a document has no marks and no versions: use the function text of the space");
 }
 
 }  // namespace
@@ -52,16 +38,20 @@ void inner_text_handle::make_text(document& state, replica& me) const {
 }
 
 void inner_text_handle::catch_up(const document& state) {
-  std::string current = string_in(state);
-  const std::string_view old = view_.shown;
-  const auto edits = is_followed() ? detail::text_edits(old, current, old) : std::vector<detail::text_edit>();
-  std::size_t done = 0, at = 0;
-  for (const auto& [from, to, inserted] : edits) {
-    at += units_in(old.substr(done, from - done));
-    view_.steps.push_back({at, units_in(old.substr(from, to - from)), inserted});
-    at += units_in(inserted), done = to;
-  }
-  view_.shown = std::move(current);
+  if (std::exchange(view_.of, state.fingerprint()) == state.fingerprint()) return;
+  if (state.kind(path_) != json_kind::text) return view_.text.follow(string_in(state));
+  view_.text.follow(*characters_at(state, path_));
+}
+
+// Calls `edit` when the path has a text. It gets the steps of undo, unless they record it already.
+void inner_text_handle::edit_text(
+    detail::function_ref<void(document&, replica&, dynamic::undo_steps*)> edit) {
+  whole_.change_together([&](document& state, replica& me, dynamic::undo_steps& steps) {
+    // Undo leaves the old characters alone, since others may have edited them by then.
+    if (state.kind(path_) == json_kind::scalar && !string_in(state).empty()) make_text(state, me);
+    if (state.kind(path_) == json_kind::text && !held_) return edit(state, me, &steps);
+    steps.write(state, me, path_, [&] { make_text(state, me), edit(state, me, nullptr); });
+  });
 }
 
 void inner_text_handle::write(std::string_view inserted, std::string_view, std::size_t at,
@@ -70,51 +60,63 @@ void inner_text_handle::write(std::string_view inserted, std::string_view, std::
     whole_.on_failure([this, before = view_] { view_ = before; });
     saved_in_ = running;
   }
-  if (!held_) whole_.read([this](const document& state) { catch_up(state); });
-  const std::string_view front = first_units(view_.shown, at),
-                         gone = first_units(std::string_view(view_.shown).substr(front.size()), count);
-  if (gone.empty() && inserted.empty()) return;
-  // Undo leaves the old characters alone, since others may have edited them by then.
-  const auto keep_string = [this](document& state, replica& me) {
-    if (state.kind(path_) == json_kind::scalar && !string_in(state).empty()) make_text(state, me);
-  };
-  whole_.change_at(path_, keep_string, [&](document& state, replica& me) {
-    make_text(state, me);
-    if (!held_) return void(state.splice(me, path_, characters_in(front), characters_in(gone), inserted));
-    if (!view_.dots) view_.dots.emplace(view_.shown, *characters_at(state, path_));
+  if (count == 0 && inserted.empty()) return void(first_units(query(json::object()).get<std::string>(), at));
+  if (held_) return write_held(inserted, at, count);
+  if (is_followed()) whole_.read([this](const document& state) { catch_up(state); });
+  std::size_t byte = 0;
+  edit_text([&](document& state, replica& me, dynamic::undo_steps* steps) {
+    const detail::shown_text before = characters_at(state, path_);
+    const std::size_t from = in_characters(*before, at), size = in_characters(*before, at + count) - from;
+    byte = detail::converted(*before, from, text_unit::characters, text_unit::utf8);
+    steps != nullptr ? steps->splice(state, me, path_, from, size, inserted)
+                     : void(state.splice(me, path_, from, size, inserted));
+  });
+  if (!is_followed()) return;
+  whole_.read([&](const document& state) {
+    const detail::shown_text after = characters_at(state, path_);
+    view_.text.edit(byte, at, count, inserted, detail::undoing::runs_in(*after, 0, after->size()));
+    view_.of = state.fingerprint();
+  });
+}
+
+void inner_text_handle::write_held(std::string_view inserted, std::size_t at, std::size_t count) {
+  const std::string_view shown = view_.text.shown(), front = first_units(shown, at),
+                         gone = first_units(shown.substr(front.size()), count);
+  edit_text([&](document& state, replica& me, dynamic::undo_steps*) {
+    if (!view_.dots) view_.dots.emplace(shown, *characters_at(state, path_));
     view_.dots->splice(state, me, path_, characters_in(front), characters_in(gone), inserted);
   });
-  if (is_followed()) view_.steps.push_back({at, count, inserted});
-  view_.shown.replace(front.size(), gone.size(), inserted);
-  if (held_) announce();  // the document has not changed if others have removed the same characters
+  view_.text.edit(front.size(), at, count, inserted, view_.dots->runs());
+  announce();  // the document has not changed if others have removed the same characters
 }
 
 void inner_text_handle::hold(bool held) {
   if (std::exchange(held_, held) == held) return;
-  view_.dots.reset();
+  view_.dots.reset(), view_.of.reset();
   whole_.read([&](const document& state) {
     if (held && state.kind(path_) == json_kind::text)
-      view_.dots.emplace(view_.shown, *characters_at(state, path_));
+      view_.dots.emplace(view_.text.shown(), *characters_at(state, path_));
   });
 }
 
 json inner_text_handle::apply(const json& operation) {
   const std::string what = operation.at("do");
-  if (what == "mark")
-    throw std::invalid_argument("a text within a document has no marks: use the function text of the space");
+  if (what == "mark" || what == "edit" || what == "restore") refuse_marks();
   what == "hold" ? hold(operation.at("held") == true && is_followed()) : void(whole_.apply(operation));
   return announce(), nullptr;
 }
 
 json inner_text_handle::query(const json& question) {
+  const std::string what = question.value("ask", "");
+  if (what == "history") return whole_.query(question);
+  if (what == "spans") return json::array();
+  if (what == "snapshot" || what == "difference") refuse_marks();
   return whole_.read([&](const document& state) -> json {
-    if (!question.contains("ask")) return held_ ? view_.shown : string_in(state);
-    if (question["ask"] == "marks") return json::array();
-    if (state.kind(path_) != json_kind::text || (held_ && string_in(state) != view_.shown)) return nullptr;
-    text copy;
-    detail::causal_access::store(copy) = *characters_at(state, path_);
-    return question["ask"] == "anchors" ? anchors_of(copy, question)
-                                        : positions_of(copy, question.at("anchors"));
+    if (what.empty()) return held_ ? view_.text.shown() : string_in(state);
+    if (state.kind(path_) != json_kind::text || (held_ && string_in(state) != view_.text.shown()))
+      return nullptr;
+    const detail::shown_text in = characters_at(state, path_);
+    return what == "anchors" ? anchors_of(*in, question) : positions_of(*in, question.at("anchors"));
   });
 }
 
@@ -122,7 +124,8 @@ json inner_text_handle::take_news() {
   const bool first = !is_followed();
   if (!held_) whole_.read([this](const document& state) { catch_up(state); });
   deliver([](bool) {});
-  return first ? json(view_.shown) : std::exchange(view_.steps, json::array());
+  json steps = view_.text.take_steps();
+  return text_news(first ? json(view_.text.shown()) : std::move(steps));
 }
 
 void inner_text_handle::unfollow() {

@@ -6,6 +6,7 @@
 
 #include "document_handle.hpp"
 #include "held_characters.hpp"
+#include "text_view.hpp"
 
 namespace hearsay::js {
 
@@ -42,16 +43,19 @@ class inner_text_handle final : public object_handle<document, bare_inbox> {
   void unfollow() override;
 
  private:
-  /// What JavaScript shows once it has taken the news.
+  /// What a failed update has to take back.
   struct view {
-    std::string shown;
-    json steps = json::array();           ///< the next news
+    text_view text;  ///< while the handle is followed
+    std::optional<std::pair<std::uint64_t, std::uint64_t>>
+        of;                               ///< the fingerprint of the document that it shows
     std::optional<held_characters> dots;  ///< while it is held, unless the document has no text yet
   };
 
   std::string string_in(const document& state) const;
   void make_text(document& state, replica& me) const;
   void catch_up(const document& state);
+  void write_held(std::string_view inserted, std::size_t at, std::size_t count);
+  void edit_text(detail::function_ref<void(document&, replica&, dynamic::undo_steps*)> edit);
   void hold(bool held);
 
   document_handle& whole_;

@@ -30,7 +30,7 @@ class object_handle : public handle {
     return read([&](const T& state) -> json {
       if (question.contains("key"))
         return dynamic::json_at(state, question["key"].get_ref<const std::string&>());
-      if constexpr (dynamic::structured<T>) {
+      if constexpr (dynamic::structured<T> || std::same_as<T, common::text>) {
         if (!question.empty()) return dynamic::answer(state, question);
       }
       return dynamic::whole_json(state);

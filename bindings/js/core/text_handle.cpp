@@ -6,69 +6,68 @@
 namespace hearsay::js {
 
 void text_handle::write(std::string_view inserted, std::string_view, std::size_t at, std::size_t count) {
-  change([&](common::text& state, replica& me) {
-    const std::size_t from = in_characters(shown(state), at);
-    const std::size_t size = count == 0 ? 0 : in_characters(shown(state), at + count) - from;
-    if (size == 0 && inserted.empty()) return;
-    if (!in_step_) typing_.end_step();
-    state.update(&common::text_fields::text, [&](text& live) {
-      const text delta = typing_.replace(held_ ? seen_ : live, me, from, size, inserted);
-      if (held_) live.merge(delta), held_steps_.push_back({at, count, inserted}), announce();
-    });
-    if (!std::exchange(in_step_, true)) marks_.typed();
-  });
+  edit(at, count, inserted, nullptr);
+}
+
+void text_handle::edit(std::size_t at, std::size_t count, std::string_view inserted,
+                       const std::vector<marked_span>* named) {
+  change([&](common::text& state, replica& me) { editor_.replace(state, me, at, count, inserted, named); });
+  if (editor_.is_held() && (count != 0 || !inserted.empty()))
+    held_steps_.push_back({at, count, inserted}), announce();
 }
 
 void text_handle::mark(const json& given) {
   change([&](common::text& state, replica& me) {
-    const text& in = shown(state);
-    const std::size_t from = in_characters(in, given.at("from")), to = in_characters(in, given.at("to"));
-    if (from >= to) return;
-    const bool adds = !given.at("value").is_null(), joins = given.value("joins", false);
-    const marked_span span{from, to - from, given.at("name"), adds ? given.at("value") : "",
+    const std::size_t from = given.at("from"), to = given.at("to");
+    const bool adds = !given.at("value").is_null();
+    const marked_span span{from, std::max(from, to) - from, given.at("name"), adds ? given.at("value") : "",
                            given.value("grows", false)};
-    state.update(&common::text_fields::marks,
-                 [&](marks& all) { marks_.write(all, in, me, span, adds, joins); });
-    if (!joins) in_step_ = false;
+    editor_.mark(state, me, span, adds);
   });
   announce();
 }
 
 void text_handle::revert(bool redo) {
   change([&](common::text& state, replica& me) {
-    in_step_ = held_ = false;
-    bool typed = false;
-    state.update(&common::text_fields::marks,
-                 [&](marks& all) { typed = marks_.revert(all, state->text, me, redo); });
-    if (typed)
-      state.update(&common::text_fields::text,
-                   [&](text& live) { redo ? typing_.redo(live, me) : typing_.undo(live, me); });
+    const auto step = [&](auto& field) { redo ? history_.redo(field, me) : history_.undo(field, me); };
+    state.update(&common::text_fields::marks, step), state.update(&common::text_fields::text, step);
   });
   announce();
 }
 
 json text_handle::apply(const json& operation) {
   const std::string what = operation.at("do");
+  if (what == "edit") {
+    std::vector<marked_span> named;
+    for (const json& each : operation.at("marks"))
+      named.push_back({0, 0, each.at("name"), each.value("value", ""), each.value("grows", false)});
+    edit(operation.at("at"), operation.at("count"), operation.at("text").get<std::string>(), &named);
+  }
   if (what == "mark") mark(operation);
-  if (what == "end_step") in_step_ = false;
+  if (what == "restore") {
+    const common::text_snapshot version = dynamic::version_in(operation.at("version"));
+    change([&](common::text& state, replica& me) { editor_.restore(state, me, version); });
+  }
+  if (what == "end_step") history_.end_step();
   if (what == "undo" || what == "redo") revert(what == "redo");
-  if (what == "hold") held_ = operation.at("held") == true && is_followed(), announce();
+  if (what == "hold")
+    editor_.hold(operation.at("held") == true && is_followed() ? &seen_ : nullptr), announce();
   return nullptr;
 }
 
 json text_handle::query(const json& question) {
-  if (!question.contains("ask")) return object_handle::query(question);
+  const std::string what = question.value("ask", "");
+  if (what == "history") return {{"can_undo", history_.can_undo()}, {"can_redo", history_.can_redo()}};
+  if (what != "spans" && what != "anchors" && what != "positions") return object_handle::query(question);
   return read([&](const common::text& state) -> json {
-    const text& in = shown(state);
-    if (question["ask"] == "positions") return positions_of(in, question.at("anchors"));
-    if (question["ask"] == "anchors") return anchors_of(in, question);
-    json all = json::array();
-    for (const marked_span& each : state->marks.spans(in)) {
-      all.push_back({{"from", in_units(in, each.position)},
-                     {"to", in_units(in, each.position + each.count)},
-                     {"name", each.name},
-                     {"value", each.value},
-                     {"grows", each.grows}});
+    const detail::dot_text& in = detail::causal_access::store(editor_.shown(state));
+    if (what == "positions") return positions_of(in, question.at("anchors"));
+    if (what == "anchors") return anchors_of(in, question);
+    json::array_t all;
+    for (marked_span& each : editor_.index(state).spans(question.at("from"), question.at("to"))) {
+      all.emplace_back(each.position), all.emplace_back(each.position + each.count);
+      all.emplace_back(std::move(each.name)), all.emplace_back(std::move(each.value));
+      all.emplace_back(each.grows);
     }
     return all;
   });
@@ -76,19 +75,21 @@ json text_handle::query(const json& question) {
 
 json text_handle::take_news() {
   json steps = std::exchange(held_steps_, json::array());
-  if (held_) return steps;
-  deliver([&](const gossip::copy_inbox<common::text>::news& found) {
-    if (found.again) return void(steps = (seen_ = found.changes->text).str());
-    for (const text_edit& each : seen_.apply(found.changes->text, text_unit::utf16))
-      steps.push_back({each.position, each.removed, each.inserted});
-  });
-  return steps;
+  if (!editor_.is_held()) {
+    deliver([&](const gossip::copy_inbox<common::text>::news& found) {
+      if (found.again) return editor_.forget(), void(steps = (seen_ = found.changes->text).str());
+      for (const text_edit& each : editor_.apply(seen_, found.changes->text))
+        steps.push_back({each.position, each.removed, each.inserted});
+    });
+  }
+  json ranges = read([this](const common::text& state) { return editor_.index(state).take_changed(); });
+  return text_news(std::move(steps), std::move(ranges));
 }
 
 void text_handle::unfollow() {
   object_handle::unfollow();
   seen_ = {};
-  held_ = false;
+  editor_.hold(nullptr), editor_.forget();
   held_steps_.clear();
 }
 

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <hearsay/crdt/detail/mark_history.hpp>
 #include <hearsay/crdt/text_history.hpp>
 
+#include "crdt/marked_editor.hpp"
 #include "object_handle.hpp"
 
 namespace hearsay::js {
 
-/// A text with its marks, and the undo history of this page. All positions count units of UTF-16.
+/// A text with its marks, and the undo history of this page. All positions count units of UTF-16, except
+/// those of versions.
 ///
 /// | operation | |
 /// |---|---|
-/// | `mark` | `from`, `to`, `name`, `value` or null, `grows`, `joins` |
-/// | `undo`, `redo`, `end_step` | |
-/// | `hold` | `held`: the news leave the changes of others out, and positions are those without them |
+/// | `edit` | `at`, `count`, `text`, and the `marks` of the new characters, each with `name`, `value` and
+/// `grows` | | `mark` | `from`, `to`, `name`, `value` or null, `grows` | | `restore` | `version` | | `undo`,
+/// `redo`, `end_step` | | | `hold` | `held`: the news leave the changes of others out, and positions are
+/// those without them |
 ///
-/// The questions are `marks`, `anchors` for `from` and `to`, and `positions` for such `anchors`.
+/// The questions are `spans` and `anchors` for `from` and `to`, `positions` for such `anchors`, `history`,
+/// and those of `any_object::query`. The answer to `spans` has five elements for each mark.
 class text_handle final : public object_handle<common::text> {
  public:
   using object_handle::object_handle;
@@ -25,20 +28,19 @@ class text_handle final : public object_handle<common::text> {
   json query(const json& question) override;
   /// Replaces `count` units from a position on.
   void write(std::string_view inserted, std::string_view, std::size_t at, std::size_t count) override;
-  /// The news are the whole text, or an array of steps.
+  /// See `text_news`.
   json take_news() override;
   void unfollow() override;
 
  private:
+  void edit(std::size_t at, std::size_t count, std::string_view inserted,
+            const std::vector<marked_span>* named);
   void mark(const json& given);
   void revert(bool redo);
-  const text& shown(const common::text& state) const { return held_ ? seen_ : state->text; }
 
-  text_history typing_{detail::mark_history::most_steps};
-  detail::mark_history marks_;
-  bool in_step_ = false;  // whether the next edit belongs to the last step
-  text seen_;             // by the news so far, and with the edits during `held_`
-  bool held_ = false;
+  text_history history_{100};
+  detail::marked_editor editor_{text_unit::utf16, &history_};
+  text seen_;  // by the news so far, and with the edits while it is held
   json held_steps_ = json::array();
 };
 

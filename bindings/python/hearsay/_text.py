@@ -2,8 +2,9 @@
 """A text that several people edit."""
 from __future__ import annotations
 
+import json
 import operator
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any, SupportsIndex
 
 from . import _native
@@ -32,6 +33,23 @@ class Text(Shared[str]):
     def copy(self) -> str:
         """The same as `value`."""
         return str(self)
+
+    @property
+    def marks(self) -> list[dict[str, Any]]:
+        """The formats and comments, by position. Each has "position", "count", "name", "value" and "grows"."""
+        return list(self._ask(ask="marks"))
+
+    def snapshot(self) -> dict[str, Any]:
+        """The current version: the "value" and the "marks" at one moment. It can be saved as JSON."""
+        return dict(self._ask(ask="snapshot"))
+
+    def difference(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> list[dict[str, Any]]:
+        """Compares two versions. Each part has a "value", "marks", and the "change": same, added, removed or formatted."""
+        return list(self._ask(ask="difference", before=dict(before), after=dict(after)))
+
+    def restore(self, version: Mapping[str, Any]) -> None:
+        """Makes the text equal to a version. Only what differs is written, so the concurrent typing of others stays."""
+        _native.apply(self._handle, json.dumps({"do": "restore", "version": dict(version)}))
 
     def insert(self, position: SupportsIndex, characters: str) -> None:
         self[slice(position, position)] = characters
@@ -93,6 +111,9 @@ class Text(Shared[str]):
         if name.startswith("_") or not hasattr(str, name):
             raise AttributeError(f"a Text has no attribute {name!r}")
         return getattr(str(self), name)
+
+    def _ask(self, **question: Any) -> Any:
+        return json.loads(_native.query(self._handle, json.dumps(question)))
 
     @staticmethod
     def _range(index: SupportsIndex | slice) -> tuple[int, int]:

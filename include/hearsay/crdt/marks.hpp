@@ -13,6 +13,7 @@
 #include <string>
 #include <tuple>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include <hearsay/crdt/causal.hpp>
@@ -33,6 +34,12 @@ struct marked_span {
 
   /// Compares the members in order.
   friend auto operator<=>(const marked_span&, const marked_span&) = default;
+
+  /// Encodes or decodes the span with cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(CEREAL_NVP(position), CEREAL_NVP(count), CEREAL_NVP(name), CEREAL_NVP(value), CEREAL_NVP(grows));
+  }
 };
 
 namespace detail {
@@ -56,6 +63,12 @@ struct mark_write {
   void serialize(Archive& archive) {
     archive(CEREAL_NVP(name), CEREAL_NVP(value), CEREAL_NVP(from), CEREAL_NVP(to), CEREAL_NVP(rank));
   }
+};
+
+/// What one call does to the writes.
+struct mark_change {
+  using entry = std::pair<dot, mark_write>;
+  std::vector<entry> gone{}, made{};
 };
 
 /// The store of marks.
@@ -144,8 +157,8 @@ class marks_contents {
 /// concurrent writes (Peritext, by Litt, Lim, Kleppmann and van Hardenberg, 2022). Marks that may overlap,
 /// such as comments, need a name each. No mark grows at its beginning.
 ///
-/// Mutators return the delta, take O(m) calls of `text::position`, and give the strong exception guarantee.
-/// They throw std::out_of_range if the text has too few characters.
+/// Mutators return the delta, call `text::position` for each write to their name, and give the strong
+/// exception guarantee. They throw std::out_of_range if the text has too few characters.
 class marks : public causal<marks, marks_contents> {
  public:
   /// See hearsay::reports_changes.

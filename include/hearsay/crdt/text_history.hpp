@@ -4,15 +4,21 @@
 #include <algorithm>
 #include <cstddef>
 #include <deque>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include <hearsay/crdt/detail/stores/run_table.hpp>
 #include <hearsay/crdt/detail/stores/text_tree.hpp>
+#include <hearsay/crdt/marks.hpp>
 #include <hearsay/crdt/replica.hpp>
 #include <hearsay/crdt/text.hpp>
 
 namespace hearsay {
+
+namespace detail {
+class marked_editor;
+}
 
 /// Undo and redo for one person who edits a text with others. Only the person's own edits are undone, and
 /// what others have typed meanwhile stays.
@@ -26,7 +32,12 @@ namespace hearsay {
 ///     mine.redo(x, alice);  // x.str() == "Hello world"
 ///
 /// Make all edits of this person through the history. They belong to one step until `end_step` is called. A
-/// history belongs to one text, and is not replicated. Each function returns the delta of the text.
+/// history belongs to one text and its marks, and is not replicated. Each function returns the delta.
+///
+/// A step can change characters and marks. Since these are two fields, undo and redo then take two calls:
+///
+///     x.update(&article::marks, [&](auto& marks) { mine.undo(marks, alice); });
+///     x.update(&article::body, [&](auto& body) { mine.undo(body, alice); });
 ///
 /// If two people erase the same text and both undo that, it is there twice. Characters whose tombstones were
 /// removed meanwhile (hearsay::collect) stay erased.
@@ -46,6 +57,16 @@ class text_history {
     return replace(x, by, position, count, {});
   }
 
+  /// See marks::add.
+  marks mark(marks& x, replica& by, const text_contents& in, const marked_span& span) {
+    return write(x, by, in, span, true);
+  }
+  /// See marks::remove.
+  marks unmark(marks& x, replica& by, const text_contents& in, std::size_t position, std::size_t count,
+               const std::string& name) {
+    return write(x, by, in, {position, count, name}, false);
+  }
+
   /// Ends a step. All edits of a step are undone together.
   void end_step() noexcept { open_ = false; }
   /// Whether there is a step to undo.
@@ -54,18 +75,32 @@ class text_history {
   bool can_redo() const noexcept { return !undone_.empty(); }
 
   /// Undoes the last step. Does nothing if there is none. Anchors beside restored text are at their places
-  /// again, on every replica. O(log n) for each run that changes, plus its length.
+  /// again, on every replica. O(log n) for each run that changes, plus its length. Throws std::logic_error
+  /// if the step has marks that are not undone yet.
   text undo(text& x, replica& by) { return revert(x, by, done_, undone_); }
   /// Repeats the step that was undone last. Does nothing if there is none.
   text redo(text& x, replica& by) { return revert(x, by, undone_, done_); }
+  /// Undoes the marks of the last step. The marks that it has replaced return, and those that others have
+  /// written since stay. The call for the text has to follow.
+  marks undo(marks& x, replica& by) { return revert(x, by, done_); }
+  /// The same for `redo`.
+  marks redo(marks& x, replica& by) { return revert(x, by, undone_); }
 
  private:
+  friend detail::marked_editor;
+
   // A step has dots, because positions change when others type.
   struct step {
     detail::run_table<bool> inserted{};        // the values have no meaning
     std::vector<detail::text_piece> erased{};  // with their text
+    std::vector<detail::mark_change> marked{};
+    bool marks_reverted = false;  // then `marked` is what has reverted them
   };
 
+  step& open_step();
+  marks write(marks& x, replica& by, const text_contents& in, const marked_span& span, bool adds);
+  void note(detail::mark_change made);
+  static marks revert(marks& x, replica& by, std::deque<step>& from);
   text revert(text& x, replica& by, std::deque<step>& from, std::deque<step>& to);
 
   std::size_t most_;

@@ -25,7 +25,7 @@ namespace hearsay {
 /// Make all changes of this person through the history. They belong to one step until `end_step` is called. A
 /// history belongs to one document, and is not replicated. Each function returns the delta, and changes
 /// nothing if it throws. It costs time for a copy of the value at its path, and for the ids of the list that
-/// has it.
+/// has it. `splice` copies only the characters around its edit.
 ///
 /// Undoing the insertion of an element erases it with all that is in it. An erased element returns as a copy
 /// with a new id. So if two people erase the same one and both undo that, it is there twice.
@@ -62,9 +62,7 @@ class document_history {
     return record(x, by, element, [&] { x.move(by, element, to); });
   }
   document splice(document& x, replica& by, const json_path& path, std::size_t position, std::size_t count,
-                  std::string_view characters) {
-    return record(x, by, path, [&] { x.splice(by, path, position, count, characters); });
-  }
+                  std::string_view characters);
   document increment(document& x, replica& by, const json_path& path, std::int64_t amount = 1) {
     return record(x, by, path, [&] { x.increment(by, path, amount); });
   }

@@ -103,6 +103,7 @@ class any_object {
   /// | these four with keys | `{"do": "set", "key": "ann", "value": null}` removes the key |
   /// | text | `{"do": "append", "text": "!"}` |
   /// | text | `{"do": "replace", "at": 4, "count": 3, "text": "cat"}`, in Unicode code points |
+  /// | text | `{"do": "restore", "version": ...}`, with an answer to the question "snapshot" |
   ///
   /// Counters and an expiring_map also take a `"lifetime"` of at least 1, in milliseconds. Each write to an
   /// expiring_map replaces the lifetime of its key. Under a key of counters, only the first one counts.
@@ -114,8 +115,8 @@ class any_object {
   /// docs/guide/kinds.md lists the operations of a document and of a tree. They throw `std::out_of_range` for
   /// a path, an item or a position that is not there.
   outcome apply(const json& operation) const;
-  /// Reads a part of a document or a tree: `plan.query({{"ask", "keys"}, {"path", "/shop"}})`. The same page
-  /// lists the questions. Throws like `apply`.
+  /// Reads a part of a document or a tree: `plan.query({{"ask", "keys"}, {"path", "/shop"}})`. A text answers
+  /// "marks", "snapshot" and "difference". The same page lists the questions. Throws like `apply`.
   json query(const json& question) const;
 
   /// Keeps a listener informed: calls `listen({"all": false, "values": {"ann": 2, "bob": null}})`.

@@ -86,6 +86,19 @@ def test_a_text_is_a_str_that_changes_like_a_list(node, peer):
     until(lambda: str(peer.text("x")), "".join(plain))
 
 
+def test_a_text_has_marks_and_versions(node, peer):
+    text, link = node.text("x"), {"position": 2, "count": 3, "name": "link", "value": "/x", "grows": False}
+    version = {"value": "\U0001f600 teh plan", "marks": [link]}
+    text.restore({**version, "name": "Draft"})
+    text[2:5] = "our"
+    until(lambda: peer.text("x").snapshot(), {"value": "\U0001f600 our plan", "marks": [link]})
+    assert [(each["change"], each["value"]) for each in text.difference(version, text.snapshot())] == \
+        [("same", "\U0001f600 "), ("removed", "teh"), ("added", "our"), ("same", " plan")]
+    with pytest.raises(ValueError, match="ends after"):
+        text.restore({"value": "a", "marks": [link]})
+    assert (text.marks, text.value) == ([link], "\U0001f600 our plan")
+
+
 def test_a_counter_stands_for_its_value(node):
     visits = same = node.counter("visits")
     assert not visits

@@ -269,6 +269,44 @@ TEST_CASE("document_history: the keys of one step do not push earlier steps out"
   CHECK(mine.can_undo());
 }
 
+TEST_CASE("document_history: keys in a long text take little room, also while others type") {
+  replica ann, bob;
+  document x;
+  std::string start;
+  for (int i = 0; i < 10'000; ++i) start += fmt::format("{}é ", i);
+  x.set(bob, "/list/-", json{{"t", as_text(start)}});
+  const bool copied = GENERATE(false, true);
+  document_history mine(1000, 500'000);
+  for (std::size_t key = 0; key < 100; ++key) {
+    mine.splice(x, ann, "/list/0/t", 20'000 + 7 * key, key % 3, "😀");
+    x.splice(bob, "/list/0/t", 0, 0, "b");
+    if (key % 10 == 0) mine.end_step();
+  }
+  mine.end_step();
+  if (copied) mine.erase(x, ann, "/list/0"), mine.undo(x, ann);
+  const json last = x.get();
+  document undone = x;
+  for (int step = 0; step < 2; ++step) undone.merge(mine.undo(x, ann));
+  for (int step = 0; step < 2; ++step) mine.redo(x, ann);
+  CHECK((x.get() == last && undone.get() != last));
+  while (mine.can_undo()) mine.undo(x, ann);
+  CHECK((x.get("/list/0/t") == std::string(100, 'b') + start));
+}
+
+TEST_CASE("document_history: a change that fails takes its keys back") {
+  replica ann, bob;
+  document x;
+  document_history mine;
+  x.set(bob, "/t", as_text("one two")), x.splice(ann, "/t", 3, 0, " and"), x.splice(bob, "/t", 1, 1, "N");
+  const document before = x;
+  const auto keys = [&] {
+    mine.splice(x, ann, "/t", 2, 4, "-"), mine.splice(x, ann, "/t", 0, 4, "+"),
+        mine.splice(x, ann, "/t", 99, 0, "!");
+  };
+  CHECK_THROWS_AS(mine.together(x, ann, keys), std::out_of_range);
+  CHECK((x == before && x.get("/t") == "oNe and two"));
+}
+
 TEST_CASE("document_history: undo brings nothing back into an object that was erased") {
   replica ann, bob;
   document x;

@@ -109,6 +109,33 @@ TEST_CASE("the message of a wrong operation names the member, its value and what
                     "text: cannot replace 2 characters at position 0, since there are only 0");
 }
 
+TEST_CASE("a text has marks and versions as JSON") {
+  hearsay::node node(testing::quick_options());
+  const any_object note(node, kind::text, "note");
+  const auto restore = [&](const json& version) { note.apply({{"do", "restore"}, {"version", version}}); };
+  const json version = json::parse(R"({"value": "😀 teh plan", "marks": [
+      {"position": 2, "count": 3, "name": "link", "value": "/x", "grows": false}]})");
+  restore(version);
+  CHECK(note.query({{"ask", "snapshot"}}) == version);
+  note.apply({{"do", "replace"}, {"at", 2}, {"count", 3}, {"text", "our"}});
+  CHECK(note.query({{"ask", "marks"}}) == version["marks"]);
+  const json now = note.query({{"ask", "snapshot"}});
+  std::string parts;
+  for (const json& each : note.query({{"ask", "difference"}, {"before", version}, {"after", now}}))
+    parts += each["change"].get<std::string>() + "(" + each["value"].get<std::string>() + ")";
+  CHECK(parts == "same(😀 )removed(teh)added(our)same( plan)");
+
+  for (const char* wrong :
+       {"1", R"({"value": "a"})", R"({"value": "a", "marks": [{"from": 0, "to": 1, "name": "b"}]})",
+        R"({"value": "a", "marks": [{"position": 0, "count": 2, "name": "b"}]})"})
+    CHECK_THROWS_AS(restore(json::parse(wrong)), std::invalid_argument);
+  json too_long = version;
+  too_long["marks"][0]["value"] = std::string(70'000, 'x');
+  CHECK_THROWS_AS(restore(too_long), std::length_error);
+  CHECK_THROWS_AS(note.query({{"ask", "keys"}}), std::invalid_argument);
+  CHECK(note.query({{"ask", "snapshot"}}) == now);
+}
+
 TEST_CASE("what is too long changes nothing, and a long text is sent") {
   hearsay::node node(testing::quick_options()), peer(testing::quick_options({node.endpoint()}));
   const std::string large(70'000, 'x');

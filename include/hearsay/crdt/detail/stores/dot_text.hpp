@@ -86,6 +86,7 @@ class dot_text {
 
   /// All pieces, in a tree that can be changed.
   text_tree& tree();
+  bool has_orphans() const noexcept { return many_ && many_->has_orphans(); }
   text_extent extent() const noexcept { return many_ ? many_->order().total() : one_.extent(); }
   /// The last piece for which `holds(extent of the text before it)` is true, and this extent.
   template <class Holds>

@@ -166,6 +166,7 @@ class text_tree {
   const order_tree<weightless>& by_dot() const noexcept { return by_dot_; }
   /// The number of characters and tombstones.
   std::uint64_t dots() const noexcept { return dots_; }
+  bool has_orphans() const noexcept { return !orphans_.empty(); }
   std::size_t heap() const noexcept;
 
   /// Records all changes of the text, until it is given null.

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "text_edits.hpp"
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <optional>
+#include <utility>
 
 namespace hearsay::detail {
 namespace {
 
-// With more differing words, there is one edit for all of them.
+// With more differing words, `shortest_edits` gives up.
 constexpr std::ptrdiff_t most_differences = 512;
 constexpr std::size_t longest_word = 32;  // bytes; a longer one can be replaced in part
 
@@ -17,7 +21,7 @@ bool continues(std::string_view text, std::size_t at) {
 }
 
 // Without the characters that stay at both ends.
-text_edit trimmed(std::string_view old, text_edit edit) {
+byte_edit trimmed(std::string_view old, byte_edit edit) {
   std::string_view gone = old.substr(edit.from, edit.to - edit.from), &added = edit.inserted;
   auto front = static_cast<std::size_t>(std::ranges::mismatch(gone, added).in1 - gone.begin());
   while (front != 0 && (continues(gone, front) || continues(added, front))) --front;
@@ -40,7 +44,7 @@ bool is_within_word(std::string_view text, std::size_t at) {
 }
 
 // Two changes of single letters would make a word that nobody wrote, such as 250 out of 200 and 150.
-text_edit widened(std::string_view old, std::string_view fresh, text_edit edit) {
+byte_edit widened(std::string_view old, std::string_view fresh, byte_edit edit) {
   const auto goes_on = [&](std::size_t in_old, std::size_t in_fresh, std::size_t letters) {
     return continues(old, in_old) ||
            (letters < longest_word && (is_within_word(old, in_old) || is_within_word(fresh, in_fresh)));
@@ -51,7 +55,7 @@ text_edit widened(std::string_view old, std::string_view fresh, text_edit edit) 
   return {from, to, fresh.substr(from, end - from)};
 }
 
-bool only_adds_or_removes(const text_edit& edit) { return edit.from == edit.to || edit.inserted.empty(); }
+bool only_adds_or_removes(const byte_edit& edit) { return edit.from == edit.to || edit.inserted.empty(); }
 
 std::vector<std::string_view> words_of(std::string_view text) {
   std::vector<std::string_view> all;
@@ -63,10 +67,10 @@ std::vector<std::string_view> words_of(std::string_view text) {
 }
 
 // The algorithm of E. Myers, "An O(ND) Difference Algorithm and Its Variations", 1986.
-std::vector<text_edit> difference(std::string_view old, std::string_view fresh) {
-  text_edit all = trimmed(old, {0, old.size(), fresh});
-  if (old == fresh) return {};
-  if (only_adds_or_removes(all)) return {all};
+std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::string_view fresh) {
+  byte_edit all = trimmed(old, {0, old.size(), fresh});
+  if (old == fresh) return std::vector<byte_edit>();
+  if (only_adds_or_removes(all)) return std::vector{all};
   all = widened(old, fresh, all);
   const auto a = words_of(old.substr(all.from, all.to - all.from)), b = words_of(all.inserted);
   const auto n = std::ssize(a), m = std::ssize(b);
@@ -79,7 +83,7 @@ std::vector<text_edit> difference(std::string_view old, std::string_view fresh) 
   };
   std::ptrdiff_t d = 0, k = 0;
   for (bool done = false; !done; ++d) {
-    if (d > most_differences) return {all};
+    if (d > most_differences) return std::nullopt;
     rounds.emplace_back();
     for (k = -d; k <= d; k += 2) {
       std::ptrdiff_t x = d == 0 ? 0 : inserts(d, k) ? reach(d - 1, k + 1) : reach(d - 1, k - 1) + 1;
@@ -92,14 +96,14 @@ std::vector<text_edit> difference(std::string_view old, std::string_view fresh) 
   const auto in_old = [&](std::ptrdiff_t x) {
     return x == n ? all.to : static_cast<std::size_t>(a.begin()[x].data() - old.data());
   };
-  std::vector<text_edit> edits;
+  std::vector<byte_edit> edits;
   while (--d != 0) {
     const bool insertion = inserts(d, k);
     k += insertion ? 1 : -1;
     const std::ptrdiff_t x = reach(d - 1, k);
     const char* const first =
         x - k == m ? all.inserted.data() + all.inserted.size() : b.begin()[x - k].data();
-    text_edit next{
+    byte_edit next{
         in_old(x), in_old(insertion ? x : x + 1), {first, insertion ? b.begin()[x - k].size() : 0}};
     if (!edits.empty() && edits.back().from == next.to) {
       next = {
@@ -109,21 +113,103 @@ std::vector<text_edit> difference(std::string_view old, std::string_view fresh) 
     edits.push_back(next);
   }
   std::ranges::reverse(edits);
-  for (text_edit& each : edits) {
-    if (const text_edit letters = trimmed(old, each); only_adds_or_removes(letters)) each = letters;
+  for (byte_edit& each : edits) {
+    if (const byte_edit letters = trimmed(old, each); only_adds_or_removes(letters)) each = letters;
   }
   return edits;
 }
 
+std::vector<byte_edit> difference(std::string_view old, std::string_view fresh) {
+  if (auto found = shortest_edits(old, fresh)) return std::move(*found);
+  return {widened(old, fresh, trimmed(old, {0, old.size(), fresh}))};
+}
+
+using text_pieces = std::vector<std::string_view>;
+
+text_pieces lines_of(std::string_view text) {
+  text_pieces all;
+  for (; !text.empty(); text.remove_prefix(all.back().size()))
+    all.push_back(text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1));
+  return all;
+}
+
+// The longest series of pieces that both texts have exactly once, and in the same order (patience diff).
+std::vector<std::pair<std::size_t, std::size_t>> landmarks(const text_pieces& old, const text_pieces& fresh) {
+  constexpr std::size_t none = std::string_view::npos;
+  struct occurrences {
+    std::size_t in_old = 0, in_fresh = 0, last_fresh = 0;
+  };
+  boost::unordered_flat_map<std::string_view, occurrences> found;
+  for (const std::string_view each : old) ++found[each].in_old;
+  for (std::size_t i = 0; i < fresh.size(); ++i) {
+    if (const auto known = found.find(fresh[i]); known != found.end())
+      ++known->second.in_fresh, known->second.last_fresh = i;
+  }
+  std::vector<std::size_t> partners(old.size()), previous(old.size());
+  std::vector<std::size_t> ends;  // of the best series of each length
+  for (std::size_t i = 0; i < old.size(); ++i) {
+    const occurrences& each = found[old[i]];
+    if (each.in_old != 1 || each.in_fresh != 1) continue;
+    partners[i] = each.last_fresh;
+    const auto longer =
+        std::ranges::partition_point(ends, [&](std::size_t end) { return partners[end] < partners[i]; });
+    previous[i] = longer == ends.begin() ? none : *std::prev(longer);
+    longer == ends.end() ? ends.push_back(i) : void(*longer = i);
+  }
+  std::vector<std::pair<std::size_t, std::size_t>> all;
+  for (std::size_t i = ends.empty() ? none : ends.back(); i != none; i = previous[i])
+    all.emplace_back(i, partners[i]);
+  std::ranges::reverse(all);
+  return all;
+}
+
+// Calls `compare(part of the old text, part of the new one)` for what lies between the landmarks, without the
+// equal pieces at its ends.
+template <class Compare>
+void between_landmarks(std::string_view old, std::string_view fresh, text_pieces (&split)(std::string_view),
+                       const Compare& compare) {
+  const text_pieces a = split(old), b = split(fresh);
+  const auto joined = [](std::string_view whole, const text_pieces& all, std::size_t from, std::size_t to) {
+    const auto start = [&](std::size_t i) {
+      return i == all.size() ? whole.size() : static_cast<std::size_t>(all[i].data() - whole.data());
+    };
+    return whole.substr(start(from), start(to) - start(from));
+  };
+  auto stops = landmarks(a, b);
+  stops.emplace_back(a.size(), b.size());
+  std::size_t i = 0, j = 0;
+  for (const auto& stop : stops) {
+    auto [end_a, end_b] = stop;
+    while (i < end_a && j < end_b && a[i] == b[j]) ++i, ++j;
+    while (i < end_a && j < end_b && a[end_a - 1] == b[end_b - 1]) --end_a, --end_b;
+    if (i != end_a || j != end_b) compare(joined(old, a, i, end_a), joined(fresh, b, j, end_b));
+    i = stop.first + 1, j = stop.second + 1;
+  }
+}
+
 }  // namespace
 
-std::vector<text_edit> text_edits(std::string_view before, std::string_view after, std::string_view now) {
-  const std::vector<text_edit> theirs = difference(before, now);
-  std::vector<text_edit> edits;
+std::vector<byte_edit> version_edits(std::string_view before, std::string_view after) {
+  std::vector<byte_edit> all;
+  const auto add = [&](std::string_view old, const std::vector<byte_edit>& within) {
+    const auto start = static_cast<std::size_t>(old.data() - before.data());
+    for (const byte_edit& each : within) all.push_back({start + each.from, start + each.to, each.inserted});
+  };
+  between_landmarks(before, after, lines_of, [&](std::string_view old, std::string_view fresh) {
+    if (const auto found = shortest_edits(old, fresh)) return add(old, *found);
+    between_landmarks(old, fresh, words_of,
+                      [&](std::string_view a, std::string_view b) { add(a, difference(a, b)); });
+  });
+  return all;
+}
+
+std::vector<byte_edit> text_edits(std::string_view before, std::string_view after, std::string_view now) {
+  const std::vector<byte_edit> theirs = difference(before, now);
+  std::vector<byte_edit> edits;
   auto next = theirs.begin();
   std::size_t shift = 0;  // from `before` to `now`, behind the edits before `next`; it can wrap around
   const auto pass = [&] { shift += next->inserted.size() - (next->to - next->from), ++next; };
-  for (const text_edit& mine : difference(before, after)) {
+  for (const byte_edit& mine : difference(before, after)) {
     if (std::ranges::find(next, theirs.end(), mine) != theirs.end()) continue;
     std::size_t at = mine.from;
     while (next != theirs.end() && next->to <= at) pass();
