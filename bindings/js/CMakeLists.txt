@@ -15,7 +15,7 @@ if(TARGET hearsay_wasm)
                --external:*/replica_folder.js "--banner:js=// SPDX-License-Identifier: BSL-1.0" --log-level=warning)
   endif()
 else()
-  list(FILTER files EXCLUDE REGEX "/(replica|react)[^/]*$")
+  list(FILTER files EXCLUDE REGEX "/(replica|react|prosemirror|tiptap)[^/]*$")
 endif()
 set(built ${PROJECT_BINARY_DIR}/examples/pages) # where scripts of users find it
 add_custom_command(OUTPUT ${built}/hearsay.tgz DEPENDS ${files} VERBATIM

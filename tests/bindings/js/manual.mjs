@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-// Follows docs/guide/javascript.md from an empty folder to an application that works offline, with the installed programs.
+// Follows docs/guide/javascript.md from an empty folder to an application that works offline, and rich-text.md to an editor, with the installed programs.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
@@ -72,4 +72,20 @@ test("the offline application with a login", async (t) => {
   await until(() => ann.evaluate("indexedDB.databases()"), []);
   await stop_all(), await login(ann, "zoë"), await until(() => dialogs.length, 3), await start_all();
   await shows(await login(ann, "zoë"), "Saved"), await shows(second_tab, "Saved");
+});
+
+test("the editor in Tiptap", async (t) => {
+  const [hub_port, page_port] = [await free_port(), await free_port()];
+  const guide = readFileSync(`${process.env.ROOT}/docs/guide/rich-text.md`, "utf8").replaceAll("7500", hub_port).replaceAll("8400", page_port);
+  process.chdir(folder());
+  execFileSync("sh", ["-ec", guide.match(/```sh\n(.*?)```/s)[1]], { env: { ...process.env, npm_config_prefer_offline: "true", npm_config_audit: "false" } });
+  for (const [, text, name] of guide.matchAll(/```\w+\n((?:\/\/|<!--) (\S+\.(?:js|html))\b.*?)```/gs)) writeFileSync(name, text);
+  // npx would leave its child running.
+  const lines = guide.match(/^ {4}hearsay-server .*\n.*/m)[0].replace("npx ", "node_modules/.bin/").replace(/$/, " --host 127.0.0.1").split("\n");
+  const running = lines.map((line) => line.trim().split(" ")).map(([program, ...words]) => start(program, words));
+  t.after(() => Promise.all(running.map(kill)));
+  await until(async () => await listens(hub_port) && await listens(page_port));
+  const [ann, bob] = [await (await device(t))(`http://localhost:${page_port}`), await (await device(t))(`http://localhost:${page_port}`)];
+  await (await ann.waitForSelector(".tiptap")).type("# Milk");
+  await bob.waitForSelector("h1::-p-text(Milk)"), await bob.waitForSelector(".hearsay-cursor[data-name=Ann]");
 });

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: BSL-1.0
+// Keeps a view of ProseMirror and a text equal.
+import { EditorState, PluginKey, Selection, TextSelection } from "prosemirror-state";
+import { Transform } from "prosemirror-transform";
+import { DecorationSet } from "prosemirror-view";
+import { redrawn } from "./prosemirror_cursors.js";
+import { Layout, replace } from "./prosemirror_layout.js";
+
+/**
+ * @typedef {import("prosemirror-model").Node} Node
+ * @typedef {import("prosemirror-state").Transaction} Transaction
+ * @typedef {import("./replica.js").TextChange} TextChange
+ */
+
+/** The state of the plugin has the cursors of the others. The binding's own transactions have this key as a meta. @type {PluginKey<DecorationSet>} */
+export const key = new PluginKey("hearsay");
+const pause = 50;  // ms until a moved cursor is sent, and until ProseMirror has read the end of a composition
+
+/** The transaction that has made a document, until the text has its change. @type {WeakMap<Node, Transaction>} */
+const origins = new WeakMap();
+
+/** The `apply` of the plugin's state. @param {Transaction} tr @param {DecorationSet} cursors */
+export function note_transaction(tr, cursors) {
+  if (tr.docChanged && !tr.getMeta(key)) origins.set(tr.doc, tr);
+  return tr.getMeta(key)?.cursors ?? cursors.map(tr.mapping, tr.doc);
+}
+
+/** A caret stays behind its character. @param {number} at @param {TextChange[]} changes */
+const moved = (at, changes) => changes.reduce((now, { at: from, removed, inserted, formatted }) =>
+  (formatted || now <= from ? now : now <= from + removed ? from : now + inserted - removed), at);
+
+export class Binding {
+  #text; #on_error; #layout; #release;
+  #seen;  // the state of the view at the last update
+  #end = new AbortController();
+  /** @type {any} */
+  #alarm;
+  /** @type {"write" | "undo" | undefined} what this binding is doing to the text */
+  #doing;
+
+  /** @param {import("prosemirror-view").EditorView} view @param {import("./replica.js").Text} text @param {(error: Error) => void} on_error */
+  constructor(view, text, on_error) {
+    const layout = this.#layout = new Layout(view.state.schema, text);
+    this.view = view, this.#text = text, this.#on_error = on_error, this.#seen = view.state;
+    this.#release = text.track((changes) => this.#follow(changes));
+    const { signal } = this.#end;
+    text.addEventListener("people", () => this.#draw_cursors(), { signal });
+    // A change beside an unfinished composition would end it.
+    const release = () => setTimeout(() => signal.aborted || view.composing || text.hold(false), pause);
+    view.dom.addEventListener("compositionstart", () => text.hold(true), { signal });
+    for (const type of ["compositionend", "blur"]) view.dom.addEventListener(type, release, { signal });
+    if (layout.doc.eq(view.state.doc)) layout.doc = view.state.doc;
+    queueMicrotask(() => signal.aborted || (this.#follow([]), this.#draw_cursors()));  // a view takes no transaction while it is being made
+  }
+
+  update() {
+    const before = this.#seen, { doc, selection } = this.#seen = this.view.state;
+    if (doc !== before.doc && doc !== this.#layout.doc) this.#take();
+    if (selection.eq(before.selection)) return;
+    if (doc === before.doc && !this.view.composing) this.#text.end_step();
+    clearTimeout(this.#alarm);
+    this.#alarm = setTimeout(() => this.#select(), pause);
+  }
+
+  destroy() {
+    this.#end.abort(), clearTimeout(this.#alarm);
+    this.#release(), this.#text.hold(false);
+  }
+
+  /** Undoes or repeats a step, and puts the caret there. @param {"undo" | "redo"} what */
+  revert(what) {
+    this.#text.hold(false);
+    this.#attempt("undo", () => this.#text[what]());
+  }
+
+  /** @param {"write" | "undo"} what @param {() => void} work */
+  #attempt(what, work) {
+    this.#doing = what;
+    try {
+      work();
+    } catch (error) {
+      queueMicrotask(() => this.#on_error(/** @type {Error} */ (error)));
+    } finally {
+      this.#doing = undefined;
+    }
+  }
+
+  /** Writes what the view has changed. */
+  #take() {
+    const layout = this.#layout, text = this.#text, { doc, selection } = this.view.state, transactions = /** @type {Transaction[]} */ ([]);
+    for (let tr = origins.get(doc); tr && tr.doc !== layout.doc; tr = origins.get(tr.before)) transactions.unshift(tr);
+    // Without steps from the document that the text holds, the view has another one, such as its initial content. The text replaces that.
+    if (transactions[0]?.before !== layout.doc) return queueMicrotask(() => this.#end.signal.aborted || this.#follow([]));
+    // What plugins append to a change of others waits for the user's next edit. Otherwise each editor would add its own trailing paragraph.
+    if (transactions.every((tr) => tr.getMeta("appendedTransaction")?.getMeta(key))) return;
+    const is_typing = this.view.composing || (layout.edited_textblock(doc) && selection.empty && !transactions.some((tr) => tr.getMeta("uiEvent")));
+    this.#attempt("write", () => {
+      if (!is_typing) text.end_step();
+      layout.write(doc, transactions.flatMap((tr) => tr.mapping.maps));
+      if (!is_typing) text.end_step();
+    });
+    origins.delete(doc);
+    if (this.view.state.doc === doc && layout.doc !== doc) this.#follow([], selection);  // the text has refused the change, or holds it in another form
+  }
+
+  /** Shows the text. @param {TextChange[]} changes @param {Selection} [stays] */
+  #follow(changes, stays) {
+    const layout = this.#layout, { state } = this.view, { selection, tr } = state, doing = this.#doing, reverts = doing === "undo";
+    this.#doing = undefined;  // listeners can make further edits
+    if (doing === "write") {
+      layout.follow(changes, new Transform(layout.doc));
+      if (layout.doc.eq(state.doc)) layout.doc = state.doc;
+      return;
+    }
+    const carets = selection instanceof TextSelection ? [selection.anchor, selection.head].map((pos) => layout.in_text(pos)) : [];
+    const is_behind = selection.from > layout.doc.content.size;  // in a paragraph that a plugin has appended
+    if (tr.doc !== layout.doc) replace(tr, 0, tr.doc.content, layout.doc.content);
+    layout.follow(changes, tr);
+
+    const select = (/** @type {number[]} */ [anchor, head = anchor]) => {
+      const [$anchor, $head] = [anchor, head].map((pos) => tr.doc.resolve(Math.min(pos, tr.doc.content.size)));
+      if (tr.selection.anchor !== anchor || tr.selection.head !== head) tr.setSelection(TextSelection.between($anchor, $head));
+    };
+    const last = changes.findLast((each) => !each.formatted);
+    if (reverts && last) select([layout.in_document(last.at + last.inserted)]), tr.scrollIntoView();
+    else if (stays instanceof TextSelection) select([stays.anchor, stays.head]);
+    else if (changes.length !== 0 && carets.length !== 0 && carets.every((at) => at !== undefined)) select(carets.map((at) => layout.in_document(moved(at, changes))));
+    if (state.storedMarks) tr.setStoredMarks(state.storedMarks);
+    this.#dispatch(tr, redrawn(this.#people(), tr.doc, key.getState(state)?.map(tr.mapping, tr.doc) ?? DecorationSet.empty));
+
+    const { doc, tr: next } = this.view.state;
+    if (is_behind && !reverts && doc.content.size > layout.doc.content.size) this.#dispatch(next.setSelection(Selection.atEnd(doc)));
+  }
+
+  /** @param {Transaction} tr @param {DecorationSet} [cursors] */
+  #dispatch(tr, cursors) {
+    const { view } = this, { state } = view;
+    if (view.isDestroyed) return;
+    view.dispatch(tr.setMeta(key, { cursors }).setMeta("addToHistory", false).setMeta("preventAutolink", true));
+    // A plugin that limits the length, for example, cannot refuse what others have written.
+    if (view.state === state && tr.docChanged && state.applyTransaction(tr).transactions.length === 0)
+      view.updateState(EditorState.create({ doc: tr.doc, selection: tr.selection, plugins: state.plugins }));
+  }
+
+  #people() { return this.#text.others.map((each) => ({ ...each, from: this.#layout.in_document(each.from), to: this.#layout.in_document(each.to) })); }
+
+  #draw_cursors() {
+    const { state, composing } = this.view;
+    const cursors = !composing && redrawn(this.#people().filter(({ to }) => to <= state.doc.content.size), state.doc, key.getState(state) ?? DecorationSet.empty);
+    if (cursors) this.#dispatch(state.tr, cursors);
+  }
+
+  #select() {
+    const { $from, $to } = this.view.state.selection, { from, to } = TextSelection.between($from, $to), { value } = this.#text;
+    const [start, end] = [from, to].map((pos) => this.#layout.in_text(pos)).map((at) => at !== undefined && /[\uDC00-\uDFFF]/.test(value[at] ?? "") ? at - 1 : at);
+    if (end !== undefined) this.#text.select(start ?? end, end);
+  }
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: BSL-1.0
+// Reads valid nodes of a schema from any text. Whatever others have written goes through the schema: the reader hides what that forbids, and fills
+// in what it requires. The text stays as it is.
+import { Fragment, Mark } from "prosemirror-model";
+import { ATOM, CLOSE, END, LINE, OPEN, START, is_marker, is_usual, level_of, no_marks } from "./prosemirror_form.js";
+
+/**
+ * @typedef {import("prosemirror-model").Node} Node
+ * @typedef {import("prosemirror-model").NodeType} NodeType
+ * @typedef {import("./prosemirror_form.js").Source} Source
+ * @typedef {{ empty: Node, starts: boolean }[]} Path the containers around a block, from the outside in
+ * @typedef {{ node: Node, path: Path, at: number }} Leaf
+ */
+
+const most_depth = 32;  // of the containers around a block, and of tables within tables
+
+/** @template T @param {() => T} make */
+function attempt(make) {
+  try {
+    return make();
+  } catch {
+    return undefined;
+  }
+}
+const is_container = (/** @type {NodeType} */ type) => type.isBlock && !type.isTextblock && !type.isLeaf && level_of(type) < 0 && type !== type.schema.topNodeType;
+
+export class Reader {
+  /** @type {Map<Node, Source>} */
+  sources = new Map();
+  /** False if the markers of tables do not nest properly. A part of the text may then read differently by itself. */
+  regular = true;
+  #schema; #value; #marks;
+  /** @type {Map<number, number>} the closing marker for each opening one */
+  #partners = new Map();
+  /** @type {Map<string, any>} most blocks and marks are like earlier ones */
+  #known = new Map();
+
+  /** @param {import("prosemirror-model").Schema} schema @param {import("./prosemirror_form.js").Flat} flat */
+  constructor(schema, { value, marks }) {
+    this.#schema = schema, this.#value = value, this.#marks = marks;
+    /** @type {number[]} */
+    const open = [];
+    // eslint-disable-next-line no-control-regex
+    for (const { 0: unit, index } of value.matchAll(/[\x11-\x16]/g)) {
+      const opens = OPEN.includes(unit), found = opens ? -1 : open.findLastIndex((at) => value[at] === OPEN[CLOSE.indexOf(unit)]);
+      this.regular &&= opens ? unit === OPEN[open.length % 3] : found >= 0 && found === open.length - 1;
+      if (opens && open.length < 3 * most_depth) open.push(index);
+      if (found >= 0) this.#partners.set(open.splice(found)[0], index);
+    }
+    this.regular &&= open.length === 0;
+  }
+
+  /** The blocks at the top, which need not fit into the top node. */
+  blocks() { return this.#blocks(0, this.#value.length); }
+
+  /** The whole document. @param {Node[]} blocks */
+  document(blocks = this.blocks()) {
+    const top = this.#schema.topNodeType;
+    return this.#fit(top.create(), blocks) ?? top.createAndFill() ?? top.create();
+  }
+
+  /** Fills a textblock. @param {Node} empty @param {Source} source */
+  textblock(empty, { at, open, close, from = at, to = at }) {
+    const value = this.#value, marks = this.#marks, { type } = empty, nodes = [], hidden = new Set();
+    const is_plain = (/** @type {number} */ index) => value[index] !== ATOM && !is_marker(value[index]);
+    for (let first = from, end = from + 1; first < to; first = end++) {
+      while (is_plain(first) && end < to && marks[end] === marks[first] && is_plain(end)) ++end;
+      const node = is_plain(first) ? this.#schema.text(value.slice(first, end).replaceAll(LINE, "\n"))
+        : value[first] === ATOM ? this.#named(first, (each) => each.isInline && !each.isText) : undefined;
+      if (node && type.contentMatch.matchType(node.type)) nodes.push(node.mark(this.#formats(marks[first], type)));
+      else for (let index = first; index < end; ++index) hidden.add(index);
+    }
+    return this.#from(type.create(empty.attrs, nodes), { at, open, close, from, to, hidden });
+  }
+
+  /** @type {(node: Node, source: Source) => Node} */
+  #from(node, source) { return this.sources.set(node, source), node; }
+
+  /** @template T @param {string} key @param {() => T} make @returns {T} */
+  #once(key, make) { return this.#known.has(key) ? this.#known.get(key) : this.#known.set(key, make()).get(key); }
+
+  /** A node without content. Attributes that the schema refuses give way to the defaults. @type {(type: unknown, attrs: unknown) => Node | undefined} */
+  #empty(type, attrs) {
+    if (type === "text") return undefined;
+    const make = (/** @type {unknown} */ given) => attempt(() => this.#schema.nodeFromJSON({ type, attrs: given }));
+    return make(attrs ?? {}) ?? make({});
+  }
+
+  /** The node that the marks of a unit name, or else the usual one. @type {(at: number | undefined, fits: (type: NodeType) => boolean) => Node | undefined} */
+  #named(at, fits) {
+    const marks = at === undefined ? no_marks : this.#marks[at], attrs = Object.create(null);
+    for (const [name, json] of marks) if (name.startsWith("@.")) attrs[name.slice(2)] = attempt(() => JSON.parse(json));
+    const name = marks.get("@type"), named = name === undefined ? undefined : this.#empty(name, attrs);
+    if (named && fits(named.type)) return named;
+    const types = Object.values(this.#schema.nodes).filter(fits), usual = types.find(is_usual) ?? types.find((each) => each.isTextblock && !each.hasRequiredAttrs());
+    return usual && this.#empty(usual.name, name === undefined ? attrs : {});
+  }
+
+  /** @param {import("./prosemirror_form.js").Marks} marks @param {NodeType} parent */
+  #formats(marks, parent) {
+    let all = Mark.none;
+    for (const name of marks.size === 0 ? [] : [...marks.keys()].sort()) {
+      const [head] = name.split(" ", 1), type = this.#schema.marks[head], given = marks.get(name) || name.slice(head.length + 1);
+      const mark = type && parent.allowsMarkType(type) && this.#once(`${head} ${given}`, () => {
+        const json = attempt(() => JSON.parse(given || "{}")), [first] = Object.keys(type.spec.attrs ?? {});
+        const attrs = Object.assign(Object.create(null), json && typeof json === "object" ? json : { [first]: given });
+        return attempt(() => this.#schema.markFromJSON({ type: head, attrs }));
+      });
+      if (mark) all = mark.addToSet(all);
+    }
+    return all;
+  }
+
+  /** @param {number | undefined} at the marker of a block @returns {Path} */
+  #path(at) {
+    const json = at !== undefined && this.#marks[at].get("@in");
+    return !json ? [] : this.#once(`@in ${json}`, () => [attempt(() => JSON.parse(json))].flat().slice(0, most_depth).flatMap((each) => {
+      const empty = this.#empty(each?.type, each?.attrs);
+      return empty && is_container(empty.type) ? { empty, starts: Boolean(each.starts) } : [];
+    }));
+  }
+
+  /**
+   * Fills a node with blocks. One that does not fit becomes the expected textblock, gets what has to precede or to wrap it, or is unwrapped.
+   * @type {(empty: Node, children: Node[]) => Node | undefined}
+   */
+  #fit({ type, attrs }, children) {
+    let match = type.contentMatch;
+    const done = /** @type {Node[]} */ ([]), add = (/** @type {Node} */ node) => (done.push(node), match = match.matchType(node.type) ?? match);
+    const place = (/** @type {Node} */ node) => {
+      if (match.matchType(node.type)) return add(node);
+      const source = this.sources.get(node), expected = match.defaultType;
+      if (source && node.isTextblock && expected?.isTextblock) return add(this.textblock(expected.create(), source));
+      const before = match.fillBefore(Fragment.from(node));
+      if (before) return before.forEach(add), add(node);
+      const wrapped = match.findWrapping(node.type)?.reduceRight((/** @type {Node | null} */ inner, outer) => inner && outer.createAndFill(null, inner), node);
+      return wrapped ? add(wrapped) : node.isTextblock || node.forEach(place);
+    };
+    children.forEach(place);
+    const rest = match.fillBefore(Fragment.empty, true);
+    return rest ? type.create(attrs, Fragment.from(done).append(rest)) : undefined;
+  }
+
+  /** Puts neighbouring blocks into their containers. @type {(leaves: Leaf[], depth: number) => Node[]} */
+  #nest(leaves, depth) {
+    const nodes = [];
+    for (let first = 0, end = 1; first < leaves.length; first = end++) {
+      const { node, path: { [depth]: outer }, at } = leaves[first];
+      while (outer && leaves[end]?.path[depth]?.empty.type === outer.empty.type && !leaves[end].path[depth].starts) ++end;
+      const inner = outer ? this.#nest(leaves.slice(first, end), depth + 1) : [node], filled = outer && this.#fit(outer.empty, inner);
+      for (const each of filled ? [this.#from(filled, { at })] : inner) nodes.push(each);
+    }
+    return nodes;
+  }
+
+  /** @type {(start: number, end: number) => Node[]} */
+  #blocks(start, end) {
+    const value = this.#value, leaves = [], has_tables = Object.values(this.#schema.nodes).some((each) => level_of(each) === 0);
+    const opens_table = (/** @type {number} */ at) => value[at] === OPEN[0] && has_tables && this.#partners.has(at);
+    for (let at = start, next = start; at < end; at = next) {
+      const open = value[at] === START || opens_table(at) ? at : undefined, from = open === undefined ? at : at + 1;
+      const empty = this.#named(open, (each) => each.isBlock && level_of(each) < 0 && each !== this.#schema.topNodeType);
+      let node;
+      if (opens_table(at) || !empty?.isTextblock) {
+        node = opens_table(at) ? this.#table(at) : empty && this.#fit(empty, []);
+        if (node && !opens_table(at)) this.#from(node, { at, open });
+        next = (this.#partners.get(at) ?? at) + 1;
+      } else {
+        let to = from, has_content = false;
+        for (; to < end && value[to] !== START && value[to] !== END && !opens_table(to); ++to) has_content ||= !is_marker(value[to]);
+        const close = to < end && value[to] === END ? to : undefined;
+        if (open !== undefined || has_content) node = this.textblock(empty, { at, open, close, from, to });
+        next = close === undefined ? to : to + 1;
+      }
+      if (node) leaves.push({ node, path: this.#path(open), at });
+    }
+    return this.#nest(leaves, 0);
+  }
+
+  /** @param {number} at an opening marker */
+  #end(at) { return this.#partners.get(at) ?? at; }
+
+  /** The markers of the rows of a table, or of the cells of a row. What lies between these is hidden. @type {(outer: number, level: number) => number[]} */
+  #within(outer, level) {
+    const found = [];
+    for (let at = outer + 1; at < this.#end(outer); ++at) {
+      if (this.#value[at] === OPEN[level] && this.#partners.has(at)) found.push(at), at = this.#end(at);
+    }
+    return found;
+  }
+
+  /** A table, a row or a cell. A missing cell has no markers, and a doubled one has several. @type {(level: number, markers: number[], children: (Node | undefined)[], column?: string) => Node | undefined} */
+  #frame(level, markers, children, column) {
+    const [open] = markers, empty = this.#named(open, (each) => level_of(each) === level), node = empty && this.#fit(empty, children.filter((each) => each !== undefined));
+    return node && this.#from(node, { at: open, open, close: this.#partners.get(markers[markers.length - 1]), column });
+  }
+
+  /** Aligns the cells by the ids of their columns, unless some are merged. @param {number} start */
+  #table(start) {
+    const marks = this.#marks, columns = /** @type {string[]} */ ([]);
+    const rows = this.#within(start, 1).map((row) => {
+      const cells = this.#within(row, 2), by_column = /** @type {Map<string, number[]>} */ (new Map());
+      let last = -1;
+      cells.forEach((at, index) => {
+        let id = marks[at].get("@column") || `${index}`;
+        while (columns.includes(id) && columns.indexOf(id) < last) id += "+";  // the rows disagree about the order
+        columns.includes(id) ? last = columns.indexOf(id) : columns.splice(++last, 0, id);
+        by_column.set(id, [...by_column.get(id) ?? [], at]);
+      });
+      return { row, cells, by_column };
+    });
+    /** @type {(markers: number[], column?: string) => Node | undefined} */
+    const cell = (markers, column) => this.#frame(2, markers, markers.flatMap((at) => this.#blocks(at + 1, this.#end(at))), column);
+    const merged = rows.some(({ cells }) => cells.some((at) => marks[at].has("@.colspan") || marks[at].has("@.rowspan")));
+    return columns.length === 0 ? undefined : this.#frame(0, [start], rows.map(({ row, cells, by_column }) =>
+      this.#frame(1, [row], merged ? cells.map((at) => cell([at], marks[at].get("@column"))) : columns.map((id) => cell(by_column.get(id) ?? [], id)))));
+  }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: BSL-1.0
+// @ts-nocheck
+// Two people act at once in ProseMirror. The first cases are the examples of Peritext (Litt, Lim, Kleppmann and van Hardenberg, 2022).
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { joinBackward, setBlockType, splitBlock, wrapIn } from "prosemirror-commands";
+import { Schema, Slice } from "prosemirror-model";
+import { liftListItem, sinkListItem, splitListItem, wrapInList } from "prosemirror-schema-list";
+import { Plugin } from "prosemirror-state";
+import { addColumnAfter, addRowAfter, deleteColumn, deleteRow, goToNextCell } from "prosemirror-tables";
+import { act, edit, html, load, parse, run, schema, team, type } from "./rich_editors.mjs";
+import { scaled } from "./support.mjs";
+
+const { nodes } = schema, erase = edit((tr) => tr.deleteSelection()), enter = run(splitBlock), join = run(joinBackward);
+const mark = (name, attrs) => edit((tr, { from, to }) => tr.addMark(from, to, schema.mark(name, attrs))), bold = mark("strong");
+const plain = edit((tr, { from, to }) => tr.removeMark(from, to)), heading = (level) => run(setBlockType(nodes.heading, { level })), list = run(wrapInList(nodes.bullet_list));
+const paste = (source) => edit((tr) => tr.replaceSelection(Slice.maxOpen(parse(source).content))), undo = (me) => me.undo(), redo = (me) => me.redo();
+const drop = edit((tr, { $from }) => tr.delete($from.before(), $from.after())), tab = run(goToNextCell(1));
+const item_before = (text) => edit((tr) => tr.insert(1, parse(ul(text)).firstChild.content));
+const p = (...all) => all.map((each) => `<p>${each}</p>`).join(""), ul = (...all) => `<ul>${all.map((each) => `<li>${p(each)}</li>`).join("")}</ul>`, b = (text) => `<strong>${text}</strong>`;
+const table = (...rows) => `<table><tbody>${rows.map((row) => `<tr>${row.split(",").map((each) => `<td>${p(...each.split("/"))}</td>`).join("")}</tr>`).join("")}</tbody></table>`;
+const fox = p("The fox jumped."), two = p("one", "two"), grid = table("a,b", "c,d");
+const older = new Schema({ nodes: schema.spec.nodes.remove("heading"), marks: schema.spec.marks.remove("em") });
+const trailing = () => [new Plugin({ appendTransaction: (_, __, { doc, tr }) => doc.lastChild.type === nodes.paragraph ? null : tr.insert(doc.content.size, nodes.paragraph.create()) })];
+
+// The start; the actions of Ann and of Bob, in rounds; what Ann then sees, or the choices if a tie decides.
+const cases = {
+  "Peritext: bold, insert": [fox, [["|The fox jumped.|", bold], ["The |fox", type("brown ")]], p(b("The brown fox jumped."))],
+  "Peritext: bold, bold": [fox, [["|The fox|", bold], ["|fox jumped.|", bold]], p(b("The fox jumped."))],
+  "Peritext: bold, italic": [fox, [["|The fox|", bold], ["|fox jumped.|", mark("em")]], p(`${b("The ")}<em>${b("fox")} jumped.</em>`)],
+  "Peritext: two values": [fox, [["|The fox|", mark("link", { href: "r" })], ["|fox jumped.|", mark("link", { href: "b" })]],
+    [p('<a href="r">The fox</a><a href="b"> jumped.</a>'), p('<a href="r">The </a><a href="b">fox jumped.</a>')]],
+  "Peritext: unbold, bold": [fox, [["|The fox jumped.|", bold, "| fox jumped.|", plain], ["|jumped|", bold]], [p(`${b("The")} fox jumped.`), p(`${b("The")} fox ${b("jumped")}.`)]],
+  "Peritext: two comments": [fox, [["|The fox|", mark("comment", { id: 1 })], ["|fox jumped.|", mark("comment", { id: 2 })]],
+    [p("<c1>The <c2>fox</c2></c1><c2> jumped.</c2>"), p("<c1>The </c1><c2><c1>fox</c1> jumped.</c2>")]],
+  "Peritext: ends of bold": [fox, [["|fox jumped|", bold], [], [], ["The |", type("quick "), "jumped|", type(" far")]], p(`The quick ${b("fox jumped far")}.`)],
+  "Peritext: ends of a link": [fox, [["|fox jumped|", mark("link", { href: "r" })], ["The |", type("quick "), "jumped|", type(" far")]], p('The quick <a href="r">fox jumped</a> far.')],
+  "split, type": [fox, [["The |", enter], ["jumped|", type(" far")]], p("The ", "fox jumped far.")],
+  "split, split": [fox, [["The |", enter], ["fox |", enter]], p("The ", "fox ", "jumped.")],
+  "split, erase": [fox, [["The |", enter], ["| jumped|", erase]], p("The ", "fox.")],
+  "split, bold": [fox, [["The |", enter], ["|jumped|", bold]], p("The ", `fox ${b("jumped")}.`)],
+  "split, caret": [fox, [["The |", enter, ".|", type("!")], ["jum|"], [], [type("X")]], p("The ", "fox jumXped.!")],
+  "join, type": [two, [["|two", join], ["two|", type("X")]], p("onetwoX")],
+  "join, join": [two, [["|two", join], ["|two", join]], p("onetwo")],
+  "heading, type": [two, [["t|wo", heading(1)], ["two|", type("X")]], `${p("one")}<h1>twoX</h1>`],
+  "heading, heading": [two, [["t|wo", heading(2)], ["t|wo", heading(3)]], [`${p("one")}<h2>two</h2>`, `${p("one")}<h3>two</h3>`]],
+  "heading, quote": [two, [["t|wo", heading(2)], ["t|wo", run(wrapIn(nodes.blockquote))]], `${p("one")}<blockquote><h2>two</h2></blockquote>`],
+  "heading, list": [two, [["t|wo", heading(2)], ["t|wo", list]], [p("one") + ul("two"), `${p("one")}<h2>two</h2>`]],
+  "list, type": [two, [["|onetwo|", list], ["two|", type("X")]], ul("one", "twoX")],
+  "list, list": [two, [["|onetwo|", list], ["|onetwo|", list]], ul("one", "two")],
+  "indent, type": [ul("one", "two"), [["t|wo", run(sinkListItem(nodes.list_item))], ["two|", type("X")]], `<ul><li>${p("one")}${ul("twoX")}</li></ul>`],
+  "lift, type": [ul("one", "two", "six"), [["t|wo", run(liftListItem(nodes.list_item))], ["six|", type("X")]], ul("one") + p("two") + ul("sixX")],
+  "two last items": [ul("one"), ["X", "Y"].map((each) => ["one|", run(splitListItem(nodes.list_item)), type(each)]), [ul("one", "X", "Y"), ul("one", "Y", "X")]],
+  "two first items": [ul("one"), [[item_before("X")], [item_before("Y")]], [ul("X", "Y", "one"), ul("Y", "X", "one")]],
+  "Enter at the end, type there": [two, [["one|", enter, type("new")], ["one|", type("X")]], p("oneX", "new", "two")],
+  "heading, split": [fox, [["f|ox", heading(2)], ["The |", enter]], ["<h2>The </h2><h2>fox jumped.</h2>", `<h2>The </h2>${p("fox jumped.")}`]],
+  "bold at the end, new paragraph": [two, [["|one|", bold], ["one|", enter, type("new")]], p(b("one"), "new", "two")],
+  "plain text after bold": [p(`${b("one")} two`), [["one|", edit((tr) => tr.setStoredMarks([])), type("X")], []], p(`${b("one")}X two`)],
+  "erase a paragraph, type in it": [two, [["t|wo", drop], ["tw|o", type("X")]], [p("one"), p("one", "X")]],
+  "paste, type": [fox, [["The |", paste(`${p("P")}${ul("Q")}${p("R")}`)], ["jumped|", type("X")]], p("The P") + ul("Q") + p("Rfox jumpedX.")],
+  "row, column": [grid, [["c|", run(addRowAfter), "d|", tab, type("e"), tab, type("f")], ["a|", run(addColumnAfter), tab, type("X")]], table("a,X,b", "c,,d", "e,,f")],
+  "last row, last column": [grid, [["d|", run(addRowAfter)], ["d|", run(addColumnAfter), tab, type("X")], ["a|", type("1")], ["b|", type("2")]], table("a1,b2,", "c,d,X", ",,")],
+  "column, column": [grid, ["X", "Y"].map((each) => ["a|", run(addColumnAfter), tab, type(each), "c|", tab, type(each)]), [table("a,X,Y,b", "c,X,Y,d"), table("a,Y,X,b", "c,Y,X,d")]],
+  "erase a column, type in it": [grid, [["b|", run(deleteColumn)], ["d|", type("X")]], table("a", "c")],
+  "erase a row, add a column": [grid, [["c|", run(deleteRow)], ["a|", run(addColumnAfter)]], table("a,,b")],
+  "erase a row, type in it, undo": [grid, [["c|", run(deleteRow)], ["d|", type("X")], [undo], []], table("a,b", "c,dX")],
+  "undo a split after typing": [fox, [["The |", enter], [], [], ["jumped|", type("X")], [undo], []], p("The fox jumpedX.")],
+  "undo a list after typing": [two, [["|onetwo|", list], [], [], ["two|", type("X")], [undo], []], p("one", "twoX")],
+  "undo and redo a join": [`${p("one")}<h2>two</h2>`, [["|two", join, undo, redo, undo], ["one|", type("X")]], `${p("oneX")}<h2>two</h2>`],
+  "undo an input rule": [p("#one"), [[edit((tr) => tr.delete(1, 2).setBlockType(1, 1, nodes.heading)), undo], []], p("#one")],
+  "erase all, type": [p("one"), [["|one|", erase], ["one|", type("X")]], p("X")],
+  "equal letters": [p("ab"), [["|ab", type("a")], ["a|b", type("X")]], p("aaXb")],
+  "both type in an empty line": [p("one", ""), [...["X", "Y"].map((each) => [edit((tr) => tr.insertText(each, 6))]), ["one|", type("1")], ["|one", type("2")]], [p("2one1", "XY"), p("2one1", "YX")]],
+  "both empty a quote": [`<blockquote>${two}</blockquote>${p("end")}`, [["o|ne", drop], ["t|wo", drop]], p("end")],
+  "older schema": [p("end"), [[edit((tr) => tr.insert(0, parse(`<h2>one</h2>${p("<em>two</em>")}`).content))], [], [], ["end|", type("X")]], `<h2>one</h2>${p("<em>two</em>", "endX")}`, older],
+  "bold, code": [fox, [["|fox|", bold], ["f|ox", run(setBlockType(nodes.code_block))]], "<pre><code>The fox jumped.</code></pre>"],
+  "two lists in a row": [ul("one") + ul("two"), [[], []], ul("one") + ul("two")],
+  "attribute to null": [p('<img src="s" title="t">'), [[], [edit((tr) => tr.setNodeAttribute(1, "title", null))]], p('<img src="s">')],
+  "trailing paragraph": [`<h1>top</h1>${two}`, [["o|ne", drop], ["t|wo", drop]], `<h1>top</h1>${p("")}`, schema, trailing],
+
+  // No letter is lost in these, but a person would have wanted another result. The guide lists them.
+  "list, split": [two, [["|onetwo|", list], ["o|ne", enter]], ul("o") + p("ne") + ul("two")],
+  "both erase and undo": [fox, [["|fox |", erase, undo], ["|fox |", erase, undo]], p("The fox fox jumped.")],
+  "erase a column, add a row": [grid, [["a|", run(deleteColumn)], ["d|", run(addRowAfter)]], table(",b", ",d", ",")],
+  "erase an item, type in it": [ul("one", "two", "six"), [[edit((tr) => tr.delete(8, 15))], ["tw|o", type("X")]], ul("one") + p("X") + ul("six")],
+  "move a paragraph, type in it": [two, [["t|wo", drop, edit((tr) => tr.insert(0, parse(p("two")).content))], ["two|", type("X")]], p("two", "one", "X")],
+};
+
+for (const [title, [start, turns, wanted, second = schema, more]] of Object.entries(cases)) test(title, async () => {
+  for (let round = 0; round < Math.max(scaled(8), 2); ++round) {  // ties depend on random ids
+    const { all, settle, close } = await team([schema, second], more);
+    try {
+      load(start)(all[second === schema ? round % 2 : 0]), await settle();
+      for (const [index, actions] of turns.entries()) {
+        act(all[index % 2], ...actions);
+        if (index % 2) await settle();
+      }
+      const [hers, his] = all.map(({ view }) => (view.state.doc.check(), html(view.state.doc)));
+      if (![wanted].flat().includes(hers)) assert.equal(hers, [wanted].flat().join(" or "));
+      if (second === schema) assert.equal(his, hers);
+      assert.deepEqual(all.flatMap(({ errors }) => errors), []);
+    } finally {
+      await close();
+    }
+  }
+});
