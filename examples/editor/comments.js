@@ -1,72 +1,86 @@
 // SPDX-License-Identifier: BSL-1.0
-// Comments beside the text. Each is a mark of its own, named "comment THREAD TIME AUTHOR", so concurrent replies all stay.
-import { $, make } from "./elements.js";
+// Comments beside the text. Each is a mark of its own, so concurrent replies all stay.
+import { Mark } from "@tiptap/core";
+import { $, date_of, make, tell } from "./elements.js";
 
-/** @typedef {import("hearsay/replica").Mark} Mark */
-/** @typedef {{ from: number, to: number, marks: Mark[], card: HTMLFormElement, shown?: string }} Thread */
+/** @typedef {import("@tiptap/pm/model").Mark} Reply */
+/** @typedef {{ from: number, to: number, replies: Reply[], card: HTMLFormElement, shown?: string }} Thread */
+
+const attribute = (/** @type {string} */ name, /** @type {string | number} */ usual) =>
+  [name, { default: usual, validate: typeof usual, parseHTML: (/** @type {HTMLElement} */ from) => usual.constructor(from.dataset[name] ?? ""),
+    renderHTML: (/** @type {Record<string, unknown>} */ all) => ({ [`data-${name}`]: all[name] }) }];
+
+export const Comment = Mark.create({
+  name: "comment",
+  excludes: "",  // comments may overlap
+  inclusive: false,
+  addAttributes: () => Object.fromEntries([attribute("words", ""), attribute("thread", ""), attribute("time", 0), attribute("author", "")]),
+  parseHTML: () => [{ tag: "mark[data-thread]" }],
+  renderHTML: ({ HTMLAttributes }) => ["mark", HTMLAttributes, 0],
+});
 
 export class Comments {
   /** @type {Map<string, Thread>} */
   #threads = new Map();
+  #alarm = 0;
 
-  /** @param {import("@codemirror/view").EditorView} view @param {import("hearsay/replica").Text} text @param {() => string} author */
-  constructor(view, text, author) {
-    this.view = view;
-    this.text = text;
+  /** @param {import("@tiptap/core").Editor} editor @param {() => string} author */
+  constructor(editor, author) {
+    this.editor = editor;
     this.author = author;
+    editor.on("transaction", ({ transaction, appendedTransactions }) => {
+      for (const { mapping } of [transaction, ...appendedTransactions]) {
+        for (const thread of this.#threads.values()) thread.from = mapping.map(thread.from), thread.to = Math.max(mapping.map(thread.to, -1), thread.from);
+      }
+      this.#alarm ||= window.setTimeout(() => (this.#alarm = 0, this.#find()), 100);  // it reads the whole document
+    });
     addEventListener("beforeunload", (event) => {  // the browser asks before it drops an unfinished comment
       if ([...this.#threads.values()].some(({ card }) => card.words.value)) event.preventDefault();
     });
+    this.#find();
   }
 
-  /** Lets the person write the first comment on some words. @param {string} id @param {{ from: number, to: number }} words */
-  begin(id, { from, to }) {
-    const thread = Object.assign(this.#thread(id), { from, to });
+  /** Lets the person write the first comment on the selected words. */
+  begin() {
+    const { from, to, empty } = this.editor.state.selection, id = Math.random().toString(36).slice(2);
+    if (empty) return tell("Select some words first.");
+    const { card } = Object.assign(this.#thread(id), { from, to });
     this.#show(id);
-    thread.card.words.focus();
+    card.words.focus();
   }
 
-  /** @param {import("@codemirror/view").ViewUpdate} update */
-  update({ changes }) {
-    for (const thread of this.#threads.values()) {
-      thread.from = changes.mapPos(Math.min(thread.from, changes.length), 1);
-      thread.to = Math.max(changes.mapPos(Math.min(thread.to, changes.length)), thread.from);
-      thread.marks = [];
-    }
-    for (const mark of this.text.marks) {
-      const [kind, id] = mark.name.split(" ");
-      if (kind !== "comment") continue;
-      const thread = this.#thread(id);
-      if (thread.marks.length === 0) [thread.from, thread.to] = [mark.from, mark.to];
-      thread.to = Math.max(thread.to, mark.to);
-      if (!thread.marks.some((each) => each.name === mark.name)) thread.marks.push(mark);  // an edit can split it for a moment
-    }
+  #find() {
+    for (const thread of this.#threads.values()) thread.replies = [];
+    this.editor.state.doc.descendants(({ marks, nodeSize }, pos) => {
+      for (const reply of marks.filter(({ type }) => type.name === "comment")) {
+        const thread = this.#thread(reply.attrs.thread);
+        if (thread.replies.length === 0) thread.from = pos;
+        thread.to = pos + nodeSize;
+        if (!reply.isInSet(thread.replies)) thread.replies.push(reply);
+      }
+    });
     this.#show();
   }
 
   /** @param {string} id */
   #thread(id) {
-    const known = this.#threads.get(id);
+    const known = this.#threads.get(id), { editor } = this;
     if (known) return known;
     const [template] = /** @type {HTMLTemplateElement} */ ($("thread")).content.querySelectorAll("form");
     const card = document.importNode(template, true);
     /** @type {Thread} */
-    const thread = { from: 0, to: 0, marks: [], card };
+    const thread = { from: 0, to: 0, replies: [], card };
     card.onsubmit = (event) => (event.preventDefault(), this.#send(id, thread));
     card.onkeydown = (event) => {
-      if (event.key === "Escape") this.view.focus();
+      if (event.key === "Escape") editor.view.focus();
       if (event.key !== "Enter" || event.target !== card.words || event.shiftKey || event.isComposing) return;
       event.preventDefault();
       card.requestSubmit();
     };
-    card.quote.onclick = () => {
-      this.view.dispatch({ selection: { anchor: thread.from, head: thread.to }, scrollIntoView: true });
-      this.view.focus();
-    };
+    card.quote.onclick = () => editor.chain().setTextSelection(thread).focus().run();
     card.end.onclick = () => {
-      thread.marks.forEach(({ name }, i) => this.text.unmark(thread.from, thread.to, name, { joins: i !== 0 }));
-      card.reset();
-      this.view.focus();
+      editor.view.dispatch(thread.replies.reduce((tr, reply) => tr.removeMark(0, tr.doc.content.size, reply), editor.state.tr));
+      card.reset(), editor.view.focus();
     };
     this.#threads.set(id, thread);
     return thread;
@@ -74,24 +88,22 @@ export class Comments {
 
   /** @param {string} id @param {Thread} thread */
   #send(id, thread) {
-    const { from, to } = thread.from < thread.to ? thread : this.view.state.selection.main;
-    const value = thread.card.words.value.trim();
-    if (from === to || !value) return;
-    const time = Math.max(Date.now(), ...thread.marks.map((each) => Number(each.name.split(" ")[2]) + 1));  // also with a slow clock
-    this.text.mark(from, to, `comment ${id} ${time} ${this.author()}`, { value });
-    thread.card.reset();
-    this.view.dispatch({ selection: { anchor: to } });
-    this.view.focus();
+    const { state, view, schema } = this.editor, { from, to } = thread.from < thread.to ? thread : state.selection, words = thread.card.words.value.trim();
+    const time = Math.max(Date.now(), ...thread.replies.map(({ attrs }) => attrs.time + 1));  // also with a slow clock
+    const tr = state.tr.addMark(from, to, schema.mark("comment", { words, thread: id, time, author: this.author() }));
+    if (!words || !tr.docChanged) return tell(words ? "Select words outside of code first." : "");
+    view.dispatch(tr);
+    thread.card.reset(), this.editor.commands.setTextSelection(to), view.focus();
   }
 
   /** A thread without comments stays while the person writes in it. @param {string} [begun] */
   #show(begun) {
-    const { head } = this.view.state.selection.main;
+    const { doc, selection: { head } } = this.editor.state;
     let index = 0;
     for (const [id, thread] of [...this.#threads].sort(([a, first], [b, second]) => first.from - second.from || a.localeCompare(b))) {
-      const { from, to, marks, card } = thread;
+      const { from, to, replies, card } = thread;
       const focused = card.contains(document.activeElement);
-      if (marks.length === 0 && id !== begun && !focused && !card.words.value) {
+      if (replies.length === 0 && id !== begun && !focused && !card.words.value) {
         card.remove();
         this.#threads.delete(id);
         continue;
@@ -99,21 +111,15 @@ export class Comments {
       const there = $("threads").children[index++] ?? null;
       if (there !== card && !focused) $("threads").insertBefore(card, there);
       card.classList.toggle("current", from <= head && head <= to);
-      const quote = this.view.state.sliceDoc(from, Math.min(to, from + 200));
-      const shown = JSON.stringify([quote, marks.map((each) => each.name)]);
+      const quote = doc.textBetween(from, Math.min(to, from + 200), " ");
+      const shown = JSON.stringify([quote, replies]);
       if (thread.shown === shown) continue;
       thread.shown = shown;
-      card.quote.textContent = quote ? quote.trim() || "(a blank)" : "These words are gone. Select others.";
-      card.words.placeholder = marks.length === 0 ? "Comment" : "Reply";
-      card.end.textContent = marks.length === 0 ? "Cancel" : "Resolve";
-      card.querySelector("ol")?.replaceChildren(...marks.sort((a, b) => a.name.localeCompare(b.name)).map(comment));
+      card.quote.textContent = from < to ? quote.trim() || "(a blank)" : "These words are gone. Select others.";
+      card.words.placeholder = replies.length === 0 ? "Comment" : "Reply";
+      card.end.textContent = replies.length === 0 ? "Cancel" : "Resolve";
+      card.querySelector("ol")?.replaceChildren(...replies.sort((a, b) => a.attrs.time - b.attrs.time)
+        .map(({ attrs }) => make("li", make("b", attrs.author), make("small", date_of(attrs.time)), make("p", attrs.words))));
     }
   }
-}
-
-/** @param {Mark} mark */
-function comment({ name, value }) {
-  const [, , time, ...author] = name.split(" ");
-  const when = new Date(Number(time)).toLocaleString([], { day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
-  return make("li", make("b", author.join(" ")), make("small", when), make("p", value));
 }

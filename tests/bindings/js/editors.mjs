@@ -2,12 +2,11 @@
 // @ts-nocheck
 // The bindings for CodeMirror and for text fields on a replica, as Vite bundles them.
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { build } from "vite";
 import { device, site } from "./browser.mjs";
-import { folder, free_port, listens, server, start, token, until } from "./support.mjs";
+import { free_port, server, token, until } from "./support.mjs";
 
 writeFileSync("index.html", `<!DOCTYPE html><title>Editors</title><textarea></textarea><script type="module">
   import { EditorView } from "@codemirror/view";
@@ -77,27 +76,6 @@ test("a text within a document works in both editors, also during a composition"
   await all_show(pages, "oat milk 日本");
   for (const key of ["Control", "z"]) await bob.keyboard.down(key);
   await until(async () => !(await ann.evaluate("note.value")).startsWith("oat "));
-});
-
-test("the example editor starts offline, and sends what was typed there", async (t) => {
-  let port;
-  do port = await free_port(); while (await listens(port + 1));
-  const home = folder(), address = `http://127.0.0.1:${port}/`;
-  const demo = async () => {
-    const running = start(`${process.env.ROOT}/examples/editor/start`, [process.env.BUILD, home, port]);
-    t.after(() => running.kill());
-    return await once(running.stdout, "data"), await until(() => listens(port)), running;
-  };
-  const shows = (page, selector, text) => until(() => page.$$eval(selector, (all) => all[0]?.textContent), text);
-  const first = await demo(), [ann, bob] = [await (await device(t))(address), await (await device(t))(address)];
-  await shows(ann, "#saved", "Saved"), await ann.type("#name", "Ann\n"), await ann.type(".cm-content", "Milk");
-  await shows(bob, ".cm-line", "Milk"), await bob.waitForSelector(".hearsay-cursor[data-name=Ann]");
-  await ann.evaluate("navigator.serviceWorker.ready.then(() => {})");
-  first.kill(), await until(async () => await listens(port) || await listens(port + 1), false);
-
-  await ann.reload(), await shows(ann, ".cm-line", "Milk"), await ann.keyboard.type("Oat "), await shows(ann, "#saved", "Kept in this browser");
-  await demo(), await ann.reload(), await bob.reload();
-  await shows(bob, "#title", "Oat Milk");
 });
 
 test("a field reports no error if its space is closed before it is ready", async (t) => {

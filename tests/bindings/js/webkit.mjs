@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-// WebKit, the engine of Safari, with the few functions of Puppeteer that visits.mjs needs. Debian: webkit2gtk-driver, xvfb.
+// WebKit, the engine of Safari, with the few functions of Puppeteer that the tests need. Debian: webkit2gtk-driver, xvfb.
 import { once } from "node:events";
 import { folder, free_port, listens, start, until } from "./support.mjs";
 
@@ -28,6 +28,8 @@ export async function start_webkit() {
         goto: (url) => ask_in(handle, "/url", { url }),
         goBack: () => ask_in(handle, "/back", {}),
         evaluate: (work, ...args) => ask_in(handle, "/execute/sync", { script: `return (${work})${typeof work === "string" ? "" : "(...arguments)"}`, args }),
+        /** Presses keys at the caret. "\uE007" is Enter. */
+        press: (keys) => ask_in(handle, "/actions", { actions: [{ type: "key", id: "keys", actions: [...keys].flatMap((value) => [{ type: "keyDown", value }, { type: "keyUp", value }]) }] }),
         close: () => (pages.delete(page), ask_in(handle, "/window", undefined, "DELETE")),
       };
       return pages.add(page), page;

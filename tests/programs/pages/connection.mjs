@@ -108,7 +108,7 @@ const cases = {
     await (await tab(under, context)).until("node.connected");
     for (const format of ["esm", "iife"]) {
       const input = `import { connect } from "${resolve("../../../bindings/js/hearsay.js")}"; window.connect = connect;`;
-      execFileSync("../../../examples/editor/node_modules/.bin/esbuild", ["--bundle", "--log-level=warning", `--format=${format}`, `--outfile=${site}/deep/${format}.js`],
+      execFileSync("../../node_modules/.bin/esbuild", ["--bundle", "--log-level=warning", `--format=${format}`, `--outfile=${site}/deep/${format}.js`],
         { input });
       for (const [front, url] of [[node, ""], [under, '"/notes"'], [under, '"../hearsay/"']]) {
         const page = await open({ address: front.address + "deep/" }, context);

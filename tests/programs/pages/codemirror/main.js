@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-// Takes the place of main.js in the example editor, and so tests the texts of `connect()` in a whole application.
+// An editor with formats and comments, which tests `hearsay/codemirror` and the texts of `connect()` in a whole application.
 import { connect } from "hearsay";
 import { show, tell } from "./editor.js";
 import { $ } from "./elements.js";
