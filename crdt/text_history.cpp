@@ -50,7 +50,7 @@ std::optional<dot> find_write(const detail::dot_marks& all, const detail::mark_c
 
 text_history::step& text_history::open_step() {
   undone_.clear();
-  if (!std::exchange(open_, true)) done_.emplace_back();
+  if (!std::exchange(open_, true) || done_.back().marks_reverted) done_.emplace_back();
   if (done_.size() > most_) done_.pop_front();
   return done_.back();
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <limits>
 #include <new>
+#include <optional>
 #include <set>
 #include <stdexcept>
 #include <tuple>
@@ -142,12 +143,16 @@ std::vector<std::pair<replica_id, interval>> text_tree::with_copies(replica_id b
     };
     auto x = by_dot_.last(is_before).first;
     // Others may have typed between tombstones that were restored together. The mark is at the first one.
+    // If that copy is erased, another person's copy can begin a little earlier, but hardly far away.
+    std::optional<int> pieces_left;
     const auto is_found = [&] {
+      if (pieces_left && --*pieces_left == 0) return true;
       for (auto mark = pieces_[x].children[0]; mark != no_slot; mark = pieces_[mark].sibling) {
         const auto copy = copy_of(mark);
         const auto same = copy.lo + (dots.lo - pieces_[x].first.counter);
         const auto there = same <= copy.hi ? find({pieces_[mark].first.by, same}) : no_slot;
         if (there != no_slot && pieces_[there].is_text()) return true;
+        if (there != no_slot && !pieces_left) pieces_left = 16;
       }
       return false;
     };

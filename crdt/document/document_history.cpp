@@ -61,9 +61,16 @@ class document_history::parts {
     return delta;
   }
 
-  // The action that further typing may continue; see `join_typing`.
-  const action* last_action() const {
-    return running.empty() && is_open && !done.back().empty() ? &done.back().back() : nullptr;
+  // Typing continues the last action, so that `join_typing` can join them.
+  void splice(const document& x, const json_path& path, std::size_t position, std::size_t count,
+              detail::function_ref<void()> change) {
+    action* const last = running.empty() && is_open && !done.back().empty() ? &done.back().back() : nullptr;
+    const std::size_t before = last != nullptr ? last->size_bytes() : 0;
+    const auto count_and_change = [&] {
+      if (last != nullptr) bytes_ += last->size_bytes() - before;
+      change();
+    };
+    detail::undoing::observe_splice(x, path, position, count, count_and_change, last, running);
   }
 
   std::deque<step> done, undone;
@@ -152,9 +159,7 @@ document document_history::splice(document& x, replica& by, const json_path& pat
                                   std::size_t count, std::string_view characters) {
   const auto change = [&] { x.splice(by, path, position, count, characters); };
   if (x.kind(path) != json_kind::text) return record(x, by, path, change);
-  return together(x, by, [&] {
-    detail::undoing::observe_splice(x, path, position, count, change, parts_->last_action(), parts_->running);
-  });
+  return together(x, by, [&] { parts_->splice(x, path, position, count, change); });
 }
 
 document document_history::patch(document& x, replica& by, const json& operations) {

@@ -200,18 +200,27 @@ struct reversal {
     return !has_old_marker;
   }
 
-  // A copy of a text has other dots, so only its characters tell where the edit is.
+  // A copy of a text has other dots, so only its characters tell where the edit is. If others have changed
+  // even its nearest neighbours, the edit stays.
   void reverse_in_copy(const action& done) {
     if (!done.is_excerpt) return void(x.assign(by, done.path, done.after.value, done.before.value));
-    const std::string now = x.get(done.path);
-    const auto &before = done.before.value.get_ref<const std::string&>(),
-               &after = done.after.value.get_ref<const std::string&>();
-    const std::size_t left = now.rfind(after, done.index), right = now.find(after, done.index);
-    const bool is_left = right == now.npos || (left != now.npos && done.index - left < right - done.index);
-    const std::size_t found = is_left ? left : right;
-    const std::string head(first_characters(now, found != now.npos ? found : done.index)),
-        tail = now.substr(first_characters(now, head.size() + after.size()).size());
-    x.assign(by, done.path, head + after + tail, head + before + tail);
+    const std::string_view before = done.before.value.get_ref<const std::string&>(),
+                           after = done.after.value.get_ref<const std::string&>();
+    const auto head = std::ranges::mismatch(before, after).in1 - before.begin();
+    const auto tail =
+        std::mismatch(before.rbegin(), before.rend() - head, after.rbegin(), after.rend() - head).first -
+        before.rbegin();
+    std::string now = x.get(done.path);
+    for (std::ptrdiff_t margin = 256; margin >= 8; margin /= 2) {
+      const auto from = static_cast<std::size_t>(head - std::min(head, margin)),
+                 outside = from + static_cast<std::size_t>(tail - std::min(tail, margin));
+      const std::string_view wanted = after.substr(from, after.size() - outside);
+      const std::size_t was = done.index + from, left = now.rfind(wanted, was), right = now.find(wanted, was);
+      const bool is_left = right == now.npos || (left != now.npos && was - left < right - was);
+      if (is_left && left == now.npos) continue;
+      now.replace(is_left ? left : right, wanted.size(), before.substr(from, before.size() - outside));
+      return void(x.assign(by, done.path, now));
+    }
   }
 
   void run(const action& done) {

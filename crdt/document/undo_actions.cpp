@@ -199,10 +199,17 @@ std::optional<std::pair<std::size_t, std::size_t>> place_of(const picture& excer
   return std::pair(first->first, first->first + count);
 }
 
+// Adds the characters that are now before and after the excerpt of an action to its old state.
+void widen(picture& old, const picture& front, const picture& back) {
+  old.value = front.value.get<std::string>() + old.value.get<std::string>() + back.value.get<std::string>();
+  old.runs.insert(old.runs.begin(), front.runs.begin(), front.runs.end());
+  old.runs.insert(old.runs.end(), back.runs.begin(), back.runs.end());
+}
+
 }  // namespace
 
 void observe_splice(const document& x, const json_path& path, std::size_t position, std::size_t count,
-                    function_ref<void()> change, const action* last, std::vector<action>& to) {
+                    function_ref<void()> change, action* last, std::vector<action>& to) {
   constexpr std::size_t margin = 256;  // characters, by which an undo finds the place in a copy of the text
   action made{.is = sort::edited, .path = x.stable(path).str()};
   const auto characters = [&] { return shown_text(causal_access::store(x), slot_at(x, made.path)); };
@@ -212,17 +219,23 @@ void observe_splice(const document& x, const json_path& path, std::size_t positi
     const std::size_t size = text->size(), at = std::min(position, size),
                       end = at + std::min(count, size - at);
     const bool continues = last != nullptr && last->is == sort::edited && last->path == made.path;
-    auto place = continues ? place_of(last->after, *text) : std::nullopt;
-    if (!place || at < place->first || end > place->second)
-      place.emplace(at - std::min(at, margin), std::min(end + margin, size));
-    from = place->first, behind = size - place->second;
-    made.before = excerpt_of(*text, from, place->second - from);
+    const auto earlier = continues ? place_of(last->after, *text) : std::nullopt;
+    const auto [first, stop] = earlier.value_or(std::pair(size, std::size_t{0}));
+    const bool is_within = earlier && first <= at && end <= stop;
+    from = is_within ? first : std::min(first, at - std::min(at, margin));
+    behind = size - (is_within ? stop : std::max(stop, std::min(end + margin, size)));
+    made.before = excerpt_of(*text, from, size - behind - from);
     made.index = converted(*text, from, text_unit::characters, text_unit::utf8);
+    made.is_excerpt = from != 0 || behind != 0;
+    if (earlier && !is_within) {
+      widen(last->before, excerpt_of(*text, from, first - from),
+            excerpt_of(*text, stop, size - behind - stop));
+      last->after = made.before, last->index = made.index, last->is_excerpt = made.is_excerpt;
+    }
   }
   change();
   const shown_text text = characters();
   made.after = excerpt_of(*text, from, text->size() - behind - from);
-  made.is_excerpt = from != 0 || behind != 0;
   if (made.before.runs != made.after.runs) to.push_back(std::move(made));
 }
 

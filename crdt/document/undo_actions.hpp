@@ -63,10 +63,10 @@ struct action {
 void observe(document& x, replica& by, const json_path& path, function_ref<void()> change,
              std::vector<action>& to);
 
-/// The same for a `change()` that replaces some characters of a text. If they are within the excerpt of the
-/// `last` action, the new action has that excerpt, too.
+/// The same for a `change()` that replaces some characters of a text. If nobody has changed the excerpt of
+/// the `last` action, that grows to cover these characters, and the new action has the same one.
 void observe_splice(const document& x, const json_path& path, std::size_t position, std::size_t count,
-                    function_ref<void()> change, const action* last, std::vector<action>& to);
+                    function_ref<void()> change, action* last, std::vector<action>& to);
 
 /// Takes an action back as far as nobody has overwritten it. Appends what that does to `inverse`.
 new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse);

@@ -38,6 +38,7 @@ void inner_text_handle::make_text(document& state, replica& me) const {
 }
 
 void inner_text_handle::catch_up(const document& state) {
+  if (std::exchange(erased_, false)) view_.text.follow(string_in(state)), view_.of.reset();
   if (std::exchange(view_.of, state.fingerprint()) == state.fingerprint()) return;
   if (state.kind(path_) != json_kind::text) return view_.text.follow(string_in(state));
   view_.text.follow(*characters_at(state, path_));
@@ -122,8 +123,8 @@ json inner_text_handle::query(const json& question) {
 
 json inner_text_handle::take_news() {
   const bool first = !is_followed();
+  deliver([this](bool erased) { erased_ |= erased; });
   if (!held_) whole_.read([this](const document& state) { catch_up(state); });
-  deliver([](bool) {});
   json steps = view_.text.take_steps();
   return text_news(first ? json(view_.text.shown()) : std::move(steps));
 }

@@ -10,19 +10,19 @@
 
 namespace hearsay::js {
 
-/// Notes only that a document has changed.
+/// Notes only that a document has changed. The news say whether it was erased.
 class bare_inbox final : public gossip::inbox_of<document> {
  public:
   bare_inbox() : inbox_of(kind::entries, true) {}
 
   void note(const document&, const document&, const gossip::touched_keys<document>&) override { clear(); }
-  void restart(const document&, const document&) override { clear(); }
+  void restart(const document&, const document&) override { changed_ = erased_ = true; }
   bool complete() override { return changed_; }
   void clear() override { changed_ = true; }
-  std::optional<bool> take(const document&) { return std::exchange(changed_, false); }
+  std::optional<bool> take(const document&) { return changed_ = false, std::exchange(erased_, false); }
 
  private:
-  bool changed_ = true;
+  bool changed_ = true, erased_ = false;
 };
 
 /// The text at a path of a document. It has the operations and questions of `text_handle`, but no marks. Its
@@ -63,6 +63,7 @@ class inner_text_handle final : public object_handle<document, bare_inbox> {
   view view_;
   std::uint64_t saved_in_ = 0;  // the last update of the document that can restore `view_`
   bool held_ = false;
+  bool erased_ = false;  // since the last `catch_up`. The dots of the view can then name other characters
 };
 
 }  // namespace hearsay::js

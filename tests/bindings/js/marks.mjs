@@ -69,6 +69,19 @@ test("a text within a document reports the real edits of others", async (t) => {
   assert.deepEqual(seen.flatMap((each) => each.steps), steps);
 });
 
+test("a text within a document follows an erasure that comes with new content of the same size", async (t) => {
+  for (let round = 0; round < 8; ++round) {  // both have to arrive in one turn
+    const [ann, bob] = await pair(t), hers = ann.document("plan");
+    hers.set("/notes", as_text("old secret")), await ann.sync();
+    const his = bob.document("plan").text("/notes");
+    events(his), await until(() => his.value, "old secret");
+    ann.erase("plan"), hers.set("/notes", as_text("new words!"));
+    await until(() => bob.document("plan").get("/notes"), "new words!");
+    assert.equal(his.value, "new words!");
+    await Promise.all([ann.discard(), bob.discard()]);
+  }
+});
+
 for (const seed of seeds(scaled(20))) test(`track names all that changes, and marks is what the module has, seed ${seed}`, async (t) => {
   const draw = random(seed), [ann, bob] = await pair(t), people = [ann, bob].map((space) => ({ space, text: space.text("note"), units: [] }));
   const units_in = (text, from, to) => {

@@ -293,6 +293,37 @@ TEST_CASE("document_history: keys in a long text take little room, also while ot
   CHECK((x.get("/list/0/t") == std::string(100, 'b') + start));
 }
 
+TEST_CASE("document_history: undo finds an edit in the copy of a text that others have changed around it") {
+  replica ann, bob;
+  document x;
+  std::string start;
+  for (int i = 100; i < 500; ++i) start += fmt::format("w{} ", i);
+  x.set(bob, "/list/-", json{{"t", as_text(start)}});
+  document_history mine;
+  const bool erases = GENERATE(false, true);
+  mine.splice(x, ann, "/list/0/t", 1000, erases ? 5 : 0, erases ? "" : "new "), mine.end_step();
+  x.splice(bob, "/list/0/t", 950, 1, "W"), x.splice(bob, "/list/0/t", 0, 0, start.substr(0, 900));
+  mine.erase(x, ann, "/list/0"), mine.undo(x, ann), mine.undo(x, ann);
+  start[950] = 'W';
+  CHECK(x.get("/list/0/t") == start.substr(0, 900) + start);
+}
+
+TEST_CASE("document_history: distant edits of one step take the room of one") {
+  replica ann;
+  document x;
+  const std::string start(50'000, 'a');
+  document_history mine(1000, 400'000);
+  mine.set(x, ann, "/other", 1), mine.end_step(), x.set(ann, "/t", as_text(start));
+  for (std::size_t edit = 0; edit < 90; ++edit) mine.splice(x, ann, "/t", edit * 7919 % 50'000, 1, "bc");
+  const json edited = x.get();
+  mine.undo(x, ann);
+  CHECK((x.get("/t") == start));
+  mine.redo(x, ann), mine.end_step();
+  CHECK((x.get() == edited));
+  mine.set(x, ann, "/last", 1), mine.undo(x, ann), mine.undo(x, ann);
+  CHECK(mine.can_undo());
+}
+
 TEST_CASE("document_history: a change that fails takes its keys back") {
   replica ann, bob;
   document x;
