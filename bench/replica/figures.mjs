@@ -13,6 +13,7 @@ import { LoroDoc, LoroMap } from "loro-crdt";
 import puppeteer from "puppeteer-core";
 import WebSocket from "ws";
 import * as Y from "yjs";
+import { rich_text } from "./rich_text.mjs";
 import { shown, spaces } from "./shown.mjs";
 
 const [server_program, trace_file, ...wanted] = process.argv.slice(2);
@@ -153,6 +154,6 @@ async function loads() {
   return { [`bytes for a first write after ${count} loads`]: { hearsay: cost }, "bytes of that whole visit": { hearsay: bytes } };
 }
 
-const parts = { size, start, spaces, writes, shown, opening, loads }, table = {};
+const parts = { size, start, spaces, writes, shown, opening, loads, rich_text }, table = {};
 for (const each of wanted.length !== 0 ? wanted : Object.keys(parts)) Object.assign(table, await parts[each](server_program, home));
 console.table(table);
