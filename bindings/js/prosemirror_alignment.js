@@ -4,11 +4,12 @@ import { END, START, is_marker } from "./prosemirror_form.js";
 
 /**
  * @typedef {import("./prosemirror_form.js").Token} Token
+ * @typedef {{ from: number, to: number, shift: number }[]} Kept the ranges of a document that no step has replaced, and how far each has moved
  * @typedef {(olds: Token[], news: Token[]) => void} Align
  */
 
-/** The ranges of the old document that no step has replaced, and how far each has moved. @param {readonly import("prosemirror-transform").StepMap[]} maps */
-function kept_ranges(maps) {
+/** @param {readonly import("prosemirror-transform").StepMap[]} maps @returns {Kept} */
+export function kept_ranges(maps) {
   let kept = [{ from: 0, to: Infinity, shift: 0 }];
   for (const map of maps) {
     map.forEach((old_start, old_end, start, end) => {
@@ -42,11 +43,10 @@ function keep_pairs(news) {
 }
 
 /**
- * By the steps of transactions. A comparison could not tell which of two equal letters is new.
- * @type {(maps: readonly import("prosemirror-transform").StepMap[]) => Align}
+ * By the ranges that the steps of transactions have kept. A comparison could not tell which of two equal letters is new.
+ * @type {(kept: Kept) => Align}
  */
-export const by_steps = (maps) => (olds, news) => {
-  const kept = kept_ranges(maps);
+export const by_steps = (kept) => (olds, news) => {
   let [next_old, next_new, range, found] = [0, 0, 0, 0];
   // A marker that a step replaces by an equal one stays, and only its marks change. So two people who choose a heading get one.
   const reuse_markers = (/** @type {number} */ old_end, /** @type {number} */ new_end) => {

@@ -3,6 +3,7 @@
 import { EditorState, PluginKey, Selection, TextSelection } from "prosemirror-state";
 import { Transform } from "prosemirror-transform";
 import { DecorationSet } from "prosemirror-view";
+import { kept_ranges } from "./prosemirror_alignment.js";
 import { redrawn } from "./prosemirror_cursors.js";
 import { Layout, replace } from "./prosemirror_layout.js";
 
@@ -21,8 +22,15 @@ const origins = new WeakMap();
 
 /** The `apply` of the plugin's state. @param {Transaction} tr @param {DecorationSet} cursors */
 export function note_transaction(tr, cursors) {
-  if (tr.docChanged && !tr.getMeta(key)) origins.set(tr.doc, tr);
+  if (tr.doc !== tr.before && !tr.getMeta(key)) origins.set(tr.doc, tr);
   return tr.getMeta(key)?.cursors ?? cursors.map(tr.mapping, tr.doc);
+}
+
+/** The transactions that have led to a document, from `start` or as far as they are known. @param {Node} doc @param {Node} [start] */
+function way_to(doc, start) {
+  const all = [];
+  for (let tr = origins.get(doc); tr && tr.doc !== start; tr = origins.get(tr.before)) all.unshift(tr);
+  return all;
 }
 
 /** A caret stays behind its character. @param {number} at @param {TextChange[]} changes */
@@ -37,6 +45,7 @@ export class Binding {
   #alarm;
   /** @type {"write" | "undo" | undefined} what this binding is doing to the text */
   #doing;
+  #has_shown = false;
 
   /** @param {import("prosemirror-view").EditorView} view @param {import("./replica.js").Text} text @param {(error: Error) => void} on_error */
   constructor(view, text, on_error) {
@@ -49,13 +58,14 @@ export class Binding {
     const release = () => setTimeout(() => signal.aborted || view.composing || text.hold(false), pause);
     view.dom.addEventListener("compositionstart", () => text.hold(true), { signal });
     for (const type of ["compositionend", "blur"]) view.dom.addEventListener(type, release, { signal });
-    if (layout.doc.eq(view.state.doc)) layout.doc = view.state.doc;
-    queueMicrotask(() => signal.aborted || (this.#follow([]), this.#draw_cursors()));  // a view takes no transaction while it is being made
+    const start = way_to(view.state.doc)[0]?.before ?? view.state.doc;  // the state can have edits from a time without a view
+    if (layout.doc.eq(start)) layout.doc = start;
+    queueMicrotask(() => signal.aborted || (this.#take(), this.#follow([])));  // a view takes no transaction while it is being made
   }
 
   update() {
     const before = this.#seen, { doc, selection } = this.#seen = this.view.state;
-    if (doc !== before.doc && doc !== this.#layout.doc) this.#take();
+    if (doc !== before.doc) this.#take();
     if (selection.eq(before.selection)) return;
     if (doc === before.doc && !this.view.composing) this.#text.end_step();
     clearTimeout(this.#alarm);
@@ -69,9 +79,12 @@ export class Binding {
 
   /** Undoes or repeats a step, and puts the caret there. @param {"undo" | "redo"} what */
   revert(what) {
-    this.#text.hold(false);
+    this.#take(), this.#text.hold(false);
     this.#attempt("undo", () => this.#text[what]());
   }
+
+  /** @param {Error} error */
+  #report(error) { queueMicrotask(() => this.#on_error(error)); }
 
   /** @param {"write" | "undo"} what @param {() => void} work */
   #attempt(what, work) {
@@ -79,24 +92,37 @@ export class Binding {
     try {
       work();
     } catch (error) {
-      queueMicrotask(() => this.#on_error(/** @type {Error} */ (error)));
+      this.#report(/** @type {Error} */ (error));
     } finally {
       this.#doing = undefined;
     }
   }
 
-  /** Writes what the view has changed. */
+  /**
+   * Whether the view has edits that the text lacks. What plugins append to a change of others, or to the start, waits for the user's next edit.
+   * Otherwise each editor would add its own trailing paragraph.
+   */
+  #has_edits() {
+    return way_to(this.view.state.doc, this.#layout.doc).some((tr) => {
+      const root = tr.getMeta("appendedTransaction");
+      return !root || (this.#has_shown && !root.getMeta(key));
+    });
+  }
+
+  /** Writes these. */
   #take() {
-    const layout = this.#layout, text = this.#text, { doc, selection } = this.view.state, transactions = /** @type {Transaction[]} */ ([]);
-    for (let tr = origins.get(doc); tr && tr.doc !== layout.doc; tr = origins.get(tr.before)) transactions.unshift(tr);
+    const layout = this.#layout, text = this.#text, { doc, selection } = this.view.state, transactions = way_to(doc, layout.doc);
+    const later = (/** @type {() => void} */ work) => queueMicrotask(() => this.#end.signal.aborted || work());
     // Without steps from the document that the text holds, the view has another one, such as its initial content. The text replaces that.
-    if (transactions[0]?.before !== layout.doc) return queueMicrotask(() => this.#end.signal.aborted || this.#follow([]));
-    // What plugins append to a change of others waits for the user's next edit. Otherwise each editor would add its own trailing paragraph.
-    if (transactions.every((tr) => tr.getMeta("appendedTransaction")?.getMeta(key))) return;
-    const is_typing = this.view.composing || (layout.edited_textblock(doc) && selection.empty && !transactions.some((tr) => tr.getMeta("uiEvent")));
+    if ((transactions[0]?.before ?? doc) !== layout.doc) return later(() => this.#follow([]));
+    if (!this.#has_edits()) return;
+    if (/** @type {any} */ (text).driver.updating !== undefined) return later(() => this.#take());  // the layout cannot follow within an update
+    const kept = kept_ranges(transactions.flatMap((tr) => tr.mapping.maps));
+    const is_typing = this.view.composing ||
+      (kept.length > 1 && layout.edited_textblock(doc) && selection.empty && !transactions.some((tr) => tr.getMeta("uiEvent")));
     this.#attempt("write", () => {
       if (!is_typing) text.end_step();
-      layout.write(doc, transactions.flatMap((tr) => tr.mapping.maps));
+      layout.write(doc, kept);
       if (!is_typing) text.end_step();
     });
     origins.delete(doc);
@@ -112,6 +138,8 @@ export class Binding {
       if (layout.doc.eq(state.doc)) layout.doc = state.doc;
       return;
     }
+    if (this.#has_edits()) this.#report(new Error("the editor has taken an edit back, because it did not show the current text when that edit was made"));
+    this.#has_shown = true;
     const carets = selection instanceof TextSelection ? [selection.anchor, selection.head].map((pos) => layout.in_text(pos)) : [];
     const is_behind = selection.from > layout.doc.content.size;  // in a paragraph that a plugin has appended
     if (tr.doc !== layout.doc) replace(tr, 0, tr.doc.content, layout.doc.content);

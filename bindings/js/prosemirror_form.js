@@ -33,8 +33,10 @@ export const ATOM = "\ufffc", LINE = "\u2028";
 /** @type {Marks} */
 export const no_marks = new Map();
 
-/** @param {string} unit */
-export const is_marker = (unit) => unit === END || (unit >= START && unit <= "\x16");
+export function is_marker(unit = "") {
+  const code = unit.charCodeAt(0);
+  return code === 0x0a || (code >= 0x10 && code <= 0x16);
+}
 
 const roles = ["table", "row", "cell"];
 /** 0 for a table, 1 for a row, 2 for a cell, and -1 for all other nodes. @param {NodeType} type */

@@ -11,6 +11,7 @@ import { part_of, write_blocks, write_inline } from "./prosemirror_writer.js";
  * @typedef {import("prosemirror-model").Node} Node
  * @typedef {import("prosemirror-transform").Transform} Transform
  * @typedef {import("./replica.js").TextChange} TextChange
+ * @typedef {import("./prosemirror_alignment.js").Kept} Kept
  * @typedef {{ at: number, removed: number, inserted: number }} Splice
  * @typedef {object} Block A textblock that is in the text.
  * @property {number} pos of its content in the document
@@ -117,15 +118,25 @@ export class Layout {
     return { pos, before, after };
   }
 
-  /** Makes the text hold a document, to which these steps lead from `doc`. @param {Node} after @param {readonly import("prosemirror-transform").StepMap[]} maps */
-  write(after, maps) {
+  /** Makes the text hold a document, which has kept these ranges of `doc`. @param {Node} after @param {Kept} kept */
+  write(after, kept) {
     const edited = this.edited_textblock(after), block = edited && this.#blocks.find((each) => each.pos === edited.pos);
-    if (edited && block?.plain && edited.after.content.size !== 0) return write_inline(this.#text, block.at, block.pos, edited.before, edited.after, by_steps(maps));
+    if (edited && block?.plain && edited.after.content.size !== 0) return this.#write_inline(block, edited.before, edited.after, kept);
     const [head, tail] = common_children(this.doc, after), starts = this.#starts;
     const [first, behind] = starts ? [Math.max(head - 1, 0), Math.max(tail - 1, 0)] : [0, 0];
     const part = { from: this.#start_of(first), to: behind === 0 ? this.#length : this.#start_of(this.doc.childCount - behind), first, behind, pos: offset_of(after, first) };
     const [from, to] = [offset_of(after, head), offset_of(after, after.childCount - tail)];
-    write_blocks(this.#text, part, after, by_steps(maps), (pos) => from <= pos && pos <= to);
+    write_blocks(this.#text, part, after, by_steps(kept), (pos) => from <= pos && pos <= to);
+  }
+
+  /** Leaves out both ends, as far as they have neither other content nor a step. @type {(block: Block, before: Node, after: Node, kept: Kept) => void} */
+  #write_inline({ at, pos, size }, before, after, kept) {
+    const most = Math.min(size, after.content.size), splits = (/** @type {number} */ offset) => /[\uDC00-\uDFFF]/.test(this.#text.value[at + offset] ?? "");
+    let head = Math.max(Math.min(before.content.findDiffStart(after.content) ?? most, kept[0].to - pos), 0);
+    let tail = Math.max(Math.min(size - Math.max(before.content.findDiffEnd(after.content)?.a ?? 0, kept[kept.length - 1].from - pos), most - head), 0);
+    if (splits(head)) --head;
+    if (splits(size - tail)) --tail;
+    write_inline(this.#text, at + head, pos + head, before.cut(head, size - tail), after.cut(head, after.content.size - tail), by_steps(kept));
   }
 
   /** @param {number} index of a child of the document */
@@ -159,23 +170,20 @@ export class Layout {
     this.#length += in_text;
   }
 
-  /** Takes the first splices, if they are within the content of one textblock. @type {(splices: Splice[], tr: Transform) => boolean} */
+  /** Takes the first splice, if it is within the content of one textblock. @type {(splices: Splice[], tr: Transform) => boolean} */
   #follow_inline(splices, tr) {
-    const index = this.#blocks.findLastIndex((each) => each.at <= splices[0].at), block = this.#blocks[index];
-    if (!block?.plain) return false;
-    let count = 0, end = block.at + block.size;
-    for (; splices[count]?.at <= end; end += splices[count].inserted - splices[count++].removed) if (splices[count].at + splices[count].removed > end) return false;
-    if (count === 0 || end === block.at) return false;  // a block without a marker ends with its content
-    const $block = tr.doc.resolve(block.pos), reader = new Reader(this.#schema, part_of(this.#text, block.at, end));
-    const { content } = reader.textblock($block.parent, { at: 0, to: end - block.at }), grown = content.size - block.size;
-    if (content.size !== end - block.at) return false;
-    replace(tr, block.pos, $block.parent.content, content);
-    block.size = content.size;
+    const [{ at, removed, inserted }] = splices, index = this.#blocks.findLastIndex((each) => each.at <= at), block = this.#blocks[index], grown = inserted - removed;
+    if (!block?.plain || at + removed > block.at + block.size || block.size + grown === 0) return false;  // a block without a marker ends with its content
+    const $block = tr.doc.resolve(block.pos), offset = at - block.at;
+    const { content } = new Reader(this.#schema, part_of(this.#text, at, at + inserted)).textblock($block.parent, { at: 0, to: inserted });
+    if (content.size !== inserted) return false;
+    replace(tr, block.pos + offset, $block.parent.content.cut(offset, offset + removed), content);
+    block.size += grown;
     this.#shift(index + 1, $block.index(0) + 1, grown, grown);
-    return splices.splice(0, count), true;
+    return splices.shift(), true;
   }
 
-  /** The same for children of the document. A block can join its neighbour, so these are read, too. @type {(splices: Splice[], tr: Transform) => boolean} */
+  /** Takes the first splices, for whole children of the document. A block can join its neighbour, so these are read, too. @type {(splices: Splice[], tr: Transform) => boolean} */
   #follow_blocks(splices, tr) {
     const starts = this.#starts, { doc } = tr;
     if (!starts) return false;

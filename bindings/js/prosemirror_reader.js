@@ -22,6 +22,18 @@ function attempt(make) {
     return undefined;
   }
 }
+
+/**
+ * Makes a node or a mark. An attribute that the schema refuses gets its default.
+ * @template T @param {{ spec: { attrs?: Record<string, object> } }} type @param {any} attrs @param {(attrs: object) => T} make
+ */
+function with_valid({ spec }, attrs, make) {
+  const given = Object.keys(spec.attrs ?? {}).filter((key) => Object.hasOwn(attrs ?? {}, key));
+  const made_with = (/** @type {string[]} */ keys) => attempt(() => make(Object.assign(Object.create(null), Object.fromEntries(keys.map((key) => [key, attrs[key]])))));
+  const required = () => given.filter((key) => !Object.hasOwn(spec.attrs?.[key] ?? {}, "default"));
+  return made_with(given) ?? made_with(given.filter((key) => made_with([...required(), key])));
+}
+
 const is_container = (/** @type {NodeType} */ type) => type.isBlock && !type.isTextblock && !type.isLeaf && level_of(type) < 0 && type !== type.schema.topNodeType;
 
 export class Reader {
@@ -79,11 +91,10 @@ export class Reader {
   /** @template T @param {string} key @param {() => T} make @returns {T} */
   #once(key, make) { return this.#known.has(key) ? this.#known.get(key) : this.#known.set(key, make()).get(key); }
 
-  /** A node without content. Attributes that the schema refuses give way to the defaults. @type {(type: unknown, attrs: unknown) => Node | undefined} */
-  #empty(type, attrs) {
-    if (type === "text") return undefined;
-    const make = (/** @type {unknown} */ given) => attempt(() => this.#schema.nodeFromJSON({ type, attrs: given }));
-    return make(attrs ?? {}) ?? make({});
+  /** A node without content. @type {(name: any, attrs: unknown) => Node | undefined} */
+  #empty(name, attrs) {
+    const type = typeof name === "string" && this.#schema.nodes[name];
+    return type && !type.isText ? with_valid(type, attrs, (valid) => this.#schema.nodeFromJSON({ type: name, attrs: valid })) : undefined;
   }
 
   /** The node that the marks of a unit name, or else the usual one. @type {(at: number | undefined, fits: (type: NodeType) => boolean) => Node | undefined} */
@@ -103,8 +114,7 @@ export class Reader {
       const [head] = name.split(" ", 1), type = this.#schema.marks[head], given = marks.get(name) || name.slice(head.length + 1);
       const mark = type && parent.allowsMarkType(type) && this.#once(`${head} ${given}`, () => {
         const json = attempt(() => JSON.parse(given || "{}")), [first] = Object.keys(type.spec.attrs ?? {});
-        const attrs = Object.assign(Object.create(null), json && typeof json === "object" ? json : { [first]: given });
-        return attempt(() => this.#schema.markFromJSON({ type: head, attrs }));
+        return with_valid(type, json && typeof json === "object" ? json : { [first]: given }, (attrs) => this.#schema.markFromJSON({ type: head, attrs }));
       });
       if (mark) all = mark.addToSet(all);
     }

@@ -77,7 +77,7 @@ function are_equal(some, others) {
 
 /** Throws before anything has changed. @param {Plan} wanted */
 function check_sizes({ marks }) {
-  for (const [name, value] of marks.flatMap((each, index) => each === marks[index - 1] ? [] : [...each])) {
+  for (const [name, value] of marks.filter((each, index) => each !== marks[index - 1]).flatMap((each) => [...each])) {
     const bytes = name.length + value.length > most_mark_bytes / 3 ? new TextEncoder().encode(name + value).length : 0;
     if (bytes > most_mark_bytes)
       throw new RangeError(`'${name.slice(0, 40)}' takes ${bytes} bytes, but an attribute can have ${most_mark_bytes}. Upload an image, and insert its address`);
@@ -89,9 +89,10 @@ function write_marks(text, at, { value, marks }, schema) {
   const actual = flat_of(value, text.marks_in(at, at + value.length), at).marks;
   /** @type {Map<string, { from: number, value?: string }>} the differences that reach up to the current unit */
   const open = new Map();
-  for (let index = 0; index <= value.length; ++index) {
-    const unit = value[index], is_letter = unit !== ATOM && !is_marker(unit), previous = value[index - 1];
-    if (is_letter && marks[index] === marks[index - 1] && actual[index] === actual[index - 1] && previous !== ATOM && !is_marker(previous)) continue;
+  for (let index = 0, is_letter = false; index <= value.length; ++index) {
+    const unit = value[index], follows_letter = is_letter;
+    is_letter = unit !== ATOM && !is_marker(unit);
+    if (is_letter && follows_letter && marks[index] === marks[index - 1] && actual[index] === actual[index - 1]) continue;
     const [should, is] = [marks[index] ?? no_marks, actual[index] ?? no_marks];
     // A format may pass over markers, as it does when Enter splits a bold word.
     const differs = (/** @type {string} */ name) => should.get(name) !== is.get(name) && (name[0] === "@" || !is_marker(unit));
@@ -120,7 +121,7 @@ function carry_out(text, at, length, wanted, schema) {
 }
 
 /**
- * Writes the new content of one textblock, whose old content is the text from `at` on.
+ * Writes a part of one textblock, whose old content is the text from `at` on.
  * @type {(text: Text, at: number, pos: number, before: Node, after: Node, align: Align) => void}
  */
 export function write_inline(text, at, pos, before, after, align) {

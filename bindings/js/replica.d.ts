@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 import type { Operation } from "./hearsay.js";
-import type { EditedText, Emits, PlainText } from "./text.js";
+import type { EditedText, Emits, Mark, PlainText } from "./text.js";
 export type { Operation } from "./hearsay.js";
 export type { Mark, Person, Step } from "./text.js";
 

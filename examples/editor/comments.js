@@ -32,7 +32,7 @@ export class Comments {
       for (const { mapping } of [transaction, ...appendedTransactions]) {
         for (const thread of this.#threads.values()) thread.from = mapping.map(thread.from), thread.to = Math.max(mapping.map(thread.to, -1), thread.from);
       }
-      this.#alarm ||= window.setTimeout(() => (this.#alarm = 0, this.#find()), 100);  // it reads the whole document
+      if (this.#alarm === 0) this.#alarm = window.setTimeout(() => (this.#alarm = 0, this.#find()), 100);  // it reads the whole document
     });
     addEventListener("beforeunload", (event) => {  // the browser asks before it drops an unfinished comment
       if ([...this.#threads.values()].some(({ card }) => card.words.value)) event.preventDefault();

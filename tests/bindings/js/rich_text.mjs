@@ -72,8 +72,9 @@ test("any text reads as a valid document, and what others have written stays tex
   add("\x10", { "@type": "heading", "@.level": '"1 onclick=alert(1)"', "@.__proto__": '{"level":3}' }), add("<b>two</b>", { blink: "", link: '{"href":[1]}' }), add("\n");
   add("\x10", { "@type": "constructor", "@in": '[{"type":"doc"},null,{"type":"text"},{"type":"paragraph"}]' }), add("three"), add("\ufffc", { "@type": "table" }), add("\x14\x13\n");
   add("\x10", { "@type": "doc", "@in": JSON.stringify(Array(2000).fill({ type: "blockquote" })) }), add("deep\n"), add("four", { link: "/plain" });
+  add("\ufffc", { "@type": "image", "@.src": '"a.png"', "@.alt": "5", "@.title": '"A"', link: '{"href":"/a","title":5}' });
   await settle(), ann.view.state.doc.check();
-  assert.equal(shown(ann), `<p>one</p><h1>&lt;b&gt;two&lt;/b&gt;</h1><p>three</p>${"<blockquote>".repeat(32)}<p>deep</p>${"</blockquote>".repeat(32)}<p><a href="/plain">four</a></p>`);
+  assert.equal(shown(ann), `<p>one</p><h1>&lt;b&gt;two&lt;/b&gt;</h1><p>three</p>${"<blockquote>".repeat(32)}<p>deep</p>${"</blockquote>".repeat(32)}<p><a href="/plain">four</a><a href="/a"><img src="a.png" title="A"></a></p>`);
   add(`${"\x11\x12\x13".repeat(3000)}five${"\x16\x15\x14".repeat(3000)}`), ann.view.state.doc.check();
   act(ann, "two|", type("!\x10\u2028"));
   assert.match(shown(ann), /two!\ufffd\n&lt;/);
@@ -108,6 +109,16 @@ test("a burst of typing is one step, and undo puts the caret there", async (t) =
   act(ann, "one|", type("a"), type("b"), "two|", type("c"), run(splitBlock), type("d"));
   assert.deepEqual([1, 2, 3, 4].map(() => (ann.undo(), `${ann.view.state.doc.textBetween(0, ann.view.state.doc.content.size, "/")} ${ann.view.state.selection.head}`)),
     ["oneab/twoc/ 14", "oneab/twoc 12", "oneab/two 11", "one/two 4"]);
+});
+
+test("a command that only changes marks is a step of its own, and so are all commands within an update", async (t) => {
+  const [ann] = await people(t, 1, "<p><b>one</b></p><p>two</p>");
+  act(ann, "two|", type("!"), edit((tr) => tr.removeMark(1, 4))), ann.undo();
+  assert.equal(shown(ann), "<p><strong>one</strong></p><p>two!</p>");
+  ann.text.update(() => act(ann, "one|", type("AAAA"), "two|", type("B"))), await turn();
+  assert.equal(html(whole(ann)), "<p><strong>oneAAAA</strong></p><p>twoB!</p>");
+  ann.undo(), ann.text.update(() => (act(ann, "two|", type("B")), ann.text.edit(1, 0, "-"))), await turn();
+  assert.deepEqual([shown(ann), ann.errors.length], ["<p>-<strong>one</strong></p><p>two!</p>", 1]);
 });
 
 test("each sees the selection of the other, whose name is text", async (t) => {
@@ -154,10 +165,20 @@ test("a change redraws only its own block, and leaves the caret in a trailing pa
   assert.equal(shown(ann), "<p>-one!</p><ul><li><p>two</p></li><li><p>three</p></li></ul><p>end</p>");
 });
 
+test("Tiptap writes no trailing paragraph when it opens", async (t) => {
+  const text = await new_text(t);
+  write(text, parse("<h1>Title</h1>"));
+  const editor = new Editor({ extensions: [StarterKit, extension(text)] });
+  editor.commands.setTextSelection(2), await turn();
+  assert.deepEqual([text.value, editor.getHTML()], ["\x10Title\n", "<h1>Title</h1><p></p>"]);
+  editor.destroy();
+});
+
 test("Tiptap needs one extension, and opening a document writes nothing", async (t) => {
   const { all, settle, close } = await devices(3);
+  t.after(close);
   const start = ({ text }) => new Editor({ content: "<p>ignored</p>", editorProps: { handleScrollToSelection: () => true },
-    extensions: [StarterKit, TableKit, TaskList, TaskItem, Image, TextAlign.configure({ types: ["heading", "paragraph"] }), extension(text)] });
+    extensions: [StarterKit, TableKit, TaskList, TaskItem, Image, TextAlign.configure({ types: ["heading", "paragraph"] }), extension(text, { on_error: assert.fail })] });
   const [ann, bob] = all.slice(0, 2).map(start);
   ann.commands.setContent('<p>Title</p><p>milk</p><pre>x\ny</pre><img src="a.png"><table><tr><td colspan=2>wide<tr><td>😀<td>d</table>'), await settle();
   ann.chain().setTextSelection(2).toggleHeading({ level: 2 }).run(), ann.chain().setTextSelection(9).toggleTaskList().updateAttributes("taskItem", { checked: true }).run();
@@ -165,10 +186,13 @@ test("Tiptap needs one extension, and opening a document writes nothing", async 
   assert.match(bob.getHTML(), /^<h2 style="text-align: center;">Title<\/h2><ul data-type="taskList"><li data-checked="true".*<p>oat milk<\/p>.*x\ny.*<img src="a.png">.*colspan="2".*😀/s);
 
   const before = all[0].text.snapshot(), late = start(all[2]);
+  late.commands.setTextSelection(2);
   assert.equal(late.getHTML(), ann.getHTML());
   await settle();
   assert.deepEqual([all[0].text.snapshot(), late.can().undo(), bob.can().undo()], [before, false, true]);
   bob.chain().undo().run(), await settle();
   assert.match(late.getHTML(), /center.*<p>milk<\/p>/);
-  [ann, bob, late].forEach((each) => each.destroy()), await close();
+  ann.unmount(), await turn(), ann.commands.insertContentAt(1, "My "), ann.mount(globalThis.document.createElement("div")), await settle();
+  assert.match(late.getHTML(), />My Title</);
+  [ann, bob, late].forEach((each) => each.destroy());
 });
