@@ -96,9 +96,8 @@ async function measure(library, count) {
 }
 
 export async function rich_text(server_program, home) {
-  const { window } = new JSDOM("", { pretendToBeVisual: true }), { addEventListener } = window.EventTarget.prototype, port = 27_431, table = {};
+  const { window } = new JSDOM("", { pretendToBeVisual: true }), port = 27_431, table = {};
   Object.assign(globalThis, { window, document: window.document, getSelection: () => window.getSelection() }).navigator ??= window.navigator;
-  window.EventTarget.prototype.addEventListener = function (type, listener) { addEventListener.call(this, type, listener); };  // it takes only its own AbortSignal
   const server = spawn(server_program, ["--dev", "--data-dir", `${home}/rich`, "--listen", port], { stdio: "ignore" });
   process.on("exit", () => server.kill("SIGKILL"));
   for (const count of [100, 1000]) {

@@ -32,7 +32,10 @@ export function shared(text, { on_error = console.warn } = {}) {
   let in_use = false;
   return new Plugin({
     key,
-    state: { init: (_, { schema }) => (check_schema(schema), DecorationSet.empty), apply: note_transaction },
+    state: {
+      init: (_, { schema }) => (check_schema(schema), DecorationSet.empty),
+      apply: (tr, cursors) => (note_transaction(tr), tr.getMeta(key)?.cursors ?? cursors.map(tr.mapping, tr.doc)),
+    },
     revert(/** @type {"undo" | "redo"} */ what, /** @type {boolean} */ really) {
       const possible = binding !== undefined && binding.view.editable && text[`can_${what}`];
       if (possible && really) binding?.revert(what);
@@ -44,6 +47,9 @@ export function shared(text, { on_error = console.warn } = {}) {
       handleKeyDown: keydownHandler(Object.fromEntries(Object.entries({ "Mod-z": undo, "Shift-Mod-z": redo, "Mod-y": redo })
         .map(([keys, command]) => [keys, (state, dispatch) => (command(state, dispatch), true)]))),
       handleDOMEvents: {
+        compositionstart: () => binding?.hold(true),
+        compositionend: () => binding?.hold(false),
+        blur: () => binding?.hold(false),
         beforeinput(view, event) {
           const command = event.inputType === "historyUndo" ? undo : event.inputType === "historyRedo" ? redo : undefined;
           if (command) event.preventDefault(), command(view.state, view.dispatch);

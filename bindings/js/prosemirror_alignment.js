@@ -42,30 +42,50 @@ function keep_pairs(news) {
   });
 }
 
+/** The complete textblocks with content among some tokens. @param {Token[]} tokens */
+// eslint-disable-next-line no-control-regex
+const textblocks_in = (tokens) => [...tokens.map(({ unit }) => unit).join("").matchAll(/\x10[^\x10-\x16\n]+\n/g)];
+
+/** Markers at both ends stay if they are equal, and only their marks change. So two people who choose a heading get one. @type {Align} */
+function keep_markers(olds, news) {
+  const same = (/** @type {Token} */ old, /** @type {Token} */ fresh) => is_marker(old.unit) && old.unit === fresh.unit, most = Math.min(olds.length, news.length);
+  let head = 0;
+  for (; head < most && same(olds[head], news[head]); ++head) news[head].old = olds[head];
+  for (let tail = 1; head + tail <= most && same(olds[olds.length - tail], news[news.length - tail]); ++tail) news[news.length - tail].old = olds[olds.length - tail];
+}
+
+/** For what a step has replaced. Some commands replace a whole list to change its type, so textblocks that come back unchanged stay. @type {Align} */
+function keep_replaced(olds, news) {
+  /** @type {Map<string, number[]>} the last one first */
+  const starts = new Map();
+  for (const { 0: content, index } of textblocks_in(olds).reverse()) starts.get(content)?.push(index) ?? starts.set(content, [index]);
+  let [next_old, next_new] = [0, 0];
+  for (const { 0: content, index } of starts.size === 0 ? [] : textblocks_in(news)) {
+    const start = starts.get(content)?.findLast((each) => each >= next_old);
+    if (start === undefined) continue;
+    keep_markers(olds.slice(next_old, start), news.slice(next_new, index));
+    for ([next_old, next_new] = [start, index]; next_new < index + content.length;) news[next_new++].old = olds[next_old++];
+  }
+  keep_markers(olds.slice(next_old), news.slice(next_new));
+}
+
 /**
  * By the ranges that the steps of transactions have kept. A comparison could not tell which of two equal letters is new.
  * @type {(kept: Kept) => Align}
  */
 export const by_steps = (kept) => (olds, news) => {
   let [next_old, next_new, range, found] = [0, 0, 0, 0];
-  // A marker that a step replaces by an equal one stays, and only its marks change. So two people who choose a heading get one.
-  const reuse_markers = (/** @type {number} */ old_end, /** @type {number} */ new_end) => {
-    const same = (/** @type {number} */ old, /** @type {number} */ fresh) =>
-      next_old < old_end && next_new < new_end && is_marker(olds[old].unit) && olds[old].unit === news[fresh].unit;
-    while (same(next_old, next_new)) news[next_new++].old = olds[next_old++];
-    while (same(old_end - 1, new_end - 1)) news[--new_end].old = olds[--old_end];
-  };
   olds.forEach((old, index) => {
     while (kept[range].to <= old.pos) ++range;
     if (old.pos < kept[range].from) return;
     const pos = old.pos + kept[range].shift;
     while (news[found]?.pos < pos) ++found;
     if (news[found]?.pos !== pos || news[found].unit !== old.unit) return;
-    if (next_old < index) reuse_markers(index, found);
+    if (next_old < index) keep_replaced(olds.slice(next_old, index), news.slice(next_new, found));
     news[found].old = old;
     next_old = index + 1, next_new = found + 1;
   });
-  reuse_markers(olds.length, news.length);
+  keep_replaced(olds.slice(next_old), news.slice(next_new));
   keep_edges(news), keep_pairs(news);
 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // Keeps a view of ProseMirror and a text equal.
 import { EditorState, PluginKey, Selection, TextSelection } from "prosemirror-state";
-import { Transform } from "prosemirror-transform";
+import { Mapping, Transform } from "prosemirror-transform";
 import { DecorationSet } from "prosemirror-view";
 import { kept_ranges } from "./prosemirror_alignment.js";
 import { redrawn } from "./prosemirror_cursors.js";
@@ -20,11 +20,8 @@ const pause = 50;  // ms until a moved cursor is sent, and until ProseMirror has
 /** The transaction that has made a document, until the text has its change. @type {WeakMap<Node, Transaction>} */
 const origins = new WeakMap();
 
-/** The `apply` of the plugin's state. @param {Transaction} tr @param {DecorationSet} cursors */
-export function note_transaction(tr, cursors) {
-  if (tr.doc !== tr.before && !tr.getMeta(key)) origins.set(tr.doc, tr);
-  return tr.getMeta(key)?.cursors ?? cursors.map(tr.mapping, tr.doc);
-}
+/** Has to hear of each transaction. @param {Transaction} tr */
+export function note_transaction(tr) { if (tr.doc !== tr.before && !tr.getMeta(key)) origins.set(tr.doc, tr); }
 
 /** The transactions that have led to a document, from `start` or as far as they are known. @param {Node} doc @param {Node} [start] */
 function way_to(doc, start) {
@@ -40,7 +37,7 @@ const moved = (at, changes) => changes.reduce((now, { at: from, removed, inserte
 export class Binding {
   #text; #on_error; #layout; #release;
   #seen;  // the state of the view at the last update
-  #end = new AbortController();
+  #ended = false;
   /** @type {any} */
   #alarm;
   /** @type {"write" | "undo" | undefined} what this binding is doing to the text */
@@ -52,15 +49,10 @@ export class Binding {
     const layout = this.#layout = new Layout(view.state.schema, text);
     this.view = view, this.#text = text, this.#on_error = on_error, this.#seen = view.state;
     this.#release = text.track((changes) => this.#follow(changes));
-    const { signal } = this.#end;
-    text.addEventListener("people", () => this.#draw_cursors(), { signal });
-    // A change beside an unfinished composition would end it.
-    const release = () => setTimeout(() => signal.aborted || view.composing || text.hold(false), pause);
-    view.dom.addEventListener("compositionstart", () => text.hold(true), { signal });
-    for (const type of ["compositionend", "blur"]) view.dom.addEventListener(type, release, { signal });
+    text.addEventListener("people", this.#draw_cursors);
     const start = way_to(view.state.doc)[0]?.before ?? view.state.doc;  // the state can have edits from a time without a view
     if (layout.doc.eq(start)) layout.doc = start;
-    queueMicrotask(() => signal.aborted || (this.#take(), this.#follow([])));  // a view takes no transaction while it is being made
+    this.#later(() => (this.#take(), this.#follow([])));  // a view takes no transaction while it is being made
   }
 
   update() {
@@ -73,15 +65,21 @@ export class Binding {
   }
 
   destroy() {
-    this.#end.abort(), clearTimeout(this.#alarm);
+    this.#ended = true, clearTimeout(this.#alarm), this.#text.removeEventListener("people", this.#draw_cursors);
     this.#release(), this.#text.hold(false);
   }
+
+  /** A change beside an unfinished composition would end it. @param {boolean} composing */
+  hold(composing) { composing ? this.#text.hold(true) : setTimeout(() => this.#ended || this.view.composing || this.#text.hold(false), pause); }
 
   /** Undoes or repeats a step, and puts the caret there. @param {"undo" | "redo"} what */
   revert(what) {
     this.#take(), this.#text.hold(false);
     this.#attempt("undo", () => this.#text[what]());
   }
+
+  /** @param {() => void} work */
+  #later(work) { queueMicrotask(() => this.#ended || work()); }
 
   /** @param {Error} error */
   #report(error) { queueMicrotask(() => this.#on_error(error)); }
@@ -100,23 +98,29 @@ export class Binding {
 
   /**
    * Whether the view has edits that the text lacks. What plugins append to a change of others, or to the start, waits for the user's next edit.
-   * Otherwise each editor would add its own trailing paragraph.
+   * Otherwise each editor would add its own trailing paragraph. So does an id that a plugin gives to the empty paragraph of a text that has yet to arrive.
    */
   #has_edits() {
     return way_to(this.view.state.doc, this.#layout.doc).some((tr) => {
-      const root = tr.getMeta("appendedTransaction");
+      const root = tr.getMeta("appendedTransaction"), cause = root ?? tr;
+      if (this.#text.value === "" && cause.getMeta("addToHistory") === false && tr.doc.nodeSize === this.#layout.doc.nodeSize) return false;
       return !root || (this.#has_shown && !root.getMeta(key));
     });
+  }
+
+  /** The position in the text for one in the view, which can have what plugins have appended. @param {number} pos */
+  #in_text(pos) {
+    const appended = new Mapping(way_to(this.view.state.doc, this.#layout.doc).flatMap((tr) => tr.mapping.maps));
+    return this.#layout.in_text(appended.invert().map(pos));
   }
 
   /** Writes these. */
   #take() {
     const layout = this.#layout, text = this.#text, { doc, selection } = this.view.state, transactions = way_to(doc, layout.doc);
-    const later = (/** @type {() => void} */ work) => queueMicrotask(() => this.#end.signal.aborted || work());
     // Without steps from the document that the text holds, the view has another one, such as its initial content. The text replaces that.
-    if ((transactions[0]?.before ?? doc) !== layout.doc) return later(() => this.#follow([]));
+    if ((transactions[0]?.before ?? doc) !== layout.doc) return this.#later(() => this.#follow([]));
     if (!this.#has_edits()) return;
-    if (/** @type {any} */ (text).driver.updating !== undefined) return later(() => this.#take());  // the layout cannot follow within an update
+    if (/** @type {any} */ (text).driver.updating !== undefined) return this.#later(() => this.#take());  // the layout cannot follow within an update
     const kept = kept_ranges(transactions.flatMap((tr) => tr.mapping.maps));
     const is_typing = this.view.composing ||
       (kept.length > 1 && layout.edited_textblock(doc) && selection.empty && !transactions.some((tr) => tr.getMeta("uiEvent")));
@@ -140,8 +144,8 @@ export class Binding {
     }
     if (this.#has_edits()) this.#report(new Error("the editor has taken an edit back, because it did not show the current text when that edit was made"));
     this.#has_shown = true;
-    const carets = selection instanceof TextSelection ? [selection.anchor, selection.head].map((pos) => layout.in_text(pos)) : [];
-    const is_behind = selection.from > layout.doc.content.size;  // in a paragraph that a plugin has appended
+    const carets = selection instanceof TextSelection ? [selection.anchor, selection.head].map((pos) => this.#in_text(pos)) : [];
+    const is_behind = selection.from > layout.doc.content.size && carets[0] === undefined;  // in a paragraph that a plugin has appended
     if (tr.doc !== layout.doc) replace(tr, 0, tr.doc.content, layout.doc.content);
     layout.follow(changes, tr);
 
@@ -172,15 +176,15 @@ export class Binding {
 
   #people() { return this.#text.others.map((each) => ({ ...each, from: this.#layout.in_document(each.from), to: this.#layout.in_document(each.to) })); }
 
-  #draw_cursors() {
+  #draw_cursors = () => {
     const { state, composing } = this.view;
     const cursors = !composing && redrawn(this.#people().filter(({ to }) => to <= state.doc.content.size), state.doc, key.getState(state) ?? DecorationSet.empty);
     if (cursors) this.#dispatch(state.tr, cursors);
-  }
+  };
 
   #select() {
     const { $from, $to } = this.view.state.selection, { from, to } = TextSelection.between($from, $to), { value } = this.#text;
-    const [start, end] = [from, to].map((pos) => this.#layout.in_text(pos)).map((at) => at !== undefined && /[\uDC00-\uDFFF]/.test(value[at] ?? "") ? at - 1 : at);
+    const [start, end] = [from, to].map((pos) => this.#in_text(pos)).map((at) => at !== undefined && /[\uDC00-\uDFFF]/.test(value[at] ?? "") ? at - 1 : at);
     if (end !== undefined) this.#text.select(start ?? end, end);
   }
 }

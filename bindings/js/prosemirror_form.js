@@ -6,7 +6,7 @@
  * @typedef {import("prosemirror-model").NodeType} NodeType
  * @typedef {ReadonlyMap<string, string>} Marks those of one unit of the text, by name
  * @typedef {{ value: string, marks: Marks[] }} Flat A part of the text. Neighbouring units share their Map.
- * @typedef {{ type: string, attrs?: object, starts?: 1 }} Container an entry of the mark `@in`
+ * @typedef {{ type: string, attrs: string[][], starts: boolean }} Container one around a block. Only its first block has the last two
  *
  * @typedef {object} Source The units of a Flat from which a node was read.
  * @property {number} at the first one
@@ -94,7 +94,12 @@ export function flat_of_version({ value, marks }) {
 /** The attributes that differ from their defaults, as JSON. @param {Node | import("prosemirror-model").Mark} of */
 const unusual = ({ type, attrs }) => Object.keys(attrs).sort().map((key) => [key, JSON.stringify(attrs[key])])
   .filter(([key, json]) => json !== undefined && json !== JSON.stringify(type.spec.attrs?.[key].default));
-const as_object = (/** @type {string[][]} */ attrs) => Object.fromEntries(attrs.map(([key, json]) => [key, JSON.parse(json)]));
+
+/** What precedes the name of an attribute of a container. It does not change when a list is indented. @type {(types: unknown[], index: number) => string} */
+export function prefix_of(types, index) {
+  const within = types.slice(index + 1).filter((each) => each === types[index]).length;
+  return within === 0 ? `@${types[index]}.` : `@${types[index]} ${within}.`;
+}
 
 /** The marks that name a node and hold its attributes. @param {Node} node */
 function marks_for(node) {
@@ -108,7 +113,7 @@ export function inline_tokens(block, start, source, all = []) {
   block.forEach((child, offset) => {
     const marks = child.isText ? new Map() : marks_for(child);
     for (const mark of child.marks) {
-      const attrs = unusual(mark), json = attrs.length === 0 ? "" : JSON.stringify(as_object(attrs));
+      const attrs = unusual(mark), json = attrs.length === 0 ? "" : `{${attrs.map(([key, value]) => `${JSON.stringify(key)}:${value}`)}}`;
       mark.type.excludes(mark.type) ? marks.set(mark.type.name, json) : marks.set(`${mark.type.name} ${json}`.trim(), "");
     }
     // eslint-disable-next-line no-control-regex
@@ -132,13 +137,14 @@ export function tokens_of(doc, first, end, sources) {
   const walk = (parent, start, path, table) => parent.forEach((node, offset, index) => {
     if (parent === doc && (index < first || index >= end)) return;
     const pos = start + offset, level = level_of(node.type), source = sources?.get(node);
-    if (index === 1) path = path.map(({ type, attrs }) => ({ type, attrs }));  // only the first block starts its containers
+    if (index === 1) path = path.map(({ type }) => ({ type, attrs: [], starts: false }));
     if (level < 0 && !node.isTextblock && node.childCount !== 0) {
-      const starts = parent.type.contentMatch.edgeCount === 1 || parent.maybeChild(index - 1)?.type === node.type, attrs = unusual(node);
-      return walk(node, pos + 1, [...path, { type: node.type.name, attrs: attrs.length === 0 ? undefined : as_object(attrs), starts: starts ? 1 : undefined }], table);
+      const starts = parent.type.contentMatch.edgeCount === 1 || parent.maybeChild(index - 1)?.type === node.type;
+      return walk(node, pos + 1, [...path, { type: node.type.name, attrs: unusual(node), starts }], table);
     }
     const marks = marks_for(node), last = pos + node.nodeSize - 1;
-    if (path.length !== 0) marks.set("@in", JSON.stringify(path));
+    if (path.length !== 0) marks.set("@in", JSON.stringify(path.map(({ type, starts }) => (starts ? { type, starts: 1 } : { type }))));
+    path.forEach(({ attrs }, depth) => attrs.forEach(([key, json]) => marks.set(prefix_of(path.map(({ type }) => type), depth) + key, json)));
     if (source?.column !== undefined) marks.set("@column", source.column);
     const opener = { unit: OPEN[level] ?? START, pos, marks, raw: source?.open, cell: level === 2 ? { table, index } : undefined };
     all.push(opener);

@@ -2,17 +2,18 @@
 // Reads valid nodes of a schema from any text. Whatever others have written goes through the schema: the reader hides what that forbids, and fills
 // in what it requires. The text stays as it is.
 import { Fragment, Mark } from "prosemirror-model";
-import { ATOM, CLOSE, END, LINE, OPEN, START, is_marker, is_usual, level_of, no_marks } from "./prosemirror_form.js";
+import { ATOM, CLOSE, END, LINE, OPEN, START, is_marker, is_usual, level_of, prefix_of } from "./prosemirror_form.js";
 
 /**
  * @typedef {import("prosemirror-model").Node} Node
  * @typedef {import("prosemirror-model").NodeType} NodeType
  * @typedef {import("./prosemirror_form.js").Source} Source
- * @typedef {{ empty: Node, starts: boolean }[]} Path the containers around a block, from the outside in
+ * @typedef {{ type: NodeType, prefix: string, starts: boolean }[]} Path the containers around a block, from the outside in
  * @typedef {{ node: Node, path: Path, at: number }} Leaf
  */
 
 const most_depth = 32;  // of the containers around a block, and of tables within tables
+const most_filled = 256;  // columns of a table with merged cells
 
 /** @template T @param {() => T} make */
 function attempt(make) {
@@ -97,11 +98,16 @@ export class Reader {
     return type && !type.isText ? with_valid(type, attrs, (valid) => this.#schema.nodeFromJSON({ type: name, attrs: valid })) : undefined;
   }
 
+  /** The attributes in the marks of a unit. @type {(at: number | undefined, prefix: string) => object} */
+  #attributes(at, prefix) {
+    const all = Object.create(null);
+    for (const [name, json] of at === undefined ? [] : this.#marks[at]) if (name.startsWith(prefix)) all[name.slice(prefix.length)] = attempt(() => JSON.parse(json));
+    return all;
+  }
+
   /** The node that the marks of a unit name, or else the usual one. @type {(at: number | undefined, fits: (type: NodeType) => boolean) => Node | undefined} */
   #named(at, fits) {
-    const marks = at === undefined ? no_marks : this.#marks[at], attrs = Object.create(null);
-    for (const [name, json] of marks) if (name.startsWith("@.")) attrs[name.slice(2)] = attempt(() => JSON.parse(json));
-    const name = marks.get("@type"), named = name === undefined ? undefined : this.#empty(name, attrs);
+    const attrs = this.#attributes(at, "@."), name = at === undefined ? at : this.#marks[at].get("@type"), named = this.#empty(name, attrs);
     if (named && fits(named.type)) return named;
     const types = Object.values(this.#schema.nodes).filter(fits), usual = types.find(is_usual) ?? types.find((each) => each.isTextblock && !each.hasRequiredAttrs());
     return usual && this.#empty(usual.name, name === undefined ? attrs : {});
@@ -124,10 +130,13 @@ export class Reader {
   /** @param {number | undefined} at the marker of a block @returns {Path} */
   #path(at) {
     const json = at !== undefined && this.#marks[at].get("@in");
-    return !json ? [] : this.#once(`@in ${json}`, () => [attempt(() => JSON.parse(json))].flat().slice(0, most_depth).flatMap((each) => {
-      const empty = this.#empty(each?.type, each?.attrs);
-      return empty && is_container(empty.type) ? { empty, starts: Boolean(each.starts) } : [];
-    }));
+    return !json ? [] : this.#once(`@in ${json}`, () => {
+      const given = [attempt(() => JSON.parse(json))].flat().slice(0, most_depth), names = given.map((each) => each?.type);
+      return names.flatMap((name, depth) => {
+        const type = typeof name === "string" && this.#schema.nodes[name];
+        return type && is_container(type) ? { type, prefix: prefix_of(names, depth), starts: Boolean(given[depth].starts) } : [];
+      });
+    });
   }
 
   /**
@@ -156,8 +165,9 @@ export class Reader {
     const nodes = [];
     for (let first = 0, end = 1; first < leaves.length; first = end++) {
       const { node, path: { [depth]: outer }, at } = leaves[first];
-      while (outer && leaves[end]?.path[depth]?.empty.type === outer.empty.type && !leaves[end].path[depth].starts) ++end;
-      const inner = outer ? this.#nest(leaves.slice(first, end), depth + 1) : [node], filled = outer && this.#fit(outer.empty, inner);
+      while (outer && leaves[end]?.path[depth]?.type === outer.type && !leaves[end].path[depth].starts) ++end;
+      const inner = outer ? this.#nest(leaves.slice(first, end), depth + 1) : [node];
+      const empty = outer && this.#empty(outer.type.name, this.#attributes(at, outer.prefix)), filled = empty && this.#fit(empty, inner);
       for (const each of filled ? [this.#from(filled, { at })] : inner) nodes.push(each);
     }
     return nodes;
@@ -205,7 +215,7 @@ export class Reader {
     return node && this.#from(node, { at: open, open, close: this.#partners.get(markers[markers.length - 1]), column });
   }
 
-  /** Aligns the cells by the ids of their columns, unless some are merged. @param {number} start */
+  /** Aligns the cells by the ids of their columns, unless some are merged. Then a short row gets cells at its end. @param {number} start */
   #table(start) {
     const marks = this.#marks, columns = /** @type {string[]} */ ([]);
     const rows = this.#within(start, 1).map((row) => {
@@ -222,7 +232,16 @@ export class Reader {
     /** @type {(markers: number[], column?: string) => Node | undefined} */
     const cell = (markers, column) => this.#frame(2, markers, markers.flatMap((at) => this.#blocks(at + 1, this.#end(at))), column);
     const merged = rows.some(({ cells }) => cells.some((at) => marks[at].has("@.colspan") || marks[at].has("@.rowspan")));
-    return columns.length === 0 ? undefined : this.#frame(0, [start], rows.map(({ row, cells, by_column }) =>
-      this.#frame(1, [row], merged ? cells.map((at) => cell([at], marks[at].get("@column"))) : columns.map((id) => cell(by_column.get(id) ?? [], id)))));
+    const grid = rows.map(({ cells, by_column }) =>
+      (merged ? cells.map((at) => cell([at], marks[at].get("@column"))) : columns.map((id) => cell(by_column.get(id) ?? [], id))));
+    // Each editor would fill up a short row by itself, and all these cells would arrive.
+    const widths = grid.map(() => 0);
+    grid.forEach((cells, row) => cells.forEach((each) => {
+      const { colspan = 1, rowspan = 1 } = each?.attrs ?? {};
+      for (let below = row; below < Math.min(row + rowspan, grid.length); ++below) widths[below] += colspan;
+    }));
+    const width = Math.min(widths.reduce((a, b) => Math.max(a, b), 0), most_filled);
+    grid.forEach((cells, row) => { for (let count = widths[row]; count >= 0 && count < width; ++count) cells.push(cell([])); });
+    return columns.length === 0 ? undefined : this.#frame(0, [start], rows.map(({ row }, index) => this.#frame(1, [row], grid[index])));
   }
 }

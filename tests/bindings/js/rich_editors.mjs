@@ -18,12 +18,6 @@ import { server } from "./support.mjs";
 const { window } = new JSDOM("", { pretendToBeVisual: true }), { document } = window;
 Object.assign(globalThis, { window, document, getSelection: () => window.getSelection(), requestAnimationFrame: window.requestAnimationFrame });
 globalThis.navigator ??= window.navigator;
-// jsdom takes only its own AbortSignal.
-const { addEventListener } = window.EventTarget.prototype;
-window.EventTarget.prototype.addEventListener = function (type, listener, { signal, ...options } = {}) {
-  addEventListener.call(this, type, listener, options);
-  signal?.addEventListener("abort", () => this.removeEventListener(type, listener));
-};
 
 export const hub = await server("--dev");
 export const schema = new Schema({

@@ -79,8 +79,8 @@ test("people write, comment, compare and restore with the keyboard alone", async
   await shows(bob, "#sheet a[href='https://example.org']", "the map");
 
   await choose(bob, "first hut"), await press(bob, "Control+Alt+m"), await bob.keyboard.type("Has anybody booked it?\n");
-  await (await cleo.waitForSelector(".thread textarea")).type("Yes, with <b>breakfast</b>.\n");
-  await shows(ann, ".thread li p", "Has anybody booked it?|Yes, with <b>breakfast</b>."), await shows(ann, ".thread b", "Bob|Cleo");
+  await (await cleo.waitForSelector(".thread textarea")).type("Yes, three beds.\n");
+  await shows(ann, ".thread li p", "Has anybody booked it?|Yes, three beds."), await shows(ann, ".thread b", "Bob|Cleo");
   await ann.type("#save input", "First plan\n"), await shows(bob, "#versions b", "First plan");
 
   await choose(bob, "Friday"), await bob.keyboard.type("Thursday"), await choose(bob, "of rope", true), await bob.keyboard.type("\nCash for the huts");
@@ -96,7 +96,8 @@ test("people write, comment, compare and restore with the keyboard alone", async
   await ann.focus("[value=restore]"), await press(ann, "Enter");
   await shows(bob, "#sheet li", "A stove, and gas for three evenings|Thirty metres of rope"), await shows(bob, "#versions b", "Before restoring “First plan”|First plan");
   await choose(ann, "Four"), await press(ann, "Control+z"), await shows(bob, "#sheet em", "no signal");
-  await cleo.focus(".thread [name=end]"), await press(cleo, "Enter"), await shows(ann, ".thread", "");
+  await cleo.type(".thread textarea", "<b>Sure?</b>\n"), await shows(ann, ".thread li:last-child p", "<b>Sure?</b>");
+  await shows(cleo, ".thread b", "Bob|Cleo|Cleo"), await cleo.focus(".thread [name=end]"), await press(cleo, "Enter"), await shows(ann, ".thread", "");
 });
 
 test("a composition is not disturbed by what another person types, and is one step of undo", async (t) => {

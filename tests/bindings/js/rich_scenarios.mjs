@@ -66,7 +66,6 @@ const cases = {
   "erase a row, type in it, undo": [grid, [["c|", run(deleteRow)], ["d|", type("X")], [undo], []], table("a,b", "c,dX")],
   "undo a split after typing": [fox, [["The |", enter], [], [], ["jumped|", type("X")], [undo], []], p("The fox jumpedX.")],
   "undo a list after typing": [two, [["|onetwo|", list], [], [], ["two|", type("X")], [undo], []], p("one", "twoX")],
-  "undo and redo a join": [`${p("one")}<h2>two</h2>`, [["|two", join, undo, redo, undo], ["one|", type("X")]], `${p("oneX")}<h2>two</h2>`],
   "undo an input rule": [p("#one"), [[edit((tr) => tr.delete(1, 2).setBlockType(1, 1, nodes.heading)), undo], []], p("#one")],
   "erase all, type": [p("one"), [["|one|", erase], ["one|", type("X")]], p("X")],
   "equal letters": [p("ab"), [["|ab", type("a")], ["a|b", type("X")]], p("aaXb")],
@@ -84,6 +83,7 @@ const cases = {
   "erase a column, add a row": [grid, [["a|", run(deleteColumn)], ["d|", run(addRowAfter)]], table(",b", ",d", ",")],
   "erase an item, type in it": [ul("one", "two", "six"), [[edit((tr) => tr.delete(8, 15))], ["tw|o", type("X")]], ul("one") + p("X") + ul("six")],
   "move a paragraph, type in it": [two, [["t|wo", drop, edit((tr) => tr.insert(0, parse(p("two")).content))], ["two|", type("X")]], p("two", "one", "X")],
+  "undo and redo a join": [`${p("one")}<h2>two</h2>`, [["|two", join, undo, redo, undo], ["one|", type("X")]], [`${p("oneX")}<h2>two</h2>`, `${p("one")}<h2>Xtwo</h2>`]],
 };
 
 for (const [title, [start, turns, wanted, second = schema, more]] of Object.entries(cases)) test(title, async () => {

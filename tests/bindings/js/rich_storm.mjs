@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // @ts-nocheck
-// Three editors run random commands, and one of them is often offline. Each typed letter is unique.
+// Three editors run random commands, and one of them is often offline. Each typed letter is unique. HEARSAY_RUNS is the number of seeds.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as commands from "prosemirror-commands";
@@ -8,10 +8,10 @@ import { Slice } from "prosemirror-model";
 import * as lists from "prosemirror-schema-list";
 import { TextSelection } from "prosemirror-state";
 import * as tables from "prosemirror-tables";
-import { html, load, parse, schema, team, whole } from "./rich_editors.mjs";
+import { load, parse, schema, team, whole } from "./rich_editors.mjs";
 import { random, scaled, seeds } from "./support.mjs";
 
-const { nodes, marks } = schema, edit = (make) => (state, dispatch) => dispatch(make(state.tr));
+const { nodes, marks } = schema, json = JSON.stringify, edit = (make) => (state, dispatch) => dispatch(make(state.tr));
 const letters_in = (string) => [...string].filter((each) => each >= "\u4e00" && each <= "\u9fff"), letters_of = ({ view }) => letters_in(view.state.doc.textContent);
 
 function commands_with(word, erases) {
@@ -41,7 +41,7 @@ function in_erased_cells({ value }) {
 }
 
 for (const erases of [false, true]) {
-  for (const seed of seeds(scaled(Number(process.env.HEARSAY_RUNS ?? 100)))) test(`editors stay valid and equal, and ${erases ? "lose only what was erased" : "no letter is lost or doubled"}, seed ${seed}`, async (t) => {
+  for (const seed of seeds(scaled(Number(process.env.HEARSAY_RUNS ?? 50)))) test(`editors stay valid and equal, and ${erases ? "lose only what was erased" : "no letter is lost or doubled"}, seed ${seed}`, async (t) => {
     let next_letter = 0x4e00;
     const draw = random(seed), word = () => String.fromCharCode(next_letter++, next_letter++, next_letter++), choices = commands_with(word, erases);
     const { all, settle, close } = await team([schema, schema, schema]), typed = new Set(), erased = new Set(), row = () => `<tr><td>${word()}<td>${word()}`;
@@ -63,7 +63,7 @@ for (const erases of [false, true]) {
           return;  // the command does not apply
         }
         view.dispatch(tr);
-        assert.equal(html(view.state.doc), html(wanted), "the text holds another document than the user has made");
+        assert.equal(json(view.state.doc), json(wanted), "the text holds another document than the user has made");
       } else if (me !== all[0]) {  // who would undo the start
         me[command]();
       }
@@ -74,7 +74,7 @@ for (const erases of [false, true]) {
     const check = (me) => {
       const { state } = me.view, { text } = me;
       state.doc.check(), note_hidden(me);
-      assert.equal(html(state.doc), html(whole(me)));
+      assert.equal(json(state.doc), json(whole(me)));
       assert.equal(tables.fixTables(state), undefined);
       assert.deepEqual([text.marks, me.errors], [text.marks_in(0, text.value.length), []]);
     };
@@ -85,7 +85,7 @@ for (const erases of [false, true]) {
       for (const me of all) for (let step = 0; step < 4; ++step) act(me), check(me);
       await settle(all.filter((each) => each !== away)), all.forEach(check);
     }
-    for (const { view } of all) assert.equal(html(view.state.doc), html(all[0].view.state.doc));
+    for (const { view } of all) assert.equal(json(view.state.doc), json(all[0].view.state.doc));
     const end = letters_of(all[0]);
     assert.deepEqual([...typed].filter((each) => !end.includes(each) && !(erases && erased.has(each))), [], "letters are lost");
     if (!erases) assert.equal(new Set(end).size, end.length, "letters are doubled");

@@ -11,8 +11,9 @@ import Image from "@tiptap/extension-image";
 import { TaskItem, TaskList } from "@tiptap/extension-list";
 import { TableKit } from "@tiptap/extension-table";
 import TextAlign from "@tiptap/extension-text-align";
+import UniqueID from "@tiptap/extension-unique-id";
 import StarterKit from "@tiptap/starter-kit";
-import { read, read_difference, shared, write } from "hearsay/prosemirror";
+import { is_remote, read, read_difference, shared, write } from "hearsay/prosemirror";
 import { shared as extension } from "hearsay/tiptap";
 import { splitBlock } from "prosemirror-commands";
 import { Schema } from "prosemirror-model";
@@ -163,6 +164,62 @@ test("a change redraws only its own block, and leaves the caret in a trailing pa
   act(bob, edit((tr, { constructor }) => tr.setSelection(constructor.create(tr.doc, tr.doc.content.size - 1))));
   ann.text.edit(1, 0, "-"), await settle(), act(bob, type("end")), await settle();
   assert.equal(shown(ann), "<p>-one!</p><ul><li><p>two</p></li><li><p>three</p></li></ul><p>end</p>");
+});
+
+/** Two editors of Tiptap with this content. */
+async function in_tiptap(t, content) {
+  const { all, settle, close } = await devices(2);
+  const editors = all.map(({ text }) => new Editor({ editorProps: { handleScrollToSelection: () => true },
+    extensions: [StarterKit, TableKit, TaskList, TaskItem.configure({ nested: true }), extension(text, { on_error: assert.fail })] }));
+  t.after(() => (editors.forEach((each) => each.destroy()), close()));
+  editors[0].commands.setContent(content), await settle();
+  const both_show = async (look, wanted) => (await settle(), assert.deepEqual(editors.map(look), [wanted, wanted]));
+  return { ann: editors[0], bob: editors[1], both_show };
+}
+const all_of = (editor, selector, look = (each) => each.textContent) => [...parse_html(editor.getHTML()).querySelectorAll(selector)].map(look).join("|");
+const parse_html = (innerHTML) => Object.assign(globalThis.document.createElement("div"), { innerHTML });
+
+test("a command that replaces a whole list to convert it copies no text", async (t) => {
+  const { ann, bob, both_show } = await in_tiptap(t, "<ul><li>buy milk<li>call Bob</ul><p>end</p>");
+  act(ann, "call|"), act(bob, "buy |", type("oat "));
+  for (const each of [ann, bob]) each.commands.toggleTaskList();
+  await both_show((each) => all_of(each, "[data-type=taskItem]"), "buy oat milk|call Bob");
+});
+
+test("the ticks of a task, of its subtask, and of one that is being indented all count", async (t) => {
+  const item = (words, within = "") => `<li data-type="taskItem"><p>${words}</p>${within}</li>`, list = (items) => `<ul data-type="taskList">${items}</ul>`;
+  const { ann, bob, both_show } = await in_tiptap(t, list(item("parent", list(item("child"))) + item("other")));
+  const tick = (editor, words) => (act(editor, `${words}|`), editor.view.dispatch(editor.state.tr.setNodeAttribute(editor.state.selection.$from.before(-1), "checked", true)));
+  tick(ann, "parent"), tick(ann, "other"), tick(bob, "child"), act(bob, "other|"), bob.commands.sinkListItem("taskItem");
+  await both_show((each) => [all_of(each, "li", ({ dataset }) => dataset.checked), all_of(each, "li li")], ["true|true|true", "child|other"]);
+});
+
+test("a table with a merged cell does not grow while people type elsewhere", async (t) => {
+  const { ann, bob, both_show } = await in_tiptap(t, "<table><tr><td colspan=2>head<tr><td>a1<td>b1</table><p>end</p>");
+  act(ann, "a1|"), ann.commands.addRowAfter(), act(bob, "a1|"), bob.commands.addColumnAfter();
+  for (let round = 0; round < 4; ++round) {
+    await both_show((each) => all_of(each, "tr", ({ children }) => children.length), "1|3|3");
+    for (const each of [ann, bob]) act(each, "end|", type("x"));
+  }
+});
+
+test("Tiptap loses no command before its mount, and reports one that is chained to an undo", async (t) => {
+  const text = await new_text(t), errors = [], editor = new Editor({ element: null, extensions: [StarterKit, extension(text, { on_error: ({ message }) => errors.push(message) })] });
+  editor.commands.insertContent("one"), editor.mount(globalThis.document.createElement("div")), await turn();
+  assert.deepEqual([text.value, errors], ["\x10one\n", []]);
+  editor.chain().undo().command(({ tr }) => Boolean(tr.insertText("two", 1))).run(), await turn();
+  assert.match(errors.join(), /^a chain with undo/);
+  editor.destroy();
+});
+
+test("the extension UniqueID writes nothing to a text that has yet to arrive", async (t) => {
+  const text = await new_text(t), ids = UniqueID.configure({ types: ["paragraph"], filterTransaction: (tr) => !is_remote(tr) });
+  const editor = new Editor({ extensions: [StarterKit, ids, extension(text, { on_error: assert.fail })] });
+  await until(() => editor.state.doc.firstChild.attrs.id !== null);
+  assert.equal(text.value, "");
+  editor.commands.insertContent("one");
+  assert.deepEqual([text.value, text.marks.map(({ name }) => name)], ["\x10one\n", ["@.id"]]);
+  editor.destroy();
 });
 
 test("Tiptap writes no trailing paragraph when it opens", async (t) => {
