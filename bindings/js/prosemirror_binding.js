@@ -114,7 +114,7 @@ export class Binding {
     return this.#layout.in_text(appended.invert().map(pos));
   }
 
-  /** Writes these. */
+  /** Writes the edits that the text lacks. */
   #take() {
     const layout = this.#layout, text = this.#text, { doc, selection } = this.view.state, transactions = way_to(doc, layout.doc);
     // Without steps from the document that the text holds, the view has another one, such as its initial content. The text replaces that.

@@ -77,6 +77,8 @@ test("any text reads as a valid document, and what others have written stays tex
   await settle(), ann.view.state.doc.check();
   assert.equal(shown(ann), `<p>one</p><h1>&lt;b&gt;two&lt;/b&gt;</h1><p>three</p>${"<blockquote>".repeat(32)}<p>deep</p>${"</blockquote>".repeat(32)}<p><a href="/plain">four</a><a href="/a"><img src="a.png" title="A"></a></p>`);
   add(`${"\x11\x12\x13".repeat(3000)}five${"\x16\x15\x14".repeat(3000)}`), ann.view.state.doc.check();
+  const wide = { value: "\x11\x12\x13\x16\x15\x12\x15\x14", marks: [{ position: 2, count: 1, name: "@.colspan", value: "1000000" }] };
+  assert.equal(read(schema, wide).firstChild.lastChild.childCount, 256);
   act(ann, "two|", type("!\x10\u2028"));
   assert.match(shown(ann), /two!\ufffd\n&lt;/);
   assert(text.marks.some(({ name }) => name === "blink"));
