@@ -43,7 +43,7 @@ export class Reader {
   /** False if the markers of tables do not nest properly. A part of the text may then read differently by itself. */
   regular = true;
   #schema; #value; #marks;
-  /** @type {Map<number, number>} the closing marker for each opening one */
+  /** @type {Map<number, number>} the end for each opening marker */
   #partners = new Map();
   /** @type {Map<string, any>} most blocks and marks are like earlier ones */
   #known = new Map();
@@ -58,7 +58,8 @@ export class Reader {
       const opens = OPEN.includes(unit), found = opens ? -1 : open.findLastIndex((at) => value[at] === OPEN[CLOSE.indexOf(unit)]);
       this.regular &&= opens ? unit === OPEN[open.length % 3] : found >= 0 && found === open.length - 1;
       if (opens && open.length < 3 * most_depth) open.push(index);
-      if (found >= 0) this.#partners.set(open.splice(found)[0], index);
+      // A row or a cell that has lost its closing marker ends with what is around it. Otherwise its text would be hidden.
+      for (const [depth, at] of found >= 0 ? open.splice(found).entries() : []) if (depth === 0 || value[at] !== OPEN[0]) this.#partners.set(at, index);
     }
     this.regular &&= open.length === 0;
   }
@@ -212,7 +213,8 @@ export class Reader {
   /** A table, a row or a cell. A missing cell has no markers, and a doubled one has several. @type {(level: number, markers: number[], children: (Node | undefined)[], column?: string) => Node | undefined} */
   #frame(level, markers, children, column) {
     const [open] = markers, empty = this.#named(open, (each) => level_of(each) === level), node = empty && this.#fit(empty, children.filter((each) => each !== undefined));
-    return node && this.#from(node, { at: open, open, close: this.#partners.get(markers[markers.length - 1]), column });
+    const end = this.#end(markers[markers.length - 1]);
+    return node && this.#from(node, { at: open, open, close: this.#value[end] === CLOSE[level] ? end : undefined, column });
   }
 
   /** Aligns the cells by the ids of their columns, unless some are merged. Then a short row gets cells at its end. @param {number} start */

@@ -84,6 +84,14 @@ test("any text reads as a valid document, and what others have written stays tex
   assert(text.marks.some(({ name }) => name === "blink"));
 });
 
+test("a cell or a row that has lost its closing marker keeps its text", async (t) => {
+  const [ann] = await people(t, 1, "<table><tr><td>one<td>two<tr><td>six<td>ten</table>"), { text } = ann;
+  for (const marker of ["\x16", "\x15"]) text.edit(text.value.indexOf(marker), 1, "");
+  assert.equal(ann.view.state.doc.textContent, "onetwosixten");
+  act(ann, "one|", run(splitBlock), type("!"));
+  assert.deepEqual([ann.view.state.doc.textContent, html(whole(ann)), ann.errors], ["one!twosixten", shown(ann), []]);
+});
+
 test("a script reads and writes without a view, and keeps what its schema hides", async (t) => {
   const [ann, settle] = await people(t, 1, "<h2>Plan</h2><p>Buy <em>oat</em> milk</p><table><tr><td>a<td>b</table>");
   const plain = new Schema({ nodes: schema.spec.nodes, marks: schema.spec.marks.remove("em") }), before = ann.text.snapshot();
