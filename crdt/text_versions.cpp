@@ -106,9 +106,7 @@ std::vector<common::text_part> common::difference(const text_snapshot& before, c
   detail::require_valid(before), detail::require_valid(after);
   std::vector<text_part> parts;
   version_reader old(before), fresh(after);
-  const auto keep = [&](std::size_t bytes) {
-    add_kept(parts, old.take_bytes(bytes), fresh.take_bytes(bytes));
-  };
+  const auto keep = [&](std::size_t size) { add_kept(parts, old.take_bytes(size), fresh.take_bytes(size)); };
   std::size_t done = 0;
   for (const detail::byte_edit& each : detail::version_edits(before.value, after.value)) {
     keep(each.from - std::exchange(done, each.to));
