@@ -20,8 +20,8 @@ class marked_editor {
   explicit marked_editor(text_unit unit = text_unit::characters, text_history* history = nullptr)
       : history_(history), index_(unit) {}
 
-  /// Lets the positions refer to an older copy of the characters, which gets the edits, too. The marks stay
-  /// as they are now, but for these edits. Null ends that.
+  /// Makes positions refer to an older copy of the characters. The editor then writes to that copy, too, and
+  /// ignores the marks that other replicas write. Pass null to use the current text again.
   void hold(text* copy) noexcept { held_ = copy; }
   bool is_held() const noexcept { return held_ != nullptr; }
   /// The characters to which the positions refer.

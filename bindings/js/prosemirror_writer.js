@@ -134,7 +134,7 @@ export function write_inline(text, at, pos, before, after, align) {
 }
 
 /**
- * Writes the blocks at the top of a document from the index `first` on, but for the last `behind` ones.
+ * Writes a range of the document's top-level blocks. It skips `first` blocks at the beginning, and `behind` blocks at the end.
  * @param {Text} text
  * @param {{ from: number, to: number, first: number, behind: number, pos: number }} part where they are in the text, and where they begin in the document
  * @param {Node} after

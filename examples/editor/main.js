@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// Opens this device's copy of the document, gives it to Tiptap, and shows who is here and whether it is saved.
+// Opens the local replica and creates the Tiptap editor. Also shows the connected users and the save status.
 import { Editor } from "@tiptap/core";
 import Image from "@tiptap/extension-image";
 import { TableKit } from "@tiptap/extension-table";

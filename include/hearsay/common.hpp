@@ -56,7 +56,7 @@ struct text_snapshot {
   }
 };
 
-/// What has happened to some characters between two versions.
+/// How a range of characters differs between two versions.
 enum class text_change : std::uint8_t {
   same,       ///< nothing
   added,      ///< only the later version has them

@@ -170,7 +170,7 @@ TEST_CASE("an index of marks follows edits and undos that arrive in any order, a
     std::vector<common::text> underway{writers[0].x};
     common::text x;
     detail::mark_index index(text_unit::characters);
-    formats shown;  // a program updates it only where it is told to
+    formats shown;  // the test refreshes only the ranges that the index reports
     for (int round = 0; round < 150; ++round) {
       person& one = writers.at(draw.below(2));
       std::optional<common::text> delta;
