@@ -119,6 +119,20 @@ TEST_CASE("the last of regular updates is repaired when the next one is overdue"
   CHECK(both.count(1) == 13);
 }
 
+TEST_CASE("a lost update of some kilobytes is sent again once it would have arrived on a slow link") {
+  using words = hearsay::g_set<std::string>;
+  members both(2);
+  const std::size_t size = GENERATE(1000U, 3500U);
+  const auto there = both[1].open<words>("words");
+  both.cut(0, 1);
+  const auto add = [&](words& set, auto& me) { return set.add(me, std::string(size, 'x')); };
+  both[0].update(both[0].open<words>("words"), add, both.now());
+  both.run_for(1ms);
+  both.heal();
+  both.run_for(size * 16us + 5ms);
+  CHECK(there->read([](const words& set) { return set.size(); }) == 1);
+}
+
 TEST_CASE("an update whose only frame was lost arrives with the next one, or soon after") {
   members both(2);
   both.cut(0, 1);

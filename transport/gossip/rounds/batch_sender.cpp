@@ -124,6 +124,7 @@ bool batch_sender::send_own(peer& to, std::uint64_t known, instant now) {
     run.batches.push_back(*next);
   }
   note_sent(to, unasked, now);
+  own_arrived_ = to.sent.until;
   if (to.takes_updates) {
     with_.out.send(to.endpoint, update{run.first, std::move(run.batches)});
   } else {

@@ -58,6 +58,8 @@ class batch_sender {
   /// Sends the batches of all origins that a peer with this vector lacks, if they are few. Returns whether it
   /// has.
   bool send_since(peer& to, const version_vector& known, instant now);
+  /// When the batches that `send_own` has sent will have arrived, even on a slow link.
+  instant own_arrived() const { return own_arrived_; }
   /// See `engine::own_sent`.
   std::uint64_t own_sent() const { return own_sent_.by == with_.identity.id() ? own_sent_.counter : 0; }
 
@@ -66,6 +68,7 @@ class batch_sender {
   std::uint64_t hash_up_to(std::uint64_t own) const;
 
   const needs with_;
+  instant own_arrived_{0};
   dot own_sent_{};  // the latest batch of this node that a peer has been sent
 };
 

@@ -95,7 +95,8 @@ void rounds::calm_down(bool sent, instant now) {
   const instant before = std::exchange(sent_at_, now);
   const duration pause = before > now - most ? std::clamp(2 * (now - before), least, most) : least;
   calm_until_ = std::min(calm_until_, now + std::max(with_.options.round_max, least));
-  next_round_ = std::min(now + pause, calm_until_);
+  // An earlier round would be in vain, since `batch_sender::takes_more` repeats nothing until then.
+  next_round_ = std::min(std::max(now + pause, with_.sender.own_arrived()), calm_until_);
   interval_ = std::min(interval_, growth * least);
 }
 
