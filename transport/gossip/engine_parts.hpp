@@ -71,7 +71,7 @@ struct engine_parts {
   gossip::digests digests{{ledger.origins, ledger.versions}};
   fold_gossip folds{
       {options, ledger.origins, ledger.versions, ledger.gaps, ledger.folds, peers, out, comparison}};
-  gossip::newcomers newcomers{{options, ledger.log, ledger.versions, ledger.objects, ledger.own}};
+  gossip::newcomers newcomers{{options, identity, ledger.log, ledger.versions, ledger.objects, ledger.own}};
   batch_sender sender{
       {options, stats, identity, ledger.log, ledger.origins, ledger.versions, peers, out, fragments, folds}};
   batch_requests requests{{options, ledger.origins, ledger.versions, peers, fragments}};

@@ -14,6 +14,69 @@ using namespace test;
 using namespace hearsay;
 using names = or_set<std::string>;
 
+TEST_CASE("a node that has batches of others gets the log from a new peer, and can relay it") {
+  using values = hearsay::lww_map<int, std::string>;
+  network all(1);
+  gossip::options alone, with_first;
+  with_first.seeds = {network::name(0)};
+  const auto write = [&](std::size_t i, int times) {
+    const auto put = [](values& map, auto& me) { return map.put(me, 1, std::string(1000, 'x')); };
+    for (; times > 0; --times, all.run_for(20ms))
+      all[i].update(all[i].open<values>("values"), put, all.now());
+  };
+  all.add(alone), all.add(with_first), all.add(with_first);
+  write(0, 1);
+  all.run_for(1s);
+  all.crash(0);
+  write(1, 100);
+  all[2].open<values>("values");
+  all[2].add_peer(network::name(1), all.now());
+  all.run_for(5s);
+  CHECK(all[2].versions().hash() == all[1].versions().hash());
+  CHECK(all[2].stats().transfers == 0);
+}
+
+TEST_CASE("a node that copies in a busy cluster makes no other node copy") {
+  using values = hearsay::lww_map<std::size_t, std::string>;
+  constexpr std::size_t count = 24;
+  network all(1);
+  gossip::options slow = network::defaults(count);
+  slow.round_min = slow.round_max = 100ms;
+  while (all.size() < count) all.add(slow);
+  all.run_for(2s);
+  const auto write_for = [&](int steps) {
+    for (std::size_t i = 1; steps-- > 0; i = i % (count - 1) + 1, all.run_for(10ms)) {
+      const auto put = [&](values& map, auto& me) { return map.put(me, i, std::string(100, 'x')); };
+      all[i].update(all[i].open<values>("values"), put, all.now());
+    }
+  };
+  for (int times = 0; times < 3; ++times) {
+    write_for(200);
+    const gossip::engine& fresh = all.restart_without_disk(0, slow);
+    write_for(200);
+    CHECK(fresh.stats().transfers >= 1);
+  }
+  for (std::size_t i = 1; i < count; ++i) CHECK(all[i].stats().transfers == 0);
+}
+
+TEST_CASE("among many peers, a node copies what no log has") {
+  constexpr std::size_t count = 10;
+  network all(1);
+  gossip::options small = network::defaults(count);
+  small.log_bytes = 1000;
+  while (all.size() < count) all.add(small);
+  const auto count_at = [&](std::size_t i) {
+    all[i].update(all[i].open<hearsay::g_counter>("n"), one_more, all.now());
+  };
+  for (std::size_t i = 0; i < count; ++i) count_at(i), all.run_for(200ms);
+  all.cut({0});
+  for (int i = 0; i < 100; ++i, all.run_for(20ms)) count_at(1);
+  all.heal();
+  const auto there = all[0].open<hearsay::g_counter>("n");
+  CHECK(all.run_until(all.now() + 3s, [&] { return there->read(value) == count + 100; }));
+  CHECK(all[0].stats().transfers == 1);
+}
+
 TEST_CASE("updates arrive at once while a new node copies a large object") {
   network net(3, {.latency_min = 5ms, .latency_max = 5ms, .bytes_per_second = 4'000'000});
   auto options = network::defaults(2);

@@ -138,6 +138,11 @@ class comparison {
     check,    // the open objects
     reverse,  // the same, after the peer has compared its objects with this node's
   };
+  struct waiting_offer {
+    replica_id from;
+    std::vector<version_vector::entry> vector;
+    instant until;
+  };
   struct run {
     replica_id peer;
     scope kind = scope::all;
@@ -188,9 +193,12 @@ class comparison {
   bool is_open(const object_key& key) const;
   void pull(instant now);
   void repair(instant now);
+  bool has_other_sources(const peer& than) const;
+  void follow_offer(const peer& from, std::span<const version_vector::entry> theirs, instant now);
 
   const needs with_;
   std::optional<run> run_;
+  std::optional<waiting_offer> waiting_offer_;          // later ones are dropped meanwhile, and come again
   std::map<replica_id, offer> merges_;                  // requests of peers; at most one for each peer
   std::map<replica_id, std::uint32_t> reverse_checks_;  // likewise, with `run::request`
   std::uint32_t questions_ = 0;                         // so far

@@ -24,17 +24,26 @@ std::optional<std::pair<std::size_t, std::size_t>> first_part(const object& type
 bool newcomers::needs_objects(peer& remote, std::span<const version_vector::entry> theirs) const {
   if (!remote.joining || with_.own.is_stalled()) return false;  // a copy would lack some objects
   constexpr std::size_t run_bytes = 12;                         // around the batches of an origin
-  std::size_t lacking = 0;
+  std::size_t lacking = 0, unknown_origins = 0;
   bool lacks_fold = false, has_fold = false;
+  const auto is_third = [&](replica_id origin) {
+    return origin != remote.id && origin != with_.identity.id();
+  };
   for (const auto& [origin, known] : theirs) {
     const version_vector::entry own{origin, with_.versions.at(origin)};
     has_fold |= known == version_vector::fold_sequence;
     if (known != 0 || own.sequence == 0) continue;
     lacks_fold |= own.sequence == version_vector::fold_sequence;
     lacking += run_bytes + with_.log.bytes_of(origin);
+    unknown_origins += is_third(origin) ? 1 : 0;
   }
+  // A member that is merely behind with many new writers has batches of others. If it copied, it could not
+  // relay what it had skipped, and its own peers would have to copy in turn.
+  const bool is_new = std::cmp_equal(
+      unknown_origins,
+      std::ranges::count_if(with_.versions.entries(), is_third, &version_vector::entry::origin));
   // The log has only the batches of the latest folds.
-  remote.joining = (lacks_fold && !has_fold) || (lacking > small_log && is_worth_copying(lacking));
+  remote.joining = (lacks_fold && !has_fold) || (is_new && lacking > small_log && is_worth_copying(lacking));
   return remote.joining;
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <span>
 
+#include <hearsay/gossip/detail/identity.hpp>
 #include <hearsay/gossip/detail/ledger/batch_log.hpp>
 #include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/detail/peers/peers.hpp>
@@ -20,6 +21,7 @@ class newcomers {
  public:
   struct needs {
     const gossip::options& options;
+    const gossip::identity& identity;
     const batch_log& log;
     const version_vector& versions;
     const object_table& objects;
