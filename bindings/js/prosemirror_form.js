@@ -30,6 +30,7 @@
 export const START = "\x10", END = "\n";  // of a block
 export const OPEN = "\x11\x12\x13", CLOSE = "\x14\x15\x16";  // of a table, a row and a cell
 export const ATOM = "\ufffc", LINE = "\u2028";
+export const ERASED = "@erased";  // a mark
 /** @type {Marks} */
 export const no_marks = new Map();
 

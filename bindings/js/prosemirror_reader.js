@@ -2,7 +2,7 @@
 // Reads valid nodes of a schema from any text. Whatever others have written goes through the schema: the reader hides what that forbids, and fills
 // in what it requires. The text stays as it is.
 import { Fragment, Mark } from "prosemirror-model";
-import { ATOM, CLOSE, END, LINE, OPEN, START, is_marker, is_usual, level_of, prefix_of } from "./prosemirror_form.js";
+import { ATOM, CLOSE, END, ERASED, LINE, OPEN, START, is_marker, is_usual, level_of, no_marks, prefix_of } from "./prosemirror_form.js";
 
 /**
  * @typedef {import("prosemirror-model").Node} Node
@@ -10,6 +10,8 @@ import { ATOM, CLOSE, END, LINE, OPEN, START, is_marker, is_usual, level_of, pre
  * @typedef {import("./prosemirror_form.js").Source} Source
  * @typedef {{ type: NodeType, prefix: string, starts: boolean }[]} Path the containers around a block, from the outside in
  * @typedef {{ node: Node, path: Path, at: number }} Leaf
+ * @typedef {{ from: number, to: number, at?: number, open?: number, close?: number }} Frame The content of a table, a row or a cell, the unit with
+ *   its marks, and those of its markers that enclose all of the content
  */
 
 const most_depth = 32;  // of the containers around a block, and of tables within tables
@@ -50,18 +52,25 @@ export class Reader {
 
   /** @param {import("prosemirror-model").Schema} schema @param {import("./prosemirror_form.js").Flat} flat */
   constructor(schema, { value, marks }) {
-    this.#schema = schema, this.#value = value, this.#marks = marks;
-    /** @type {number[]} */
-    const open = [];
+    const open = /** @type {number[]} */ ([]), parts = [];
+    /** What somebody has typed in an erased cell becomes a marker without a partner, which nothing shows. @type {(from: number, to: number) => string} */
+    const shown = (from, to) => {
+      const is_in_cell = open.length % 3 === 0 && open.length !== 0 && open.every((at, depth) => value[at] === OPEN[depth % 3]), part = value.slice(from, to);
+      if (is_in_cell || !marks.slice(from, to).some((each) => each.has(ERASED))) return part;
+      return part.replace(/[^]/g, (unit, offset) => (marks[from + offset].has(ERASED) ? CLOSE[2] : unit));
+    };
+    let next = 0;
     // eslint-disable-next-line no-control-regex
     for (const { 0: unit, index } of value.matchAll(/[\x11-\x16]/g)) {
+      parts.push(shown(next, index), unit), next = index + 1;
       const opens = OPEN.includes(unit), found = opens ? -1 : open.findLastIndex((at) => value[at] === OPEN[CLOSE.indexOf(unit)]);
       this.regular &&= opens ? unit === OPEN[open.length % 3] : found >= 0 && found === open.length - 1;
       if (opens && open.length < 3 * most_depth) open.push(index);
-      // A row or a cell that has lost its closing marker ends with what is around it. Otherwise its text would be hidden.
+      // A row or a cell that has lost its closing marker ends with what is around it.
       for (const [depth, at] of found >= 0 ? open.splice(found).entries() : []) if (depth === 0 || value[at] !== OPEN[0]) this.#partners.set(at, index);
     }
     this.regular &&= open.length === 0;
+    this.#schema = schema, this.#value = parts.join("") + shown(next, value.length), this.#marks = marks;
   }
 
   /** The blocks at the top, which need not fit into the top node. */
@@ -185,7 +194,7 @@ export class Reader {
       if (opens_table(at) || !empty?.isTextblock) {
         node = opens_table(at) ? this.#table(at) : empty && this.#fit(empty, []);
         if (node && !opens_table(at)) this.#from(node, { at, open });
-        next = (this.#partners.get(at) ?? at) + 1;
+        next = (opens_table(at) && this.#partners.get(at) || at) + 1;
       } else {
         let to = from, has_content = false;
         for (; to < end && value[to] !== START && value[to] !== END && !opens_table(to); ++to) has_content ||= !is_marker(value[to]);
@@ -198,52 +207,86 @@ export class Reader {
     return this.#nest(leaves, 0);
   }
 
-  /** @param {number} at an opening marker */
-  #end(at) { return this.#partners.get(at) ?? at; }
+  /** The part of the text that belongs to an opening marker, within `limit`. @type {(at: number, limit: number) => Frame} */
+  #frame_at(at, limit) {
+    const to = Math.min(this.#partners.get(at) ?? at, limit);
+    return { at, open: at, from: at + 1, to, close: this.#value[to] === CLOSE[OPEN.indexOf(this.#value[at])] ? to : undefined };
+  }
 
-  /** The markers of the rows of a table, or of the cells of a row. What lies between these is hidden. @type {(outer: number, level: number) => number[]} */
-  #within(outer, level) {
-    const found = [];
-    for (let at = outer + 1; at < this.#end(outer); ++at) {
-      if (this.#value[at] === OPEN[level] && this.#partners.has(at)) found.push(at), at = this.#end(at);
+  /**
+   * The rows of a table, or the cells of a row. Somebody can have typed between these, in a cell that another person has merged or moved.
+   * Such words join a cell beside them, since a further cell would push the others under the wrong headings.
+   * @type {(outer: Frame, level: number) => Frame[]}
+   */
+  #within({ from, to }, level) {
+    const value = this.#value, found = /** @type {Frame[]} */ ([]);
+    for (let gap = from; gap < to;) {
+      let at = gap;
+      while (at < to && !(value[at] === OPEN[level] && this.#partners.has(at))) at = Math.min((value[at] === OPEN[0] && this.#partners.get(at) || at) + 1, to);
+      const last = found.at(-1), next = at < to ? this.#frame_at(at, to) : undefined;
+      if (![...value.slice(gap, at)].every(is_marker)) {
+        if (level === 2 && last) last.to = at, last.close = undefined;
+        else if (level === 2 && next) next.from = gap, next.open = undefined;
+        else found.push({ from: gap, to: at });
+      }
+      if (next) found.push(next);
+      gap = (next?.to ?? to) + 1;
     }
     return found;
   }
 
-  /** A table, a row or a cell. A missing cell has no markers, and a doubled one has several. @type {(level: number, markers: number[], children: (Node | undefined)[], column?: string) => Node | undefined} */
-  #frame(level, markers, children, column) {
-    const [open] = markers, empty = this.#named(open, (each) => level_of(each) === level), node = empty && this.#fit(empty, children.filter((each) => each !== undefined));
-    const end = this.#end(markers[markers.length - 1]);
-    return node && this.#from(node, { at: open, open, close: this.#value[end] === CLOSE[level] ? end : undefined, column });
+  /** A table, a row or a cell. A missing cell has no frame, and a doubled one has several. @type {(level: number, frames: Frame[], children: (Node | undefined)[], column?: string) => Node | undefined} */
+  #framed(level, frames, children, column) {
+    const { at, open, from } = frames[0] ?? {}, empty = this.#named(at, (each) => level_of(each) === level);
+    const node = empty && this.#fit(empty, children.filter((each) => each !== undefined));
+    return node && this.#from(node, { at: open ?? from, open, close: frames.at(-1)?.close, column });
   }
 
-  /** Aligns the cells by the ids of their columns, unless some are merged. Then a short row gets cells at its end. @param {number} start */
+  /**
+   * Makes a rectangle of rows with merged cells: it cuts cells that overlap or reach beyond the last row, and fills up short rows.
+   * Each editor would do that by itself, and all these repairs would arrive.
+   * @param {(Node | undefined)[][]} grid
+   */
+  #square(grid) {
+    const free_from = /** @type {number[]} */ ([]);  // for each column, the first row in which no cell covers it
+    const widths = grid.map((cells, row) => {
+      let column = 0;
+      cells.forEach((cell, index) => {
+        while (free_from[column] > row) ++column;
+        const { colspan: across = 1, rowspan: down = 1 } = cell?.attrs ?? {}, source = cell && this.sources.get(cell);
+        const rowspan = column < most_filled && down > 1 ? Math.min(Math.floor(down), grid.length - row) : 1;
+        let colspan = 0;
+        do free_from[column++] = row + rowspan; while (++colspan < across && column < most_filled && !(free_from[column] > row));
+        if (source && (colspan !== across || rowspan !== down)) cells[index] = this.#from(cell.type.create({ ...cell.attrs, colspan, rowspan }, cell.content), source);
+      });
+      return free_from.filter((each) => each > row).length;
+    });
+    grid.forEach((cells, row) => { for (let count = widths[row]; count < Math.min(free_from.length, most_filled); ++count) cells.push(this.#framed(2, [], [])); });
+  }
+
+  /** Aligns the cells by the ids of their columns, unless some are merged. @param {number} start */
   #table(start) {
-    const marks = this.#marks, columns = /** @type {string[]} */ ([]);
-    const rows = this.#within(start, 1).map((row) => {
-      const cells = this.#within(row, 2), by_column = /** @type {Map<string, number[]>} */ (new Map());
+    const marks_of = (/** @type {Frame} */ { at }) => (at === undefined ? no_marks : this.#marks[at]);
+    const whole = this.#frame_at(start, Infinity), columns = /** @type {string[]} */ ([]);
+    const rows = this.#within(whole, 1).map((row) => {
+      const cells = this.#within(row, 2), by_column = /** @type {Map<string, Frame[]>} */ (new Map());
       let last = -1;
-      cells.forEach((at, index) => {
-        let id = marks[at].get("@column") || `${index}`;
+      cells.forEach((frame, index) => {
+        if (frame.at === undefined) return;  // it is the only one in its row, and goes to the first column
+        let id = marks_of(frame).get("@column") || `${index}`;
         while (columns.includes(id) && columns.indexOf(id) < last) id += "+";  // the rows disagree about the order
         columns.includes(id) ? last = columns.indexOf(id) : columns.splice(++last, 0, id);
-        by_column.set(id, [...by_column.get(id) ?? [], at]);
+        by_column.set(id, [...by_column.get(id) ?? [], frame]);
       });
       return { row, cells, by_column };
     });
-    /** @type {(markers: number[], column?: string) => Node | undefined} */
-    const cell = (markers, column) => this.#frame(2, markers, markers.flatMap((at) => this.#blocks(at + 1, this.#end(at))), column);
-    const merged = rows.some(({ cells }) => cells.some((at) => marks[at].has("@.colspan") || marks[at].has("@.rowspan")));
-    const grid = rows.map(({ cells, by_column }) =>
-      (merged ? cells.map((at) => cell([at], marks[at].get("@column"))) : columns.map((id) => cell(by_column.get(id) ?? [], id))));
-    // Each editor would fill up a short row by itself, and all these cells would arrive.
-    const widths = grid.map(() => 0);
-    grid.forEach((cells, row) => cells.forEach((each) => {
-      const { colspan = 1, rowspan = 1 } = each?.attrs ?? {};
-      for (let below = row; below < Math.min(row + rowspan, grid.length); ++below) widths[below] += colspan;
-    }));
-    const width = Math.min(widths.reduce((a, b) => Math.max(a, b), 0), most_filled);
-    grid.forEach((cells, row) => { for (let count = widths[row]; count >= 0 && count < width; ++count) cells.push(cell([])); });
-    return columns.length === 0 ? undefined : this.#frame(0, [start], rows.map(({ row }, index) => this.#frame(1, [row], grid[index])));
+    /** @type {(frames: Frame[], column?: string) => Node | undefined} */
+    const cell = (frames, column) => this.#framed(2, frames, frames.flatMap(({ from, to }) => this.#blocks(from, to)), column);
+    const merged = rows.some(({ cells }) => cells.map(marks_of).some((each) => each.has("@.colspan") || each.has("@.rowspan")));
+    if (columns.length === 0 && rows.some(({ cells }) => cells.length !== 0)) columns.push("0");
+    const grid = rows.map(({ cells, by_column }) => (merged ? cells.map((frame) => cell([frame], marks_of(frame).get("@column")))
+      : columns.map((id, index) => cell(by_column.get(id) ?? (by_column.size === 0 && index === 0 ? cells : []), id))));
+    if (merged) this.#square(grid);
+    return columns.length === 0 ? undefined : this.#framed(0, [whole], rows.map(({ row }, index) => this.#framed(1, [row], grid[index])));
   }
 }

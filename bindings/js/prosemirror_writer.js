@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // Writes the change of a document to its text. It writes only what the user has changed, so that what this schema hides stays for other schemas.
 // The repairs of the reader are written only if the text would otherwise not read as the new document.
-import { ATOM, END, START, flat_of, inline_tokens, is_marker, no_marks, tokens_of } from "./prosemirror_form.js";
+import { ATOM, END, ERASED, OPEN, START, flat_of, inline_tokens, is_marker, no_marks, tokens_of } from "./prosemirror_form.js";
 import { Reader } from "./prosemirror_reader.js";
 
 /**
@@ -66,6 +66,23 @@ function name_columns(news) {
   }
 }
 
+/**
+ * The units of the rows and cells that a user has erased from a table. There are none if the edit has also added something, or merged cells:
+ * it may then have moved their content, and what others type there has to stay visible.
+ * @type {(olds: Token[], news: Token[]) => number[][]}
+ */
+function erased_frames(olds, news) {
+  const spans = (/** @type {Token} */ { marks }) => `${marks.get("@.colspan")} ${marks.get("@.rowspan")}`;
+  if (!news.every((token) => token.old && (!token.cell || spans(token) === spans(token.old)))) return [];
+  const kept = new Set(news.map(({ old }) => old)), found = [];
+  for (const { opener, raw } of olds) {
+    if (opener?.raw === undefined || raw === undefined || kept.has(opener)) continue;
+    while (found.length !== 0 && found[found.length - 1][0] > opener.raw) found.pop();
+    if (opener.unit !== OPEN[0]) found.push([opener.raw, raw + 1]);
+  }
+  return found;
+}
+
 /** The ids of columns do not count. Unlike `Node.eq`, nor does the order of two comments. @type {(some: Token[], others: Token[]) => boolean} */
 function are_equal(some, others) {
   const covers = (/** @type {Marks} */ a, /** @type {Marks} */ b) => [...a].every(([name, value]) => name === "@column" || b.get(name) === value);
@@ -106,10 +123,11 @@ function write_marks(text, at, { value, marks }, schema) {
   }
 }
 
-/** @type {(text: Text, at: number, length: number, wanted: Plan, schema: Node["type"]["schema"]) => void} */
-function carry_out(text, at, length, wanted, schema) {
+/** @type {(text: Text, at: number, length: number, wanted: Plan, schema: Node["type"]["schema"], erased?: number[][]) => void} */
+function carry_out(text, at, length, wanted, schema, erased = []) {
   check_sizes(wanted);
   text.update(() => {
+    for (const [from, to] of erased) text.mark(at + from, at + to, ERASED, { joins: true });  // it stays on what others type there meanwhile
     let next = 0, first = 0;  // the next old unit, and the first new one that is not written yet
     [...wanted.raws, length].forEach((raw, index) => {
       if (raw === undefined) return;
@@ -150,9 +168,10 @@ export function write_blocks(text, { from, to, first, behind, pos }, after, alig
   };
   const olds = tokens_in(flat);
   align(olds, news), name_columns(news);
-  for (const repairs of [() => false, is_near]) {
-    const wanted = plan(flat, olds, news, repairs);
-    if (are_equal(tokens_in(wanted), news)) return carry_out(text, from, to - from, wanted, schema);
+  let wanted = plan(flat, olds, news, () => false);
+  for (const repairs of [is_near, () => true]) {
+    if (are_equal(tokens_in(wanted), news)) break;
+    wanted = plan(flat, olds, news, repairs);
   }
-  carry_out(text, from, to - from, plan(flat, olds, news, () => true), schema);
+  carry_out(text, from, to - from, wanted, schema, erased_frames(olds, news));
 }

@@ -10,7 +10,7 @@ import { DOMParser, DOMSerializer, Schema } from "prosemirror-model";
 import { schema as basic } from "prosemirror-schema-basic";
 import { addListNodes } from "prosemirror-schema-list";
 import { EditorState, TextSelection } from "prosemirror-state";
-import { tableEditing, tableNodes } from "prosemirror-tables";
+import { CellSelection, mergeCells, nextCell, selectionCell, tableEditing, tableNodes } from "prosemirror-tables";
 import { EditorView } from "prosemirror-view";
 import RealSocket from "ws";
 import { server } from "./support.mjs";
@@ -36,6 +36,11 @@ export const edit = (make) => ({ view }) => view.dispatch(make(view.state.tr, vi
 export const run = (command) => ({ view }) => assert(command(view.state, view.dispatch), "the command does not apply");
 export const type = (text) => edit((tr) => tr.insertText(text));
 export const load = (source) => edit((tr) => tr.replaceWith(0, tr.doc.content.size, parse(source).content));
+/** A command that merges the cell of the caret with the next one, along "horiz" or "vert". */
+export const merge = (axis) => (state, dispatch) => {
+  const $cell = selectionCell(state);
+  return mergeCells(state.apply(state.tr.setSelection(new CellSelection($cell, nextCell($cell, axis, 1)))), dispatch);
+};
 /** Selects by a pattern such as "The |fox|" or "fox|". */
 export const at = (pattern) => edit((tr) => {
   const places = [], [left, middle, right] = pattern.split("|");

@@ -7,8 +7,8 @@ import { joinBackward, setBlockType, splitBlock, wrapIn } from "prosemirror-comm
 import { Schema, Slice } from "prosemirror-model";
 import { liftListItem, sinkListItem, splitListItem, wrapInList } from "prosemirror-schema-list";
 import { Plugin } from "prosemirror-state";
-import { addColumnAfter, addRowAfter, deleteColumn, deleteRow, goToNextCell } from "prosemirror-tables";
-import { act, edit, html, load, parse, run, schema, team, type } from "./rich_editors.mjs";
+import { addColumnAfter, addRowAfter, deleteColumn, deleteRow, goToNextCell, moveTableRow, splitCell } from "prosemirror-tables";
+import { act, edit, html, load, merge, parse, run, schema, team, type } from "./rich_editors.mjs";
 import { scaled } from "./support.mjs";
 
 const { nodes } = schema, erase = edit((tr) => tr.deleteSelection()), enter = run(splitBlock), join = run(joinBackward);
@@ -18,7 +18,9 @@ const paste = (source) => edit((tr) => tr.replaceSelection(Slice.maxOpen(parse(s
 const drop = edit((tr, { $from }) => tr.delete($from.before(), $from.after())), tab = run(goToNextCell(1));
 const item_before = (text) => edit((tr) => tr.insert(1, parse(ul(text)).firstChild.content));
 const p = (...all) => all.map((each) => `<p>${each}</p>`).join(""), ul = (...all) => `<ul>${all.map((each) => `<li>${p(each)}</li>`).join("")}</ul>`, b = (text) => `<strong>${text}</strong>`;
-const table = (...rows) => `<table><tbody>${rows.map((row) => `<tr>${row.split(",").map((each) => `<td>${p(...each.split("/"))}</td>`).join("")}</tr>`).join("")}</tbody></table>`;
+/** A slash separates paragraphs. A cell that ends with ">" is two columns wide, and one that ends with "!" is two rows high. */
+const cell = (content) => `<td${{ ">": ' colspan="2"', "!": ' rowspan="2"' }[content.at(-1)] ?? ""}>${p(...content.replace(/[>!]$/, "").split("/"))}</td>`;
+const table = (...rows) => `<table><tbody>${rows.map((row) => `<tr>${row.split(",").map(cell).join("")}</tr>`).join("")}</tbody></table>`;
 const fox = p("The fox jumped."), two = p("one", "two"), grid = table("a,b", "c,d");
 const older = new Schema({ nodes: schema.spec.nodes.remove("heading"), marks: schema.spec.marks.remove("em") });
 const trailing = () => [new Plugin({ appendTransaction: (_, __, { doc, tr }) => doc.lastChild.type === nodes.paragraph ? null : tr.insert(doc.content.size, nodes.paragraph.create()) })];
@@ -64,6 +66,12 @@ const cases = {
   "erase a column, type in it": [grid, [["b|", run(deleteColumn)], ["d|", type("X")]], table("a", "c")],
   "erase a row, add a column": [grid, [["c|", run(deleteRow)], ["a|", run(addColumnAfter)]], table("a,,b")],
   "erase a row, type in it, undo": [grid, [["c|", run(deleteRow)], ["d|", type("X")], [undo], []], table("a,b", "c,dX")],
+  "erase two rows, add one between": [table("a,b", "c,d", "e,f"), [[edit((tr) => tr.delete(1, 25))], ["b|", run(addRowAfter), tab, type("X")]], table("X,", "e,f")],
+  "merge cells, type in one": [grid, [["a|", run(merge("horiz"))], ["b|", type("X")], [], [type("Y")]], table("a/bXY>", "c,d")],
+  "both merge cells": [grid, [["a|", run(merge("horiz"))], ["a|", run(merge("horiz"))]], table("a/b>", "c,d")],
+  "merge empty cells, type in one": [table("a,", "c,d"), [["a|", run(merge("horiz"))], ["a|", tab, type("X")]], table("a/X>", "c,d")],
+  "merge cells and split them, type in one": [grid, [["a|", run(merge("horiz")), run(splitCell)], ["b|", type("X")]], table("a/bX,", "c,d")],
+  "merge down, erase the lower row": [table("a,b", "c,d"), [["a|", run(merge("vert"))], ["d|", run(deleteRow)]], table("a/c,b")],
   "undo a split after typing": [fox, [["The |", enter], [], [], ["jumped|", type("X")], [undo], []], p("The fox jumpedX.")],
   "undo a list after typing": [two, [["|onetwo|", list], [], [], ["two|", type("X")], [undo], []], p("one", "twoX")],
   "undo an input rule": [p("#one"), [[edit((tr) => tr.delete(1, 2).setBlockType(1, 1, nodes.heading)), undo], []], p("#one")],
@@ -83,6 +91,9 @@ const cases = {
   "erase a column, add a row": [grid, [["a|", run(deleteColumn)], ["d|", run(addRowAfter)]], table(",b", ",d", ",")],
   "erase an item, type in it": [ul("one", "two", "six"), [[edit((tr) => tr.delete(8, 15))], ["tw|o", type("X")]], ul("one") + p("X") + ul("six")],
   "move a paragraph, type in it": [two, [["t|wo", drop, edit((tr) => tr.insert(0, parse(p("two")).content))], ["two|", type("X")]], p("two", "one", "X")],
+  "merge down, type in the lower cell": [grid, [["a|", run(merge("vert"))], ["c|", type("X")]], table("a/c!,b", "X/d")],
+  "both merge down": [grid, [["a|", run(merge("vert"))], ["a|", run(merge("vert"))]], table("a/c/c!,b", "d")],
+  "move a row, type in both": [grid, [["a|", run(moveTableRow({ from: 0, to: 1 }))], ["a|", type("X"), "c|", type("Y")]], table("X,", "cY,d", "a,b")],
   "undo and redo a join": [`${p("one")}<h2>two</h2>`, [["|two", join, undo, redo, undo], ["one|", type("X")]], [`${p("oneX")}<h2>two</h2>`, `${p("one")}<h2>Xtwo</h2>`]],
 };
 

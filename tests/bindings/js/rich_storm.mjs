@@ -8,13 +8,23 @@ import { Slice } from "prosemirror-model";
 import * as lists from "prosemirror-schema-list";
 import { TextSelection } from "prosemirror-state";
 import * as tables from "prosemirror-tables";
-import { load, parse, schema, team, whole } from "./rich_editors.mjs";
+import { load, merge, parse, schema, team, whole } from "./rich_editors.mjs";
 import { random, scaled, seeds } from "./support.mjs";
 
 const { nodes, marks } = schema, json = JSON.stringify, edit = (make) => (state, dispatch) => dispatch(make(state.tr));
 const letters_in = (string) => [...string].filter((each) => each >= "\u4e00" && each <= "\u9fff"), letters_of = ({ view }) => letters_in(view.state.doc.textContent);
+const count_of = (letter, all) => all.filter((each) => each === letter).length;
 
-function commands_with(word, erases) {
+/** The letters that a call inserts into a text. */
+function written_by(text, call) {
+  const is_new = Array(text.value.length).fill(false);
+  const release = text.track((changes) => changes.forEach(({ at, removed, inserted, formatted }) => formatted || is_new.splice(at, removed, ...Array(inserted).fill(true))));
+  call(), release();
+  return letters_in(text.value.split("").filter((_, at) => is_new[at]));
+}
+
+/** Only a command that `erases` may take letters away. Only an undo, a restore and one that `copies` may write letters again, which two people can do at once. */
+function commands_with(word, mode) {
   const type = edit((tr) => tr.insertText(word()));
   const at_caret = [...Array(6).fill(type), edit((tr) => tr.insertText("😀")),
     commands.chainCommands(lists.splitListItem(nodes.list_item), commands.newlineInCode, commands.splitBlock), commands.splitBlock,
@@ -24,34 +34,32 @@ function commands_with(word, erases) {
   const on_range = [...["strong", "em", "code"].map((name) => commands.toggleMark(marks[name])), commands.toggleMark(marks.link, { href: "a" }),
     commands.setBlockType(nodes.heading, { level: 2 }), commands.setBlockType(nodes.paragraph), commands.setBlockType(nodes.code_block),
     commands.wrapIn(nodes.blockquote), commands.lift, lists.wrapInList(nodes.bullet_list), lists.wrapInList(nodes.ordered_list),
-    lists.sinkListItem(nodes.list_item), lists.liftListItem(nodes.list_item),
-    ...erases ? [commands.deleteSelection, commands.deleteSelection, type, tables.deleteRow, tables.deleteColumn, "undo", "undo", "redo"] : []];
-  return [...at_caret.map((command) => ({ command, reach: 1 })), ...on_range.map((command) => ({ command, reach: 12 }))];
+    lists.sinkListItem(nodes.list_item), lists.liftListItem(nodes.list_item)];
+  const moving = [merge("horiz"), merge("horiz"), merge("vert"), merge("vert"), tables.splitCell, tables.moveTableRow({ from: 0, to: 1 }), tables.moveTableColumn({ from: 0, to: 1 })];
+  const erasing = [commands.deleteSelection, commands.deleteSelection, type, tables.deleteRow, tables.deleteColumn];
+  return [...at_caret.map((command) => ({ command, reach: 1 })), ...on_range.map((command) => ({ command, reach: 12 })),
+    ...mode.moves ? moving.map((command) => ({ command, reach: 1, copies: true })) : [],
+    // Erasing a row moves a cell that reaches into the next one.
+    ...mode.erases ? erasing.map((command) => ({ command, reach: 12, erases: true, copies: command === tables.deleteRow && mode.moves })) : [],
+    ...mode.erases ? ["undo", "undo", "redo", "restore"].map((command) => ({ command, reach: 1, erases: true })) : []];
 }
 
-/** The letters of a text that are within a table, but in none of its cells: somebody has erased the cell while another person typed in it. */
-function in_erased_cells({ value }) {
-  const open = [];
-  return [...value].filter((unit) => {
-    if ("\x11\x12\x13".includes(unit)) open.push(unit);
-    if ("\x14\x15\x16".includes(unit)) open.pop();
-    const table = open.lastIndexOf("\x11");
-    return table >= 0 && open.slice(table, table + 3).join("") !== "\x11\x12\x13";
-  });
-}
+const modes = { "lose and double no letter": {}, "lose only what was erased": { erases: true }, "lose nothing in cells that move": { moves: true },
+  "lose only what was erased, also in cells that move": { erases: true, moves: true } };
 
-for (const erases of [false, true]) {
-  for (const seed of seeds(scaled(Number(process.env.HEARSAY_RUNS ?? 50)))) test(`editors stay valid and equal, and ${erases ? "lose only what was erased" : "no letter is lost or doubled"}, seed ${seed}`, async (t) => {
+for (const [title, mode] of Object.entries(modes)) {
+  for (const seed of seeds(scaled(Number(process.env.HEARSAY_RUNS ?? 25)))) test(`editors stay valid and equal, and ${title}, seed ${seed}`, async () => {
     let next_letter = 0x4e00;
-    const draw = random(seed), word = () => String.fromCharCode(next_letter++, next_letter++, next_letter++), choices = commands_with(word, erases);
-    const { all, settle, close } = await team([schema, schema, schema]), typed = new Set(), erased = new Set(), row = () => `<tr><td>${word()}<td>${word()}`;
-    t.after(close);
-    const note_hidden = (me) => erases && in_erased_cells(me.text).forEach((each) => erased.add(each));
-    load(`<h1>${word()}</h1><p>${word()}${word()}<ul><li>${word()}<li>${word()}</ul><table>${row()}${row()}</table><p>${word()}`)(all[0]);
-    await settle();
+    const draw = random(seed), word = () => String.fromCharCode(next_letter++, next_letter++, next_letter++), choices = commands_with(word, mode);
+    const { all, settle, close } = await team([schema, schema, schema]), row = () => `<tr><td>${word()}<td>${word()}`;
+    const typed = new Set(), erased = new Set(), copied = [];
+
+    /** The letters in a text that are, or were typed, in the cells that a command has erased. */
+    const in_erased_cells = ({ text }) => text.marks.filter(({ name }) => name === "@erased").flatMap(({ from, to }) => letters_in(text.value.slice(from, to)));
 
     function act(me) {
-      const { view } = me, { doc } = view.state, { command, reach } = choices[draw(choices.length)], before = letters_of(me);
+      const { view, text } = me, { doc } = view.state, { command, reach, erases, copies } = choices[draw(choices.length)];
+      const before = letters_of(me);
       const from = draw(doc.content.size), ends = [from, Math.min(from + draw(reach), doc.content.size)];
       const whole_character = (pos) => doc.resolve(/[\udc00-\udfff]/.test(doc.resolve(pos).nodeAfter?.text?.[0] ?? "") ? pos - 1 : pos);
       view.dispatch(view.state.tr.setSelection(TextSelection.between(...ends.map(whole_character))));
@@ -62,32 +70,48 @@ for (const erases of [false, true]) {
         } catch {
           return;  // the command does not apply
         }
-        view.dispatch(tr);
+        const { mark } = text;
+        text.mark = (...given) => (assert(erases || given[2] !== "@erased" || given[3].value === null, "a command that erases nothing hides cells"), mark.apply(text, given));
+        const written = written_by(text, () => view.dispatch(tr));
+        delete text.mark;
+        if (copies) copied.push(...written);
         assert.equal(json(view.state.doc), json(wanted), "the text holds another document than the user has made");
+      } else if (command === "restore") {
+        copied.push(...written_by(text, () => text.restore(me.versions[draw(me.versions.length)])));
       } else if (me !== all[0]) {  // who would undo the start
-        me[command]();
+        copied.push(...written_by(text, me[command]));
       }
       const after = letters_of(me);
+      if (erases) for (const each of before) if (!after.includes(each)) erased.add(each);
       for (const each of after) typed.add(each);
-      for (const each of before) if (!after.includes(each)) erased.add(each);
     }
     const check = (me) => {
-      const { state } = me.view, { text } = me;
-      state.doc.check(), note_hidden(me);
+      const { state } = me.view, { text } = me, shown = letters_of(me), excused = in_erased_cells(me);
+      const hidden = letters_in(text.value).filter((each) => !shown.includes(each));
+      assert.deepEqual(hidden.filter((each) => !excused.includes(each)), [], "letters are hidden");
+      for (const each of hidden) erased.add(each);
+      state.doc.check();
       assert.equal(json(state.doc), json(whole(me)));
       assert.equal(tables.fixTables(state), undefined);
       assert.deepEqual([text.marks, me.errors], [text.marks_in(0, text.value.length), []]);
     };
 
-    for (let round = 0; round < 6; ++round) {
-      const away = round < 5 ? all[draw(5)] : undefined;
-      away?.leave();
-      for (const me of all) for (let step = 0; step < 4; ++step) act(me), check(me);
-      await settle(all.filter((each) => each !== away)), all.forEach(check);
+    try {
+      load(`<h1>${word()}</h1><p>${word()}${word()}<ul><li>${word()}<li>${word()}</ul><table>${row()}${row()}</table><p>${word()}`)(all[0]);
+      await settle();
+      for (let round = 0; round < 6; ++round) {
+        const away = round < 5 ? all[draw(5)] : undefined;
+        away?.leave();
+        for (const me of all) (me.versions ??= []).push(me.text.snapshot());
+        for (const me of all) for (let step = 0; step < 4; ++step) act(me), check(me);
+        await settle(all.filter((each) => each !== away)), all.forEach(check);
+      }
+      for (const { view } of all) assert.equal(json(view.state.doc), json(all[0].view.state.doc));
+      const end = letters_of(all[0]);
+      assert.deepEqual([...typed].filter((each) => !end.includes(each) && !erased.has(each)), [], "letters are lost");
+      assert.deepEqual(end.filter((each) => count_of(each, end) > Math.max(count_of(each, copied), 1)), [], "letters are doubled");
+    } finally {
+      await close();
     }
-    for (const { view } of all) assert.equal(json(view.state.doc), json(all[0].view.state.doc));
-    const end = letters_of(all[0]);
-    assert.deepEqual([...typed].filter((each) => !end.includes(each) && !(erases && erased.has(each))), [], "letters are lost");
-    if (!erases) assert.equal(new Set(end).size, end.length, "letters are doubled");
   });
 }

@@ -84,12 +84,17 @@ test("any text reads as a valid document, and what others have written stays tex
   assert(text.marks.some(({ name }) => name === "blink"));
 });
 
-test("a cell or a row that has lost its closing marker keeps its text", async (t) => {
-  const [ann] = await people(t, 1, "<table><tr><td>one<td>two<tr><td>six<td>ten</table>"), { text } = ann;
-  for (const marker of ["\x16", "\x15"]) text.edit(text.value.indexOf(marker), 1, "");
-  assert.equal(ann.view.state.doc.textContent, "onetwosixten");
-  act(ann, "one|", run(splitBlock), type("!"));
-  assert.deepEqual([ann.view.state.doc.textContent, html(whole(ann)), ann.errors], ["one!twosixten", shown(ann), []]);
+test("a table shows all its text, and can be edited, whichever of its markers are missing", async (t) => {
+  const [ann] = await people(t, 1, "<table><tr><td>one<td>two<tr><td>six<td>ten</table>"), { text } = ann, start = text.snapshot();
+  const markers = [...start.value].flatMap((unit, at) => (unit > "\x10" && unit <= "\x16" ? at : []));
+  for (const first of markers) {
+    for (const second of markers.filter((each) => each >= first)) {
+      text.restore(start), new Set([second, first]).forEach((at) => text.edit(at, 1, ""));
+      assert.equal(ann.view.state.doc.textContent, "onetwosixten", `without ${first} and ${second}`);
+      act(ann, "one|", run(splitBlock), type("!"));
+      assert.deepEqual([ann.view.state.doc.textContent, html(whole(ann)), ann.errors], ["one!twosixten", shown(ann), []]);
+    }
+  }
 });
 
 test("a script reads and writes without a view, and keeps what its schema hides", async (t) => {
@@ -113,6 +118,12 @@ test("a version shows its difference, and its restore keeps concurrent typing an
   for (const each of [ann, bob]) assert.equal(shown(each), start.replace("Buy", "Buy some"));
   ann.undo();
   assert.equal(shown(ann), later.replace("Buy", "Buy some"));
+});
+
+test("an editor follows an update with more edits than it reads one by one", async (t) => {
+  const [ann, bob, settle] = await people(t, 2, "<p>one <b>two</b></p>".repeat(300));
+  ann.text.update(() => { for (let index = 300; index-- > 0;) ann.text.edit(9 * index + 4, 0, index % 2 ? "!" : "\n\x10"); }), await settle();
+  for (const each of [ann, bob]) assert.equal(shown(each), "<p>one</p><p> <strong>two</strong></p><p>one! <strong>two</strong></p>".repeat(150));
 });
 
 test("a burst of typing is one step, and undo puts the caret there", async (t) => {
