@@ -44,6 +44,13 @@ any_object::outcome undo_steps::carry_out(document& state, replica& me, const js
     in.require_no_others();
     history_->patch(state, me, operations);
     end_single_step();
+  } else if (what == "splice" && !in.has("seen")) {  // `write` would copy the whole text
+    const json_path path(in.string("path"));
+    const std::size_t at = in.has("at") ? in.size("at") : state.size(path), count = in.size("count");
+    const std::string& characters = in.string("text");
+    in.require_no_others();
+    result.existed = state.contains(path);
+    splice(state, me, path, at, count, characters);
   } else {  // without a path that is up to date, it can change any part of the document
     write(state, me, in.has("path") && !in.has("seen") ? in.string("path") : "", change);
   }

@@ -269,6 +269,17 @@ def test_a_tree(node, peer):
         garden.value
 
 
+def test_undo_of_a_splice_leaves_the_words_of_others(node, peer):
+    plan, other = node.document("plan", undo=True), peer.document("plan")
+    plan["note"] = hearsay.as_text("one two")
+    plan["note"].splice(3, 4, " six")
+    node.sync(2, timeout=PATIENCE)
+    other["note"].splice(0, 0, "> ")
+    peer.sync(2, timeout=PATIENCE)
+    plan.undo()
+    assert plan.copy() == {"note": "> one two"}
+
+
 def test_undo_takes_back_only_the_changes_of_this_process(node, peer):
     plan, other = node.document("plan", undo=True), peer.document("plan")
     plan["todos"] = ["milk"]
