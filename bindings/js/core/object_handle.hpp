@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <utility>
 
@@ -78,6 +79,8 @@ class object_handle : public handle {
   }
   void announce() const { tell(message::changed, std::string_view(), number_); }
   bool is_followed() const { return box_ != nullptr; }
+  /// Grows with each erasure.
+  std::uint64_t era() const { return object_->key().era; }
 
  private:
   template <class, class>

@@ -5,13 +5,21 @@
 
 namespace hearsay::js {
 
+// An erasure can bring new content with the fingerprints of the old one. The news tell of that, if there are
+// any.
+detail::marked_editor& text_handle::editor() {
+  if (era_ != era() && !is_followed()) editor_.forget();
+  era_ = era();
+  return editor_;
+}
+
 void text_handle::write(std::string_view inserted, std::string_view, std::size_t at, std::size_t count) {
   edit(at, count, inserted, nullptr);
 }
 
 void text_handle::edit(std::size_t at, std::size_t count, std::string_view inserted,
                        const std::vector<marked_span>* named) {
-  change([&](common::text& state, replica& me) { editor_.replace(state, me, at, count, inserted, named); });
+  change([&](common::text& state, replica& me) { editor().replace(state, me, at, count, inserted, named); });
   if (editor_.is_held() && (count != 0 || !inserted.empty()))
     held_steps_.push_back({at, count, inserted}), announce();
 }
@@ -22,7 +30,7 @@ void text_handle::mark(const json& given) {
     const bool adds = !given.at("value").is_null();
     const marked_span span{from, std::max(from, to) - from, given.at("name"), adds ? given.at("value") : "",
                            given.value("grows", false)};
-    editor_.mark(state, me, span, adds);
+    editor().mark(state, me, span, adds);
   });
   announce();
 }
@@ -46,7 +54,7 @@ json text_handle::apply(const json& operation) {
   if (what == "mark") mark(operation);
   if (what == "restore") {
     const common::text_snapshot version = dynamic::version_in(operation.at("version"));
-    change([&](common::text& state, replica& me) { editor_.restore(state, me, version); });
+    change([&](common::text& state, replica& me) { editor().restore(state, me, version); });
   }
   if (what == "end_step") history_.end_step();
   if (what == "undo" || what == "redo") revert(what == "redo");
@@ -64,7 +72,7 @@ json text_handle::query(const json& question) {
     if (what == "positions") return positions_of(in, question.at("anchors"));
     if (what == "anchors") return anchors_of(in, question);
     json::array_t all;
-    for (marked_span& each : editor_.index(state).spans(question.at("from"), question.at("to"))) {
+    for (marked_span& each : editor().index(state).spans(question.at("from"), question.at("to"))) {
       all.emplace_back(each.position), all.emplace_back(each.position + each.count);
       all.emplace_back(std::move(each.name)), all.emplace_back(std::move(each.value));
       all.emplace_back(each.grows);

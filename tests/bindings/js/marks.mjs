@@ -82,6 +82,15 @@ test("a text within a document follows an erasure that comes with new content of
   }
 });
 
+test("a text that nobody follows has the new marks after an erasure that comes with content of the same size", async (t) => {
+  const [ann, bob] = await pair(t), hers = ann.text("note"), his = bob.text("note");
+  for (const name of ["old", "new"]) {
+    ann.erase("note"), hers.edit(0, 0, `${name} words`), hers.mark(0, 3, name);
+    await until(() => his.snapshot().value, `${name} words`), await until(() => his.snapshot().marks.length, 1);
+    assert.deepEqual(his.marks_in(0, 9).map((each) => each.name), [name]);
+  }
+});
+
 for (const seed of seeds(scaled(20))) test(`track names all that changes, and marks is what the module has, seed ${seed}`, async (t) => {
   const draw = random(seed), [ann, bob] = await pair(t), people = [ann, bob].map((space) => ({ space, text: space.text("note"), units: [] }));
   const units_in = (text, from, to) => {
