@@ -211,6 +211,29 @@ TEST_CASE("an index of marks follows edits and undos that arrive in any order, a
   }
 }
 
+TEST_CASE("an index stays right after more steps, and with more changed ranges, than it keeps") {
+  const std::size_t words = GENERATE(100U, 300U);  // beyond the ranges; also beyond the steps
+  person ann(1, std::string(4 * words, 'x'));
+  common::text x = ann.x;
+  for (std::size_t i = 0; i < words; ++i) ann.mark(4 * i, 2, "link");
+  detail::mark_index index(text_unit::characters);
+  x.merge(ann.x), index.catch_up(x->text, &x->marks);
+  const auto changed = index.take_changed();
+  CHECK(changed.size() <= 64);
+  for (const marked_span& each : x->marks.spans(x->text)) {
+    CHECK(std::ranges::any_of(changed, [&](const auto& range) {
+      return range.first <= each.position && each.position + each.count <= range.second;
+    }));
+  }
+
+  for (std::size_t i = words; i-- != 0;) ann.type(4 * i + 1, 0, "-");
+  x.update(&text_fields::text, [&](text& body) {
+    CHECK(index.follow(body, [&] { return body.apply(ann.x->text); }).size() == words);
+  });
+  index.catch_up(x->text, &x->marks);
+  CHECK(index.spans(0, x->text.size()) == ann.x->marks.spans(ann.x->text));
+}
+
 TEST_CASE("restore leads to any version, and the parts of a difference give both") {
   for (const std::uint64_t seed : testing::scaled_seeds(500)) {
     CAPTURE(seed);
