@@ -25,6 +25,8 @@ any_pointer empty_object(kind type, const std::string& name, const hearsay::wire
 
 json value_of(const auto& state) { return dynamic::whole_json(state); }
 
+json value_of(const hearsay::common::text& state) { return dynamic::answer(state, {{"ask", "snapshot"}}); }
+
 json value_of(const hearsay::tree<document>& state) {
   json all = dynamic::whole_json(state);
   for (const json& id : dynamic::answer(state, {{"ask", "orphans"}})) {

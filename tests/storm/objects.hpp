@@ -22,7 +22,7 @@ class handle {
  public:
   handle(gossip::engine& node, kind type, const std::string& name, gossip::instant now);
 
-  /// For a tree, this includes the items whose parent is unknown.
+  /// For a tree, this includes the items whose parent is unknown. For a text, it is a version.
   json value() const;
   /// For a tree: the items in its trash.
   json trash() const;

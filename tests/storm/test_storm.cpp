@@ -13,7 +13,7 @@ namespace storm::storm_test {
 
 constexpr std::array deployments{"cluster", "folders", "cluster", "spaces"};
 
-// Any 40 seeds in a row have each workload in each deployment.
+// Any 44 seeds in a row have each workload in each deployment.
 void prepare(deployment& all, std::uint64_t seed, const std::vector<std::string>& spaces) {
   all.is_storm = true;
   all.destroys = !all.draw.one_in(3);
@@ -41,7 +41,7 @@ std::unique_ptr<deployment> draw_deployment(std::string_view name, std::uint64_t
 }
 
 TEST_CASE("in a storm, all that users are told is true, and stays true") {
-  const std::vector<std::uint64_t> seeds = testing::seeds(std::max(testing::scaled(1000U), 40U), 20'000);
+  const std::vector<std::uint64_t> seeds = testing::seeds(std::max(testing::scaled(1000U), 44U), 20'000);
   std::map<std::string, tally> counts;
   for (const std::uint64_t seed : seeds) {
     const std::string name = deployments.at(seed % deployments.size());

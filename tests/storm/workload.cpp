@@ -175,13 +175,13 @@ class text_workload final : public workload {
 
   change write(const turn& at) override {
     change made;
-    const std::string text = at.object.value();
+    const std::string text = at.object.value()["value"];
     const std::size_t gap = std::min(text.find('<', at.draw.below(text.size() + 1)), text.size());
     at.apply({{"do", "replace"}, {"at", gap}, {"count", 0}, {"text", add_mark(made)}});
     return made;
   }
   change edit(const turn& at) override {
-    const std::string text = at.object.value();
+    const std::string text = at.object.value()["value"];
     if (text.empty()) return {};
     const std::size_t first = text.rfind('<', at.draw.below(text.size()));
     const std::size_t count = text.find('>', first) + 1 - first;
@@ -199,6 +199,7 @@ std::unique_ptr<workload> make_workload(std::string_view name) {
   if (name == "map") return std::make_unique<map_workload>(kind::map);
   if (name == "expiring_map") return std::make_unique<map_workload>(kind::expiring_map);
   if (name == "text") return std::make_unique<text_workload>();
+  if (name == "rich_text") return make_rich_text_workload();
   return make_document_workload(name);
 }
 

@@ -59,12 +59,15 @@ class workload {
   mark calls_ = 0;  // of `add_bit`
 };
 
-/// One for each kind; the last three are for documents.
-inline constexpr auto workload_names = std::to_array<std::string_view>(
-    {"counter", "counters", "set", "map", "text", "expiring_map", "tree", "records", "saved_state", "lists"});
+/// One for each kind, and two for texts; the last three are for documents.
+inline constexpr auto workload_names =
+    std::to_array<std::string_view>({"counter", "counters", "set", "map", "text", "rich_text", "expiring_map",
+                                     "tree", "records", "saved_state", "lists"});
 
 std::unique_ptr<workload> make_workload(std::string_view name);
-/// The part of that function for documents and trees.
+/// The part of that function for a text with formats and versions.
+std::unique_ptr<workload> make_rich_text_workload();
+/// The part for documents and trees.
 std::unique_ptr<workload> make_document_workload(std::string_view name);
 
 }  // namespace storm
