@@ -5,7 +5,7 @@ endif()
 
 add_dependencies(programs_tests hearsay_npm hearsay-server hearsay_python)
 set(run ${CMAKE_CURRENT_SOURCE_DIR}/run ${PROJECT_BINARY_DIR} --test-reporter=spec)
-foreach(part IN ITEMS objects values assignments inner_texts marks rich_scenarios rich_storm rich_text mishaps many_spaces situations tabs visits erasures editors rich_page react manual tasks)
+foreach(part IN ITEMS objects values assignments inner_texts marks rich_scenarios rich_storm rich_text rich_mishaps mishaps many_spaces situations tabs visits erasures editors rich_page react manual tasks)
   hearsay_test(js.${part} HOST_NETWORK COMMAND ${run} ${part}.mjs)
 endforeach()
 hearsay_test(js.webkit HOST_NETWORK COMMAND env WEBKIT=1 ${run} visits.mjs)

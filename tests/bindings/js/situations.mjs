@@ -78,11 +78,12 @@ test("offline work passes a link of 128 KiB/s in both directions", async (t) => 
   const offline = await open("list", { user: "ann", folder: home });
   for (let key = 0; key < count; ++key) await offline.map("map").set(`${key}`, "x".repeat(10_000));
   offline.document("plan").text("/notes").edit(0, 0, "word ".repeat(100 * count));
+  offline.text("rich").restore({ value: "word ".repeat(100 * count), marks: Array.from({ length: 15 * count }, (_, index) => ({ position: 30 * index, count: 4, name: "bold" })) });
   await offline.close();
   await (await client(t, slow, "ann", { folder: home })).sync();
   const bob = await client(t, slow, "bob");
   await bob.ready();
-  assert.deepEqual([bob.map("map").values.size, bob.document("plan").text("/notes").value.length], [count, 500 * count]);
+  assert.deepEqual([bob.map("map").values.size, bob.document("plan").text("/notes").value.length, bob.text("rich").marks.length], [count, 500 * count, 15 * count]);
 });
 
 if (effort >= 100) test("a connection that a NAT has forgotten is replaced", async (t) => {
