@@ -16,7 +16,9 @@ function(hearsay_test_page name)
 endfunction()
 
 if(HEARSAY_WITH_NODE)
-  hearsay_test_page(README)
+  hearsay_test_page(README hearsay)
+  hearsay_test_page(README "Test your own type")
+  target_link_libraries(program_in_README_Test_your_own_type PRIVATE hearsay::laws)
 endif()
 
 # Links between pages lead somewhere, and quoted code is in an example.
