@@ -67,6 +67,14 @@ def test_the_two_processes_of_the_readme(tmp_path):
         assert line_of(running.stdout) == "6"
 
 
+def test_the_tutorial_for_a_shared_folder(tmp_path):
+    page = "docs/guide/processes.md"
+    (tmp_path / "visit.py").write_text(programs_of(page)[0])
+    commands = re.search(r"```sh\n(.*?)```", (ROOT / page).read_text(), re.DOTALL)[1].replace("python3", sys.executable)
+    *at_once, last = output_of("bash", "-ec", commands, cwd=tmp_path).split()
+    assert (len(at_once), max(at_once), last) == (4, "4", "5")
+
+
 def test_the_guide(tmp_path):
     """Runs each piece that has no wait without end, and compares what it prints with its comments."""
     pieces = [each for page in ("python", "processes") for each in programs_of(f"docs/guide/{page}.md")

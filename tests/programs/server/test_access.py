@@ -4,6 +4,7 @@ import asyncio
 import base64
 import contextlib
 import json
+import re
 import signal
 import socket
 import time
@@ -14,7 +15,7 @@ import websockets
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
 from servers import Server, command, get, new_key, problems, public_text
-from support import PATIENCE, free_port, until
+from support import PATIENCE, ROOT, free_port, output_of, script, until
 
 
 def part(value):
@@ -131,6 +132,13 @@ def test_a_server_needs_a_key_or_dev(site):
                     ["--dev", "--listen", "0.0.0.0:7500"], ["--dev", "--token-key", site.folder / "public.pem"]):
         assert command("--data-dir", site.folder / "data", *options).returncode == 2
     assert not (site.folder / "data").exists()
+
+
+def test_the_first_program_of_the_guide(site):
+    server = Server(site, "dev", ["--dev"]).start()
+    program = re.search(r"```python\n(.*?)```", (ROOT / "docs/guide/spaces.md").read_text(), re.S)[1]
+    output_of(*script(site.folder, program.replace("7500", str(server.port))), cwd=site.folder)
+    assert server.value("list/42", "todo") == {"milk": True}
 
 
 def test_dev_admits_only_this_machine(site):
