@@ -1,5 +1,5 @@
-/* SPDX-License-Identifier: BSL-1.0
- *
+/* SPDX-License-Identifier: BSL-1.0 */
+/** @file
  * The C interface of hearsay (C99). docs/guide/c.md is its manual.
  *
  *     hearsay_node* node;
@@ -8,17 +8,17 @@
  *     hearsay_open(node, HEARSAY_COUNTER, "visits", &visits);
  *     hearsay_counter_add(visits, 5, NULL);
  *
- * Ownership. There are three kinds of handles, each with its `close`. Close them in any order. No function
- * keeps a pointer that you pass. Results are copies: pass each to hearsay_free.
+ * **Ownership.** There are three kinds of handles, each with its `close`. Close them in any order. No
+ * function keeps a pointer that you pass. Results are copies: pass each to hearsay_free.
  *
- * Errors. A function that returns another status than HEARSAY_OK has changed no object, and has set its
+ * **Errors.** A function that returns another status than HEARSAY_OK has changed no object, and has set its
  * results to null or 0. hearsay_error has the reason.
  *
- * Threads. Any thread may call any function, except with a handle that is being closed. The library never
+ * **Threads.** Any thread may call any function, except with a handle that is being closed. The library never
  * calls your code.
  *
- * Strings. Keys, elements and values are any bytes, given as a pointer and a size. All other strings end with
- * a zero. In JSON results, a byte that is not UTF-8 is written as one of \udc80 to \udcff.
+ * **Strings.** Keys, elements and values are any bytes, given as a pointer and a size. All other strings end
+ * with a zero. In JSON results, a byte that is not UTF-8 is written as one of `\udc80` to `\udcff`.
  */
 #ifndef HEARSAY_H
 #define HEARSAY_H
@@ -29,6 +29,9 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/** @name Constants
+ *  @{ */
 
 /** Rises whenever a release adds a function, a number or an option. No release removes or changes one. */
 #define HEARSAY_ABI 4
@@ -42,14 +45,24 @@ extern "C" {
 /** As a number of copies: more than half of the members. */
 #define HEARSAY_MAJORITY 0
 
+/** @} */
+
+/** @name Handles
+ *  @{ */
+
 typedef struct hearsay_node hearsay_node;     /**< a member of a cluster */
 typedef struct hearsay_object hearsay_object; /**< a replicated object */
 typedef struct hearsay_watch hearsay_watch;   /**< a stream of changes, events or log lines */
 
+/** @} */
+
+/** @name Statuses
+ *  @{ */
+
 /** The result of a call. */
 typedef int32_t hearsay_status;
 enum {
-  HEARSAY_OK = 0,
+  HEARSAY_OK = 0,          /**< the call has succeeded */
   HEARSAY_NOT_FOUND = 1,   /**< the key, element, path or item is not there */
   HEARSAY_TIMEOUT = 2,     /**< a wait has ended without its result */
   HEARSAY_INVALID = 3,     /**< an argument or option is wrong */
@@ -66,6 +79,11 @@ enum {
   HEARSAY_FORBIDDEN = 14   /**< the node may only read its space, or that was deleted */
 };
 
+/** @} */
+
+/** @name Kinds
+ *  @{ */
+
 /** The kind of an object; see docs/guide/kinds.md. */
 typedef int32_t hearsay_kind;
 enum {
@@ -80,20 +98,28 @@ enum {
   HEARSAY_BYTES_MAP = 9     /**< an expiring map whose values can have 8 MiB; see docs/guide/c.md */
 };
 
+/** @} */
+
+/** @name Entries
+ *  @{ */
+
 /** An entry of a set, of counters or of a map. */
 typedef struct hearsay_entry {
-  const char* key; /**< or the element of a set */
-  size_t key_size;
-  const char* value; /**< of a map; otherwise empty */
-  size_t value_size;
-  int64_t count; /**< of counters; otherwise 0 */
+  const char* key;   /**< the key, or the element of a set */
+  size_t key_size;   /**< the size of the key in bytes */
+  const char* value; /**< the value in a map; otherwise empty */
+  size_t value_size; /**< the size of the value in bytes */
+  int64_t count;     /**< the count in counters; otherwise 0 */
 } hearsay_entry;
 
-/* The library */
+/** @} */
+
+/** @name The library
+ *  @{ */
 
 /** HEARSAY_ABI of the library that is loaded. */
 int32_t hearsay_abi(void);
-/** Its version, such as "0.3.0". Do not free it. */
+/** The version of the library, such as "0.3.0". Do not free it. */
 const char* hearsay_version(void);
 /** Why the last failed call of this thread has failed. Valid until the next one fails. Do not free it. */
 const char* hearsay_error(void);
@@ -106,7 +132,10 @@ hearsay_status hearsay_new_secret(char** secret);
  *  hearsay_size and hearsay_contains. An event loop can then repeat the call elsewhere. The default is 1. */
 void hearsay_let_reads_wait(int32_t wait);
 
-/* Nodes */
+/** @} */
+
+/** @name Nodes
+ *  @{ */
 
 /** Starts a node. The options are a JSON object, or null for the defaults. An unknown option is an error. */
 hearsay_status hearsay_node_open(const char* options, hearsay_node** node);
@@ -144,13 +173,16 @@ hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t time
 hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64_t timeout_ms);
 /** Writes all objects to a new file. Needs the option "data_dir" or "shared_dir". */
 hearsay_status hearsay_node_export(hearsay_node* node, const char* file);
-/** Merges the objects of such a file. */
+/** Merges the objects of a file that hearsay_node_export has written. */
 hearsay_status hearsay_node_import(hearsay_node* node, const char* file);
 /** Puts the objects with this name back as they are in such a file, on all nodes. Null stands for all names
  *  in the file. */
 hearsay_status hearsay_node_restore(hearsay_node* node, const char* file, const char* name);
 
-/* Objects of every kind */
+/** @} */
+
+/** @name Objects of every kind
+ *  @{ */
 
 /** Opens the object with this kind and name, and creates it if there is none. */
 hearsay_status hearsay_open(hearsay_node* node, hearsay_kind kind, const char* name, hearsay_object** object);
@@ -160,20 +192,27 @@ void hearsay_close(hearsay_object* object);
  *  document, and otherwise an object. */
 hearsay_status hearsay_to_json(hearsay_object* object, char** json);
 
-/* Counters */
+/** @} */
+
+/** @name Counters
+ *  @{ */
 
 /** Adds a positive or negative amount. `total` gets the new value, unless it is null. */
 hearsay_status hearsay_counter_add(hearsay_object* counter, int64_t amount, int64_t* total);
 /** The sum of all that has been added on any node, as far as this one knows. */
 hearsay_status hearsay_counter_get(hearsay_object* counter, int64_t* total);
-/** The same under a key. A `ttl_ms` above 0 counts only if the key is new. */
+/** Like hearsay_counter_add, under a key. A `ttl_ms` above 0 counts only if the key is new. */
 hearsay_status hearsay_counters_add(hearsay_object* counters, const char* key, size_t key_size,
                                     int64_t amount, int64_t ttl_ms, int64_t* total);
-/** Returns HEARSAY_NOT_FOUND if the key is not there. */
+/** Reads the count of a key. Returns HEARSAY_NOT_FOUND if the key is not there. */
 hearsay_status hearsay_counters_get(hearsay_object* counters, const char* key, size_t key_size,
                                     int64_t* total);
 
-/* Sets and maps. "map" stands for HEARSAY_MAP, HEARSAY_EXPIRING_MAP and HEARSAY_BYTES_MAP. */
+/** @} */
+
+/** @name Sets and maps
+ *  "map" stands for HEARSAY_MAP, HEARSAY_EXPIRING_MAP and HEARSAY_BYTES_MAP.
+ *  @{ */
 
 /** Adds an element. */
 hearsay_status hearsay_set_add(hearsay_object* set, const char* element, size_t element_size);
@@ -183,7 +222,7 @@ hearsay_status hearsay_map_put(hearsay_object* map, const char* key, size_t key_
 /** Copies a value, and puts a zero after it. `value_size` may be null. */
 hearsay_status hearsay_map_get(hearsay_object* map, const char* key, size_t key_size, char** value,
                                size_t* value_size);
-/** The same, and removes the key. Another node can take the same value at the same time. */
+/** Like hearsay_map_get, and removes the key. Another node can take the same value at the same time. */
 hearsay_status hearsay_map_take(hearsay_object* map, const char* key, size_t key_size, char** value,
                                 size_t* value_size);
 /** Like hearsay_map_put, unless the key has a value. Then copies the value that it has, like hearsay_map_get.
@@ -208,9 +247,9 @@ hearsay_status hearsay_map_touch(hearsay_object* map, const char* key, size_t ke
  * it is a tenth below both. An entry counts as its key, its value and 200 bytes. Looks at all entries.
  *  `removed` gets the number of these keys, unless it is null. */
 hearsay_status hearsay_map_trim(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed);
-/** The same for a cache, in which a flood of pages must not displace sessions or locks. It groups the entries
- * by size and TTL, and removes the oldest ones of the groups that take the most room. Large entries weigh
- * more. */
+/** Like hearsay_map_trim, for a cache, in which a flood of pages must not displace sessions or locks. It
+ *  groups the entries by size and TTL, and removes the oldest ones of the groups that take the most room.
+ *  Large entries weigh more. */
 hearsay_status hearsay_map_evict(hearsay_object* map, size_t max_keys, size_t max_bytes, size_t* removed);
 /** Removes the keys of these entries that are in a set, and adds the others, in one update. */
 hearsay_status hearsay_set_toggle(hearsay_object* set, const hearsay_entry* entries, size_t count);
@@ -219,11 +258,14 @@ hearsay_status hearsay_set_toggle(hearsay_object* set, const hearsay_entry* entr
 hearsay_status hearsay_write_all(hearsay_object* object, const hearsay_entry* entries, size_t count,
                                  int64_t ttl_ms);
 
-/* Sets, maps and counters by key */
+/** @} */
+
+/** @name Sets, maps and counters by key
+ *  @{ */
 
 /** The number of keys or elements. Also the number of characters of a text. */
 hearsay_status hearsay_size(hearsay_object* object, size_t* size);
-/** Returns HEARSAY_OK or HEARSAY_NOT_FOUND. */
+/** Returns HEARSAY_OK if the key or element is there, and otherwise HEARSAY_NOT_FOUND. */
 hearsay_status hearsay_contains(hearsay_object* object, const char* key, size_t key_size);
 /** Removes a key or an element. Returns HEARSAY_NOT_FOUND if it is not there. */
 hearsay_status hearsay_remove(hearsay_object* object, const char* key, size_t key_size);
@@ -233,8 +275,12 @@ hearsay_status hearsay_clear(hearsay_object* object);
  *  hearsay_free frees them all. */
 hearsay_status hearsay_entries(hearsay_object* object, hearsay_entry** entries, size_t* count);
 
-/* Texts. They are UTF-8, and positions count Unicode code points. A negative position counts from the end.
- * Since other nodes can shorten a text at any time, a position beyond it stands for its beginning or end. */
+/** @} */
+
+/** @name Texts
+ *  They are UTF-8, and positions count Unicode code points. A negative position counts from the end. Since
+ *  other nodes can shorten a text at any time, a position beyond it stands for its beginning or end.
+ *  @{ */
 
 /** Copies the characters from `begin` up to `end`, and puts a zero after them. `size` may be null. */
 hearsay_status hearsay_text_get(hearsay_object* text, int64_t begin, int64_t end, char** characters,
@@ -243,29 +289,37 @@ hearsay_status hearsay_text_get(hearsay_object* text, int64_t begin, int64_t end
 hearsay_status hearsay_text_splice(hearsay_object* text, int64_t begin, int64_t end, const char* characters,
                                    size_t size);
 
-/* Documents and trees, and the marks and versions of texts. docs/guide/kinds.md lists the operations and the
- * questions. */
+/** @} */
+
+/** @name Documents and trees
+ *  These functions also serve the marks and versions of texts. docs/guide/kinds.md lists the operations and
+ *  the questions.
+ *  @{ */
 
 /** Carries out an operation such as {"do": "set", "path": "/shop/price", "value": 1.5}. `outcome` gets
  *  {"existed": ..., "value": ...}, unless it is null. */
 hearsay_status hearsay_apply(hearsay_object* object, const char* operation, char** outcome);
-/** The operations "set" with "keep", and "insert", of a document, in half the time. `value` is JSON. */
+/** The operation "set" with "keep" of a document, in half the time of hearsay_apply. `value` is JSON. */
 hearsay_status hearsay_document_set(hearsay_object* document, const char* path, size_t path_size,
                                     const char* value);
+/** The operation "insert" of a document, in half the time of hearsay_apply. `value` is JSON. */
 hearsay_status hearsay_document_insert(hearsay_object* document, const char* path, size_t path_size,
                                        const char* value);
 /** Answers a question such as {"ask": "value", "path": "/shop"} with JSON. */
 hearsay_status hearsay_query(hearsay_object* object, const char* question, char** answer);
 
-/* Watches */
+/** @} */
+
+/** @name Watches
+ *  @{ */
 
 /** Watches an object. Each item is like {"all": false, "values": {"ann": 2, "bob": null}}, where null means
  *  that the key is gone. If "all" is true, as in the first item, the keys that are not listed are gone, too.
  *  A counter, a text and a tree have the one key "value". A document has a JSON Patch as "patch" in the place
  * of "values". Changes merge while they wait. */
 hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch);
-/** The same for a tree, with only the items that have changed. Their ids are the keys, and each value is like
- *  {"parent": "root", "order": "80...", "value": {}}. Siblings ascend by their "order". */
+/** Like hearsay_watch_object for a tree, with only the items that have changed. Their ids are the keys, and
+ *  each value is like {"parent": "root", "order": "80...", "value": {}}. Siblings ascend by their "order". */
 hearsay_status hearsay_watch_items(hearsay_object* tree, hearsay_watch** watch);
 /** Watches the events of a node from now on. Each item has "kind", "peer", "name" and "text". */
 hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch);
@@ -286,6 +340,8 @@ hearsay_status hearsay_watch_next(hearsay_watch* watch, int64_t timeout_ms, char
 void hearsay_watch_stop(hearsay_watch* watch);
 /** Frees the handle and closes its descriptor. Does nothing for null. */
 void hearsay_watch_close(hearsay_watch* watch);
+
+/** @} */
 
 #ifdef __cplusplus
 }
