@@ -16,6 +16,7 @@ from ._json_values import as_atom, as_counter, as_text
 from ._keyed import Change
 from ._maps import BytesMap, ExpiringMap, Map
 from ._merged import Merged
+#: Returns a random secret for the option `secret` of `Node`.
 from ._native import new_secret
 from ._node import Event, Member, Node, ObjectInfo, Problem
 from ._parts import DocumentList, DocumentMap

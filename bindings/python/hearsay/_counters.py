@@ -136,9 +136,11 @@ class Counters(Keyed[int]):
         self._add_all(collections.Counter(counts, **more), -1)
 
     def most_common(self, count: int | None = None) -> list[tuple[str, int]]:
+        """The keys with the highest counts, as `collections.Counter` lists them."""
         return collections.Counter(self.copy()).most_common(count)
 
     def total(self) -> int:
+        """The sum of all counts."""
         return sum(self.values())
 
     def copy(self) -> dict[str, int]:

@@ -59,14 +59,17 @@ class Document(Shared[Objects], DocumentMap):
         Place(self, path=None).do("undo")
 
     def redo(self) -> None:
+        """Repeats the step that `undo` has taken back last."""
         Place(self, path=None).do("redo")
 
     @property
     def can_undo(self) -> bool:
+        """Whether there is a step for `undo`."""
         return bool(Place(self, path=None).ask("history")["can_undo"])
 
     @property
     def can_redo(self) -> bool:
+        """Whether there is a step for `redo`."""
         return bool(Place(self, path=None).ask("history")["can_redo"])
 
     @contextlib.contextmanager
@@ -100,7 +103,9 @@ class TreeItem:
 
     def __init__(self, tree: Tree, id: str) -> None:
         self.tree = tree
+        """The tree that has this item."""
         self.id = id
+        """The id with which `Tree.item` finds this item."""
 
     @property
     def value(self) -> Any:
@@ -113,10 +118,12 @@ class TreeItem:
 
     @property
     def parent(self) -> TreeItem:
+        """The item of which this one is a child. That may be the root or the trash."""
         return TreeItem(self.tree, self._place.ask("parent"))
 
     @property
     def children(self) -> tuple[TreeItem, ...]:
+        """The children at this moment, in their order."""
         return tuple(TreeItem(self.tree, each) for each in self._place.ask("children"))
 
     def add(self, value: object, position: int | None = None) -> TreeItem:
@@ -164,13 +171,16 @@ class Tree(Shared[Objects], Parent):
 
     @property
     def root(self) -> TreeItem:
+        """The parent of the items at the top level."""
         return self.item("root")
 
     @property
     def trash(self) -> TreeItem:
+        """The parent of the erased items, until `empty_trash` destroys them."""
         return self.item("trash")
 
     def item(self, id: str) -> TreeItem:
+        """The item with this id. If there is none, using the result raises LookupError."""
         return TreeItem(self, id)
 
     def orphans(self) -> list[TreeItem]:

@@ -3,7 +3,7 @@
 
 
 class Error(Exception):
-    """The base of the exceptions below. Wrong arguments raise TypeError, ValueError, KeyError and so on."""
+    """The base of hearsay's own exceptions. Wrong arguments raise TypeError, ValueError, KeyError and so on."""
 
     __module__ = "hearsay"
 

@@ -18,7 +18,9 @@ class Change(Generic[V]):
     """What has changed in a map or in counters."""
 
     updated: dict[str, V]
+    """The keys that are new or have changed, with their values."""
     removed: frozenset[str]
+    """The keys that are gone."""
     complete: bool
     """If true, `updated` has all entries, and any other key is gone."""
 
@@ -60,6 +62,7 @@ class Keyed(Shared[Change[V]], Mapping[str, V]):
         ...
 
     def get(self, key: str, /, default: object = None) -> object:
+        """The value of a key, or `default` if the key is not there."""
         value = self._find(self._handle, key) if isinstance(key, str) else None
         return default if value is None else value
 

@@ -60,6 +60,7 @@ class _Map(Keyed[V], MutableMapping[str, V]):
         self._copies: dict[Instruction, dict[str, V]] = {}  # see _Keys
 
     def keys(self) -> KeysView[str]:
+        """A view of the keys. `dict(map)` has the keys and values of one moment."""
         return _Keys(self, _caller())
 
     def copy(self) -> dict[str, V]:

@@ -34,10 +34,15 @@ class Member:
     """A node of the cluster."""
 
     id: str
+    """The id of its process, which is `Node.id` there."""
     name: str
+    """Its name, which is unique in the cluster."""
     endpoint: str
+    """The endpoint that it advertises."""
     status: Literal["alive", "suspect"]
+    """Whether it answers, or is suspected to have failed."""
     tags: dict[str, str]
+    """The tags that it has set."""
 
     @property
     def is_leaf(self) -> bool:
@@ -50,10 +55,13 @@ class Event:
     """Something that has happened to a node; see docs/operating/events.md."""
 
     kind: str
+    """What has happened, such as "member_died"."""
     peer: str
+    """The id of the node that the event concerns."""
     name: str
-    """Of the object or member, if there is one."""
+    """The name of the object or member, if the event concerns one."""
     text: str
+    """A description for people."""
     missed: int = 0
     """How many events before this one were dropped, because nobody has read them."""
 
@@ -63,8 +71,11 @@ class Problem:
     """Something that is wrong at the moment."""
 
     about: Literal["object", "peer", "member", "clock", "storage"]
+    """What kind of thing has the problem."""
     name: str
+    """The name of that thing."""
     text: str
+    """A description for people."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -72,8 +83,11 @@ class ObjectInfo:
     """An object of the cluster. Its kind is None if only C++ can open it."""
 
     name: str
+    """The name under which nodes open the object."""
     kind: str | None
+    """Its kind, such as "counter"; see docs/guide/kinds.md."""
     type: str
+    """The name of its data type."""
 
 
 class Node:
@@ -126,7 +140,7 @@ class Node:
         return self._object(ExpiringMap, name, ttl_ms(ttl))
 
     def bytes_map(self, name: str, ttl: Seconds | None = None) -> BytesMap:
-        """The same for bytes of up to 8 MiB. For other languages, it is the expiring map of this name."""
+        """Like `expiring_map`, for bytes of up to 8 MiB. For other languages, it is the expiring map of this name."""
         return self._object(BytesMap, name, ttl_ms(ttl))
 
     def text(self, name: str) -> Text:
@@ -241,7 +255,7 @@ class Node:
         self._call(_native.node_export, os.fspath(file))
 
     def import_from(self, file: Path) -> None:
-        """Merges the objects of such a file."""
+        """Merges the objects of a file that `export_to` has written."""
         self._call(_native.node_import, os.fspath(file))
 
     def restore_from(self, file: Path, name: str | None = None) -> None:
@@ -258,6 +272,7 @@ class Node:
 
     @property
     def closed(self) -> bool:
+        """Whether `close` or `leave` has been called."""
         return self._link.closed
 
     def __enter__(self) -> Node:

@@ -163,9 +163,11 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
         return {key: value for key in self if (value := self.get(key, _MISSING)) is not _MISSING}
 
     def items(self) -> Any:
+        """The keys in sorted order, each with its value. Dicts and lists among the values are live."""
         return self._entries().items()
 
     def values(self) -> Any:
+        """The values, in the order of their keys."""
         return self._entries().values()
 
     def setdefault(self, key: str, default: object = None) -> Any:
@@ -174,6 +176,7 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
         return self[key]
 
     def pop(self, key: str, default: Any = _MISSING) -> Any:
+        """Removes a key, and returns a copy of its value. If the key is not there, returns `default` or raises KeyError."""
         if (taken := self._erase(self._holder.below(step(key)), "take"))["existed"]:
             return kinded(taken["value"])
         if default is _MISSING:
@@ -181,16 +184,19 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
         return default
 
     def update(self, other: Any = (), /, **more: Any) -> None:
+        """Takes what `dict.update` takes, and writes it as one update."""
         if entries := dict(other, **more):
             self._write(*((self._holder.below(step(key)), value) for key, value in entries.items()))
 
     def popitem(self) -> tuple[str, Any]:
+        """Removes the first key, and returns it with a copy of its value. Raises KeyError if there is none."""
         for key in self:
             with contextlib.suppress(KeyError):  # another node has been quicker
                 return key, self.pop(key)
         raise KeyError("the map is empty")
 
     def clear(self) -> None:
+        """Removes the keys that this node knows."""
         self._replace({})
 
     def conflicts(self, key: str) -> list[Any]:
@@ -235,6 +241,7 @@ class DocumentList(_Container, MutableSequence[Any]):
                 yield value
 
     def index(self, value: Any, start: int = 0, stop: int | None = None) -> int:
+        """The index of the first element that equals `value`. Raises ValueError if there is none."""
         elements: list[Any] = self.copy()
         return elements.index(value, start, len(elements) if stop is None else stop)
 
@@ -261,6 +268,7 @@ class DocumentList(_Container, MutableSequence[Any]):
                 self._holder.carry_out([each.operation("erase") for each in places])
 
     def insert(self, index: SupportsIndex, value: object) -> None:
+        """Inserts a value before the element with this index."""
         number = operator.index(index)
         found = self._holder.ask("element", at=max(min(number, 2**63 - 1), -2**63))
         self._shifts += 1
@@ -271,18 +279,22 @@ class DocumentList(_Container, MutableSequence[Any]):
             self._holder.below(f"/{at}").do("insert", seen=[found["path"].rpartition("~@")[2]], **members_for(value))
 
     def append(self, value: object) -> None:
+        """Adds a value at the end."""
         if not self._holder.write_scalar(_native.document_insert, "/-", value):
             self.extend([value])
 
     def extend(self, values: Iterable[object]) -> None:
+        """Adds values at the end, as one update."""
         end = self._holder.below("/-")
         if operations := [end.operation("insert", **members_for(each)) for each in values]:
             end.carry_out(operations)
 
     def pop(self, index: SupportsIndex = -1) -> Any:
+        """Removes an element, by default the last one, and returns a copy. Raises IndexError if it is not there."""
         return kinded(self._take(index, "take"))
 
     def remove(self, value: object) -> None:
+        """Removes the first element that equals `value`. Raises ValueError if there is none."""
         for place in self._places():
             with contextlib.suppress(LookupError):  # another node has erased it
                 if place.ask("value") == value and self._erase(place)["existed"]:
@@ -303,9 +315,11 @@ class DocumentList(_Container, MutableSequence[Any]):
         self._reorder([ids[index][0] for index in sorted(range(len(ids)), key=ranks.__getitem__, reverse=reverse)])
 
     def reverse(self) -> None:
+        """Reverses the order by moving the elements, as `sort` does."""
         self._reorder(self._holder.ask("ids")[::-1])
 
     def clear(self) -> None:
+        """Removes the elements that this node knows."""
         self._replace([])
 
     def _replace(self, value: object) -> None:

@@ -17,7 +17,9 @@ class SetChange:
     """What has changed in a Set."""
 
     added: frozenset[str]
+    """The elements that are new."""
     removed: frozenset[str]
+    """The elements that are gone."""
     complete: bool
     """If true, `added` has all elements, and any other one is gone."""
 
@@ -45,13 +47,16 @@ class Set(Shared[SetChange], MutableSet[str]):
         return set(self)
 
     def add(self, value: str) -> None:
+        """Adds an element."""
         _native.set_add(self._handle, value)
 
     def discard(self, value: str) -> None:
+        """Removes an element if it is there."""
         if isinstance(value, str):
             _native.remove_key(self._handle, value)
 
     def remove(self, value: str) -> None:
+        """Removes an element. Raises KeyError if it is not there."""
         if not (isinstance(value, str) and _native.remove_key(self._handle, value)):
             raise KeyError(value)
 
@@ -71,31 +76,40 @@ class Set(Shared[SetChange], MutableSet[str]):
         replace(self, (), itertools.chain(*others))
 
     def difference_update(self, *others: Iterable[str]) -> None:
+        """Removes the given elements, in one update."""
         replace(self, itertools.chain(*others), ())
 
     def intersection_update(self, *others: Iterable[str]) -> None:
+        """Removes the elements that are missing from any of `others`, in one update."""
         now = self.copy()
         replace(self, now - now.intersection(*others), ())
 
     def symmetric_difference_update(self, other: Iterable[str]) -> None:
+        """Removes those of the given elements that are there, and adds the others, in one update."""
         _native.set_toggle(self._handle, tuple(itertools.chain.from_iterable((each, "") for each in set(other))))
 
     def union(self, *others: Iterable[str]) -> set[str]:
+        """A plain set with the elements of this set and of `others`."""
         return self.copy().union(*others)
 
     def intersection(self, *others: Iterable[str]) -> set[str]:
+        """A plain set with the elements that are also in all `others`."""
         return self.copy().intersection(*others)
 
     def difference(self, *others: Iterable[str]) -> set[str]:
+        """A plain set with the elements that are in none of `others`."""
         return self.copy().difference(*others)
 
     def symmetric_difference(self, other: Iterable[str]) -> set[str]:
+        """A plain set with the elements that are either in this set or in `other`, but not in both."""
         return self.copy().symmetric_difference(other)
 
     def issubset(self, other: Iterable[str]) -> bool:
+        """Whether `other` has all elements of this set."""
         return self.copy().issubset(other)
 
     def issuperset(self, other: Iterable[str]) -> bool:
+        """Whether this set has all elements of `other`."""
         return self.copy().issuperset(other)
 
     def __ior__(self, other: Iterable[str]) -> Set:  # type: ignore[override, misc]

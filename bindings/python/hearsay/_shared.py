@@ -34,7 +34,9 @@ class Shared(Generic[Item]):
 
     def __init__(self, node: Node, name: str) -> None:
         self.node = node
+        """The node that has opened this object."""
         self.name = name
+        """The name of this object."""
 
     def changes(self) -> Stream[Item]:
         """Reports the whole content, and then all changes, those of this process included. A slow reader skips states."""

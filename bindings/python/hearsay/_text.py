@@ -52,12 +52,15 @@ class Text(Shared[str]):
         _native.apply(self._handle, json.dumps({"do": "restore", "version": dict(version)}))
 
     def insert(self, position: SupportsIndex, characters: str) -> None:
+        """Inserts characters before a position. Positions count code points, as in a str."""
         self[slice(position, position)] = characters
 
     def append(self, characters: str) -> None:
+        """Adds characters at the end, as `+=` does."""
         self[_END:] = characters
 
     def clear(self) -> None:
+        """Removes the characters that this node knows."""
         del self[:]
 
     def __str__(self) -> str:

@@ -50,10 +50,12 @@ class Cache(BaseCache):  # type: ignore[misc]
         return self._open().node
 
     def get(self, key: Any, default: Any = None, version: int | None = None) -> Any:
+        """The value of a key, or `default` if the key is not there."""
         found = self._store.get(self._key(key, version))
         return pickle.loads(found) if isinstance(found, bytes) else default if found is None else found
 
     def has_key(self, key: Any, version: int | None = None) -> bool:
+        """Whether the key is there."""
         return self._key(key, version) in self._store.entries
 
     def ttl(self, key: Any, version: int | None = None) -> float | None:
@@ -64,6 +66,7 @@ class Cache(BaseCache):  # type: ignore[misc]
             return 0
 
     def set(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> None:
+        """Writes a value that expires after `timeout` seconds. With None it stays, and 0 deletes the key."""
         ttl = self._seconds(timeout)
         if ttl == 0:
             self.delete_many([key], version)
@@ -71,6 +74,7 @@ class Cache(BaseCache):  # type: ignore[misc]
             self._store.set(self._key(key, version), _stored(value), ttl, self._limits)
 
     def set_many(self, data: Mapping[Any, Any], timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> list[Any]:
+        """Writes several values. Returns the keys that were not stored."""
         ttl = self._seconds(timeout)
         if ttl == 0:
             self.delete_many(data, version)
@@ -79,39 +83,46 @@ class Cache(BaseCache):  # type: ignore[misc]
         return [key for key in data if dropped and self.make_key(key, version) in dropped]
 
     async def aset_many(self, data: Mapping[Any, Any], timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> list[Any]:
-        """That of the base class waits once for each key, and so does its `adelete_many`."""
+        """`set_many` for asyncio. Unlike the method of the base class, it waits once for all keys."""
         return list(await sync_to_async(self.set_many, thread_sensitive=True)(data, timeout, version))
 
     def add(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
+        """Writes a value unless the key is there. Returns whether it has written."""
         ttl = self._seconds(timeout)
         if ttl == 0:
             return not self.has_key(key, version)
         return self._store.add(self._key(key, version), _stored(value), ttl, self._limits)
 
     def touch(self, key: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
+        """Gives a key a new timeout. Returns whether the key is there."""
         ttl = self._seconds(timeout)
         return self.delete(key, version) if ttl == 0 else self._store.touch(self._key(key, version), ttl)
 
     def incr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
+        """Adds to an int, and returns the new number. Concurrent increments all count. Raises ValueError for a missing key."""
         try:
             return self._store.add_to(self._key(key, version), delta)
         except KeyError:
             raise ValueError(f"Key '{key}' not found") from None
 
     async def aincr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
-        """That of the base class reads and then sets, which would lose counts."""
+        """`incr` for asyncio. The method of the base class reads and then sets, which would lose counts."""
         return int(await sync_to_async(self.incr, thread_sensitive=True)(key, delta, version))
 
     def delete(self, key: Any, version: int | None = None) -> bool:
+        """Removes a key. Returns whether it was there."""
         return self._store.take(self._key(key, version))
 
     def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
+        """Removes several keys."""
         self._store.remove(self._key(key, version) for key in keys)
 
     async def adelete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
+        """`delete_many` for asyncio. It waits once for all keys."""
         await sync_to_async(self.delete_many, thread_sensitive=True)(keys, version)
 
     def clear(self) -> None:
+        """Removes all entries."""
         self._store.clear()
 
     @property

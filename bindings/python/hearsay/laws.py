@@ -54,7 +54,9 @@ class Report:
     """The result of `check`. It is true if all laws hold, and `str` describes it."""
 
     cases: int
+    """The number of histories that were tried."""
     seed: int
+    """For `check(..., seed=...)`, which tries the same histories again."""
     law: str | None = None
     """The first law that has failed."""
     steps: tuple[str, ...] = ()
@@ -66,6 +68,7 @@ class Report:
 
     @property
     def holds(self) -> bool:
+        """Whether no law has failed."""
         return self.law is None
 
     def __bool__(self) -> bool:
