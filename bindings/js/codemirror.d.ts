@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+// Binds a text to CodeMirror 6, which you install separately.
 import type { Extension } from "@codemirror/state";
 import type { Mark, PlainText } from "./text.js";
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+// Binds a text to a `<textarea>`.
 import type { PlainText } from "./text.js";
 
 /** Shows a text in a field, and edits it. The keys for undo and redo call `history`, by default the text. Returns a function that ends this. */

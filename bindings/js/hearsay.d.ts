@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+// A page as the thin client of one node; see docs/guide/collaborative.md. For a page that has its own copy and works offline, use `hearsay/replica`.
 import type { Emits, Mark, Text } from "./text.js";
 export type { Mark, Person, Step, Text } from "./text.js";
 
@@ -13,6 +14,7 @@ export function connect(url?: string | URL): Node;
 
 /** A request whose content was refused, with the reason and an HTTP status. Sending it again would not help. */
 export class Refused extends Error {
+  /** The HTTP status. */
   status: number;
   /** The mark that was refused, if it was one. */
   mark?: Mark;
@@ -22,6 +24,7 @@ export class Refused extends Error {
 export interface Delay {
   /** The HTTP status from the node or a gateway: 401 or 403 if a login is missing, 302 for any redirect, and 0 without an answer. */
   status: number;
+  /** The reason, for people. */
   message: string;
   /** The object that could not be read or written, if it concerns one. */
   object?: string;
@@ -29,8 +32,9 @@ export interface Delay {
 
 /** A connection to a node. Requests wait until the node answers, and each is carried out once. */
 export interface Node extends Emits<{
-  /** The connection has broken, or is there again. */
+  /** The connection has broken. */
   lost: Event;
+  /** The connection is there again. */
   found: Event;
   /** An attempt to connect, read or write has failed. Nothing is taken back. Show a login if the status is 401. */
   delayed: CustomEvent<Delay>;
@@ -59,16 +63,21 @@ export interface Node extends Emits<{
   /**
    * Opens a text. `known` is shown until it arrives.
    *
-   * This function and the next six return the same object for the same name. It stays open until its `close()` was called as often. They
+   * All functions that open an object return the same object for the same name. It stays open until its `close()` was called as often. They
    * throw a TypeError if the name is open as another kind.
    */
   text(name: string, known?: string): Text;
+  /** Opens a counter. */
   counter(name: string): Counter;
+  /** Opens counters by key. */
   counters(name: string): Counters;
+  /** Opens a set of strings. */
   set(name: string): Elements;
-  /** The values are strings, unless a C++ program shares a map of its own. */
+  /** Opens a map. The values are strings, unless a C++ program shares a map of its own. */
   map<Value = any>(name: string): Values<Value>;
+  /** Opens a map of strings whose keys can expire. */
   expiring_map(name: string): ExpiringValues;
+  /** Opens a JSON document. */
   document<Value = any>(name: string): JsonDocument<Value>;
 
   /** Shows others the name of the person at this page, and what they have open. The page repeats it after a restart of the node. */
@@ -107,8 +116,11 @@ export interface Keyed<Value> extends Emits<{
 
 /** Values by key. Of concurrent writes to a key, the one with the later timestamp wins. */
 export interface Values<Value> extends Keyed<Value> {
+  /** The value of a key, or undefined. */
   get(key: string): Value | undefined;
+  /** Writes the value of a key. */
   set(key: string, value: Value): Promise<unknown>;
+  /** Removes a key. */
   delete(key: string): Promise<unknown>;
 }
 
@@ -118,8 +130,9 @@ export interface ExpiringValues extends Values<string> {
   set(key: string, value: string, options?: { lifetime?: number }): Promise<unknown>;
 }
 
+/** A whole number that goes up and down. Concurrent additions all count. */
 export interface Counter extends Keyed<number | string> {
-  /** A text, if the number exceeds 64 bits. */
+  /** The current number. It is a string if it exceeds 64 bits. */
   readonly value: number | string;
   /** Adds a whole number, by default 1. */
   add(by?: number): Promise<unknown>;
@@ -131,22 +144,31 @@ export interface Counters extends Keyed<number | string> {
   get(key: string): number | string;
   /** Adds a whole number, by default 1. `lifetime` is in milliseconds, from when the node receives the write. */
   add(key: string, by?: number, options?: { lifetime?: number }): Promise<unknown>;
+  /** Removes a key with its count. */
   delete(key: string): Promise<unknown>;
 }
 
 /** A set of strings. */
 export interface Elements extends Keyed<true>, Iterable<string> {
+  /** The number of elements. */
   readonly size: number;
+  /** Whether the set has an element. */
   has(element: string): boolean;
+  /** Adds an element. */
   add(element: string): Promise<unknown>;
+  /** Removes an element. */
   delete(element: string): Promise<unknown>;
 }
 
 /** An operation of a JSON Patch (RFC 6902). */
 export interface Operation {
+  /** "add", "remove", "replace", "move", "copy" or "test". */
   op: string;
+  /** The JSON Pointer of the target. */
   path: string;
+  /** The JSON Pointer of the source, for "move" and "copy". */
   from?: string;
+  /** The value, for "add", "replace" and "test". */
   value?: any;
 }
 
@@ -166,6 +188,7 @@ export interface JsonDocument<Value> extends Emits<{
   set(path: string, value: any): Promise<unknown>;
   /** Inserts an element. The path ends with its index, or with "-" for the end. */
   insert(path: string, value: any): Promise<unknown>;
+  /** Removes the key or the element at a path. */
   delete(path: string): Promise<unknown>;
   /** Adds a whole number to a counter, by default 1. Creates the counter if nothing is at the path. */
   add(path: string, by?: number): Promise<unknown>;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
+// Binds a text of a space to ProseMirror. docs/guide/rich-text.md is the manual.
 import type { Node, Schema } from "prosemirror-model";
 import type { Command, Plugin, Transaction } from "prosemirror-state";
 import type { Text, Version, VersionPart } from "./replica.js";
 
+/** The options of `shared`. */
 export interface Options {
   /** Hears of an edit that the text has refused, such as that of a reader. The editor has taken the edit back. The default is `console.warn`. */
   on_error?: (error: Error) => void;

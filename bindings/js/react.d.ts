@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+// Hooks for the spaces of `hearsay/replica`. docs/guide/javascript.md has an example.
 import type { Options, Space, Status } from "./replica.js";
 
 /**
@@ -12,6 +13,6 @@ export function useSpace(name: string | null | undefined, options?: Options): Sp
 export function useValue<Value>(object: EventTarget & { readonly value: Value }): Value;
 export function useValue<Value>(object: (EventTarget & { readonly value: Value }) | undefined): Value | undefined;
 
-/** The same for the `status` of a space. */
+/** The `status` of a space. The component renders again when it changes. */
 export function useStatus(space: Space): Status;
 export function useStatus(space: Space | undefined): Status | undefined;

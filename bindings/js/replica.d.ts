@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+// A page or a Node.js process as a replica of a space. docs/guide/javascript.md is the manual.
 import type { Operation } from "./hearsay.js";
 import type { EditedText, Emits, Mark, PlainText } from "./text.js";
 export type { Operation } from "./hearsay.js";
@@ -17,9 +18,11 @@ export function open(name: string, options?: Options): Promise<Space>;
  */
 export function local_copies(options?: Pick<Options, "user" | "folder" | "wasm">): Promise<LocalCopy[]>;
 
+/** The copy of a space on this device, as `local_copies` lists it. */
 export interface LocalCopy {
-  /** This and `user` are empty for a copy in a folder that only version 0.4 has opened. */
+  /** The name of the space. This and `user` are empty for a copy in a folder that only version 0.4 has opened. */
   readonly name: string;
+  /** The option `user` with which the space was opened. */
   readonly user: string;
   /** As `Status.saved`, at the time of the list. False for a copy that cannot be read. */
   readonly saved: boolean;
@@ -27,23 +30,26 @@ export interface LocalCopy {
   discard(): Promise<void>;
 }
 
-/**
- * Parts of a value for the writes of a document or a tree. They read as plain JSON, and merge in another way: a string that several people
- * edit, a whole number to which everybody adds, and an array or object that is only replaced as a whole.
- */
+/** Marks a part of a value, for a write to a document or a tree, as a string that several people edit. It reads as a plain string. */
 export function as_text(characters?: string): Wrapped<string>;
+/** Marks a part of a value as a whole number to which everybody adds. It reads as a plain number. */
 export function as_counter(start?: number): Wrapped<number>;
+/** Marks a part of a value as an array or object that is only replaced as a whole. It reads as plain JSON. */
 export function as_atom<Value>(value: Value): Wrapped<Value>;
+/** What `as_text`, `as_counter` and `as_atom` return. The module exports only its type. */
 declare class Wrapped<Value> {
   private readonly kind: string;
+  /** The plain value. */
   readonly value: Value;
 }
 export type { Wrapped };
 /** A value in which any part may be wrapped. */
 export type Written<Value> = Wrapped<Value> | (Value extends readonly (infer Each)[] ? (Each[] extends Value ? Written<Each>[] : WrittenParts<Value>)
   : Value extends object ? WrittenParts<Value> : Value);
+/** An object or a tuple whose members are `Written`. The module does not export this type. */
 type WrittenParts<Value> = { [Key in keyof Value]: Written<Value[Key]> };
 
+/** The options of `open`. */
 export interface Options {
   /** The address of a sync server, or of several that have the same spaces. It can be relative to the page. Without one, only this device has the space. */
   server?: string | URL | (string | URL)[];
@@ -68,13 +74,13 @@ export interface Options {
 /** A write has thrown this because the token only allows to read, or belongs to another user. */
 export class Forbidden extends Error {}
 
-/** An immutable summary. */
+/** An immutable summary of the state of a space. */
 export interface Status {
   /** A server has admitted this replica. */
   readonly connected: boolean;
   /** The disk of a server has all changes that were made on this device. */
   readonly saved: boolean;
-  /** The storage of this device has those of this page, so they survive a reload or a crash. */
+  /** The storage of this device has all changes of this page, so they survive a reload or a crash. */
   readonly kept: boolean;
   /** This device has once had all that the server had. */
   readonly ready: boolean;
@@ -85,8 +91,12 @@ export interface Status {
 }
 
 /** Without a `timeout` in milliseconds, the promise waits as long as the space is open. After it, it fails with an error named TimeoutError. */
-export interface Wait { timeout?: number }
+export interface Wait {
+  /** The longest wait, in milliseconds. */
+  timeout?: number;
+}
 
+/** This device's replica of a space, as `open` returns it. The functions that open an object return the same object for the same name. */
 export interface Space extends Emits<{
   /** `status` has changed. */
   status: Event;
@@ -98,18 +108,28 @@ export interface Space extends Emits<{
    */
   close: CustomEvent<Error>;
 }> {
+  /** The name that was passed to `open`. */
   readonly name: string;
+  /** The current status. Each change makes a new object, with the event "status". */
   readonly status: Status;
 
-  /** With `undo`, it remembers the changes of this page from now on. This function and the next eight return the same object for the same name. */
+  /** Opens a JSON document. With `undo`, it remembers the changes of this page from now on. */
   document<Value = any>(name: string, options?: { undo?: boolean }): JsonDocument<Value>;
+  /** Opens a text. */
   text(name: string): Text;
+  /** Opens a tree. */
   tree<Value = any>(name: string): Tree<Value>;
+  /** Opens a counter. */
   counter(name: string): Counter;
+  /** Opens counters by key. */
   counters(name: string): Counters;
+  /** Opens a set of strings. */
   set(name: string): Elements;
+  /** Opens a map of strings. */
   map(name: string): Values;
+  /** Opens a map of strings whose keys can expire. */
   expiring_map(name: string): ExpiringValues;
+  /** Opens a presence, in which each replica publishes a value while it is connected. */
   presence<Value = any>(name: string): Presence<Value>;
   /** Erases the objects with this name on all replicas, also with the writes that others make to them offline. */
   erase(name: string): void;
@@ -124,7 +144,7 @@ export interface Space extends Emits<{
    * With a `timeout`, the "TimeoutError" comes early if the space is full, or the right to write is gone.
    */
   sync(options?: Wait): Promise<void>;
-  /** Waits until the storage of this device has them. */
+  /** Waits until the storage of this device has the changes so far. */
   keep(options?: Wait): Promise<void>;
   /** Ends the pause before the next attempt to connect, for example after a login. Probes an open connection. */
   reconnect(): void;
@@ -143,6 +163,7 @@ export type Immutable<Value> = Value extends object ? { readonly [Key in keyof V
 
 /** What all objects have in common. A write shows at once, with the event "change", or it throws and changes nothing. */
 export interface SharedObject {
+  /** The name of this object within its space. */
   readonly name: string;
   /**
    * Calls a function whose writes to this object arrive together, with one event. It must not be async, or write to other objects. If it throws,
@@ -155,12 +176,16 @@ export interface SharedObject {
   close(): void;
 }
 
-/** `own` is true for a write of this page. */
-export interface Keyed<Value> extends SharedObject, Emits<{ change: CustomEvent<{ keys: string[]; own: boolean }> }> {
+/** What counters, maps and sets have in common. */
+export interface Keyed<Value> extends SharedObject, Emits<{
+  /** These `keys` have changed. `own` is true for a write of this page. */
+  change: CustomEvent<{ keys: string[]; own: boolean }>;
+}> {
   /** Always the same Map, which changes. */
   readonly values: ReadonlyMap<string, Value>;
 }
 
+/** A whole number that goes up and down. Concurrent additions all count. */
 export interface Counter extends Keyed<number | string> {
   /** Exact up to 2^53. A text, if the number exceeds 64 bits. */
   readonly value: number | string;
@@ -176,6 +201,7 @@ export interface Counters extends Keyed<number> {
   get(key: string): number;
   /** Adds a whole number, by default 1. `lifetime` is in milliseconds. */
   add(key: string, by?: number, options?: { lifetime?: number }): void;
+  /** Removes a key with its count. */
   delete(key: string): void;
 }
 
@@ -183,8 +209,11 @@ export interface Counters extends Keyed<number> {
 export interface Values extends Keyed<string> {
   /** A new Map after each change. */
   readonly value: ReadonlyMap<string, string>;
+  /** The value of a key, or undefined. */
   get(key: string): string | undefined;
+  /** Writes the value of a key. */
   set(key: string, value: string): void;
+  /** Removes a key. */
   delete(key: string): void;
 }
 
@@ -198,9 +227,13 @@ export interface ExpiringValues extends Values {
 export interface Elements extends Keyed<true>, Iterable<string> {
   /** A new Set after each change, in ascending order. */
   readonly value: ReadonlySet<string>;
+  /** The number of elements. */
   readonly size: number;
+  /** Whether the set has an element. */
   has(element: string): boolean;
+  /** Adds an element. */
   add(element: string): void;
+  /** Removes an element. */
   delete(element: string): void;
 }
 
@@ -244,6 +277,7 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   insert(path: string, value: unknown): void;
   /** Moves an element within its list, where it then has the index `to`. */
   move(path: string, to: number): void;
+  /** Removes the key or the element at a path. */
   delete(path: string): void;
   /** Adds a whole number to a counter, by default 1. Creates the counter if nothing is at the path. */
   add(path: string, by?: number): void;
@@ -257,8 +291,11 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
 
   /** Undoes the last step of this page: the writes between two pauses of the script. What others have written stays. Needs `{ undo: true }`. */
   undo(): void;
+  /** Repeats the step that `undo` has taken back last. */
   redo(): void;
+  /** Whether there is a step for `undo`. */
   readonly can_undo: boolean;
+  /** Whether there is a step for `redo`. */
   readonly can_redo: boolean;
 }
 
@@ -279,7 +316,9 @@ export interface Text extends EditedText, SharedObject {
 
   /** Ends a step of undo. So do a pause of a second and a mark that does not join. All writes of an `update` are undone together. */
   end_step(): void;
+  /** Whether there is a step for `undo`. */
   readonly can_undo: boolean;
+  /** Whether there is a step for `redo`. */
   readonly can_redo: boolean;
 
   /** The current version. It is plain JSON, which you can keep wherever you like. */
@@ -290,53 +329,85 @@ export interface Text extends EditedText, SharedObject {
   restore(version: Version): void;
 }
 
-/** So many units from `at` on were replaced. If they were only `formatted`, they are still there, and their marks may have changed. */
-export interface TextChange { at: number; removed: number; inserted: number; formatted: boolean }
+/** A range of a text that was replaced or formatted, in the units of JavaScript strings. */
+export interface TextChange {
+  /** Where the change begins. */
+  at: number;
+  /** The length of the range before the change. */
+  removed: number;
+  /** The length of the range after the change. */
+  inserted: number;
+  /** True if the characters are still there, and only their marks may have changed. */
+  formatted: boolean;
+}
 
 /** A version of a text. It is the same in all languages, so its positions count code points, and not the units of JavaScript strings. */
 export interface Version {
+  /** The characters. */
   value: string;
+  /** The marks. Each covers `count` code points from its `position` on. */
   marks: readonly { position: number; count: number; name: string; value?: string; grows?: boolean }[];
 }
 
 /** Characters to which the same has happened between two versions. They have the marks of the later version, unless they were removed. */
-export interface VersionPart extends Version { change: "same" | "added" | "removed" | "formatted" }
+export interface VersionPart extends Version {
+  /** What has happened to the characters. */
+  change: "same" | "added" | "removed" | "formatted";
+}
 
+/** An item of a tree, with all below it. */
 export interface Item<Value> {
+  /** The id, which is the same on every replica. */
   readonly id: string;
+  /** The JSON value of the item. */
   readonly value: Immutable<Value>;
+  /** The children, in their order. */
   readonly children: readonly Item<Value>[];
 }
 
 /** Items with JSON values, which move between parents without being doubled or lost. A parent is an item, "root" or "trash". */
-export interface Tree<Value> extends SharedObject, Emits<{ change: CustomEvent<{ keys: string[]; own: boolean }> }> {
+export interface Tree<Value> extends SharedObject, Emits<{
+  /** The items whose ids are in `keys` have changed. `own` is true for a write of this page. */
+  change: CustomEvent<{ keys: string[]; own: boolean }>;
+}> {
   /** The children of the root. Items whose subtrees have not changed keep their identity. */
   readonly value: readonly Item<Value>[];
+  /** The value of an item, or undefined. */
   get(item: string): Immutable<Value> | undefined;
+  /** The id of the parent of an item. */
   parent(item: string): string;
+  /** The ids of the children in their order, by default those of the root. */
   children(parent?: string): string[];
   /** Returns the id of the new item. Without `at`, it becomes the last child. */
   insert(parent: string, value: Value | Written<Value>, at?: number): string;
+  /** Moves an item with all below it. Without `at`, it becomes the last child. */
   move(item: string, parent: string, at?: number): void;
   /** Sets a path in the value of an item. */
   set(item: string, path: string, value: unknown): void;
-  /** This function and the next two do to the value of an item what those of `JsonDocument` do. */
+  /** Writes only what differs in the value of an item, as `JsonDocument.assign` does. */
   assign(item: string, path: string, value: unknown, before?: unknown): void;
+  /** Writes a default into the value of an item, as `JsonDocument.set_default` does. */
   set_default(item: string, path: string, value: unknown): void;
+  /** Copies the value of an item or a part of it, as `JsonDocument.copy` does. */
   copy(item: string): Value;
   copy(item: string, path: string): any;
   /** Moves an item with all below it to the trash, or erases a path in its value. */
   delete(item: string, path?: string): void;
+  /** Destroys the items in the trash. */
   empty_trash(): void;
 }
 
 /** What each replica says about itself at the moment, such as who is here. It is never stored, and ends with the connection. */
-export interface Presence<Value> extends Emits<{ change: CustomEvent<{ keys: string[] }> }> {
+export interface Presence<Value> extends Emits<{
+  /** The values of the replicas whose ids are in `keys` have changed, or are gone. */
+  change: CustomEvent<{ keys: string[] }>;
+}> {
   /** The values of the other replicas, by their random ids. A new Map after each change. */
   readonly others: ReadonlyMap<string, Immutable<Value>>;
-  /** The same, for `useValue`. */
+  /** The same as `others`, for `useValue`. */
   readonly value: ReadonlyMap<string, Immutable<Value>>;
   /** Publishes up to 4 KiB of JSON. Readers may do that, too. */
   set(value: Value): void;
+  /** Withdraws the value of this replica. */
   clear(): void;
 }

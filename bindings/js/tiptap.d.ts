@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+// Binds a text of a space to Tiptap. docs/guide/rich-text.md is the manual.
 import type { Extension } from "@tiptap/core";
 import type { Options } from "./prosemirror.js";
 import type { Text } from "./replica.js";
@@ -10,10 +11,12 @@ import type { Text } from "./replica.js";
 export function shared(text: Text, options?: Options): Extension;
 
 declare module "@tiptap/core" {
+  /** The extension adds these commands to those of Tiptap. */
   interface Commands<ReturnType> {
     hearsay: {
       /** Undoes the last step of this page. */
       undo: () => ReturnType;
+      /** Repeats the step that `undo` has taken back last. */
       redo: () => ReturnType;
     };
   }
