@@ -77,6 +77,28 @@ TEST_CASE("among many peers, a node copies what no log has") {
   CHECK(all[0].stats().transfers == 1);
 }
 
+TEST_CASE("among many distant peers, a node that stops hands over what its log lacks") {
+  constexpr std::size_t count = 10;
+  hearsay::sim::link far;
+  far.latency_min = far.latency_max = 40ms;
+  network all(1, far);
+  gossip::options small = network::defaults(count);
+  small.log_bytes = 1000;
+  while (all.size() < count) all.add(small);
+  const auto count_at = [&](std::size_t i) {
+    all[i].update(all[i].open<hearsay::g_counter>("n"), one_more, all.now());
+  };
+  for (std::size_t i = 0; i < count; ++i) count_at(i), all.run_for(500ms);
+  all.cut({0});
+  for (int i = 0; i < 50; ++i, all.run_for(2ms)) count_at(0);
+  all.heal();
+  all[0].stop(std::nullopt, all.now());
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[0].stopped(); }));
+  all.crash(0);
+  const auto there = all[1].open<hearsay::g_counter>("n");
+  CHECK(all.run_until(all.now() + 1min, [&] { return there->read(value) == count + 50; }));
+}
+
 TEST_CASE("updates arrive at once while a new node copies a large object") {
   network net(3, {.latency_min = 5ms, .latency_max = 5ms, .bytes_per_second = 4'000'000});
   auto options = network::defaults(2);

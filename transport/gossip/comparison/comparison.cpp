@@ -22,8 +22,6 @@ constexpr duration repair_max = std::chrono::minutes(1);
 constexpr duration erasure_wait = std::chrono::seconds(1);    // for one that a delta has overtaken
 constexpr duration listing_pause = std::chrono::minutes(10);  // see `next_listing_`
 constexpr duration hold_time = std::chrono::seconds(10);      // see `hold_back`
-constexpr std::size_t many_peers = 8;                         // with these, an offer waits
-constexpr int offer_rounds = 16;                              // for so long
 constexpr duration least_hold = std::chrono::seconds(1);
 constexpr duration old_audit_pause = std::chrono::minutes(1);
 
@@ -40,6 +38,20 @@ void comparison::offer_to(peer& to, instant now) {
   const auto mine = with_.versions.entries();
   with_.out.send(to.endpoint, offer{{mine.begin(), mine.end()}});
   ++with_.stats.offers;
+}
+
+// A node cannot relay the batches that its copy has skipped. Among many peers, others bring them within some
+// rounds. If its peers copied in their place, so would theirs, and in a busy cluster that never ends.
+bool comparison::others_relay(const peer& to, version_vector::entry has, instant now) const {
+  constexpr std::size_t many_peers = 8;
+  constexpr int rounds = 16;
+  constexpr duration most = std::chrono::seconds(1);  // less than a node waits when it stops
+  const duration wait =
+      std::max(rounds * with_.options.round_min, std::min(rounds * with_.peers.wait_for(to), most));
+  const auto& one_way = with_.peers.one_way();
+  const bool was_skipped = copied_at_ > now - wait && has.origin != with_.identity.id() &&
+                           before_copy_.at(has.origin) <= has.sequence;
+  return was_skipped && !one_way.contains(to.id) && with_.peers.known() >= one_way.size() + many_peers;
 }
 
 // A check lists no erased names, and the batch of an erasure may be lost with its node.
@@ -71,28 +83,13 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
     if (!run_ || run_->request != body.number) merges_.insert_or_assign(from.id, body);
     return;
   }
-  if (run_ || !has_other_sources(from) || std::ranges::equal(body.vector, with_.versions.entries()))
-    return follow_offer(from, body.vector, now);
-  // A peer that has just copied cannot relay the batches that it has skipped. Others bring them within some
-  // rounds. If this node copied at once, so would its peers in turn, and in a busy cluster that never ends.
-  const duration round = std::max(with_.options.round_min, with_.peers.wait_for(from));
-  if (!waiting_offer_) waiting_offer_ = {from.id, body.vector, now + offer_rounds * round};
-}
-
-bool comparison::has_other_sources(const peer& than) const {
-  const auto& one_way = with_.peers.one_way();
-  const bool is_new = with_.versions.entries().size() <= 1;
-  return !is_new && !one_way.contains(than.id) && with_.peers.known() >= one_way.size() + many_peers;
-}
-
-void comparison::follow_offer(const peer& from, std::span<const version_vector::entry> theirs, instant now) {
   const auto ahead = [&](const auto& each) { return each.sequence > with_.origins.reached(each.origin); };
-  const bool audit = std::ranges::equal(theirs, with_.versions.entries());
+  const bool audit = std::ranges::equal(body.vector, with_.versions.entries());
   // An older peer confirms updates, and tells of erasures, only to a node that has caught up.
   const bool follows = !stays_behind_ || from.answers_inquiries == false || with_.gaps.awaits_erasure();
-  if (!(audit ? follows_audit(from, now) : follows && std::ranges::any_of(theirs, ahead))) return;
+  if (!(audit ? follows_audit(from, now) : follows && std::ranges::any_of(body.vector, ahead))) return;
   // A peer makes an offer in place of batches. If this node waits for them, it probably waits in vain.
-  if (has_awaited_batches(theirs)) run_->successor = from.id;
+  if (has_awaited_batches(body.vector)) run_->successor = from.id;
   begin_all(from, !audit, now);
 }
 
@@ -466,6 +463,7 @@ void comparison::finish(instant now) {
   run done = std::move(*run_);
   run_.reset();
   with_.copies.finish_restores(now);
+  if (done.kind == scope::all) before_copy_ = with_.versions, copied_at_ = now;
   if (done.kind != scope::check && done.kind != scope::reverse)
     with_.review.conclude({done.kind == scope::all, *done.first, *done.last, done.unlisted}, now);
   std::size_t wasted = 0;
@@ -562,12 +560,6 @@ void comparison::tick(instant now) {
   }
   if (run_ && run_->retry <= now) proceed(now);
   if (run_ && run_->pull <= now) pull(now);
-  if (!run_ && waiting_offer_ && waiting_offer_->until <= now) {
-    const waiting_offer due = *std::exchange(waiting_offer_, std::nullopt);
-    const peer* const from = with_.peers.find(due.from);
-    if (from != nullptr && !std::ranges::equal(due.vector, with_.versions.entries()))
-      follow_offer(*from, due.vector, now);
-  }
   if (!run_ && !with_.gaps.all().empty() && repair_at_ <= now) repair(now);
   if (!run_ && !merges_.empty()) begin_merge(now);
   if (auto job = run_ ? std::nullopt : with_.compaction.take_job(now))
@@ -580,7 +572,6 @@ instant comparison::next() const {
   if (run_) return std::min({run_->retry, run_->pull, with_.copies.next()});
   if (!merges_.empty()) return instant{0};
   return std::min({reverse_checks_.empty() ? instant::max() : held_until_, with_.compaction.next(),
-                   waiting_offer_ ? waiting_offer_->until : instant::max(),
                    with_.gaps.all().empty() ? instant::max() : repair_at_});
 }
 

@@ -81,6 +81,8 @@ class comparison {
 
   /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
   void offer_to(peer& to, instant now);
+  /// True if a peer that `has` some batches of an origin needs no offer yet, although the log lacks the next.
+  bool others_relay(const peer& to, version_vector::entry has, instant now) const;
   /// Makes an offer to a peer whose check asks about an erased object.
   void on_fetch(peer& from, const fetch& body, instant now);
   /// For up to ten seconds, this node makes no reverse checks, and makes offers only to the first peer that
@@ -138,11 +140,6 @@ class comparison {
     check,    // the open objects
     reverse,  // the same, after the peer has compared its objects with this node's
   };
-  struct waiting_offer {
-    replica_id from;
-    std::vector<version_vector::entry> vector;
-    instant until;
-  };
   struct run {
     replica_id peer;
     scope kind = scope::all;
@@ -193,12 +190,9 @@ class comparison {
   bool is_open(const object_key& key) const;
   void pull(instant now);
   void repair(instant now);
-  bool has_other_sources(const peer& than) const;
-  void follow_offer(const peer& from, std::span<const version_vector::entry> theirs, instant now);
 
   const needs with_;
   std::optional<run> run_;
-  std::optional<waiting_offer> waiting_offer_;          // later ones are dropped meanwhile, and come again
   std::map<replica_id, offer> merges_;                  // requests of peers; at most one for each peer
   std::map<replica_id, std::uint32_t> reverse_checks_;  // likewise, with `run::request`
   std::uint32_t questions_ = 0;                         // so far
@@ -207,6 +201,8 @@ class comparison {
   instant repair_at_{0};
   instant next_listing_{0};  // when a node with too many objects looks whether the others are gone
   bool stays_behind_ = false;
+  version_vector before_copy_;  // until the end of the last comparison of all objects
+  instant copied_at_ = instant::min();
   instant held_until_{0};       // see `hold_back`
   replica_id compared_with_{};  // the peer in the last comparison of all objects
   instant next_old_audit_{0};   // see `follows_audit`

@@ -25,13 +25,14 @@ bool newcomers::needs_objects(peer& remote, std::span<const version_vector::entr
   if (!remote.joining || with_.own.is_stalled()) return false;  // a copy would lack some objects
   constexpr std::size_t run_bytes = 12;                         // around the batches of an origin
   std::size_t lacking = 0, unknown_origins = 0;
-  bool lacks_fold = false, has_fold = false;
+  bool lacks_fold = false, has_fold = false, has_third = false;
   const auto is_third = [&](replica_id origin) {
     return origin != remote.id && origin != with_.identity.id();
   };
   for (const auto& [origin, known] : theirs) {
     const version_vector::entry own{origin, with_.versions.at(origin)};
     has_fold |= known == version_vector::fold_sequence;
+    has_third |= known != 0 && is_third(origin);
     if (known != 0 || own.sequence == 0) continue;
     lacks_fold |= own.sequence == version_vector::fold_sequence;
     lacking += run_bytes + with_.log.bytes_of(origin);
@@ -39,9 +40,9 @@ bool newcomers::needs_objects(peer& remote, std::span<const version_vector::entr
   }
   // A member that is merely behind with many new writers has batches of others. If it copied, it could not
   // relay what it had skipped, and its own peers would have to copy in turn.
-  const bool is_new = std::cmp_equal(
-      unknown_origins,
-      std::ranges::count_if(with_.versions.entries(), is_third, &version_vector::entry::origin));
+  const bool is_new =
+      !has_third && std::cmp_equal(unknown_origins, std::ranges::count_if(with_.versions.entries(), is_third,
+                                                                          &version_vector::entry::origin));
   // The log has only the batches of the latest folds.
   remote.joining = (lacks_fold && !has_fold) || (is_new && lacking > small_log && is_worth_copying(lacking));
   return remote.joining;

@@ -378,7 +378,8 @@ exchange rounds::batches_for(peer& to, const std::vector<version_vector::entry>&
     if (const std::uint64_t base = with_.origins.resumed(origin);
         known == 0 && base != 0 && base < own.sequence && has_folds && !with_.folds.is_held(now))
       resumed.push_back({origin, known = base});
-    behind_log |= !with_.sender.add_run(body, to, demand, {origin, known}, left);
+    behind_log |= !with_.sender.add_run(body, to, demand, {origin, known}, left) &&
+                  !with_.comparison.others_relay(to, {origin, known}, now);
   }
   if (may_be_older) with_.out.send(to.endpoint, hello{with_.options.endpoint, false});
   with_.folds.send_cover(to, std::move(resumed));
@@ -523,7 +524,8 @@ void rounds::on_exchange(peer& from, exchange body, instant now) {
     if (with_.origins.reached(origin) <= known) continue;
     has_all = false;
     if (!may_send) continue;
-    if (!with_.sender.add_run(answer, from, body.demand, {origin, known}, left))
+    if (!with_.sender.add_run(answer, from, body.demand, {origin, known}, left) &&
+        !with_.comparison.others_relay(from, {origin, known}, now))
       with_.comparison.offer_to(from, now);
   }
   if (has_all || !answer.runs.empty() || !answer.missing.empty()) with_.sender.send(from, answer, now);
