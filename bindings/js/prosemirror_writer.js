@@ -72,8 +72,8 @@ function name_columns(news) {
  * @type {(olds: Token[], news: Token[]) => number[][]}
  */
 function erased_frames(olds, news) {
-  const spans = (/** @type {Token} */ { marks }) => `${marks.get("@.colspan")} ${marks.get("@.rowspan")}`;
-  if (!news.every((token) => token.old && (!token.cell || spans(token) === spans(token.old)))) return [];
+  const grows = (/** @type {Token} */ { marks, old }) => ["@.colspan", "@.rowspan"].some((name) => Number(marks.get(name) ?? 1) > Number(old?.marks.get(name) ?? 1));
+  if (news.some((token) => !token.old || (token.cell && grows(token)))) return [];
   const kept = new Set(news.map(({ old }) => old)), found = [];
   for (const { opener, raw } of olds) {
     if (opener?.raw === undefined || raw === undefined || kept.has(opener)) continue;
