@@ -137,7 +137,8 @@ void hearsay_let_reads_wait(int32_t wait);
 /** @name Nodes
  *  @{ */
 
-/** Starts a node. The options are a JSON object, or null for the defaults. An unknown option is an error. */
+/** Starts a node. The options are a JSON object, or null for the defaults. An unknown option is an error.
+ *  docs/guide/c.md lists them. */
 hearsay_status hearsay_node_open(const char* options, hearsay_node** node);
 /** Hands the last updates over to other members, tells them that this node leaves, and stops it. Returns
  *  HEARSAY_TIMEOUT if no member has confirmed these updates; the node has stopped then, too. */
@@ -151,8 +152,17 @@ void hearsay_node_stop(hearsay_node* node);
  *  has left. Does nothing for null. */
 void hearsay_node_close(hearsay_node* node);
 
-/** Describes the node as JSON. The topics are "self", "members", "objects", "health", "status", "stats" and
- *  "worker". For "status", it waits up to 250 ms for other members; see docs/operating/monitoring.md. */
+/** Describes the node as JSON. The topics are:
+ *  - "self": `id`, `endpoint`, `online` and `seeds`.
+ *  - "members": an array with `id`, `name`, `endpoint`, `status` and `tags` of each live member.
+ *  - "objects": an array with `name`, `type` and `kind` of each object. The kind is null if only C++ can open
+ *    it.
+ *  - "health": an array with `about`, `name` and `text` of each current problem.
+ *  - "status": see docs/operating/monitoring.md. The call waits up to 250 ms for other members.
+ *  - "stats": `peers`, `objects`, `log_bytes`, `frames_sent`, `bytes_sent`, `frames_received` and
+ *    `bytes_received`.
+ *  - "worker": the options for a child process, with the secret. Null if the node has "key_dir", or if it
+ *    cannot be reached and has no seeds. Never null with "shared_dir" or "server". */
 hearsay_status hearsay_node_info(hearsay_node* node, const char* topic, char** json);
 /** Contacts another node as if it were a seed. */
 hearsay_status hearsay_node_add_peer(hearsay_node* node, const char* endpoint);
@@ -321,7 +331,8 @@ hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watc
 /** Like hearsay_watch_object for a tree, with only the items that have changed. Their ids are the keys, and
  *  each value is like {"parent": "root", "order": "80...", "value": {}}. Siblings ascend by their "order". */
 hearsay_status hearsay_watch_items(hearsay_object* tree, hearsay_watch** watch);
-/** Watches the events of a node from now on. Each item has "kind", "peer", "name" and "text". */
+/** Watches the events of a node from now on. Each item has "kind", "peer", "name" and "text"; see
+ *  docs/operating/events.md. */
 hearsay_status hearsay_watch_events(hearsay_node* node, hearsay_watch** watch);
 /** Takes the log of a node with the option "log": "watch", from its start. Each item has "text", and "info"
  * if it reports no problem. A node has one such watch. */

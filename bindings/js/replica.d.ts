@@ -76,15 +76,15 @@ export class Forbidden extends Error {}
 
 /** An immutable summary of the state of a space. */
 export interface Status {
-  /** A server has admitted this replica. */
+  /** A server has accepted the token, and admitted this replica. */
   readonly connected: boolean;
-  /** The disk of a server has all changes that were made on this device. */
+  /** The disk of a server has all changes that were made on this device, also in earlier visits and other tabs. `Space.sync` waits for that. */
   readonly saved: boolean;
-  /** The storage of this device has all changes of this page, so they survive a reload or a crash. */
+  /** The storage of this device has all changes of this page, so they survive a reload, a crash and a closed tab. `Space.keep` waits for that. */
   readonly kept: boolean;
-  /** This device has once had all that the server had. */
+  /** This device has once had all that the server had. `Space.ready` waits for that. */
   readonly ready: boolean;
-  /** False if the last token only allows to read, and after the end of the space. */
+  /** False if the last token only allows to read, and after the end of the space. True until the first token. */
   readonly may_write: boolean;
   /** Why changes cannot reach the storage or the server at the moment. The replica keeps trying. */
   readonly problem: string | undefined;

@@ -25,7 +25,10 @@ def _refuse(self: Counter, other: object) -> Any:
 
 
 class Counter(Shared[int]):
-    """A number of 64 bits. `+=` and `-=` count on all nodes. Everywhere else, it stands for its current value."""
+    """A number of 64 bits. `+=` and `-=` count on all nodes. Everywhere else, it stands for its current value.
+
+    `changes` reports the new value.
+    """
 
     _kind = 1
 
@@ -118,13 +121,19 @@ class _Count(int):
 
 
 class Counters(Keyed[int]):
-    """Numbers by key. `counters[key] += 1` counts on all nodes. As in `collections.Counter`, a missing key reads as 0."""
+    """Numbers by key. `counters[key] += 1` counts on all nodes. As in `collections.Counter`, a missing key reads as 0.
+
+    `del` removes a key, but there is no `pop`. Assigning a count raises TypeError. `changes` reports a `Change`.
+    """
 
     _kind = 2
     _find = staticmethod(_native.counters_get)
 
     def add(self, key: str, amount: SupportsIndex = 1, ttl: Seconds | None = None) -> int:
-        """Adds a positive or negative amount, and returns the new value. The TTL counts only if the key is new."""
+        """Adds a positive or negative amount, and returns the new value. The TTL counts only if the key is new.
+
+        See docs/reference/types.md#entries-that-end.
+        """
         return _native.counters_add(self._handle, key, operator.index(amount), ttl_ms(ttl))
 
     def update(self, counts: Iterable[str] | Mapping[str, int] = (), /, **more: int) -> None:

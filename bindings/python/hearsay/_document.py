@@ -23,7 +23,7 @@ Objects = list[dict[str, Any]]
 class Document(Shared[Objects], DocumentMap):
     """Any JSON value, used as a dict. Its dicts and lists are live, so `plan["shop"]["open"] = True` changes it.
 
-    `changes` reports JSON Patches (RFC 6902). The first one replaces the whole value.
+    `changes` reports JSON Patches (RFC 6902). A patch that replaces the path "" has the whole value, as the first one does.
     """
 
     _kind = 7
@@ -184,7 +184,10 @@ class Tree(Shared[Objects], Parent):
         return TreeItem(self, id)
 
     def orphans(self) -> list[TreeItem]:
-        """The items whose parent has not arrived yet, or was destroyed while they were put into it."""
+        """The items whose parent has not arrived yet, or was destroyed while they were put into it.
+
+        See docs/guide/documents.md#a-tree.
+        """
         return [self.item(each) for each in Place(self, path=None).ask("orphans")]
 
     def empty_trash(self) -> None:

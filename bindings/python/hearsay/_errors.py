@@ -9,25 +9,28 @@ class Error(Exception):
 
 
 class ClosedError(Error, ValueError):
-    """The node or the stream is closed."""
+    """The node or the stream is closed. After `Node.close`, a write raises this, but objects can still be read."""
 
     __module__ = "hearsay"
 
 
 class ForkError(Error, RuntimeError):
-    """A child process cannot use what it has from its parent."""
+    """A child process cannot use what it has from its parent, or cannot join the node of its parent."""
 
     __module__ = "hearsay"
 
 
 class StorageError(Error, OSError):
-    """The data folder does not work."""
+    """Updates cannot be saved, because the data folder does not work."""
 
     __module__ = "hearsay"
 
 
 class DiscardedError(StorageError):
-    """An erasure or a restore has discarded updates that it had not seen. The node and its folder go on working."""
+    """An erasure or a restore has discarded updates that it had not seen. The node and its folder go on working.
+
+    The message names the object. `Node.sync` raises this once, or else `Node.leave` returns False.
+    """
 
     __module__ = "hearsay"
 

@@ -93,21 +93,27 @@ class _Map(Keyed[V], MutableMapping[str, V]):
         ...
 
     def pop(self, key: str, /, default: object = _REQUIRED) -> object:
-        """Only one thread of this process gets the value, but another node can pop it at the same time."""
+        """Removes a key, and returns its value. If the key is not there, returns `default` or raises KeyError.
+
+        Only one thread of this process gets the value, but another node can pop it at the same time.
+        """
         value = _native.map_take(self._handle, key) if isinstance(key, str) else None
         if value is None and default is _REQUIRED:
             raise KeyError(key)
         return default if value is None else value
 
     def popitem(self) -> tuple[str, V]:
-        """Removes any entry, like `pop`."""
+        """Removes any entry, like `pop`. The first call copies the keys, and later calls use them up."""
         taken = pop_any(self, lambda key: None if (value := _native.map_take(self._handle, key)) is None else (key, value))
         if taken is None:
             raise KeyError("popitem from an empty map")
         return taken
 
     def setdefault(self, key: str, default: Any = None) -> V:
-        """All threads of this process get the same value, but another node can set the key at the same time."""
+        """Writes `default` unless the key is there, and returns the value of the key.
+
+        All threads of this process get the same value, but another node can set the key at the same time.
+        """
         found = self.get(key)
         return cast(V, _native.map_get_or_put(self._handle, key, default, self._ttl)) if found is None else found
 
@@ -130,7 +136,7 @@ class _Map(Keyed[V], MutableMapping[str, V]):
 
 
 class Map(_Map[str]):
-    """A dict of strings. Of concurrent writes to a key, the last one wins."""
+    """A dict of strings. Of concurrent writes to a key, the last one wins. `changes` reports a `Change`."""
 
     _kind = 4
 
@@ -158,18 +164,27 @@ class _Expiring(_Map[V]):
 
 
 class ExpiringMap(_Expiring[str], Map):
-    """A Map whose keys can have a TTL. Each write replaces the TTL of its key."""
+    """A `Map` whose keys can have a TTL. Each write replaces the TTL of its key, and so does `touch`.
+
+    Of concurrent writes to a key, the one that lives longest wins. A write wins against a concurrent `del`.
+    """
 
     _kind = 6
 
 
 class BytesMap(_Expiring[bytes]):
-    """Like an ExpiringMap, for bytes of up to 8 MiB. `len` looks at all entries."""
+    """Like an `ExpiringMap`, for bytes of up to 8 MiB. Of concurrent values, one wins whole. `len` looks at all entries.
+
+    Other languages see it as the expiring map of its name, with long values in pieces; see docs/internals/large-values.md#maps-of-bytes.
+    """
 
     _kind = 9
 
     def trim(self, max_keys: int = sys.maxsize, max_bytes: int = sys.maxsize) -> int:
-        """If the map exceeds a limit, removes the keys that were written longest ago, until it is a tenth below. Returns their number."""
+        """If the map exceeds a limit, removes the keys that were written longest ago, until it is a tenth below. Returns their number.
+
+        It looks at all entries.
+        """
         if min(max_keys, max_bytes) < 0:
             raise ValueError(f"a limit cannot be negative, but is {min(max_keys, max_bytes)}")
         return _native.map_trim(self._handle, max_keys, max_bytes, False)

@@ -23,7 +23,7 @@ class Merged(Shared[T]):
     """A JSON value of up to 64 KiB. `merge(a, b)` combines concurrent versions; `hearsay.laws.check` tests it.
 
     The nodes share a set of versions, and know nothing of `merge`. A read merges all versions. A write replaces only those that its
-    read has seen, so one that arrives meanwhile stays.
+    read has seen, so one that arrives meanwhile stays. `changes` reports the new value.
     """
 
     _kind = 3

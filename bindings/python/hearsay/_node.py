@@ -63,7 +63,7 @@ class Event:
     text: str
     """A description for people."""
     missed: int = 0
-    """How many events before this one were dropped, because nobody has read them."""
+    """How many events before this one were dropped, because nobody has read them; see docs/reference/limits.md#c-and-python."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -91,7 +91,7 @@ class ObjectInfo:
 
 
 class Node:
-    """A member of a cluster. It runs until it is closed, or until the program ends. docs/guide/python.md has the options.
+    """A member of a cluster. It runs until it is closed, or until the program ends.
 
     Any thread may use it. In a child process, it goes on as a node of its own that joins the parent.
     """
@@ -103,6 +103,25 @@ class Node:
                  keep_writer: bool = False, keep_removals_days: int | None = None, no_writer_reuse: bool = False,
                  shared_dir: Path | None = None, server: Iterable[str] | str | None = None, space: str | None = None,
                  token: str | TokenSource | None = None, token_file: Path | None = None, ca_file: Path | None = None) -> None:
+        """Starts a node. The package reads no environment variable.
+
+        - `seeds`: the nodes to contact. Each is `tcp://HOST:PORT` with an address or a host name (docs/operating/containers.md#names),
+          or `lan` (docs/operating/lan.md).
+        - `secret`, `secret_file`: the secret that all nodes share (docs/guide/keys.md#one-secret). It turns on encryption. By default,
+          a node without it or `key_dir` stays on its machine.
+        - `key_dir`: a folder of keys from `hearsay --keys FOLDER keys join` (docs/operating/program.md#on-several-machines), instead
+          of a secret. No two nodes may share one.
+        - `listen`: the endpoint on which the node accepts connections. The default is a free port of 127.0.0.1. With a secret, keys
+          or the seed `lan`, it is port 7400 of all addresses, or one of the next ports (docs/guide/python.md#nodes).
+        - `data_dir`: the folder in which the node stores its data. Only one node can use it. By default, the data is only in memory.
+        - `shared_dir`: such a folder for any number of processes, which then share their data (docs/guide/processes.md).
+        - `server`, `space`, `token`, `token_file`, `ca_file`: make the node the client of a space, in place of seeds
+          (docs/guide/spaces.md). `token` is a string, or a plain function that returns one.
+        - `catch_up`: the constructor waits for the data of a seed, and gives up when nothing arrives for so long. 0 does not wait.
+          The default is 2 s if the node has a seed or a server, and no folder. Otherwise it is 0.
+        - `name`, `tags`, `advertise`, `cluster`, `allow_insecure_network`, `keep_writer`, `keep_removals_days`, `no_writer_reuse`: as
+          for the programs (docs/operating/options.md).
+        """
         if inspect.iscoroutinefunction(token) or not (token is None or isinstance(token, str) or callable(token)):
             raise TypeError(f"token has to be a str, or a plain function that returns one, not {type(token).__name__}")
         paths = {"data_dir": data_dir, "secret_file": secret_file, "key_dir": key_dir, "shared_dir": shared_dir,
@@ -223,11 +242,14 @@ class Node:
         return [Problem(**each) for each in self._info("health")]
 
     def status(self) -> dict[str, Any]:
-        """What `hearsay status --json` prints: problems, members, objects and the disk. Waits up to 250 ms for other members."""
+        """What `hearsay status --json` prints: problems, members, objects and the disk. Waits up to 250 ms for other members.
+
+        docs/operating/monitoring.md#json describes the result.
+        """
         return dict(self._info("status"))
 
     def stats(self) -> dict[str, int]:
-        """The numbers of peers and objects, and the frames and bytes since the start."""
+        """The numbers of peers and objects, and of the frames and bytes that the node has sent and received since its start."""
         return dict(self._info("stats"))
 
     # Waiting and ending
@@ -236,7 +258,7 @@ class Node:
         """Waits until so many members, this one included, have the updates of this process. Raises TimeoutError.
 
         By default, the updates then survive this process: they are on its disk, or without `data_dir`, at one other member. With
-        `shared_dir`, they are in that folder, and all its processes show them.
+        `shared_dir`, they are in that folder, and all its processes show them. See docs/guide/durability.md#sync.
 
         Raises DiscardedError once if another node has erased or restored an object without having seen some of the updates.
         """
@@ -247,11 +269,17 @@ class Node:
         self._link.running().sync(copies if isinstance(copies, int) else 0, timeout_ms(timeout))
 
     def catch_up(self, quiet: Seconds = 2, timeout: Seconds | None = None) -> bool:
-        """Waits until this node has all that its first peer had. Returns False if nothing has arrived for the time `quiet`."""
+        """Waits until this node has all that its first peer had. Returns False if nothing has arrived for the time `quiet`.
+
+        It also returns False after `timeout`. See docs/guide/node.md#wait-for-data.
+        """
         return self._call(_native.node_catch_up, timeout_ms(quiet), timeout_ms(timeout))
 
     def export_to(self, file: Path) -> None:
-        """Writes all objects to a new file. Needs a folder. Raises StorageError if it had to leave something out."""
+        """Writes all objects to a new file. Needs a folder. Raises StorageError if it had to leave something out.
+
+        See docs/operating/backups.md.
+        """
         self._call(_native.node_export, os.fspath(file))
 
     def import_from(self, file: Path) -> None:

@@ -139,7 +139,10 @@ class _Container(Parent):
 
 
 class DocumentMap(_Container, MutableMapping[str, Any]):
-    """A dict within a document. It always shows the current content, and writes to the document."""
+    """A dict within a document. It always shows the current content, and writes to the document.
+
+    Its keys are sorted. It has no operator `|`.
+    """
 
     def __getitem__(self, key: str) -> Any:
         found = self._read(self._holder.below(step(key))) if isinstance(key, str) else _MISSING
@@ -171,7 +174,10 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
         return self._entries().values()
 
     def setdefault(self, key: str, default: object = None) -> Any:
-        """Every other write to the key wins against the default, and equal defaults count once."""
+        """Writes a default, and returns the value of the key; see docs/guide/documents.md#defaults.
+
+        Every other write to the key wins against the default, and equal defaults count once.
+        """
         self._holder.below(step(key)).do("set_default", **members_for(default))
         return self[key]
 
@@ -205,7 +211,10 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
 
 
 class DocumentList(_Container, MutableSequence[Any]):
-    """A list within a document. It always shows the current content, and writes to the document."""
+    """A list within a document. It always shows the current content, and writes to the document.
+
+    It has no operator `+`, and its slices cannot be assigned.
+    """
 
     _shifts = 0  # how often this process has given elements other indexes
 
@@ -308,7 +317,7 @@ class DocumentList(_Container, MutableSequence[Any]):
         self._shifts += 1
 
     def sort(self, *, key: Callable[[Any], Any] | None = None, reverse: bool = False) -> None:
-        """Moves as few elements as possible. What others change in them meanwhile stays. `key` gets copies."""
+        """Sorts by moving as few elements as possible. What others change in them meanwhile stays. `key` gets copies."""
         found = self._holder.ask("draft")
         values, ids = found["value"], ids_in(found["ids"])
         ranks = [key(each) for each in values] if key else values

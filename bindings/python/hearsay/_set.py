@@ -38,7 +38,10 @@ def replace(shared: Shared[Any], removed: Iterable[str], added: Iterable[str]) -
 
 
 class Set(Shared[SetChange], MutableSet[str]):
-    """A set of strings. An add wins against a concurrent remove. Loops run over a sorted copy, and `|` or `&` return a plain set."""
+    """A set of strings. An add wins against a concurrent remove. Loops run over a sorted copy, and `|` or `&` return a plain set.
+
+    `changes` reports a `SetChange`.
+    """
 
     _kind = 3
 
@@ -61,7 +64,10 @@ class Set(Shared[SetChange], MutableSet[str]):
             raise KeyError(value)
 
     def pop(self) -> str:
-        """Only one thread of this process gets the element, but another node can pop it at the same time."""
+        """Removes and returns any element. The first call copies the elements, and later calls use them up.
+
+        Only one thread of this process gets the element, but another node can pop it at the same time.
+        """
         taken = pop_any(self, lambda each: each if _native.remove_key(self._handle, each) else None)
         if taken is None:
             raise KeyError("pop from an empty set")

@@ -39,7 +39,7 @@ class Shared(Generic[Item]):
         """The name of this object."""
 
     def changes(self) -> Stream[Item]:
-        """Reports the whole content, and then all changes, those of this process included. A slow reader skips states."""
+        """Reports the whole content, and then all changes, also by this process or by a TTL. A slow reader skips states."""
         return self.node._link.running().stream(_native.watch_object(self._handle), self._item)
 
     def on_change(self, listener: Callable[[Item], object]) -> Listener:

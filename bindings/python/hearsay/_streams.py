@@ -18,7 +18,10 @@ log = logging.getLogger("hearsay")
 
 
 class Stream(Generic[T]):
-    """The changes of an object, or the events of a node, for `for` and `async for`. It ends when it or its node is closed."""
+    """The changes of an object, or the events of a node, for `for` and `async for`. It ends when it or its node is closed.
+
+    A `with` block closes it at the end.
+    """
 
     def __init__(self, watch: _native.Watch, convert: Callable[[Any], T]) -> None:
         self._watch: _native.Watch | None = watch

@@ -21,6 +21,7 @@ class Text(Shared[str]):
     """A str that can be changed: by `+=`, and by assigning and deleting slices. Concurrent edits all stay.
 
     The other methods of str, such as `split` and `replace`, work on the current characters, and change nothing.
+    `changes` reports the new value. See docs/guide/kinds.md#marks-and-versions-of-a-text for marks and versions.
     """
 
     _kind = 5

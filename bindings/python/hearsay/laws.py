@@ -58,7 +58,10 @@ class Report:
     seed: int
     """For `check(..., seed=...)`, which tries the same histories again."""
     law: str | None = None
-    """The first law that has failed."""
+    """The first law that has failed: `total`, `inflation`, `idempotent`, `bottom`, `commutative`, `associative` or `pure`.
+
+    `pure` means that `merge` changes neither argument. docs/reference/laws.md explains the others.
+    """
     steps: tuple[str, ...] = ()
     """The history in which it fails, and at last the values that differ."""
     replay: tuple[int, ...] = ()
