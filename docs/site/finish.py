@@ -41,7 +41,7 @@ class Page(HTMLParser):
             (self.links if tag == "a" else self.loads).add(address)
         if tag == "article":
             self.searchable = values.get("class") == "searchable"
-        elif values.get("class") in ("memberdecls", "groupheader"):  # Doxygen's summary of the members, and its stock headings
+        elif values.get("class") in ("memberdecls", "groupheader", "names"):  # summaries of members, and Doxygen's stock headings
             self.skip_until = self.skip_until or tag
         elif self.searchable and tag in HEADINGS and not self.skip_until:
             self.sections.append(Section("" if tag == "h1" else self.anchor))

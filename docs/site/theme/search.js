@@ -3,6 +3,7 @@
 "use strict";
 
 const most = 100;  // results shown
+const parts = { "api/c/": "C", "api/python/": "Python", "api/js/": "JavaScript", "api/": "C++" };  // by the start of an address
 const field = /** @type {HTMLInputElement} */ (document.querySelector("input[name=q]"));
 
 /** @typedef {{ url: string, page: string, heading: string, text: string }} Section */
@@ -22,7 +23,7 @@ function make(tag, ...children) {
  * @param {{ word: string, pattern: RegExp }[]} words
  */
 function score({ url, page, heading, text }, words) {
-  const name = heading.replace(/\(\).*|<.*/, "").split("::").at(-1)?.toLowerCase();
+  const name = heading.replace(/\(\).*|<.*/, "").split(/::|\.(?=\w)/).at(-1)?.toLowerCase();
   const points = words.map(({ word, pattern }) => {
     const count = (/** @type {string} */ where) => where.match(pattern)?.length ?? 0;
     const own = (name === word ? 20 : 0) + (count(heading) ? 10 : 0) + Math.min(count(text), 8);
@@ -30,7 +31,8 @@ function score({ url, page, heading, text }, words) {
   });
   if (points.includes(0) || points.every((each) => each < 1)) return 0;
   const weight = url.startsWith("api/") ? (heading === page ? 1 : 0.7) : url.startsWith("CHANGELOG") ? 0.3 : 1;
-  return weight * points.reduce((sum, each) => sum + each);
+  const repeats = /\[(?!1\/)\d+\/\d+\]/.test(heading);  // the further overloads of a function in C++ would hide the other languages
+  return (repeats ? 0.5 : 1) * weight * points.reduce((sum, each) => sum + each);
 }
 
 /** @param {Section} section @param {RegExp} pattern */
@@ -39,7 +41,8 @@ function result({ url, page, heading, text }, pattern) {
   const from = text.lastIndexOf(" ", text.search(pattern) - 80) + 1;
   const excerpt = (from ? "… " : "") + text.slice(from, from + 240) + (from + 240 < text.length ? " …" : "");
   const link = Object.assign(make("a", ...marked(heading === page ? page : `${page} › ${heading}`)), { href: url });
-  return make("li", link, make("small", url.startsWith("api/") ? "API" : "Manual"), make("p", ...marked(excerpt)));
+  const part = Object.entries(parts).find(([start]) => url.startsWith(start))?.[1] ?? "Manual";
+  return make("li", link, make("small", part), make("p", ...marked(excerpt)));
 }
 
 function search() {
