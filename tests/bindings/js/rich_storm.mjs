@@ -82,7 +82,7 @@ for (const [title, mode] of Object.entries(modes)) {
         copied.push(...written_by(text, me[command]));
       }
       const after = letters_of(me);
-      if (erases) for (const each of before) if (count_of(each, after) < count_of(each, before)) erased.add(each);  // another person may erase the other copy
+      if (erases) for (const each of before) if (!after.includes(each)) erased.add(each);
       for (const each of after) typed.add(each);
     }
     const check = (me) => {
