@@ -72,12 +72,12 @@ causal_context later_sums(const path_store::node& counter, const renaming& names
 
 using containers = std::set<std::pair<slot_number, json_kind>>;
 
-// The containers to which a delta brings first content that the state has erased before.
+// The containers for which a delta brings a base of some sort that the state has removed before.
 containers dead_on_arrival(const path_store& state, const causal_context& seen, const path_store& delta,
-                           const causal_context& delta_seen) {
+                           const causal_context& delta_seen, bool (*has_sort)(dot)) {
   containers found;
   delta_seen.for_each_interval([&](replica_id by, interval within) {
-    if (!is_first_content({by, within.lo}) || seen.max(by) < within.lo) return;
+    if (!has_sort({by, within.lo}) || seen.max(by) < within.lo) return;
     delta.for_each(by, within, [&](interval run, const path_store::leaf& each) {
       if (kept_kind(each) != json_kind::absent && is_removed(state, seen, {by, run.lo}))
         found.emplace(each.at, kept_kind(each));
@@ -150,12 +150,19 @@ class rescuer {
     return found;
   }
 
-  // For a rescuer whose state is a delta, and the other way round: the writer may never learn of the erase.
-  path_store::repair answer_for_writer(const containers& dead) {
-    const auto is_new = [this](dot claim) { return is_first_content(claim) && !delta_seen_.contains(claim); };
-    for (const auto& [x, kind] : dead) {
-      if (std::ranges::any_of(state_.markers_of(x, kind).claims, is_new)) judge(x, kind);
+  // For a rescuer whose state is a delta, and the other way round. A new claim has come with its content, as
+  // first content or as the copy of an undo, and its writer may never learn that this content is dead.
+  path_store::repair answer_for_writer() {
+    const auto is_new = [this](dot claim) { return !delta_seen_.contains(claim); };
+    const auto is_new_and_first = [&](dot claim) { return is_first_content(claim) && is_new(claim); };
+    containers claimed;
+    for (const auto& [x, kind] : dead_on_arrival(delta_, delta_seen_, state_, seen_, is_first_content)) {
+      if (std::ranges::any_of(state_.markers_of(x, kind).claims, is_new_and_first)) claimed.emplace(x, kind);
     }
+    for (const auto& [x, kind] : dead_on_arrival(delta_, delta_seen_, state_, seen_, is_seal)) {
+      if (std::ranges::any_of(state_.markers_of(x, kind).claims, is_new)) claimed.emplace(x, kind);
+    }
+    for (const auto& [x, kind] : claimed) judge(x, kind);
     return std::move(made_);
   }
 
@@ -481,8 +488,7 @@ path_store::repair path_store::rescue(const causal_context& seen, const path_sto
   causal_context erased = rescuer(*this, seen, delta, delta_seen, salt).overtaken();
   if (!erased.empty()) erased.merge(delta_seen);
   repair made = rescuer(*this, seen, delta, erased.empty() ? delta_seen : erased, salt).answer();
-  const repair more = rescuer(delta, delta_seen, *this, seen, salt)
-                          .answer_for_writer(dead_on_arrival(*this, seen, delta, delta_seen));
+  const repair more = rescuer(delta, delta_seen, *this, seen, salt).answer_for_writer();
   copy_leaves(more.store, more.context.minus(made.context), made.store);
   made.context.merge(more.context);
   if (!made.store.empty()) repeat_strict_note(is_strict() ? *this : delta, made);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Records show whole or not at all.
+#include <algorithm>
+#include <vector>
+
 #include <hearsay/crdt/detail/slice.hpp>
 #include <hearsay/crdt/tree.hpp>
 
@@ -272,6 +275,24 @@ TEST_CASE("document: undo and a repair bring a record back once, with its new ti
   for (int round = 0; round < 70; ++round)
     mine.redo(both.a, both.alice), mine.undo(both.a, both.alice);  // past the last seal
   CHECK(both.a.get("/t") == plain_trip("Naples"));
+}
+
+TEST_CASE("document: a replica that has all deltas of an erase and its undo needs no repair of another one") {
+  two both;
+  document_history mine;
+  std::vector<document> deltas{both.a.set(both.alice, "/t", trip())};
+  both.b.merge(deltas.front());
+  deltas.push_back(mine.erase(both.a, both.alice, "/t"));
+  deltas.push_back(mine.undo(both.a, both.alice));
+  deltas.push_back(merge_and_repair(both.b, sent(both.a)));
+  REQUIRE_FALSE(deltas.back().is_bottom());
+  std::vector<std::size_t> order{0, 1, 2, 3};
+  do {
+    CAPTURE(order);
+    document late;
+    for (const std::size_t each : order) merge_and_repair(late, sent(deltas[each]));
+    CHECK(late.get() == both.a.get());
+  } while (std::ranges::next_permutation(order).found);
 }
 
 TEST_CASE("document: the undo of an erase loses against an earlier change that it has not seen") {
