@@ -35,10 +35,16 @@ struct three : cluster {
   }
   // Lets the batches of a writer overtake all others.
   void hand_batches(process& writer, process& from, process& to) {
-    const hearsay::replica_id origin = writer.node->self().id();
-    gossip::exchange early{.runs = {{origin, 1, {}}}, .request = {}, .missing = {}};
+    hand_batches(batches_of(writer), from, to);
+  }
+  static gossip::origin_run batches_of(const process& writer) {
+    gossip::origin_run all{writer.node->self().id(), 1, {}};
     for (std::uint64_t i = 1; i <= writer.node->sealed(); ++i)
-      early.runs[0].batches.push_back(*writer.node->log().find(origin, i));
+      all.batches.push_back(*writer.node->log().find(all.origin, i));
+    return all;
+  }
+  void hand_batches(const gossip::origin_run& batches, process& from, process& to) {
+    const gossip::exchange early{.runs = {batches}, .request = {}, .missing = {}};
     namespace wire = hearsay::wire;
     to.node->receive(wire::seal(static_cast<std::uint8_t>(gossip::kind::exchange),
                                 wire::cluster_tag("hearsay"), from.node->self().id(), wire::encode(early)),
@@ -295,6 +301,23 @@ void old_machine_after_erasure(bool trigger) {
   all.settle();
 }
 
+// The old machine has the removal of an element, and the drop and the import that have brought it back.
+void old_machine_after_import(bool trigger) {
+  three all;
+  const backup file = all.export_from(all.a).value();
+  if (trigger) all.edit(all.b, all.object);
+  all.settle();
+  all.drop(all.c, all.object);
+  all.import(all.c, all.object, file, false);
+  all.settle();
+  const backup old_machine = all.copy_disk(all.c);
+  const gossip::origin_run removal = three::batches_of(all.b);
+  all.recover(file);
+  if (trigger) all.hand_batches(removal, all.b, all.a);
+  all.put_back(all.job(0), old_machine);
+  all.settle();
+}
+
 void client_of_undeleted_space(bool trigger) {
   customers all;
   all.delete_and_restore("a");
@@ -526,6 +549,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"write_after_copied_restore", write_after_copied_restore},
     {"export_during_slow_copy", export_during_slow_copy},
     {"old_machine_after_erasure", old_machine_after_erasure},
+    {"old_machine_after_import", old_machine_after_import},
     {"client_of_undeleted_space", client_of_undeleted_space},
     {"second_move", second_move},
     {"catch_up_beside_empty_node", catch_up_beside_empty_node},

@@ -199,9 +199,10 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   if (has_totals(*kept, authors_.continued())) return nullptr;
   for (const bytes& each : own.earlier) kept->merge(*state_.parse(each, most_));
   // A record of a document would lose a field whose new value is erased, and a sum would bring back erased
-  // counts.
+  // counts. The new era can have the entries of an import, too, and the removals would hit them there.
   const bool changed = own.delivered && add_changes_from(state_, *kept);
-  if (changed && (state_.type().repairs || state_.type().sums)) return nullptr;
+  const bool has_import = own.imported && own.earlier.empty();
+  if (changed && (state_.type().repairs || state_.type().sums || has_import)) return nullptr;
   pending_.discarded |= changed;  // a key is gone if the value that has replaced the own one is erased
   const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;
   // It would also bring back content that has arrived after the `set`, and that the erasure may have seen.
