@@ -61,12 +61,15 @@ TEST_CASE("an erasure that only one peer has heard of spreads after its node is 
   one_full all(1 << 20);
   all.write(0, map, 0);  // node 1 never opens it, so no audit finds a difference
   all.write(1, set, 1);
+  all.run_for(1s);
+  if (GENERATE(false, true)) all.restart_with_data(0, all.options);  // it then has no open object to check
   all.run_for(5s);
   all[2].erase("set", all.now());
   const auto asking = all[1].sync(3, all.now());
   REQUIRE(all.run_until(all.now() + 1s, [&] { return all.read(1, set).empty(); }));
   all.crash(2);
   all.run_for(30min);
+  CHECK(all[0].objects().era("set") == all[1].objects().era("set"));
   CHECK(all.read(0, set).empty());
 }
 

@@ -54,12 +54,18 @@ bool comparison::others_relay(const peer& to, version_vector::entry has, instant
   return was_skipped && !one_way.contains(to.id) && with_.peers.known() >= one_way.size() + many_peers;
 }
 
-// A check lists no erased names, and the batch of an erasure may be lost with its node.
+// A check lists only open objects and no erased names, and the batch of an erasure may be lost with its node.
 void comparison::on_fetch(peer& from, const fetch& body, instant now) {
-  const auto is_erased = [this](const question& each) {
+  if (body.checked == 0) return;
+  const auto is_erased_here = [this](const question& each) {
     return each.object.era < with_.objects.era(each.object.name);
   };
-  if (body.checked != 0 && std::ranges::any_of(body.questions, is_erased)) offer_to(from, now);
+  const auto is_erased_there = [this](const question& each) {
+    const object_table::row* const mine = with_.objects.first_named(each.object.name);
+    return mine != nullptr && mine->first.era < each.object.era;
+  };
+  if (std::ranges::any_of(body.questions, is_erased_here)) offer_to(from, now);
+  if (std::ranges::any_of(body.questions, is_erased_there)) compare(from, now);
 }
 
 void comparison::hold_back(instant now) {

@@ -83,7 +83,7 @@ class comparison {
   void offer_to(peer& to, instant now);
   /// True if a peer that `has` some batches of an origin needs no offer yet, although the log lacks the next.
   bool others_relay(const peer& to, version_vector::entry has, instant now) const;
-  /// Makes an offer to a peer whose check asks about an erased object.
+  /// Lets the node that has missed an erasure compare all objects, if the check of a peer shows one.
   void on_fetch(peer& from, const fetch& body, instant now);
   /// For up to ten seconds, this node makes no reverse checks, and makes offers only to the first peer that
   /// it has compared with. So a single peer fetches the entries that were erased while this node was away.
