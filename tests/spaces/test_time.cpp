@@ -2,6 +2,8 @@
 //
 // Wrong clocks of clients and servers.
 
+#include <set>
+
 #include "tests/spaces/one_server.hpp"
 
 namespace spaces_test::time_test {
@@ -119,6 +121,38 @@ TEST_CASE("entries that a fast clock has ended hold up neither that client nor i
   CHECK(ann.engine->caught_up());
   CHECK(ann.engine->objects().incomplete().empty());
   CHECK(server.core->copy_of("list", all.now)()->objects().incomplete().empty());
+}
+
+TEST_CASE("a client completes an object, although each of its requests has to wake the space") {
+  using counts = hearsay::common::counters;
+  world all;
+  all.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
+    return std::make_shared<gossip::replicated<counts>>(name, most);
+  };
+  server_machine& server = all.add_server();
+  server.crash();
+  server.options.limits.sleep_after = 2s;
+  server.start();
+  device& ann = all.add_device();
+  ann.engine->update(
+      ann.engine->open<counts>("views", all.now),
+      [](counts& views, hearsay::replica& me) { views.increment(me, "a", 1, me.time().after(1h)); }, all.now);
+  ann.serve(), all.run(5s);
+  ann.crash();
+  ann.clock_error = day;
+  ann.start();
+  const auto views = ann.engine->open<counts>("views", all.now);
+  std::set lost{gossip::kind::offer, gossip::kind::chunk};  // without offers, no audit helps
+  ann.loses = [&](const spaces::message& got) {
+    const auto* const frame = std::get_if<spaces::carried>(&got);
+    return frame != nullptr && lost.contains(gossip::kind{spaces::open_frame(frame->frame).value().kind});
+  };
+  ann.serve(), all.run(3min);  // the pauses between the requests grow longer than the space stays awake
+  REQUIRE_FALSE(ann.engine->objects().incomplete().empty());
+  lost.erase(gossip::kind::chunk);
+  all.run(70s);
+  CHECK(ann.engine->objects().incomplete().empty());
+  CHECK(views->read([](const counts& state) { return state.contains("a"); }));
 }
 
 }  // namespace spaces_test::time_test

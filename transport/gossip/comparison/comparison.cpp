@@ -163,7 +163,11 @@ void comparison::stop() {
 }
 
 void comparison::leave(replica_id peer) {
-  if (partner() == peer) stop();
+  if (partner() == peer) {
+    stop();
+    // A request wakes a sleeping space, which then has a new id. After a long pause, it would sleep again.
+    repair_at_ = instant{0};
+  }
   merges_.erase(peer);
   reverse_checks_.erase(peer);
 }
