@@ -8,6 +8,7 @@
 #include <hearsay/sim/invariants.hpp>
 
 #include "transport/gossip/backup_import.hpp"
+#include "transport/gossip/ledger/erasure.hpp"
 
 namespace storm {
 namespace {
@@ -131,9 +132,10 @@ moment deployment::drop(process& at, const subject& which) {
                    {.removes = {seen.begin(), seen.end()}, .erases = true});
 }
 
-view deployment::view_in(const backup& file, const subject& which) const {
+view deployment::view_in(const backup& file, const subject& which, bool with_defaults) const {
   gossip::engine empty = lone_node(nullptr, now());
   import_at(empty, which, file.content, false, now());
+  if (with_defaults) which.load->set_defaults({empty, which.load->type, which.name, now()}, now());
   return view_at(empty, which, now());
 }
 
@@ -141,8 +143,11 @@ moment deployment::import(process& at, const subject& which, const backup& from,
   if (at.is_banned()) return 0;
   const view content = view_in(from, which);
   change made{.adds = {content.begin(), content.end()}, .erases = restores};
+  // A backup can have the edit of a default that was dropped. That shows when a user sets the default again.
+  const view stored = view_in(from, which, true);
+  std::ranges::set_difference(stored, content, std::inserter(made.revives, made.revives.end()));
   if (restores)
-    std::ranges::set_difference(read(at, which), content, std::inserter(made.removes, made.removes.end()));
+    std::ranges::set_difference(read(at, which), stored, std::inserter(made.removes, made.removes.end()));
   if (!import_at(*at.node, which, from.content, restores, now())) return 0;
   note(at.name, restores ? "restores" : "imports", fmt::format("{} with {}", which.name, content));
   return judge.did(at.memory, at.disk, which.label(), std::move(made));
@@ -257,6 +262,19 @@ std::set<json> deployment::values_of(const subject& which) {
   return values;
 }
 
+// True if a node still has an object of an earlier era. It may have no users who could tell.
+bool deployment::misses_erasure(const subject& which) {
+  std::uint64_t latest = 0, earliest = UINT64_MAX;
+  for (process& each : processes) {
+    if (each.node == nullptr || each.space != which.space || each.reader) continue;
+    const gossip::object_table& objects = each.node->objects();
+    latest = std::max(latest, objects.era(which.name));
+    if (!gossip::keys_named(objects.all(), which.name).empty())
+      earliest = std::min(earliest, objects.era(which.name));
+  }
+  return earliest < latest;
+}
+
 void deployment::settle() {
   note("the operator", "ends all faults");
   heal();
@@ -277,7 +295,9 @@ void deployment::settle() {
   }
   finish_waits();
   await_silence();
-  const auto differs = [this](const subject& object) { return values_of(object).size() > 1; };
+  const auto differs = [this](const subject& object) {
+    return values_of(object).size() > 1 || misses_erasure(object);
+  };
   if (std::ranges::any_of(subjects, differs)) run(clock_spread);  // each node ends a TTL by its own clock
   // Only an audit finds what a node has copied from a peer that has died before the end, and audits draw
   // their peers.

@@ -102,7 +102,7 @@ class deployment {
   std::optional<promise> sync(process& at, std::size_t wanted, duration timeout = 20s);
   /// Begins to wait until the process has caught up, and then reads all objects.
   void catch_up(process& at);
-  view view_in(const backup& file, const subject& which) const;
+  view view_in(const backup& file, const subject& which, bool with_defaults = false) const;
   /// Returns nothing if the node says that the export is incomplete.
   std::optional<backup> export_from(process& at);
   /// @}
@@ -189,6 +189,7 @@ class deployment {
 
  private:
   std::set<json> values_of(const subject& which);
+  bool misses_erasure(const subject& which);
   struct wait {
     process* of;
     copy memory;

@@ -106,6 +106,8 @@ class records_workload final : public workload {
     const marks content = marks_in(json::array({key, record}));
     if (content.size() < 4) return {};  // the note that hides it is still on its way
     old_titles_.insert(record.value("title", ""));
+    // The sweep of erased counts can overtake the erase of their record. This user then writes what they see.
+    if (record.value("votes", votes) != votes) seen_votes_.emplace(key, record["votes"]);
     if (at.draw.one_in(2)) {
       auto undo = at.object.apply_with_undo({{"do", "erase"}, {"path", "/" + key}}, at.now);
       if (at.draw.one_in(2)) last_[at.process] = {at.era, undo, {.revives = content}};
@@ -120,8 +122,10 @@ class records_workload final : public workload {
   }
 
   void check_whole(const json& value) const override {
-    for (const json& each : value)
-      require_whole(read(each).size() == 3 && each.value("votes", 0) == votes, each);
+    for (const auto& [key, each] : value.items()) {
+      const json count = each.value("votes", json());
+      require_whole(read(each).size() == 3 && (count == votes || seen_votes_.contains({key, count})), each);
+    }
   }
 
  private:
@@ -140,7 +144,8 @@ class records_workload final : public workload {
   }
 
   std::set<std::string> old_titles_;
-  std::map<copy, step> last_;  // of each process
+  std::set<std::pair<std::string, json>> seen_votes_;  // by the key of their record
+  std::map<copy, step> last_;                          // of each process
 };
 
 // Users keep their state as plain JSON, and save all of it: by `set`, by `assign`, or with an old copy.
@@ -267,6 +272,10 @@ class lists_workload final : public workload {
   }
   void check_whole(const json& value) const override {
     for (const json& row : value.value("rows", json::array())) require_whole(row.size() == 3, row);
+  }
+  void set_defaults(const handle& object, gossip::instant now) const override {
+    object.apply(R"({"do": "set_default", "path": "/columns", "value": [{"id": "inbox", "cards": []}]})"_json,
+                 now);
   }
 
  private:

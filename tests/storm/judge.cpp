@@ -152,8 +152,11 @@ bool judge::revives(const history& of, const act& write, const act& removal, mar
   const auto has_seen = [&](const act& by) {
     return !write.adds.empty() && by.removes.contains(which) && std::ranges::includes(by.removes, write.adds);
   };
-  // A view joins the removals of several users, so one of those must have seen it.
-  const auto is_witness = [&](const act& by) { return by.erases || (!by.is_view() && has_seen(by)); };
+  // A view joins the removals of several users, so one of those must have seen it. An erasure that all nodes
+  // had before the write has not.
+  const auto is_witness = [&](const act& by) {
+    return by.erases ? by.settled == 0 || by.settled > write.begun : !by.is_view() && has_seen(by);
+  };
   // The value before that write wins, too, at a node which has the removal and lacks the write.
   const bool is_missing = std::ranges::any_of(write.removes, [&](mark old) { return shown.contains(old); });
   return !has_seen(removal) || std::ranges::none_of(of.acts, is_witness) || is_missing;

@@ -53,6 +53,8 @@ TEST_CASE_METHOD(court, "the judge lets a removed key show an older value whose 
 
 TEST_CASE_METHOD(court, "the judge lets a write win late only against a removal that has not seen it") {
   const bool seen = GENERATE(false, true);
+  if (GENERATE(false, true)) tell({.erases = true}, {a});
+  settle("x", {}, {a}, {a});
   tell({.adds = {1, 2}}, {a});
   tell({.adds = {3}, .removes = {2}, .revives = {1}, .places = {{3, {1, "title"}}}}, {a});
   settle("x", {1, 3}, {a}, {a});

@@ -39,6 +39,8 @@ class workload {
   virtual view read(const json& value) const;
   /// Throws `sim::violation` if a value, on which all nodes agree, has half of a record.
   virtual void check_whole(const json&) const {}
+  /// Sets the defaults of the program, so that the edits show which an object has stored for them.
+  virtual void set_defaults(const handle&, gossip::instant) const {}
 
   const kind type;
 
