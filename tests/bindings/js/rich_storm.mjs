@@ -52,14 +52,15 @@ for (const [title, mode] of Object.entries(modes)) {
     let next_letter = 0x4e00;
     const draw = random(seed), word = () => String.fromCharCode(next_letter++, next_letter++, next_letter++), choices = commands_with(word, mode);
     const { all, settle, close } = await team([schema, schema, schema]), row = () => `<tr><td>${word()}<td>${word()}`;
-    const typed = new Set(), erased = new Set(), copied = [];
+    // For each letter, the copies that commands have added, less those that they have erased. Two people can erase the same copy, so more may stay.
+    const owed = new Map(), copied = [];
 
     /** The letters in a text that are, or were typed, in the cells that a command has erased. */
     const in_erased_cells = ({ text }) => text.marks.filter(({ name }) => name === "@erased").flatMap(({ from, to }) => letters_in(text.value.slice(from, to)));
 
     function act(me) {
       const { view, text } = me, { doc } = view.state, { command, reach, erases, copies } = choices[draw(choices.length)];
-      const before = letters_of(me);
+      const before = letters_in(text.value), shown = letters_of(me);
       const from = draw(doc.content.size), ends = [from, Math.min(from + draw(reach), doc.content.size)];
       const whole_character = (pos) => doc.resolve(/[\udc00-\udfff]/.test(doc.resolve(pos).nodeAfter?.text?.[0] ?? "") ? pos - 1 : pos);
       view.dispatch(view.state.tr.setSelection(TextSelection.between(...ends.map(whole_character))));
@@ -81,15 +82,17 @@ for (const [title, mode] of Object.entries(modes)) {
       } else if (me !== all[0]) {  // who would undo the start
         copied.push(...written_by(text, me[command]));
       }
-      const after = letters_of(me);
-      if (erases) for (const each of before) if (!after.includes(each)) erased.add(each);
-      for (const each of after) typed.add(each);
+      const after = letters_in(text.value);
+      for (const each of new Set([...before, ...after])) {
+        const left = count_of(each, after);
+        assert(erases || left >= count_of(each, shown), "a command that erases nothing removes a letter");
+        owed.set(each, (owed.get(each) ?? 0) + left - count_of(each, before));
+      }
     }
     const check = (me) => {
       const { state } = me.view, { text } = me, shown = letters_of(me), excused = in_erased_cells(me);
       const hidden = letters_in(text.value).filter((each) => !shown.includes(each));
       assert.deepEqual(hidden.filter((each) => !excused.includes(each)), [], "letters are hidden");
-      for (const each of hidden) erased.add(each);
       state.doc.check();
       assert.equal(json(state.doc), json(whole(me)));
       assert.equal(tables.fixTables(state), undefined);
@@ -98,6 +101,7 @@ for (const [title, mode] of Object.entries(modes)) {
 
     try {
       load(`<h1>${word()}</h1><p>${word()}${word()}<ul><li>${word()}<li>${word()}</ul><table>${row()}${row()}</table><p>${word()}`)(all[0]);
+      for (const each of letters_of(all[0])) owed.set(each, 1);
       await settle();
       for (let round = 0; round < 6; ++round) {
         const away = round < 5 ? all[draw(5)] : undefined;
@@ -107,8 +111,8 @@ for (const [title, mode] of Object.entries(modes)) {
         await settle(all.filter((each) => each !== away)), all.forEach(check);
       }
       for (const { view } of all) assert.equal(json(view.state.doc), json(all[0].view.state.doc));
-      const end = letters_of(all[0]);
-      assert.deepEqual([...typed].filter((each) => !end.includes(each) && !erased.has(each)), [], "letters are lost");
+      const end = letters_of(all[0]), stored = letters_in(all[0].text.value);
+      assert.deepEqual([...owed].filter(([each, copies]) => count_of(each, stored) < copies), [], "letters are lost");
       assert.deepEqual(end.filter((each) => count_of(each, end) > Math.max(count_of(each, copied), 1)), [], "letters are doubled");
     } finally {
       await close();
