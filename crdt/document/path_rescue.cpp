@@ -72,12 +72,12 @@ causal_context later_sums(const path_store::node& counter, const renaming& names
 
 using containers = std::set<std::pair<slot_number, json_kind>>;
 
-// The containers for which a delta brings a base of some sort that the state has removed before.
+// The containers to which a delta brings first content that the state has erased before.
 containers dead_on_arrival(const path_store& state, const causal_context& seen, const path_store& delta,
-                           const causal_context& delta_seen, bool (*has_sort)(dot)) {
+                           const causal_context& delta_seen) {
   containers found;
   delta_seen.for_each_interval([&](replica_id by, interval within) {
-    if (!has_sort({by, within.lo}) || seen.max(by) < within.lo) return;
+    if (!is_first_content({by, within.lo}) || seen.max(by) < within.lo) return;
     delta.for_each(by, within, [&](interval run, const path_store::leaf& each) {
       if (kept_kind(each) != json_kind::absent && is_removed(state, seen, {by, run.lo}))
         found.emplace(each.at, kept_kind(each));
@@ -150,19 +150,12 @@ class rescuer {
     return found;
   }
 
-  // For a rescuer whose state is a delta, and the other way round. A new claim has come with its content, as
-  // first content or as the copy of an undo, and its writer may never learn that this content is dead.
-  path_store::repair answer_for_writer() {
-    const auto is_new = [this](dot claim) { return !delta_seen_.contains(claim); };
-    const auto is_new_and_first = [&](dot claim) { return is_first_content(claim) && is_new(claim); };
-    containers claimed;
-    for (const auto& [x, kind] : dead_on_arrival(delta_, delta_seen_, state_, seen_, is_first_content)) {
-      if (std::ranges::any_of(state_.markers_of(x, kind).claims, is_new_and_first)) claimed.emplace(x, kind);
+  // For a rescuer whose state is a delta, and the other way round: the writer may never learn of the erase.
+  path_store::repair answer_for_writer(const containers& dead) {
+    const auto is_new = [this](dot claim) { return is_first_content(claim) && !delta_seen_.contains(claim); };
+    for (const auto& [x, kind] : dead) {
+      if (std::ranges::any_of(state_.markers_of(x, kind).claims, is_new)) judge(x, kind);
     }
-    for (const auto& [x, kind] : dead_on_arrival(delta_, delta_seen_, state_, seen_, is_seal)) {
-      if (std::ranges::any_of(state_.markers_of(x, kind).claims, is_new)) claimed.emplace(x, kind);
-    }
-    for (const auto& [x, kind] : claimed) judge(x, kind);
     return std::move(made_);
   }
 
@@ -251,6 +244,10 @@ class rescuer {
       if (!std::ranges::all_of(mine.bases, stays) && !has_note(state_, x, note::damaged)) {
         copy(x, kind, mine, kind != json_kind::counter);
         repeat_claims(state_, x, x, kind), repeat_claims(delta_, other, x, kind);
+        // If their erase came after this copy, it would seem to end the last claim; see `awaits_claim`.
+        for (const dot each : mine.claims) {
+          if (removes(each)) made_.context.insert(each);
+        }
       }
     } else if (count_derived(seen_, derivation::rescue, false) != 0) {
       // The claim has only seemed to be concurrent with the erase, or somebody has erased it, too.
@@ -272,16 +269,17 @@ class rescuer {
     if (!theirs.claims.empty() || std::ranges::any_of(theirs.bases, is_gone)) drop(x, other, kind);
   }
 
-  // Whether a copy has its seal, and nothing is known of its claim. That may be in a later piece of a state.
+  // Whether a copy has its seal, and nothing is known of its claim. That may be in an undo, or in a later
+  // piece of a state. A copy that arrives together with the removal of some claims was made for another one.
   bool awaits_claim(slot_number x, slot_number other, json_kind kind) const {
-    bool sealed = false;
-    for (const auto& [store, at] : {std::pair(&state_, x), std::pair(&delta_, other)}) {
+    const auto stays = [this](dot each) { return !removes(each) && !is_removed(state_, seen_, each); };
+    for (const auto& [store, at] : {std::pair(&delta_, other), std::pair(&state_, x)}) {
       if (at == no_slot) continue;
       const path_store::markers all = store->markers_of(at, kind);
       if (!all.claims.empty()) return false;
-      for (const dot each : all.bases) sealed |= !removes(each) && !is_removed(state_, seen_, each);
+      if (std::ranges::any_of(all.bases, stays)) return true;
     }
-    return sealed;
+    return false;
   }
 
   // Removes the copies that would stay after the merge. `other` is the same node in the delta.
@@ -488,7 +486,8 @@ path_store::repair path_store::rescue(const causal_context& seen, const path_sto
   causal_context erased = rescuer(*this, seen, delta, delta_seen, salt).overtaken();
   if (!erased.empty()) erased.merge(delta_seen);
   repair made = rescuer(*this, seen, delta, erased.empty() ? delta_seen : erased, salt).answer();
-  const repair more = rescuer(delta, delta_seen, *this, seen, salt).answer_for_writer();
+  const repair more = rescuer(delta, delta_seen, *this, seen, salt)
+                          .answer_for_writer(dead_on_arrival(*this, seen, delta, delta_seen));
   copy_leaves(more.store, more.context.minus(made.context), made.store);
   made.context.merge(more.context);
   if (!made.store.empty()) repeat_strict_note(is_strict() ? *this : delta, made);
