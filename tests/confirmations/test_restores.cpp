@@ -250,4 +250,26 @@ TEST_CASE("an import only merges, and warns, if the cluster may have content und
   CHECK(all.read(0, set).contains(1));
 }
 
+TEST_CASE("an import and a write outlive a late erasure, without an entry that a peer has removed") {
+  members source(1), all(3);
+  for (const tokens::token each : {1U, 2U}) source.write(0, set, each);
+  source.run_for(1s);
+  all.cut({0});
+  all[0].erase("set", all.now());
+  all.run_for(2s);
+  all.restart_with_data(2, all.options);
+  all.run_for(3s);
+  all.read(2, set);
+  tokens::import(all[2], source.disk_of(0).records(), all.now());
+  all.write(2, set, 9);
+  REQUIRE(all.sync(2, 2));
+  const auto remove = [](tokens::set& state, hearsay::replica& me) { return state.remove(me, 1); };
+  all[1].update(all[1].open<tokens::set>("set", all.now()), remove, all.now());
+  all.run_for(2s);
+  all.crash(1);
+  all.heal();
+  all.run_for(1min);
+  CHECK(all.read(0, set) == token_set{2, 9});
+}
+
 }  // namespace confirmation_scenes::restores

@@ -73,6 +73,13 @@ bool add_changes_from(const any_value& state, any_value& writes) {
   return changed;
 }
 
+void replace_removals(any_value& of, any_value& by_those_of) {
+  const value_ptr removals = of.blank();
+  of.take_removals(*removals);
+  by_those_of.take_removals(*removals);
+  of.merge(*removals);
+}
+
 }  // namespace
 
 object::object(std::string name, const std::string& type, const any_value::traits& facts,
@@ -199,10 +206,12 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   if (has_totals(*kept, authors_.continued())) return nullptr;
   for (const bytes& each : own.earlier) kept->merge(*state_.parse(each, most_));
   // A record of a document would lose a field whose new value is erased, and a sum would bring back erased
-  // counts. The new era can have the entries of an import, too, and the removals would hit them there.
+  // counts.
+  const value_ptr as_imported = own.imported && own.earlier.empty() ? kept->copy() : nullptr;
   const bool changed = own.delivered && add_changes_from(state_, *kept);
-  const bool has_import = own.imported && own.earlier.empty();
-  if (changed && (state_.type().repairs || state_.type().sums || has_import)) return nullptr;
+  if (changed && (state_.type().repairs || state_.type().sums)) return nullptr;
+  // The new era can have the entries of an import, too. So those that others have removed are only left out.
+  if (changed && as_imported) replace_removals(*kept, *as_imported);
   pending_.discarded |= changed;  // a key is gone if the value that has replaced the own one is erased
   const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;
   // It would also bring back content that has arrived after the `set`, and that the erasure may have seen.
