@@ -65,7 +65,7 @@ void comparison::on_fetch(peer& from, const fetch& body, instant now) {
     return mine != nullptr && mine->first.era < each.object.era;
   };
   if (std::ranges::any_of(body.questions, is_erased_here)) offer_to(from, now);
-  if (std::ranges::any_of(body.questions, is_erased_there)) compare(from, now);
+  if (!stays_behind_ && std::ranges::any_of(body.questions, is_erased_there)) compare(from, now);
 }
 
 void comparison::hold_back(instant now) {
@@ -166,7 +166,7 @@ void comparison::leave(replica_id peer) {
   if (partner() == peer) {
     stop();
     // A request wakes a sleeping space, which then has a new id. After a long pause, it would sleep again.
-    repair_at_ = instant{0};
+    if (std::exchange(may_repeat_repair_, false)) repair_at_ = instant{0};
   }
   merges_.erase(peer);
   reverse_checks_.erase(peer);
@@ -532,7 +532,7 @@ void comparison::pull(instant now) {
 void comparison::repair(instant now) {
   const peer* const from = with_.peers.random_peer(with_.random, now);
   repair_pause_ = std::clamp(2 * repair_pause_, repair_min, repair_max);
-  repair_at_ = now + repair_pause_;
+  may_repeat_repair_ = std::exchange(repair_at_, now + repair_pause_) != instant{0};
   std::vector<object_key> keys;
   for (const auto& each : with_.gaps.all()) keys.push_back(each.first);
   if (with_.peers.all().empty()) {  // nobody else has the entries

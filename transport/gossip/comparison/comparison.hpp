@@ -198,6 +198,7 @@ class comparison {
   std::uint32_t questions_ = 0;                         // so far
   std::size_t incomplete_ = 0;                          // number of incomplete objects at the last tick
   duration repair_pause_{0};
+  bool may_repeat_repair_ = false;  // at once; false if the last one was such a repetition
   instant repair_at_{0};
   instant next_listing_{0};  // when a node with too many objects looks whether the others are gone
   bool stays_behind_ = false;
