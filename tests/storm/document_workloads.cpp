@@ -107,12 +107,16 @@ class records_workload final : public workload {
     if (content.size() < 4) return {};  // the note that hides it is still on its way
     old_titles_.insert(record.value("title", ""));
     // The sweep of erased counts can overtake the erase of their record. This user then writes what they see.
-    if (record.value("votes", votes) != votes) seen_votes_.emplace(key, record["votes"]);
+    const bool is_swept = record.value("votes", votes) == 0;
     if (at.draw.one_in(2)) {
       auto undo = at.object.apply_with_undo({{"do", "erase"}, {"path", "/" + key}}, at.now);
-      if (at.draw.one_in(2)) last_[at.process] = {at.era, undo, {.revives = content}};
+      if (at.draw.one_in(2)) {
+        last_[at.process] = {at.era, undo, {.revives = content}};
+        if (is_swept) without_votes_.insert(key);
+      }
       return {.removes = content};
     }
+    if (is_swept) without_votes_.insert(key);
     change made{.removes = marks_in(record["title"])};
     record["title"] = add_mark(made, {id, "title"});
     made.revives = marks_in(json::array({key, record}));
@@ -124,7 +128,8 @@ class records_workload final : public workload {
   void check_whole(const json& value) const override {
     for (const auto& [key, each] : value.items()) {
       const json count = each.value("votes", json());
-      require_whole(read(each).size() == 3 && (count == votes || seen_votes_.contains({key, count})), each);
+      require_whole(
+          read(each).size() == 3 && (count == votes || (count == 0 && without_votes_.contains(key))), each);
     }
   }
 
@@ -144,8 +149,8 @@ class records_workload final : public workload {
   }
 
   std::set<std::string> old_titles_;
-  std::set<std::pair<std::string, json>> seen_votes_;  // by the key of their record
-  std::map<copy, step> last_;                          // of each process
+  std::set<std::string> without_votes_;  // the keys of records that users have written so
+  std::map<copy, step> last_;            // of each process
 };
 
 // Users keep their state as plain JSON, and save all of it: by `set`, by `assign`, or with an old copy.

@@ -89,6 +89,12 @@ for (const [title, mode] of Object.entries(modes)) {
         owed.set(each, (owed.get(each) ?? 0) + left - count_of(each, before));
       }
     }
+    /** Call it when all editors are equal. */
+    function owe_all() {
+      const stored = letters_in(all[0].text.value);
+      assert.deepEqual([...owed].filter(([each, copies]) => count_of(each, stored) < copies), [], "letters are lost");
+      for (const each of [...owed.keys(), ...stored]) owed.set(each, count_of(each, stored));
+    }
     const check = (me) => {
       const { state } = me.view, { text } = me, shown = letters_of(me), excused = in_erased_cells(me);
       const hidden = letters_in(text.value).filter((each) => !shown.includes(each));
@@ -101,18 +107,17 @@ for (const [title, mode] of Object.entries(modes)) {
 
     try {
       load(`<h1>${word()}</h1><p>${word()}${word()}<ul><li>${word()}<li>${word()}</ul><table>${row()}${row()}</table><p>${word()}`)(all[0]);
-      for (const each of letters_of(all[0])) owed.set(each, 1);
-      await settle();
+      await settle(), owe_all();
       for (let round = 0; round < 6; ++round) {
         const away = round < 5 ? all[draw(5)] : undefined;
         away?.leave();
         for (const me of all) (me.versions ??= []).push(me.text.snapshot());
         for (const me of all) for (let step = 0; step < 4; ++step) act(me), check(me);
         await settle(all.filter((each) => each !== away)), all.forEach(check);
+        if (away === undefined) owe_all();
       }
       for (const { view } of all) assert.equal(json(view.state.doc), json(all[0].view.state.doc));
-      const end = letters_of(all[0]), stored = letters_in(all[0].text.value);
-      assert.deepEqual([...owed].filter(([each, copies]) => count_of(each, stored) < copies), [], "letters are lost");
+      const end = letters_of(all[0]);
       assert.deepEqual(end.filter((each) => count_of(each, end) > Math.max(count_of(each, copied), 1)), [], "letters are doubled");
     } finally {
       await close();
