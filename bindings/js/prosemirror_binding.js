@@ -34,6 +34,9 @@ function way_to(doc, start) {
 const moved = (at, changes) => changes.reduce((now, { at: from, removed, inserted, formatted }) =>
   (formatted || now <= from ? now : now <= from + removed ? from : now + inserted - removed), at);
 
+/** The position behind all of these changes. @param {TextChange[]} changes */
+const end_of = (changes) => changes.reduce((end, { at, removed, inserted }) => Math.max(end, at + removed) - removed + inserted, 0);
+
 export class Binding {
   #text; #on_error; #layout; #release;
   #seen;  // the state of the view at the last update
@@ -103,7 +106,7 @@ export class Binding {
   #has_edits() {
     return way_to(this.view.state.doc, this.#layout.doc).some((tr) => {
       const root = tr.getMeta("appendedTransaction"), cause = root ?? tr;
-      if (this.#text.value === "" && cause.getMeta("addToHistory") === false && tr.doc.nodeSize === this.#layout.doc.nodeSize) return false;
+      if (this.#layout.is_empty && cause.getMeta("addToHistory") === false && tr.doc.nodeSize === this.#layout.doc.nodeSize) return false;
       return !root || (this.#has_shown && !root.getMeta(key));
     });
   }
@@ -123,7 +126,7 @@ export class Binding {
     if (/** @type {any} */ (text).driver.updating !== undefined) return this.#later(() => this.#take());  // the layout cannot follow within an update
     const kept = kept_ranges(transactions.flatMap((tr) => tr.mapping.maps));
     const is_typing = this.view.composing ||
-      (kept.length > 1 && layout.edited_textblock(doc) && selection.empty && !transactions.some((tr) => tr.getMeta("uiEvent")));
+      (kept.length > 1 && layout.edited_textblock(doc) && selection.empty && !transactions.some((tr) => ["paste", "cut", "drop"].includes(tr.getMeta("uiEvent"))));
     this.#attempt("write", () => {
       if (!is_typing) text.end_step();
       layout.write(doc, kept);
@@ -153,8 +156,8 @@ export class Binding {
       const [$anchor, $head] = [anchor, head].map((pos) => tr.doc.resolve(Math.min(pos, tr.doc.content.size)));
       if (tr.selection.anchor !== anchor || tr.selection.head !== head) tr.setSelection(TextSelection.between($anchor, $head));
     };
-    const last = changes.findLast((each) => !each.formatted);
-    if (reverts && last) select([layout.in_document(last.at + last.inserted)]), tr.scrollIntoView();
+    const edits = changes.filter((each) => !each.formatted);
+    if (reverts && edits.length !== 0) select([layout.in_document(end_of(edits))]), tr.scrollIntoView();
     else if (stays instanceof TextSelection) select([stays.anchor, stays.head]);
     else if (changes.length !== 0 && carets.length !== 0 && carets.every((at) => at !== undefined)) select(carets.map((at) => layout.in_document(moved(at, changes))));
     if (state.storedMarks) tr.setStoredMarks(state.storedMarks);

@@ -85,6 +85,9 @@ export class Layout {
     this.doc = this.#read_all();
   }
 
+  /** Whether the text was empty when this layout last followed it. */
+  get is_empty() { return this.#length === 0; }
+
   /** The position in the text, unless the reader has made this place up. @param {number} pos */
   in_text(pos) {
     const block = this.#blocks.findLast((each) => each.pos <= pos);

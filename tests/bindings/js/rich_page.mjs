@@ -100,6 +100,13 @@ test("people write, comment, compare and restore with the keyboard alone", async
   await shows(cleo, ".thread b", "Bob|Cleo|Cleo"), await cleo.focus(".thread [name=end]"), await press(cleo, "Enter"), await shows(ann, ".thread", "");
 });
 
+test("keys of a real keyboard are one step of undo", async (t) => {
+  const ann = await (await demo(t)).visit("Ann");
+  await ann.evaluate(() => { const now = performance.now(); performance.now = () => now; });  // a busy machine makes no pause in the typing
+  await ann.keyboard.type("milk\nbread"), await press(ann, "Control+z"), await ann.keyboard.type("tea");
+  await shows(ann, "#sheet p", "milk|tea");
+});
+
 test("a composition is not disturbed by what another person types, and is one step of undo", async (t) => {
   const { visit } = await demo(t), [ann, bob] = [await visit("Ann"), await visit("Bob")], keys = await ann.createCDPSession();
   const compose = (text) => keys.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length });

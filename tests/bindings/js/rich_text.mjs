@@ -133,6 +133,12 @@ test("a burst of typing is one step, and undo puts the caret there", async (t) =
     ["oneab/twoc/ 14", "oneab/twoc 12", "oneab/two 11", "one/two 4"]);
 });
 
+test("undo puts the caret behind all letters that Backspace has erased", async (t) => {
+  const [ann] = await people(t, 1, "<p>hello world</p>"), backspace = edit((tr, { head }) => tr.delete(head - 1, head).setMeta("uiEvent", "input"));
+  act(ann, "hello|", backspace, backspace, backspace), ann.undo(), act(ann, type("X"));
+  assert.equal(shown(ann), "<p>helloX world</p>");
+});
+
 test("a command that only changes marks is a step of its own, and so are all commands within an update", async (t) => {
   const [ann] = await people(t, 1, "<p><b>one</b></p><p>two</p>");
   act(ann, "two|", type("!"), edit((tr) => tr.removeMark(1, 4))), ann.undo();
@@ -240,6 +246,15 @@ test("the extension UniqueID writes nothing to a text that has yet to arrive", a
   assert.equal(text.value, "");
   editor.commands.insertContent("one");
   assert.deepEqual([text.value, text.marks.map(({ name }) => name)], ["\x10one\n", ["@.id"]]);
+  editor.destroy();
+});
+
+test("the id of such an empty paragraph is no edit that the arriving text would take back", async (t) => {
+  const text = await new_text(t), errors = [], ids = UniqueID.configure({ types: ["paragraph"], filterTransaction: (tr) => !is_remote(tr) });
+  const editor = new Editor({ extensions: [StarterKit, ids, extension(text, { on_error: (error) => errors.push(error) })] });
+  await until(() => editor.state.doc.firstChild.attrs.id !== null);
+  text.edit(0, 0, "\x10one\n"), await turn();
+  assert.deepEqual([editor.getText(), errors], ["one", []]);
   editor.destroy();
 });
 
