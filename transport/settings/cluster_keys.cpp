@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t most_seeds = 16;
 constexpr std::chrono::milliseconds save_pause{500};  // between two looks at the members
-constexpr std::chrono::seconds rotation_timeout{8};
+constexpr std::chrono::seconds save_timeout{8};
 
 std::string_view to_string(listed_key::status status) {
   switch (status) {
@@ -92,6 +92,11 @@ bool cluster_keys::revoke(const std::string& name) const {
         name));
   const hearsay::key_pair cluster = folder_.cluster_key();
   node_.keys().update([&](key_list& all, auto& me) { all.revoke(me, cluster, found[0].key); });
+  // Other members may be down, but a crash of this one must not bring the key back.
+  if (!node_.sync(1, save_timeout).enough)
+    throw std::runtime_error(fmt::format(
+        "{} is revoked, but that is not on this disk yet: check hearsay keys list after the next start",
+        name));
   return true;
 }
 
@@ -108,7 +113,7 @@ void cluster_keys::rotate() const {
   }
   // If nobody else knew the new key, nobody would accept this machine after a restart.
   const bool alone = node_.unacknowledged().empty();
-  if (!node_.sync(alone ? 1 : 2, rotation_timeout).enough)
+  if (!node_.sync(alone ? 1 : 2, save_timeout).enough)
     throw std::runtime_error(
         "no other member has the new key yet, so the old one stays in use: try again later");
   folder_.use_next_key();

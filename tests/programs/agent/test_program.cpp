@@ -513,6 +513,28 @@ TEST_CASE("machines join a closed cluster by invitation, and leave it when they 
   }
 }
 
+TEST_CASE("a revocation outlives a SIGKILL right after its command") {
+  const testing::folder home;
+  const words with_disk{"--keys", home.path("keys"), "--data-dir",       home.path("data"), "--name",
+                        "ann",    "--listen",        "tcp://127.0.0.1:*"};
+  REQUIRE(run(home.path("a"), {"--keys", home.path("keys"), "keys", "init", "--name", "ann"}).code == 0);
+  std::optional<agent> a(std::in_place, home.path("a"), with_disk);
+  for (int round = 0; round < 5; ++round) {
+    a->ask({"keys", "invite"});
+    REQUIRE((*a)({"incr", "visits", "--wait", "disk"}).code == 0);
+    const auto invited = [&] {
+      words found;
+      for (const auto& each : a->ask({"keys", "list"})) {
+        if (each.at("status") == "invited") found.push_back(each.at("key"));
+      }
+      return found;
+    };
+    REQUIRE((*a)({"keys", "revoke", "--", invited().at(0)}).code == 0);
+    a.emplace(home.path("a"), with_disk);
+    REQUIRE(invited().empty());
+  }
+}
+
 TEST_CASE("a start without keys neither opens the data of a closed cluster, nor prevents later starts") {
   const testing::folder home;
   const auto keys = home.path("keys"), data = home.path("data");
