@@ -53,6 +53,9 @@ class shared_folder {
   void restore() const {
     if (!mirror_->mail().closed()) options_.restore();
   }
+  bool is_gone() const;
+  /// False after a removal of the folder, until the keeper has begun to save everything again.
+  bool has_database() const;
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
   /// That lies beside the `backup` if the folder lacks room.
   node_options options_for_copy(const std::string& backup) const;
@@ -86,7 +89,6 @@ class shared_folder {
   void end_nodes() noexcept;
   bool follow();
   void dial(runner& from, const keeper_note& keeper) const;
-  bool is_gone() const;
   bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
   bool has_heard_since(instant time) const;
   void watch();

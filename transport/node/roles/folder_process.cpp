@@ -55,7 +55,7 @@ class folder_process final : public node_role {
   // The folder stays a member in both cases, and the process never returns.
   bool leave(departure, detail::function_ref<void()> before_stop) override {
     before_stop();
-    return folder_->stop();
+    return folder_->stop() && !folder_->is_gone();  // this process may have had the last copy
   }
   void stop(bool) noexcept override { folder_->stop(); }
 
