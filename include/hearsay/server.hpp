@@ -106,7 +106,7 @@ class sync_server {
   /// folder. Throws `std::runtime_error`. If a space is damaged or not copied yet, it first writes all the
   /// rest.
   static void backup(const std::string& data_dir, const std::string& file);
-  /// Fills a folder without spaces from such a file. Throws `std::runtime_error`.
+  /// Fills a folder without spaces from such a file. Throws in the same way.
   static void restore(const std::string& file, const std::string& data_dir);
 
  private:

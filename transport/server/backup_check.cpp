@@ -24,8 +24,12 @@ bool has_lost_records(space_file& backup, const std::string& space) {
 
 }  // namespace
 
-void check_backup(const std::string& file) {
+void check_backup(const std::string& original, const std::string& file) {
   constexpr std::size_t most_named = 10;
+  if (!space_file::is_intact(original))
+    throw std::runtime_error(
+        fmt::format("{} is written, but can lack any data, because {} is damaged. Keep your earlier backups",
+                    file, original));
   space_file backup(std::filesystem::absolute(file), false);
   std::vector<std::string> named;
   std::size_t damaged = 0;
@@ -34,8 +38,8 @@ void check_backup(const std::string& file) {
     for (const spaces::stored_space& each : page) {
       if (spaces::first_copies::is_unfinished(each))
         throw std::runtime_error(
-            fmt::format("{} is written, but its server has not copied all spaces from the one that it "
-                        "follows. Try again later",
+            fmt::format("{} is written, but its server had not copied all spaces from the one that it "
+                        "follows. Make a new backup when it has",
                         file));
       if (has_lost_records(backup, each.name) && ++damaged <= most_named) named.push_back(each.name);
     }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <iterator>
 
 #include "transport/system/system.hpp"
@@ -21,11 +22,21 @@ std::size_t cost_of(const spaces::space_write& change) {
   return sum;
 }
 
+// After a killed restore, the server would show all spaces as empty.
+std::string checked_path(const std::string& folder) {
+  std::string path = space_file::path_in(folder);
+  if (!std::filesystem::exists(path) && std::filesystem::exists(space_file::draft_for(path)))
+    throw std::runtime_error(
+        fmt::format("a restore into {} has not finished. Run it again, or remove {} to start empty", folder,
+                    space_file::draft_for(path)));
+  return path;
+}
+
 }  // namespace
 
 disk_store::disk_store(const std::string& folder, std::function<void()> changed) try
     : folder_(folder, false),
-      path_(space_file::path_in(folder_.path())),
+      path_(checked_path(folder_.path())),
       changed_(std::move(changed)),
       file_(path_, true) {
   thread_ = start_quiet_thread([this] { run(); });

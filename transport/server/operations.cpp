@@ -66,8 +66,10 @@ void revoke_user(server_thread& server, const std::string& user) {
 server_status status_of(server_thread& server) {
   server_status all;
   try {
-    static_cast<spaces::server_stats&>(all) =
-        server.call([](spaces::server& of, auto) { return of.stats(); });
+    static_cast<spaces::server_stats&>(all) = server.call([](spaces::server& of, gossip::instant now) {
+      of.tick(now);  // this process may have been stopped until now
+      return of.stats();
+    });
     all.problems = server.follow_problems();
     if (const std::string why = server.disk().failure(); !why.empty())
       throw std::runtime_error("the server cannot save updates: " + why);  // reading could hang, too

@@ -243,12 +243,22 @@ bool space_file::is_gone() const {
   return moved != 0 || (!std::filesystem::exists(path_ + "-wal", unknown) && !unknown);
 }
 
+// A damaged page can hide rows without any error, and a copy of the other rows would look whole.
+bool space_file::is_intact(const std::string& path) try {
+  const sqlite_connection db = open_database(std::filesystem::absolute(path), SQLITE_OPEN_READONLY);
+  sqlite3_busy_timeout(db.get(), reader_patience_ms);
+  return number(db.get(), "SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 0;
+} catch (const sqlite_error& error) {
+  if (!error.damage()) throw;
+  return false;
+}
+
 void space_file::copy(const std::string& from, const std::string& to) {
   namespace fs = std::filesystem;
   if (!fs::exists(from)) throw std::runtime_error(fmt::format("there is no file {}", from));
   if (fs::exists(to) || fs::exists(to + "-wal"))
     throw std::runtime_error(fmt::format("{} exists already: move it away, or name another place", to));
-  const std::string draft = fs::absolute(to + ".part");
+  const std::string draft = fs::absolute(draft_for(to));
   fs::remove(draft);
   try {
     const sqlite_connection db = open_database(fs::absolute(from), SQLITE_OPEN_READONLY);

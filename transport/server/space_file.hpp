@@ -34,6 +34,10 @@ struct changed_spaces {
 class space_file {
  public:
   static std::string path_in(const std::string& folder) { return folder + "/spaces.sqlite"; }
+  /// The name of a `copy` until it is whole.
+  static std::string draft_for(const std::string& path) { return path + ".part"; }
+  /// Checks all pages of a file, which a server may be using.
+  static bool is_intact(const std::string& path);
 
   /// The one connection that `writes` creates the file if there is none, and has to be the first. Throws
   /// `std::runtime_error` for a file of another program or a later version.

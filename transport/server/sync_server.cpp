@@ -44,13 +44,16 @@ void sync_server::erase(const std::string& space) { transport::erase_space(parts
 void sync_server::revoke(const std::string& user) { transport::revoke_user(parts_->thread, user); }
 
 void sync_server::backup(const std::string& data_dir, const std::string& file) {
-  transport::space_file::copy(transport::space_file::path_in(data_dir), file);
-  transport::check_backup(file);
+  const std::string original = transport::space_file::path_in(data_dir);
+  transport::space_file::copy(original, file);
+  transport::check_backup(original, file);
 }
 
 void sync_server::restore(const std::string& file, const std::string& data_dir) {
   const transport::data_folder locked(data_dir, false);
-  transport::space_file::copy(file, transport::space_file::path_in(locked.path()));
+  const std::string restored = transport::space_file::path_in(locked.path());
+  transport::space_file::copy(file, restored);
+  transport::check_backup(file, restored);
 }
 
 }  // namespace hearsay

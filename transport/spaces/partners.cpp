@@ -111,10 +111,19 @@ instant partners::answer_due(const partner& at) const {
   return at.asked_page->empty() ? due : instant{0};
 }
 
+// The messages that have waited while this process was stopped do not show that the partner still runs.
+void partners::notice_own_pause(partner& at, instant now) {
+  if (now - probe_pause <= at.probe_at) return;
+  at.stale_until = now + probe_pause;
+  at.silence = std::max(at.silence, 2 * probe_pause);
+}
+
 void partners::on_heard(server::connection from, instant now) {
   if (!has(from)) return;
-  all_.at(from).probe_at = now + probe_pause;
-  all_.at(from).silence = {};
+  partner& at = all_.at(from);
+  notice_own_pause(at, now);
+  at.probe_at = now + probe_pause;
+  if (at.stale_until <= now) at.silence = {};
 }
 
 bool partners::has_silent(duration time) const {
@@ -206,6 +215,7 @@ void partners::tick(instant now) {
     if (each.filter) each.filter->tick(now);
     if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));
     if (each.probe_at <= now) {
+      notice_own_pause(each, now);
       each.probe_at = now + probe_pause;
       each.silence += probe_pause;
       with_.out.send({which}, probe());  // version 0.4 ignores it, but makes rounds for its registry

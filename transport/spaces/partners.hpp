@@ -81,6 +81,7 @@ class partners {
     instant expires = instant::max();
     instant probe_at = instant::max();
     duration silence{0};                        // at the last probe
+    instant stale_until{0};                     // see `notice_own_pause`
     std::optional<std::string> next_page{};     // to request
     bool listed = false;                        // its last page has arrived
     instant overdue = instant::max();           // when its first page is
@@ -89,6 +90,7 @@ class partners {
     std::unique_ptr<registry_filter> filter{};  // of an admitted partner with a prefix
   };
 
+  static void notice_own_pause(partner& at, instant now);
   bool is_only_link(const partner& at) const;
   bool may_request(server::connection which, const partner& at) const;
   instant answer_due(const partner& at) const;

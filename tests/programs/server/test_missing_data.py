@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: BSL-1.0
 """What a server answers if it is new, or has lost records."""
 import contextlib
+import signal
 import sqlite3
+import time
 
-from servers import get, problems
+from servers import command, get, problems
 from support import PATIENCE, free_port, until
 
 
@@ -38,6 +40,8 @@ def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
     until(lambda: "list/1" in str(server.status()["problems"]))
     backup = server.command("backup", site.folder / "monday")
     assert backup.returncode == 1 and "list/1" in backup.stderr and (site.folder / "monday").exists()
+    restore = command("restore", site.folder / "monday", "--data-dir", site.folder / "restored")
+    assert restore.returncode == 1 and "list/1" in restore.stderr and (site.folder / "restored/spaces.sqlite").exists()
     node = site.client(server)
     until(lambda: "is damaged" in problems(node))
     assert not node.catch_up(0.2)
@@ -45,3 +49,45 @@ def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
     assert [server.ask("POST", f"/accept/{each}")[0] for each in ("typo", "list/1")] == [404, 200]
     assert node.catch_up(PATIENCE)
     until(lambda: server.ask("GET", "/spaces/list/1")[0], 200)
+
+
+def test_backup_and_restore_notice_a_page_that_hides_a_record(site):
+    server = stopped_with_notes(site)
+    database = server.folder / "spaces.sqlite"
+    with contextlib.closing(sqlite3.connect(database)) as file:
+        (page,) = file.execute("SELECT rootpage FROM sqlite_master WHERE name = 'records'").fetchone()
+        (size,) = file.execute("PRAGMA page_size").fetchone()
+    content = bytearray(database.read_bytes())
+    content[(page - 1) * size + 4] -= 1  # the number of its cells
+    database.write_bytes(content)
+    for done in server.command("backup", site.folder / "monday"), command("restore", database, "--data-dir", site.folder / "restored"):
+        assert done.returncode == 1 and "is damaged" in done.stderr
+
+
+def test_a_server_does_not_start_empty_after_a_killed_restore(site):
+    server = stopped_with_notes(site)
+    assert server.command("backup", site.folder / "monday").returncode == 0
+    for each in server.folder.glob("spaces.sqlite*"):
+        each.unlink()
+    (server.folder / "spaces.sqlite.part").write_bytes(b"SQLite")
+    refused = server.command("--dev", "--listen", server.port)
+    assert refused.returncode != 0 and "has not finished" in refused.stderr
+    assert server.command("restore", site.folder / "monday").returncode == 0
+    assert "first" in server.start().value("list/1", "notes")
+
+
+def test_a_server_that_was_stopped_does_not_take_its_silent_partner_for_equal(site):
+    first = site.server()
+    second = site.follower(first.url)
+    second.process.send_signal(signal.SIGSTOP)
+    with site.client(first) as node:
+        node.map("notes")["late"] = "1"
+        node.sync(2, PATIENCE)
+    first.process.send_signal(signal.SIGSTOP)
+    time.sleep(5)  # the guide lets an operator wait this long after the last write
+    second.process.send_signal(signal.SIGCONT)
+    comparing = second.status()["comparing"]
+    first.process.send_signal(signal.SIGCONT)
+    assert comparing != 0
+    until(lambda: second.status()["comparing"], 0)
+    assert second.value("list/1", "notes") == {"late": "1"}
