@@ -230,17 +230,12 @@ TEST_CASE_METHOD(shared_folder_test, "sync brings a removed folder back, and eve
   CHECK(visits(*start()).value() == 2);
 }
 
-TEST_CASE_METHOD(shared_folder_test, "sync and leave notice a removed folder, also without a new update") {
+TEST_CASE_METHOD(shared_folder_test, "leave fails while the folder is gone, also without updates of its own") {
   const auto first = start(), second = start();
   visits(*second).update(plus(1));
   second->sync();
   fs::rename(path, path + "-2");
-  if (GENERATE(false, true)) {
-    CHECK_FALSE(first->leave());
-    return;
-  }
-  second->sync();
-  CHECK(fs::exists(path + "/state.sqlite"));
+  CHECK_FALSE(first->leave());
 }
 
 TEST_CASE_METHOD(shared_folder_test, "nodes find a new one that has made their folder anew") {

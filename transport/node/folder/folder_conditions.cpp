@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <string>
 
 namespace hearsay::transport {
@@ -15,12 +14,6 @@ condition::progress in_folder::look(gossip::engine& engine, instant now, bool st
     // Another thread may have made an update after `stop` had asked the keeper.
     const bool saved = folder_.was_saved_by_stop() && engine.is_confirmed();
     return {.found = {saved ? 1U : 0U, saved}};
-  }
-  // Without a new update, the keeper would confirm the earlier ones before it notices that they are gone.
-  if (wanted_ == reach::all_processes && !call_.has_begun() && !folder_.has_database()) {
-    check_failure(engine);
-    engine.forget_confirmations();
-    return {.found = {0, false}, .next = now + std::chrono::milliseconds(10)};
   }
   const auto keeper = [&] {
     // A failure in the keeper's note may be over, so the keeper gets one chance to answer.

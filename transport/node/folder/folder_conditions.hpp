@@ -17,14 +17,13 @@ class in_folder final : public condition {
   using reach = folder_roll_call::reach;
 
   in_folder(shared_folder& folder, reach wanted)
-      : condition({static_cast<std::uint64_t>(wanted)}), folder_(folder), wanted_(wanted), call_(wanted) {}
+      : condition({static_cast<std::uint64_t>(wanted)}), folder_(folder), call_(wanted) {}
 
   progress look(gossip::engine& engine, instant now, bool stopped) override;
   void check_failure(const gossip::engine& engine) const override;
 
  private:
   shared_folder& folder_;
-  const reach wanted_;
   folder_roll_call call_;
 };
 

@@ -150,8 +150,6 @@ bool shared_folder::is_gone() const {
   return !std::filesystem::exists(path(), ignored);
 }
 
-bool shared_folder::has_database() const { return facts_of(path() + '/' + database::file_name).has_value(); }
-
 bool shared_folder::has_heard_since(instant time) const {
   bool heard = false;
   mirror_->run([&](const gossip::engine& engine) {

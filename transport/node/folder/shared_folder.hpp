@@ -54,8 +54,6 @@ class shared_folder {
     if (!mirror_->mail().closed()) options_.restore();
   }
   bool is_gone() const;
-  /// False after a removal of the folder, until the keeper has begun to save everything again.
-  bool has_database() const;
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
   /// That lies beside the `backup` if the folder lacks room.
   node_options options_for_copy(const std::string& backup) const;
