@@ -205,9 +205,9 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   // A total under the id of a ticket includes what the earlier holders have counted.
   if (has_totals(*kept, authors_.continued())) return nullptr;
   for (const bytes& each : own.earlier) kept->merge(*state_.parse(each, most_));
+  const value_ptr as_imported = own.imported && own.earlier.empty() ? kept->copy() : nullptr;
   // A record of a document would lose a field whose new value is erased, and a sum would bring back erased
   // counts.
-  const value_ptr as_imported = own.imported && own.earlier.empty() ? kept->copy() : nullptr;
   const bool changed = own.delivered && add_changes_from(state_, *kept);
   if (changed && (state_.type().repairs || state_.type().sums)) return nullptr;
   // The new era can have the entries of an import, too. So those that others have removed are only left out.

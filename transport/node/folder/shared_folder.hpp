@@ -53,6 +53,7 @@ class shared_folder {
   void restore() const {
     if (!mirror_->mail().closed()) options_.restore();
   }
+  /// True while the folder is removed.
   bool is_gone() const;
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
   /// That lies beside the `backup` if the folder lacks room.
