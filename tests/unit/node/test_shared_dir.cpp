@@ -230,7 +230,8 @@ TEST_CASE_METHOD(shared_folder_test, "sync brings a removed folder back, and eve
   CHECK(visits(*start()).value() == 2);
 }
 
-TEST_CASE_METHOD(shared_folder_test, "leave fails while the folder is gone, also without updates of its own") {
+TEST_CASE_METHOD(shared_folder_test,
+                 "leave fails while the folder is gone, also without updates of its own") {
   const auto first = start(), second = start();
   visits(*second).update(plus(1));
   second->sync();
