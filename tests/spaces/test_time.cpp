@@ -99,48 +99,53 @@ TEST_CASE_METHOD(one_server, "the tokens of one user do not move the revocation 
   CHECK_THROWS_AS(server.core->check(token("cleo", 39s)), spaces::refusal);
 }
 
-TEST_CASE("entries that a fast clock has ended hold up neither that client nor its server") {
+// A server that knows counters, and a client that counts with a TTL before its clock jumps.
+struct fast_counter {
   using counts = hearsay::common::counters;
+
+  explicit fast_counter(gossip::duration sleep_after = spaces::server_limits().sleep_after) {
+    all.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
+      return std::make_shared<gossip::replicated<counts>>(name, most);
+    };
+    server = &all.add_server();
+    server->crash();
+    server->options.limits.sleep_after = sleep_after;
+    server->start();
+  }
+  void count_and_restart(device& at) {
+    at.engine->update(
+        at.engine->open<counts>("views", all.now),
+        [](counts& views, hearsay::replica& me) { views.increment(me, "a", 1, me.time().after(1h)); },
+        all.now);
+    at.serve(), all.run(5s);
+    at.crash();
+    at.clock_error = day;
+    at.start();
+  }
+
   world all;
-  all.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
-    return std::make_shared<gossip::replicated<counts>>(name, most);
-  };
-  const server_machine& server = all.add_server();
+  server_machine* server = nullptr;
+};
+
+TEST_CASE_METHOD(fast_counter,
+                 "entries that a fast clock has ended hold up neither that client nor its server") {
   device& ann = all.add_device({.access = GENERATE(right::write, right::read)});
   ann.link->set_online(false, all.now);
-  ann.engine->update(
-      ann.engine->open<counts>("views", all.now),
-      [](counts& views, hearsay::replica& me) { views.increment(me, "a", 1, me.time().after(1h)); }, all.now);
-  ann.serve(), all.run(1s);
-  ann.crash();
-  ann.clock_error = day;
-  ann.start();
+  count_and_restart(ann);
   // The server has to compare the objects.
-  ann.on_received = [&](const spaces::message&) { ann.engine->hide_log(server.name); };
+  ann.on_received = [&](const spaces::message&) { ann.engine->hide_log(server->name); };
   all.run(10s);
   CHECK(ann.engine->caught_up());
   CHECK(ann.engine->objects().incomplete().empty());
-  CHECK(server.core->copy_of("list", all.now)()->objects().incomplete().empty());
+  CHECK(server->core->copy_of("list", all.now)()->objects().incomplete().empty());
 }
 
 TEST_CASE("a client completes an object, although each of its requests has to wake the space") {
-  using counts = hearsay::common::counters;
-  world all;
-  all.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
-    return std::make_shared<gossip::replicated<counts>>(name, most);
-  };
-  server_machine& server = all.add_server();
-  server.crash();
-  server.options.limits.sleep_after = 2s;
-  server.start();
+  fast_counter scene(2s);
+  world& all = scene.all;
+  using counts = fast_counter::counts;
   device& ann = all.add_device();
-  ann.engine->update(
-      ann.engine->open<counts>("views", all.now),
-      [](counts& views, hearsay::replica& me) { views.increment(me, "a", 1, me.time().after(1h)); }, all.now);
-  ann.serve(), all.run(5s);
-  ann.crash();
-  ann.clock_error = day;
-  ann.start();
+  scene.count_and_restart(ann);
   const auto views = ann.engine->open<counts>("views", all.now);
   std::set lost{gossip::kind::offer, gossip::kind::chunk};  // without offers, no audit helps
   ann.loses = [&](const spaces::message& got) {
