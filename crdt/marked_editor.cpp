@@ -7,8 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "text_edits.hpp"
+#include "rich_form.hpp"
 #include "text_positions.hpp"
+#include "version_edits.hpp"
 
 namespace hearsay::detail {
 namespace {
@@ -121,6 +122,14 @@ void marked_editor::mark(common::text& x, replica& by, const marked_span& span, 
   mark_change made;
   x.update(&common::text_fields::marks, [&](marks& to) { all.write(to, by, shown(x), span, adds, made); });
   if (history_ != nullptr) history_->note(std::move(made));
+}
+
+void marked_editor::revert(common::text& x, replica& by, bool redo) {
+  if (auto& steps = redo ? history_->undone_ : history_->done_;
+      !steps.empty() && !steps.back().marks_reverted)
+    spare_filled_frames(x->text, steps.back().inserted, steps.back().marked);
+  const auto step = [&](auto& field) { redo ? history_->redo(field, by) : history_->undo(field, by); };
+  x.update(&common::text_fields::marks, step), x.update(&common::text_fields::text, step);
 }
 
 void marked_editor::restore(common::text& x, replica& by, const common::text_snapshot& version) {

@@ -41,6 +41,9 @@ class marked_editor {
                const std::vector<marked_span>* named = nullptr);
   /// Adds or removes a mark.
   void mark(common::text& x, replica& by, const marked_span& span, bool adds);
+  /// Undoes or repeats a step of the history, which the editor must have. New blocks, rows and columns of a
+  /// rich text stay if somebody else has typed in them.
+  void revert(common::text& x, replica& by, bool redo);
   /// See `common::restore`.
   void restore(common::text& x, replica& by, const common::text_snapshot& version);
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "text_edits.hpp"
 
-#include <boost/unordered/unordered_flat_map.hpp>
-
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
@@ -32,7 +30,6 @@ byte_edit trimmed(std::string_view old, byte_edit edit) {
   return {edit.from + front, edit.to - back, added.substr(0, added.size() - back)};
 }
 
-// A word is a series of letters and digits, or any other single character, such as a Chinese one.
 bool is_within_word(std::string_view text, std::size_t at) {
   const auto is_letter = [&](std::size_t first) {
     while (first != 0 && continues(text, first)) --first;
@@ -56,6 +53,8 @@ byte_edit widened(std::string_view old, std::string_view fresh, byte_edit edit) 
 }
 
 bool only_adds_or_removes(const byte_edit& edit) { return edit.from == edit.to || edit.inserted.empty(); }
+
+}  // namespace
 
 std::vector<std::string_view> words_of(std::string_view text) {
   std::vector<std::string_view> all;
@@ -119,97 +118,18 @@ std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::
   return edits;
 }
 
-std::vector<byte_edit> difference(std::string_view old, std::string_view fresh) {
+std::vector<byte_edit> word_edits(std::string_view old, std::string_view fresh) {
   if (auto found = shortest_edits(old, fresh)) return std::move(*found);
   return {widened(old, fresh, trimmed(old, {0, old.size(), fresh}))};
 }
 
-using text_pieces = std::vector<std::string_view>;
-
-text_pieces lines_of(std::string_view text) {
-  text_pieces all;
-  for (; !text.empty(); text.remove_prefix(all.back().size()))
-    all.push_back(text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1));
-  return all;
-}
-
-// The longest series of pieces that both texts have exactly once, and in the same order (patience diff).
-std::vector<std::pair<std::size_t, std::size_t>> landmarks(const text_pieces& old, const text_pieces& fresh) {
-  constexpr std::size_t none = std::string_view::npos;
-  struct occurrences {
-    std::size_t in_old = 0, in_fresh = 0, last_fresh = 0;
-  };
-  boost::unordered_flat_map<std::string_view, occurrences> found;
-  for (const std::string_view each : old) ++found[each].in_old;
-  for (std::size_t i = 0; i < fresh.size(); ++i) {
-    if (const auto known = found.find(fresh[i]); known != found.end())
-      ++known->second.in_fresh, known->second.last_fresh = i;
-  }
-  std::vector<std::size_t> partners(old.size()), previous(old.size());
-  std::vector<std::size_t> ends;  // of the best series of each length
-  for (std::size_t i = 0; i < old.size(); ++i) {
-    const occurrences& each = found[old[i]];
-    if (each.in_old != 1 || each.in_fresh != 1) continue;
-    partners[i] = each.last_fresh;
-    const auto longer =
-        std::ranges::partition_point(ends, [&](std::size_t end) { return partners[end] < partners[i]; });
-    previous[i] = longer == ends.begin() ? none : *std::prev(longer);
-    longer == ends.end() ? ends.push_back(i) : void(*longer = i);
-  }
-  std::vector<std::pair<std::size_t, std::size_t>> all;
-  for (std::size_t i = ends.empty() ? none : ends.back(); i != none; i = previous[i])
-    all.emplace_back(i, partners[i]);
-  std::ranges::reverse(all);
-  return all;
-}
-
-// Calls `compare(part of the old text, part of the new one)` for what lies between the landmarks, without the
-// equal pieces at its ends.
-template <class Compare>
-void between_landmarks(std::string_view old, std::string_view fresh, text_pieces (&split)(std::string_view),
-                       const Compare& compare) {
-  const text_pieces a = split(old), b = split(fresh);
-  const auto joined = [](std::string_view whole, const text_pieces& all, std::size_t from, std::size_t to) {
-    const auto start = [&](std::size_t i) {
-      return i == all.size() ? whole.size() : static_cast<std::size_t>(all[i].data() - whole.data());
-    };
-    return whole.substr(start(from), start(to) - start(from));
-  };
-  auto stops = landmarks(a, b);
-  stops.emplace_back(a.size(), b.size());
-  std::size_t i = 0, j = 0;
-  for (const auto& stop : stops) {
-    auto [end_a, end_b] = stop;
-    while (i < end_a && j < end_b && a[i] == b[j]) ++i, ++j;
-    while (i < end_a && j < end_b && a[end_a - 1] == b[end_b - 1]) --end_a, --end_b;
-    if (i != end_a || j != end_b) compare(joined(old, a, i, end_a), joined(fresh, b, j, end_b));
-    i = stop.first + 1, j = stop.second + 1;
-  }
-}
-
-}  // namespace
-
-std::vector<byte_edit> version_edits(std::string_view before, std::string_view after) {
-  std::vector<byte_edit> all;
-  const auto add = [&](std::string_view old, const std::vector<byte_edit>& within) {
-    const auto start = static_cast<std::size_t>(old.data() - before.data());
-    for (const byte_edit& each : within) all.push_back({start + each.from, start + each.to, each.inserted});
-  };
-  between_landmarks(before, after, lines_of, [&](std::string_view old, std::string_view fresh) {
-    if (const auto found = shortest_edits(old, fresh)) return add(old, *found);
-    between_landmarks(old, fresh, words_of,
-                      [&](std::string_view a, std::string_view b) { add(a, difference(a, b)); });
-  });
-  return all;
-}
-
 std::vector<byte_edit> text_edits(std::string_view before, std::string_view after, std::string_view now) {
-  const std::vector<byte_edit> theirs = difference(before, now);
+  const std::vector<byte_edit> theirs = word_edits(before, now);
   std::vector<byte_edit> edits;
   auto next = theirs.begin();
   std::size_t shift = 0;  // from `before` to `now`, behind the edits before `next`; it can wrap around
   const auto pass = [&] { shift += next->inserted.size() - (next->to - next->from), ++next; };
-  for (const byte_edit& mine : difference(before, after)) {
+  for (const byte_edit& mine : word_edits(before, after)) {
     if (std::ranges::find(next, theirs.end(), mine) != theirs.end()) continue;
     std::size_t at = mine.from;
     while (next != theirs.end() && next->to <= at) pass();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -15,13 +16,17 @@ struct byte_edit {
   friend bool operator==(const byte_edit&, const byte_edit&) = default;
 };
 
+/// A word is a series of letters and digits, or any other single character, such as a Chinese one.
+std::vector<std::string_view> words_of(std::string_view text);
+
+/// The fewest edits of words that lead from one text to another, unless some hundred words differ.
+std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::string_view fresh);
+/// Those, or else one edit for all that differs.
+std::vector<byte_edit> word_edits(std::string_view old, std::string_view fresh);
+
 /// The edits of `now` that do what leads from `before` to `after`, in ascending order. They leave alone what
 /// leads from `before` to `now`, and never split a character. Words that have stayed are in no edit, unless
 /// some hundred words differ.
 std::vector<byte_edit> text_edits(std::string_view before, std::string_view after, std::string_view now);
-
-/// The edits from one version of a text to another, in ascending order. It compares lines first, and then the
-/// words of those that differ. So words stay also if thousands of others have changed.
-std::vector<byte_edit> version_edits(std::string_view before, std::string_view after);
 
 }  // namespace hearsay::detail

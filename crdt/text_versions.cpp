@@ -12,8 +12,8 @@
 #include <hearsay/common.hpp>
 
 #include "marked_editor.hpp"
-#include "text_edits.hpp"
 #include "text_positions.hpp"
+#include "version_edits.hpp"
 
 namespace hearsay {
 namespace {

@@ -36,10 +36,7 @@ void text_handle::mark(const json& given) {
 }
 
 void text_handle::revert(bool redo) {
-  change([&](common::text& state, replica& me) {
-    const auto step = [&](auto& field) { redo ? history_.redo(field, me) : history_.undo(field, me); };
-    state.update(&common::text_fields::marks, step), state.update(&common::text_fields::text, step);
-  });
+  change([&](common::text& state, replica& me) { editor_.revert(state, me, redo); });
   announce();
 }
 

@@ -16,6 +16,8 @@ const mark = (name, attrs) => edit((tr, { from, to }) => tr.addMark(from, to, sc
 const plain = edit((tr, { from, to }) => tr.removeMark(from, to)), heading = (level) => run(setBlockType(nodes.heading, { level })), list = run(wrapInList(nodes.bullet_list));
 const paste = (source) => edit((tr) => tr.replaceSelection(Slice.maxOpen(parse(source).content))), undo = (me) => me.undo(), redo = (me) => me.redo();
 const drop = edit((tr, { $from }) => tr.delete($from.before(), $from.after())), tab = run(goToNextCell(1));
+const append = (source) => edit((tr) => tr.insert(tr.doc.content.size, parse(source).content));
+const save = (me) => me.version = me.text.snapshot(), restore = (me) => me.text.restore(me.version);
 const item_before = (text) => edit((tr) => tr.insert(1, parse(ul(text)).firstChild.content));
 const p = (...all) => all.map((each) => `<p>${each}</p>`).join(""), ul = (...all) => `<ul>${all.map((each) => `<li>${p(each)}</li>`).join("")}</ul>`, b = (text) => `<strong>${text}</strong>`;
 /** A slash separates paragraphs. A cell that ends with ">" is two columns wide, and one that ends with "!" is two rows high. */
@@ -75,6 +77,15 @@ const cases = {
   "merge down, erase the lower row": [table("a,b", "c,d"), [["a|", run(merge("vert"))], ["d|", run(deleteRow)]], table("a/c,b")],
   "undo a split after typing": [fox, [["The |", enter], [], [], ["jumped|", type("X")], [undo], []], p("The fox jumpedX.")],
   "undo a list after typing": [two, [["|onetwo|", list], [], [], ["two|", type("X")], [undo], []], p("one", "twoX")],
+  "undo a row after typing in it": [grid, [["d|", run(addRowAfter)], [], [], ["d|", tab, type("12"), tab, type("34")], [undo], []], table("a,b", "c,d", "12,34")],
+  "undo a column after typing in it": [grid, [["a|", run(addColumnAfter)], [], [], ["a|", tab, type("X")], [undo], []], table("a,X,b", "c,,d")],
+  "undo a row that is still empty": [grid, [["d|", run(addRowAfter)], [], [], ["d|", type("X")], [undo], []], table("a,b", "c,dX")],
+  "undo two tables after typing in one": [two, [[append(table("a,b", "c,d") + table("e"))], [], [], ["a|", type("1"), "d|", type("2")], [undo], []], two + table("1,", ",2")],
+  "undo and redo a table after typing in it": [two, [[append(grid)], [], [], ["a|", type("1")], [undo, redo], []], two + table("a1,b", "c,d")],
+  "undo new blocks after typing in them": [two, [[append(`<h2>A</h2>${p("B")}${ul("C")}`)], [], [], ["A|", type("1"), "C|", type("2")], [undo], []], `${two}<h2>1</h2>${ul("2")}`],
+  "undo an erased row that has returned": [grid, [["d|", run(addRowAfter)], [], [], ["d|", tab, type("1"), tab, type("2")], ["1|", run(deleteRow), undo, undo], []], table("a,b", "c,d", "1,2")],
+  "restore, type in a new row": [grid, [[save, "b|", run(addRowAfter), tab, type("e")], [], ["c|", type("!"), restore], ["e|", type("X"), "d|", type("Y")]], table("a,b", "X,", "c,dY")],
+  "restore, type beside a new column": [grid, [[save, "a|", run(addColumnAfter)], [], [restore], ["b|", type("X")]], table("a,bX", "c,d")],
   "undo an input rule": [p("#one"), [[edit((tr) => tr.delete(1, 2).setBlockType(1, 1, nodes.heading)), undo], []], p("#one")],
   "erase all, type": [p("one"), [["|one|", erase], ["one|", type("X")]], p("X")],
   "equal letters": [p("ab"), [["|ab", type("a")], ["a|b", type("X")]], p("aaXb")],

@@ -53,10 +53,7 @@ struct person {
   void unmark(std::size_t at, std::size_t count, const std::string& name) {
     editor.mark(x, me, {at, count, name}, false), history.end_step();
   }
-  void revert(bool redo = false) {
-    const auto step = [&](auto& field) { redo ? history.redo(field, me) : history.undo(field, me); };
-    x.update(&text_fields::marks, step), x.update(&text_fields::text, step);
-  }
+  void revert(bool redo = false) { editor.revert(x, me, redo); }
   /// Does not end the step.
   void change_at_random(choices& draw) {
     const std::size_t size = x->text.size(), at = draw.below(size + 1);
