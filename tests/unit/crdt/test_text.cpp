@@ -428,6 +428,22 @@ TEST_CASE("text_history: an anchor finds its character whoever has erased and re
   }
 }
 
+TEST_CASE("text_history: an anchor whose copy is erased looks for another one within 16 pieces") {
+  const std::size_t pieces = GENERATE(8U, 40U);
+  replica ann, bob, cleo, dan;
+  text x;
+  x.insert(ann, 0, std::string(pieces, 'a') + "Z");
+  const text_anchor before_z = x.anchor(pieces, text_side::right);
+  text bobs = x, cleos = x;
+  text_history his, hers;
+  his.erase(bobs, bob, pieces, 1), his.undo(bobs, bob), his.redo(bobs, bob);
+  hers.erase(cleos, cleo, 0, pieces + 1), hers.undo(cleos, cleo);
+  for (std::size_t at = pieces; at != 0; --at) x.insert(dan, at, "-");
+  x.merge(bobs), x.merge(cleos);
+  // Beyond the limit, the anchor stays where its character was erased.
+  CHECK(x.position(before_z) == (pieces < 16 ? x.str().find('Z') : x.size()));
+}
+
 TEST_CASE("text_history: removing old tombstones leaves the anchors of restored characters") {
   auto alice = replica_with_id(1), bob = replica_with_id(2);
   text x;
