@@ -24,6 +24,7 @@ struct own_piece {
 
 struct own_marker {
   dot event;
+  char character;
   std::size_t position;
   std::size_t foreign_before;  // the number of characters before it that the step has not inserted
 };
@@ -59,7 +60,8 @@ std::map<std::size_t, inserted_markers> markers_by_insertion(const std::map<std:
       if (is_marker(byte)) {
         inserted_markers& to = all[piece.insertion];
         to.characters += byte;
-        to.places.push_back({{piece.by, piece.counters.lo + offset}, position + offset, position - own});
+        to.places.push_back(
+            {{piece.by, piece.counters.lo + offset}, byte, position + offset, position - own});
       }
       if (begins_character(byte)) ++offset;
     }
@@ -125,7 +127,11 @@ void spare_filled_frames(const text& in, run_table<bool>& inserted, std::vector<
   for (const own_marker& each : spared)
     inserted.erase(each.event.by, {each.event.counter, each.event.counter});
   std::ranges::sort(spared, {}, &own_marker::position);
+  const bool spares_cells = std::ranges::count(spared, cell_start, &own_marker::character) != 0;
   std::erase_if(marked, [&](const mark_change& each) {
+    // The merged cells around a new row or column have made room for it.
+    const std::string& name = (each.made.empty() ? each.gone : each.made).at(0).second.name;
+    if (spares_cells && (name == "@.rowspan" || name == "@.colspan" || name == "@.colwidth")) return true;
     const auto position = each.made.empty() ? std::nullopt : in.position(each.made.front().second.from);
     return position && std::ranges::binary_search(spared, *position, {}, &own_marker::position);
   });

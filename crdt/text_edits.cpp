@@ -10,7 +10,7 @@
 namespace hearsay::detail {
 namespace {
 
-// With more differing words, `shortest_edits` gives up.
+// With more differing pieces, `shortest_script` gives up.
 constexpr std::ptrdiff_t most_differences = 512;
 constexpr std::size_t longest_word = 32;  // bytes; a longer one can be replaced in part
 
@@ -66,12 +66,7 @@ std::vector<std::string_view> words_of(std::string_view text) {
 }
 
 // The algorithm of E. Myers, "An O(ND) Difference Algorithm and Its Variations", 1986.
-std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::string_view fresh) {
-  byte_edit all = trimmed(old, {0, old.size(), fresh});
-  if (old == fresh) return std::vector<byte_edit>();
-  if (only_adds_or_removes(all)) return std::vector{all};
-  all = widened(old, fresh, all);
-  const auto a = words_of(old.substr(all.from, all.to - all.from)), b = words_of(all.inserted);
+std::optional<std::vector<piece_edit>> shortest_script(piece_span a, piece_span b) {
   const auto n = std::ssize(a), m = std::ssize(b);
   std::vector<std::vector<std::ptrdiff_t>> rounds;  // how far d differences lead in `a`, on each diagonal
   const auto reach = [&](std::ptrdiff_t d, std::ptrdiff_t k) {
@@ -92,26 +87,39 @@ std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::
       if (done) break;
     }
   }
-  const auto in_old = [&](std::ptrdiff_t x) {
-    return x == n ? all.to : static_cast<std::size_t>(a.begin()[x].data() - old.data());
-  };
-  std::vector<byte_edit> edits;
+  std::vector<piece_edit> script;
   while (--d != 0) {
     const bool insertion = inserts(d, k);
     k += insertion ? 1 : -1;
     const std::ptrdiff_t x = reach(d - 1, k);
-    const char* const first =
-        x - k == m ? all.inserted.data() + all.inserted.size() : b.begin()[x - k].data();
-    byte_edit next{
-        in_old(x), in_old(insertion ? x : x + 1), {first, insertion ? b.begin()[x - k].size() : 0}};
-    if (!edits.empty() && edits.back().from == next.to) {
-      next = {
-          next.from, edits.back().to, {first, edits.back().inserted.data() + edits.back().inserted.size()}};
-      edits.pop_back();
-    }
-    edits.push_back(next);
+    script.push_back({static_cast<std::size_t>(x), static_cast<std::size_t>(x - k), insertion});
   }
-  std::ranges::reverse(edits);
+  std::ranges::reverse(script);
+  return script;
+}
+
+std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::string_view fresh) {
+  byte_edit all = trimmed(old, {0, old.size(), fresh});
+  if (old == fresh) return std::vector<byte_edit>();
+  if (only_adds_or_removes(all)) return std::vector{all};
+  all = widened(old, fresh, all);
+  const auto a = words_of(old.substr(all.from, all.to - all.from)), b = words_of(all.inserted);
+  const auto script = shortest_script(a, b);
+  if (!script) return std::nullopt;
+  const auto in_old = [&](std::size_t x) {
+    return x == a.size() ? all.to : static_cast<std::size_t>(a[x].data() - old.data());
+  };
+  std::vector<byte_edit> edits;
+  for (const auto& [x, y, inserts] : *script) {
+    const char* const first = y == b.size() ? all.inserted.data() + all.inserted.size() : b[y].data();
+    if (edits.empty() || edits.back().to != in_old(x))
+      edits.push_back({in_old(x), in_old(x), {first, first}});
+    byte_edit& last = edits.back();
+    if (inserts)
+      last.inserted = {last.inserted.data(), first + b[y].size()};
+    else
+      last.to = in_old(x + 1);
+  }
   for (byte_edit& each : edits) {
     if (const byte_edit letters = trimmed(old, each); only_adds_or_removes(letters)) each = letters;
   }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -18,6 +19,16 @@ struct byte_edit {
 
 /// A word is a series of letters and digits, or any other single character, such as a Chinese one.
 std::vector<std::string_view> words_of(std::string_view text);
+
+using piece_span = std::span<const std::string_view>;
+/// Inserts one piece of a new series, or else erases one of the old series. Both have come up to these
+/// indexes.
+struct piece_edit {
+  std::size_t old, fresh;
+  bool inserts;
+};
+/// The fewest such edits, in ascending order, unless it takes some hundred.
+std::optional<std::vector<piece_edit>> shortest_script(piece_span a, piece_span b);
 
 /// The fewest edits of words that lead from one text to another, unless some hundred words differ.
 std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::string_view fresh);

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
-#include <span>
 #include <utility>
 
 #include "rich_form.hpp"
@@ -19,7 +18,6 @@ namespace {
 constexpr int most_frame_depth = 96;
 
 using text_pieces = std::vector<std::string_view>;
-using piece_span = std::span<const std::string_view>;
 using index_pairs = std::vector<std::pair<std::size_t, std::size_t>>;
 
 std::size_t offset_in(std::string_view whole, std::string_view part) {
@@ -38,8 +36,7 @@ text_pieces lines_of(std::string_view text) {
 }
 
 // The longest series of pieces that both texts have exactly once, and in the same order (patience diff).
-// The old text can have further copies of a line or a frame. The first one counts, for everybody who
-// restores.
+// A line that is doubled in the old text counts with its first copy, for everybody who restores.
 index_pairs landmarks(piece_span old, piece_span fresh) {
   constexpr std::size_t none = std::string_view::npos;
   struct occurrences {
@@ -54,9 +51,9 @@ index_pairs landmarks(piece_span old, piece_span fresh) {
   std::vector<std::size_t> partners(old.size()), previous(old.size());
   std::vector<std::size_t> ends;  // of the best series of each length
   for (std::size_t i = 0; i < old.size(); ++i) {
-    occurrences& each = found[old[i]];
-    const bool is_word = old[i].size() == 1 || static_cast<unsigned char>(old[i].back()) >= ' ';
-    if (std::exchange(each.in_fresh, 0) != 1 || (is_word && each.in_old != 1)) continue;
+    const occurrences& each = found[old[i]];
+    const bool is_doubled = old[i].ends_with('\n') && i + 1 != old.size() && old[i + 1] == old[i];
+    if (each.in_old != (is_doubled ? 2U : 1U) || each.in_fresh != 1) continue;
     partners[i] = each.last_fresh;
     const auto longer =
         std::ranges::partition_point(ends, [&](std::size_t end) { return partners[end] < partners[i]; });
@@ -111,12 +108,40 @@ byte_edit in_usual_place(std::string_view whole, std::string_view room, byte_edi
   }
 }
 
-// The frames that share a word which no other frame has.
+// Returns the text before a frame, and leaves the `rest` behind it.
+std::string_view take_before(std::string_view& rest, std::string_view frame) {
+  const std::string_view taken = rest.substr(0, offset_in(rest, frame));
+  rest.remove_prefix(taken.size() + frame.size());
+  return taken;
+}
+
+bool is_frame(std::string_view part) { return frames_in(part) == text_pieces{part}; }
+
+// The outermost frames, and the lines between them.
+text_pieces parts_of(std::string_view text) {
+  text_pieces all;
+  for (const std::string_view frame : frames_in(text)) {
+    std::ranges::copy(lines_of(take_before(text, frame)), std::back_inserter(all));
+    all.push_back(frame);
+  }
+  std::ranges::copy(lines_of(text), std::back_inserter(all));
+  return all;
+}
+
+// Without empty lines, which say nothing about their neighbours. Nothing if there are no frames.
+text_pieces parts_to_pair(std::string_view text) {
+  if (frames_in(text).empty()) return {};
+  text_pieces all = parts_of(text);
+  std::erase_if(all, [](std::string_view each) { return !has_letters(each) && !is_frame(each); });
+  return all;
+}
+
+// The parts that share a word which no other part has.
 index_pairs sharing_words(piece_span old, piece_span fresh) {
-  const auto words_in = [](piece_span frames) {
-    std::pair<text_pieces, std::vector<std::size_t>> all;  // with the index of the frame for each word
-    for (std::size_t i = 0; i != frames.size(); ++i) {
-      for (const std::string_view each : words_of(frames[i])) {
+  const auto words_in = [](piece_span parts) {
+    std::pair<text_pieces, std::vector<std::size_t>> all;  // with the index of the part for each word
+    for (std::size_t i = 0; i != parts.size(); ++i) {
+      for (const std::string_view each : words_of(parts[i])) {
         if (has_letters(each)) all.first.push_back(each), all.second.push_back(i);
       }
     }
@@ -125,39 +150,50 @@ index_pairs sharing_words(piece_span old, piece_span fresh) {
   const auto a = words_in(old), b = words_in(fresh);
   index_pairs all;
   for (const auto& [in_old, in_fresh] : landmarks(a.first, b.first)) {
-    const std::pair frames(a.second[in_old], b.second[in_fresh]);
-    if (all.empty() || (all.back().first < frames.first && all.back().second < frames.second))
-      all.push_back(frames);
+    const std::pair parts(a.second[in_old], b.second[in_fresh]);
+    if (all.empty() || (all.back().first < parts.first && all.back().second < parts.second))
+      all.push_back(parts);
   }
   return all;
 }
 
-index_pairs in_order(piece_span old, piece_span fresh) {
+index_pairs equal_parts(piece_span old, piece_span fresh) {
+  const auto script = shortest_script(old, fresh);
+  if (!script) return landmarks(old, fresh);
   index_pairs all;
-  for (std::size_t i = 0; i != std::min(old.size(), fresh.size()); ++i) all.emplace_back(i, i);
+  std::size_t i = 0, j = 0;
+  for (const piece_edit& each : *script) {
+    while (i != each.old) all.emplace_back(i++, j++);
+    ++(each.inserts ? j : i);
+  }
+  while (i != old.size()) all.emplace_back(i++, j++);
   return all;
 }
 
-index_pairs equal_at_ends(piece_span old, piece_span fresh) {
-  index_pairs all = in_order(old, fresh);
-  auto each = std::ranges::find_if(all, [&](auto at) { return old[at.first] != fresh[at.second]; });
-  std::size_t tail = 0;
-  while (std::cmp_less(tail, all.end() - each) &&
-         old[old.size() - 1 - tail] == fresh[fresh.size() - 1 - tail])
-    ++tail;
-  all.erase(each, all.end());
-  for (; tail != 0; --tail) all.emplace_back(old.size() - tail, fresh.size() - tail);
+index_pairs frames_in_order(piece_span old, piece_span fresh) {
+  index_pairs all;
+  for (std::size_t i = 0, j = 0; i != old.size() && j != fresh.size();) {
+    if (!is_frame(old[i]))
+      ++i;
+    else if (!is_frame(fresh[j]))
+      ++j;
+    else
+      all.emplace_back(i++, j++);
+  }
   return all;
 }
 
-// Which table, row or cell has become which. Each rule pairs frames between those of the rules before it.
+// Which table, row or cell has become which. Each rule pairs parts between those of the rules before it.
+// Lines take part, or all the text between two tables that have nothing in common could be written anew.
 index_pairs partners_of(piece_span old, piece_span fresh) {
   // The columns of a row have most likely stayed if their number has, whatever has happened to the cells.
   const auto is_cell = [](std::string_view each) { return each.front() == cell_start; };
-  if (old.size() == fresh.size() && std::ranges::all_of(old, is_cell) && std::ranges::all_of(fresh, is_cell))
-    return in_order(old, fresh);
+  if (old.empty() || fresh.empty() ||
+      (old.size() == fresh.size() && std::ranges::all_of(old, is_cell) &&
+       std::ranges::all_of(fresh, is_cell)))
+    return frames_in_order(old, fresh);
   index_pairs all;
-  for (const auto rule : {landmarks, sharing_words, equal_at_ends, in_order}) {
+  for (const auto rule : {sharing_words, equal_parts, frames_in_order}) {
     index_pairs stops = std::exchange(all, {});
     stops.emplace_back(old.size(), fresh.size());
     std::size_t i = 0, j = 0;
@@ -169,7 +205,10 @@ index_pairs partners_of(piece_span old, piece_span fresh) {
     }
     all.pop_back();
   }
-  std::erase_if(all, [&](auto each) { return old[each.first].front() != fresh[each.second].front(); });
+  std::erase_if(all, [&](auto each) {
+    const std::string_view a = old[each.first], b = fresh[each.second];
+    return a.front() != b.front() || !is_frame(a) || !is_frame(b);
+  });
   return all;
 }
 
@@ -179,19 +218,12 @@ struct version_comparison {
   void compare(std::string_view old, std::string_view fresh, int depth) {
     if (old == fresh) return;
     if (depth == most_frame_depth) return compare_lines(old, fresh);
-    const text_pieces a = frames_in(old), b = frames_in(fresh);
+    const text_pieces a = parts_to_pair(old), b = parts_to_pair(fresh);
     for (const auto& [i, j] : partners_of(a, b)) {
       compare_lines(take_before(old, a[i]), take_before(fresh, b[j]));
       compare(a[i].substr(1, a[i].size() - 2), b[j].substr(1, b[j].size() - 2), depth + 1);
     }
     compare_lines(old, fresh);
-  }
-
-  // Returns the text before a frame, and leaves the `rest` behind it.
-  static std::string_view take_before(std::string_view& rest, std::string_view frame) {
-    const std::string_view taken = rest.substr(0, offset_in(rest, frame));
-    rest.remove_prefix(taken.size() + frame.size());
-    return taken;
   }
 
   void compare_lines(std::string_view old, std::string_view fresh) {
@@ -202,7 +234,7 @@ struct version_comparison {
       for (const byte_edit& each : within)
         found.push_back({start + each.from, start + each.to, each.inserted});
     };
-    between_landmarks(old, fresh, lines_of, [&](std::string_view old_lines, std::string_view new_lines) {
+    between_landmarks(old, fresh, parts_of, [&](std::string_view old_lines, std::string_view new_lines) {
       if (const auto shortest = shortest_edits(old_lines, new_lines)) return add(old_lines, *shortest);
       between_landmarks(old_lines, new_lines, words_of,
                         [&](std::string_view a, std::string_view b) { add(a, word_edits(a, b)); });

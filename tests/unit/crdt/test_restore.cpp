@@ -74,16 +74,18 @@ TEST_CASE("two people who restore one version erase the same of two equal passag
 }
 
 TEST_CASE("a restore erases whole rows and cells, so that typing stays in the cells that remain") {
-  const auto [now, version, wanted] =
-      GENERATE(Catch::Generators::table<std::string, std::string, std::string>({
-          // Bob types a ! behind the x.
-          {"a,b;new,row;x,d", "a,b;x,d", "a,b;x!,d"},
-          {"new,row;x,d", "c,d", "c!,d"},
-          {"a,b;x,y;new,row", "a,b;c,d", "a,b;c!,d"},
-          {"a,new,x;c,new,d", "a,x;c,d", "a,x!;c,d"},
-          {"w,x;c,d", "x,y;c,d", "x,y!;c,d"},
-          {"x,d", "a,b;x,d", "a,b;x!,d"},
-      }));
+  const auto [now, version,
+              wanted] = GENERATE(Catch::Generators::table<std::string, std::string, std::string>({
+      // Bob types a ! behind the x.
+      {"a,b;new,row;x,d", "a,b;x,d", "a,b;x!,d"},
+      {"new,row;x,d", "c,d", "c!,d"},
+      {"a,b;x,y;new,row", "a,b;c,d", "a,b;c!,d"},
+      {"a,new,x;c,new,d", "a,x;c,d", "a,x!;c,d"},
+      {"w,x;c,d", "x,y;c,d", "x,y!;c,d"},
+      {"x,d", "a,b;x,d", "a,b;x!,d"},
+      {",;a x,b;,;c,d", "x,b;,;c,d", "x!,b;,;c,d"},
+      {"no,no;yes,x;no,y;yes,x;no,y;sum,3", "yes,x;no,y;yes,x;no,y;sum,2", "yes,x!;no,y;yes,x;no,y;sum,2"},
+  }));
   writer ann(1, table(now));
   writer bob(2, ann);
   bob.type(bob.value().find('x') + 1, "!");
@@ -104,6 +106,21 @@ TEST_CASE("what is typed in a row that a restore erases stays between the other 
   ann.x.merge(bob.x);
   std::string wanted = table("a,b;c,d");
   CHECK(ann.value() == wanted.insert(wanted.find('\x15') + 1, "!"));
+}
+
+TEST_CASE("a restore keeps a paragraph, whatever tables or empty lines have come and gone around it") {
+  const std::string lines = "\x10The paragraph\n\x10two\n\x10six\n";
+  auto [now, version] = GENERATE_COPY(Catch::Generators::table<std::string, std::string>({
+      {table("a,b") + lines, lines + table("a,b")},
+      {table("a,b") + lines, lines + table("c")},
+      {"\x10\n\x10The long paragraph\n\x10\n\x10two\n", "\x10The paragraph\n\x10\n\x10two\n"},
+  }));
+  writer ann(1, now);
+  writer bob(2, ann);
+  bob.type(now.find("graph"), "!");
+  ann.restore(version);
+  ann.x.merge(bob.x);
+  CHECK(ann.value() == version.insert(version.find("graph"), "!"));
 }
 
 TEST_CASE("a restore leads from any markers to any others") {
