@@ -14,6 +14,7 @@ import { socket_group } from "./replica_socket.js";
  * @property {() => void} [go_away] precedes a stay in the back/forward cache
  * @property {() => Promise<void>} [come_back] follows it
  * @property {(entry: Uint8Array, replaces: boolean) => Promise<void>} write is fulfilled when the entry and all before it survive a crash
+ * @property {() => Promise<boolean>} [has_lost_entries] for a storage that does not call `save_again` by itself
  * @property {(driver: Driver) => Promise<void>} [start] merges what else the device has
  * @property {() => Promise<void>} keep_damaged sets a copy of the entries aside
  * @property {(frame: Uint8Array, slot: number) => void} [to_tab]
@@ -254,6 +255,13 @@ export class Driver {
     this.set_online(false);
     await this.#store?.come_back?.().catch(() => {});  // a storage that fails shows in the next write
     this.set_online(true);
+  }
+
+  /** The storage may have lost what it has confirmed. Returns a test of whether `counts` and `status` say so by now. */
+  check_storage() {
+    let checking = this.ended ? undefined : this.#store?.has_lost_entries?.();
+    checking?.then((has_lost) => (checking = undefined, has_lost ? this.save_again() : this.turn()));
+    return () => checking === undefined;
   }
 
   /** The storage has lost its entries. */

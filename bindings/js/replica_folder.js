@@ -47,12 +47,17 @@ async function sync_names(folder) {
   await handle.sync().finally(() => handle.close());
 }
 
+/** Changes when somebody removes, replaces or overwrites a file. @param {string} path */
+const stamp_of = (path) => fs.stat(path, { bigint: true }).then(({ ino, size, mtimeNs }) => `${ino} ${size} ${mtimeNs}`, () => "");
+
 /** Whose copy a folder has. Version 0.4 did not note that. @type {(path: string) => Promise<{ name: string, user: string }>} */
 const label_of = (path) => fs.readFile(join(path, "label"), "utf8").then(JSON.parse).catch(() => ({ name: "", user: "" }));
 
 class Folder {
   entries = new Uint8Array();
   #path; #file; #label;
+  #stamp = "";  // of the file, as this process has left it
+  #writing = 0;
   /** @type {fs.FileHandle | undefined} */
   #handle;
   /** @type {import("node:net").Server | undefined} */
@@ -83,6 +88,7 @@ class Folder {
 
   async open() {
     await this.#take();
+    this.#stamp = await stamp_of(this.#file);
     this.entries = await fs.readFile(this.#file).catch((error) => (error.code === "ENOENT" ? this.entries : Promise.reject(error)));
   }
 
@@ -90,7 +96,7 @@ class Folder {
   keep_damaged() { return fs.copyFile(this.#file, `${this.#file}.damaged`); }
 
   /** @type {(entry: Uint8Array, replaces: boolean) => Promise<void>} */
-  write(entry, replaces) { return this.#last = this.#save(entry, replaces); }
+  write(entry, replaces) { return ++this.#writing, this.#last = this.#save(entry, replaces).finally(() => --this.#writing); }
 
   /** @type {Folder["write"]} */
   async #save(entry, replaces) {
@@ -101,10 +107,20 @@ class Folder {
       if (await fs.access(this.#file).then(() => true, () => false)) throw new Error(`the folder ${this.#path} was replaced`);
       await this.#take();
     }
+    // An entry means nothing without those before it. After this error, the next write replaces the file.
+    if (!replaces && await stamp_of(this.#file) !== this.#stamp) throw new Error(`another program has changed or removed ${this.#file}`);
     const path = replaces ? `${this.#file}.new` : this.#file;
     const file = await fs.open(path, replaces ? "w" : fs.constants.O_WRONLY | fs.constants.O_APPEND, 0o600);
     await file.writeFile(entry).then(() => file.datasync()).finally(() => file.close());
     if (replaces) await fs.rename(path, this.#file), await sync_names(this.#path);
+    this.#stamp = await stamp_of(this.#file);
+    if (this.#stamp === "") throw new Error(`another program has removed ${this.#file}`);
+  }
+
+  /** A write that is under way finds that out by itself. */
+  async has_lost_entries() {
+    const stamp = this.#writing === 0 ? this.#stamp : undefined, found = await stamp_of(this.#file);
+    return this.#writing === 0 && stamp === this.#stamp && found !== stamp;
   }
 
   async close() {

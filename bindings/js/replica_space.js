@@ -157,7 +157,8 @@ class Space extends EventTarget {
     const { core, counts, ended } = this.#driver, wanted = counts.changes;
     if (ended && !this.status[where]) throw ended;
     const start = JSON.stringify(core.call("start_wait"));
-    const reached = where === "saved" ? this.#driver.saving() : () => counts.kept >= wanted;
+    const checked = where === "kept" ? this.#driver.check_storage() : undefined;
+    const reached = checked ? () => checked() && counts.kept >= wanted : this.#driver.saving();
     const refused = where === "saved" && Number.isFinite(timeout) ? this.#driver.refusal() : () => false;
     await this.#wait(what, () => reached() || refused(), timeout);
     if (where === "saved" && !reached()) throw Object.assign(new Error(`${what}: ${this.status.problem}`), { name: "TimeoutError" });
@@ -192,11 +193,11 @@ class Space extends EventTarget {
     if (this.#opened === 0 || --this.#opened !== 0) return;
     await undefined;  // for the turn after the last writes
     const driver = this.#driver, { counts } = driver, has_copy = driver.stores || this.#options.server !== undefined;
-    const safe = () => counts.saved === counts.changes || this.status.kept, reopened = () => this.#opened !== 0;
-    const ignore = () => {};
+    const checked = driver.check_storage(), safe = () => counts.saved === counts.changes || (checked() && this.status.kept);
+    const reopened = () => this.#opened !== 0, ignore = () => {};
     if (has_copy) await driver.until(() => reopened() || safe(), closing_time.at_stake).catch(ignore);
     await driver.until(() => reopened() || counts.saved === counts.changes || !driver.expects_server, closing_time.courtesy).catch(ignore);
-    await driver.until(() => reopened() || !driver.is_saving, closing_time.courtesy).catch(ignore);
+    await driver.until(() => reopened() || (checked() && !driver.is_saving), closing_time.courtesy).catch(ignore);
     if (reopened() || driver.ended) return;
     if (has_copy && !safe()) {
       ++this.#opened;

@@ -92,6 +92,9 @@ void space_replica::adopt_writes(const guest& each) {
 
 void space_replica::count_changes() {
   if (std::exchange(writes_, engine().written().number) != engine().written().number) ++changes_;
+  const std::uint64_t misses = engine().written().misses;
+  // What the server lacks has to be saved again, also if a server has confirmed it before.
+  if (std::exchange(misses_, misses) != misses && saved_ == changes_) ++changes_;
   if (engine().can_save() && !engine().pending() && (!merged_ || engine().is_written()))
     logged_ = changes_, merged_ = false;
   log().noted.unsaved = saved_ != changes_;

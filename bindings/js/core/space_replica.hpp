@@ -97,6 +97,7 @@ class space_replica final : spaces::client::host {
   std::list<guest> guests_;
   std::map<std::uint32_t, std::optional<last_batches>> adopted_;  // the last `guest::written` of each slot
   std::uint64_t writes_ = 0;                                      // see `own_writes::number`
+  std::uint64_t misses_ = 0;                                      // see `own_writes::misses`
   std::uint64_t changes_ = 0, saved_ = 0, logged_ = 0;
   bool merged_ = false;                                // a slot, which only a checkpoint saves
   std::shared_ptr<const gossip::copy_count> inquiry_;  // for the first `asked_` changes

@@ -10,7 +10,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { as_counter, as_text, open } from "hearsay/replica";
 import { client } from "./clients.mjs";
-import { effort, folder, scaled, server, start, token, until } from "./support.mjs";
+import { effort, folder, scaled, server, server_with, start, token, until } from "./support.mjs";
 
 /** A link of so many bytes a second in each direction. After `forget`, its connections stay open and carry nothing, as behind a NAT. */
 async function link(t, hub, rate) {
@@ -102,6 +102,33 @@ test("a hanging disk delays neither a write nor the server, and is not reported 
   assert.deepEqual([space.status.saved, space.status.kept, await hub.value("list", "hits")], [true, false, 20]);
   resume(), t.mock.restoreAll(), syncBuiltinESMExports(), await space.keep(), await space.close();
   assert.equal((await client(t, null, "ann", { folder: home })).counter("hits").value, 20);
+});
+
+for (const [mishap, happen] of Object.entries({
+  "removed": (home) => fs.rmSync(home, { recursive: true }),
+  "overwritten with an earlier copy": (home, earlier) => fs.cpSync(earlier, home, { recursive: true }),
+})) for (const step of ["a write", "keep", "close"]) test(`after its folder was ${mishap}, ${step} saves everything again`, async (t) => {
+  const [home, earlier, later] = [folder(), folder(), folder()], space = await client(t, null, "ann", { folder: home });
+  const copy = (to) => fs.cpSync(home, to, { recursive: true, filter: (path) => !path.endsWith(".lock") });
+  space.counter("hits").add(), await space.keep(), copy(earlier);
+  space.counter("hits").add(), await space.keep(), happen(home, earlier);
+  if (step === "a write") space.counter("hits").add(), await until(() => space.status.kept);
+  else await space[step]();
+  copy(later);
+  assert.equal((await client(t, null, "ann", { folder: later })).counter("hits").value, step === "a write" ? 3 : 2);
+});
+
+test("changes that a restored server lacks are not saved until it has them again", async (t) => {
+  const [data, backup, home] = [folder(), folder(), folder()], hub = await server_with({ data });
+  const first = await client(t, hub, "ann", { folder: home });
+  first.counter("hits").add(), await first.sync();
+  await hub.kill(), fs.cpSync(data, backup, { recursive: true, filter: (path) => !fs.statSync(path).isSocket() }), await hub.start();
+  first.counter("hits").add(), await first.sync(), await first.close(), await hub.kill();
+  const restored = await server_with({ data: backup }), second = await client(t, restored, "ann", { folder: home }), saved = [];
+  second.addEventListener("status", () => saved.push(second.status.saved));
+  await second.catch_up(), await second.close(), await restored.kill(), await restored.start();
+  assert(saved.includes(false));
+  assert.equal(await restored.value("list", "hits"), 2);
 });
 
 test("a device that was away for a month brings its writes, and nothing that others have deleted", async (t) => {

@@ -217,9 +217,23 @@ void holders::note_delivered(std::span<const version_vector::entry> theirs) {
   }
 }
 
+// A server that was restored from a backup lacks writes that it has confirmed.
+void holders::note_misses(replica_id server, std::span<const version_vector::entry> theirs) {
+  if (std::exchange(records_[server].has_shown_vector, true) || with_.written.origins.empty()) return;
+  // A fold that is new to this node may stand for the origins that the server leaves out.
+  const bool may_omit = std::ranges::any_of(
+      theirs, [this](const auto& each) { return each.is_fold() && with_.origins.reached(each.origin) == 0; });
+  const auto is_missing = [&](const version_vector::entry& own) {
+    const auto listed = std::ranges::find(theirs, own.origin, &version_vector::entry::origin);
+    return listed != theirs.end() && listed->sequence < own.sequence && (listed->sequence != 0 || !may_omit);
+  };
+  if (std::ranges::any_of(with_.own.last_batches(), is_missing)) ++with_.written.misses;
+}
+
 void holders::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up) {
   note_shown(theirs, true);
   if (from.attached != role::sibling) note_delivered(theirs);  // another tab may be just as offline
+  if (from.attached == role::server && with_.options.is_client()) note_misses(from.id, theirs);
   if (from.answers_inquiries != false || of(from.id).silent_since == instant::max()) return;
   record& known = records_.at(from.id);
   std::map<replica_id, std::uint64_t> all;

@@ -113,12 +113,14 @@ class holders {
     std::optional<era_check> check{};
     std::size_t next_origin = 0;  // to ask about, if they exceed an inquiry
     duration pause{0};            // doubles while the answers bring nothing new
+    bool has_shown_vector = false;
   };
 
   inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
   bytes describe(const object_key& erased) const;
   bool follow_era(const object_key& key, const bytes& told, replica_id from, instant now);
   void note_delivered(std::span<const version_vector::entry> theirs);
+  void note_misses(replica_id server, std::span<const version_vector::entry> theirs);
   void note_shown(std::span<const version_vector::entry> theirs, bool others_equal);
 
   const needs with_;

@@ -88,6 +88,7 @@ class own_writes {
   std::uint64_t number = 1;   ///< rises with each write; 1 stands for those of earlier processes
   dot last_batch{};           ///< the last one of the latest write
   std::uint64_t repeats = 0;  ///< counts the times that writes had to be sent again
+  std::uint64_t misses = 0;   ///< counts the servers whose first version vector has lacked some of the writes
   /// The start of this process by the wall clock. With 0, no later process sends its writes again.
   std::uint64_t started = 0;
 
