@@ -189,6 +189,23 @@ TEST_CASE("a backup whose entries no node would show yet is not restored") {
   CHECK(all.read(0, map) == token_set{1});
 }
 
+TEST_CASE("a backup is restored although a write from the future was waiting in it") {
+  with_backup all({.checkpoint_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20)});
+  all.clock_of(3).offset = day;
+  all.run_for(2min);
+  all.write(3, map, 2);
+  all.run_for(5s);
+  all.crash(3);
+  all.backup = all.disk_of(0).records();
+  all.write(0, map, 3);
+  all.restore();
+  all.run_for(1min);
+  for (std::size_t i = 0; i < 3; ++i) CHECK(all.read(i, map) == token_set{1});
+  for (std::size_t i = 0; i < 3; ++i) all.clock_of(i).offset = day;
+  all.run_for(5min);
+  for (std::size_t i = 0; i < 3; ++i) CHECK(all.read(i, map) == token_set{1, 2});
+}
+
 /// Nodes 0 and 1 are a new cluster. In the old one, token 0 was erased before the backup. Node 2 is left of
 /// it.
 struct recovery : members {

@@ -70,7 +70,8 @@ inline std::vector<std::string> import(gossip::engine& node,
                                        gossip::instant now, bool restores = false) {
   hearsay::sim::disk file([](const auto&) {}, [] { return 0; });
   file.restore(records);
-  return gossip::import_backup(to_import(gossip::deltas_of(gossip::records::read(file))), restores,
+  const gossip::records::content found = gossip::records::read(file);
+  return gossip::import_backup(to_import(gossip::deltas_of(found)), gossip::latest_shown(found), restores,
                                node.options().update_bytes, [&](const auto& step) { step(node, now); });
 }
 

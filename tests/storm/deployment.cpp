@@ -32,13 +32,16 @@ view view_at(gossip::engine& node, const subject& which, instant now) {
 
 // Returns false if the backup lacks the object.
 bool import_at(gossip::engine& node, const subject& which, const records& file, bool restores, instant now) {
-  auto deltas = gossip::to_import(gossip::deltas_of(gossip::records::read(*disk_with(file))));
+  gossip::records::content content = gossip::records::read(*disk_with(file));
+  const hearsay::timestamp shown = gossip::latest_shown(content);
+  auto deltas = gossip::to_import(gossip::deltas_of(std::move(content)));
   std::erase_if(deltas, [&](const gossip::object_delta& each) { return each.object.name != which.name; });
   bool found = false;
-  gossip::import_backup(std::move(deltas), restores, node.options().update_bytes, [&](const auto& step) {
-    step(node, now);
-    found = true;
-  });
+  gossip::import_backup(std::move(deltas), shown, restores, node.options().update_bytes,
+                        [&](const auto& step) {
+                          step(node, now);
+                          found = true;
+                        });
   return found;
 }
 

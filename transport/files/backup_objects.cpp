@@ -65,6 +65,7 @@ backup_objects::backup_objects(backup_records records, bool lacks_records,
   any_may_be_damaged = found.damaged != 0 && (lacks_records || source.damaged != lost_parts ||
                                               found.missing != with_lost_parts || lost_parts == 0);
   if (any_may_be_damaged) add_flaw("some records are damaged, so any object can lack updates or be missing");
+  shown = gossip::latest_shown(found);
   deltas = gossip::to_import(gossip::deltas_of(std::move(found)));
   list(names);
 }

@@ -38,6 +38,7 @@ struct backup_objects {
 
   backup_report report;
   std::vector<gossip::object_delta> deltas;  ///< see `gossip::to_import`
+  timestamp shown;                           ///< see `gossip::latest_shown`
   std::map<file_id, named_file> files;       ///< those that have bytes
   std::vector<file_id> added;       ///< the files whose bytes `read_pieces` has brought into the folder
   std::set<std::string> damaged;    ///< the names of the objects that lack a part or a file

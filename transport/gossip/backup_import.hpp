@@ -15,9 +15,10 @@
 
 namespace hearsay::gossip {
 
-/// Merges the objects of a backup; see `to_import`. If it `restores`, they replace what is there. Returns
-/// warnings. `in_turn(step)` has to call `step(engine, now)`. The engine may do other work between two steps.
-std::vector<std::string> import_backup(std::vector<object_delta> deltas, bool restores,
+/// Merges the objects of a backup; see `to_import` and `latest_shown`. If it `restores`, they replace what is
+/// there. Returns warnings. `in_turn(step)` has to call `step(engine, now)`. The engine may do other work
+/// between two steps.
+std::vector<std::string> import_backup(std::vector<object_delta> deltas, timestamp shown, bool restores,
                                        std::size_t update_bytes, const auto& in_turn) {
   constexpr std::size_t most_warnings = 20;
   std::vector<std::string> warnings;
@@ -33,7 +34,7 @@ std::vector<std::string> import_backup(std::vector<object_delta> deltas, bool re
     if (restores) {
       if (is_object)
         in_turn([&](engine& to, instant now) {
-          parts.empty() ? to.erase(name, now) : to.restore(std::move(parts), now);
+          parts.empty() ? to.erase(name, now) : to.restore(std::move(parts), now, shown);
         });
       continue;
     }

@@ -101,7 +101,7 @@ void engine::import(std::vector<object_delta> parts, instant now) {
   parts_->ledger.direct.import(std::move(parts), now, !parts_->catching_up.done());
 }
 
-void engine::restore(std::vector<object_delta> parts, instant now) {
+void engine::restore(std::vector<object_delta> parts, instant now, std::optional<timestamp> shown) {
   require_writer();
   if (parts.empty()) return;
   const object_key first = parts.front().object;
@@ -111,7 +111,7 @@ void engine::restore(std::vector<object_delta> parts, instant now) {
       throw std::invalid_argument(fmt::format(
           "cannot restore '{}': pass only parts of objects with this name, from one era", first.name));
   }
-  parts_->ledger.direct.restore(std::move(parts), now);
+  parts_->ledger.direct.restore(std::move(parts), shown, now);
 }
 
 std::string engine::adopt_era(const std::string& name, std::uint64_t era, instant now) {

@@ -193,8 +193,8 @@ class import_run {
       here_.run([&](gossip::engine& engine) { step(engine, steady_now()); });
       begun_ = true;
     };
-    for (const std::string& warning : gossip::import_backup(std::move(found.deltas), plan_.restores,
-                                                            here_.options().update_bytes, in_turn))
+    for (const std::string& warning : gossip::import_backup(
+             std::move(found.deltas), found.shown, plan_.restores, here_.options().update_bytes, in_turn))
       plan_.warn ? plan_.warn(warning) : here_.out().log().write(warning);
     if (service_ == nullptr) return;
     if (detail::lock_count::held == 0) await_names(here_, found.report);

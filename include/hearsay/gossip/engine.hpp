@@ -194,8 +194,10 @@ class engine {
   void erase(const std::string& name, instant now);
   /// Merges the parts of one object from an export, as if this node had made them in one update.
   void import(std::vector<object_delta> parts, instant now);
-  /// Replaces all objects of one name by these parts from an export, in one update of any size.
-  void restore(std::vector<object_delta> parts, instant now);
+  /// Replaces all objects of one name by these parts from an export, in one update of any size. Throws
+  /// `std::runtime_error` if it would hide entries that the exporting node has shown, because they are in the
+  /// future here. That node had accepted the stamps up to `shown`.
+  void restore(std::vector<object_delta> parts, instant now, std::optional<timestamp> shown = {});
   /// Moves a name without content into the era that it has in an export, so that an old node cannot erase it
   /// again. Returns why that is not safe, or nothing. Call `begin_survey` some time before.
   std::string adopt_era(const std::string& name, std::uint64_t era, instant now);

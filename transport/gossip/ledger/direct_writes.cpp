@@ -16,21 +16,22 @@ void direct_writes::erase(const std::string& name, instant now) {
 }
 
 // Throws if an object would be empty after its restore, because it cannot take the content.
-void direct_writes::check_restore(whole_delta& content, instant now) {
+void direct_writes::check_restore(whole_delta& content, std::optional<timestamp> shown, instant now) {
   const object_key here = in_current_era(with_.objects, content.object);
   with_.opener.prepare_import(here, now);
   const std::shared_ptr<object> state = with_.objects.at(here).state;
   while (state && content.parts.decode_next(*state, with_.options.wire)) {
     const timestamp latest = content.parts.decoded.back()->deciding;
-    if (!with_.identity.time().is_future(latest)) continue;
+    // An entry that was waiting for its time at the exporting node may as well wait here.
+    if (!with_.identity.time().is_future(std::min(latest, shown.value_or(latest)))) continue;
     throw std::runtime_error(
         fmt::format("'{}' is not restored: the backup has entries that are {} s ahead of this node's clock, "
-                    "so no node would show them. Correct the clock, or use another backup",
+                    "so no node would show them. Correct the clock, or use a backup from another node",
                     here.name, (latest.milliseconds() - with_.identity.wall()) / 1000));
   }
 }
 
-void direct_writes::restore(std::vector<object_delta> parts, instant now) {
+void direct_writes::restore(std::vector<object_delta> parts, std::optional<timestamp> shown, instant now) {
   with_.own.flush(now);
   std::ranges::stable_sort(parts, {}, &object_delta::object);
   const object_key first = parts.front().object;
@@ -39,7 +40,7 @@ void direct_writes::restore(std::vector<object_delta> parts, instant now) {
     each.receipt.reset();
     add_part(content, each);
   }
-  for (whole_delta& each : content) check_restore(each, now);
+  for (whole_delta& each : content) check_restore(each, shown, now);
   // An old machine may have the era of the backup.
   object_delta erasure =
       with_.erased.erase(first.name, now, content, valid_era(first.name, first.era) ? first.era : 0);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -52,6 +53,8 @@ class export_wait {
   std::string flaw_;
 };
 
+/// The node of a storage has shown no entry with a later stamp than this one.
+inline timestamp latest_shown(const records::content& found) { return std::max(found.last, found.accepted); }
 /// The deltas of all objects in a storage.
 std::vector<object_delta> deltas_of(records::content found);
 /// Leaves those that an import merges: none of erased objects, and none of hearsay's own objects. The last
