@@ -24,7 +24,10 @@ using hearsay::detail::backup_access;
 
 nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
   hearsay::backup_report report;
+  bool is_cut_off = false;
   try {
+    // First, since the export gets the latest writes only from the peers that answer by then.
+    is_cut_off = backup_access::is_cut_off(node, std::chrono::seconds(2));
     report.flaws = backup_access::export_to(node, [&](const auto& piece) { send_piece(client, piece); });
   } catch (const std::exception&) {
     client.send({});  // the reply that follows says why
@@ -32,7 +35,7 @@ nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
   }
   client.send({});
   nlohmann::json outcome = report_json(report);
-  if (backup_access::is_cut_off(node, std::chrono::seconds(2)))
+  if (is_cut_off)
     outcome["warnings"] = {
         "this node reaches no majority, so the backup may lack writes that other nodes have confirmed"};
   return outcome;

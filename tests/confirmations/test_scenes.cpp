@@ -324,6 +324,21 @@ TEST_CASE("the only member that has started again can export") {
   CHECK(wait.flaw().empty());
 }
 
+TEST_CASE("an export has the writes that a majority has confirmed while its node was cut off") {
+  members all(3);
+  all.read(2, set);
+  all.cut({2});
+  all.write(0, set, 1);
+  REQUIRE(all.sync(0, gossip::copy_count::majority));
+  all.heal();
+  gossip::export_wait wait = all[2].prepare_export(all.now());
+  REQUIRE(all.run_until(all.now() + 500ms, [&] { return wait.ready(all.now()); }));
+  CHECK(wait.flaw().empty());
+  members fresh(1);
+  tokens::import(fresh[0], all.disk_of(2).records(), fresh.now());
+  CHECK(fresh.read(0, set) == token_set{1});
+}
+
 TEST_CASE("a write from the future waits across a restart, and delays no confirmation") {
   members all(2, {.log_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20),
                   .checkpoint_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20)});

@@ -237,9 +237,12 @@ std::string engine::close(instant now) { return parts_->delivery.close(now); }
 
 bool engine::waiting() const { return parts_->delivery.active(); }
 
-export_wait engine::prepare_export(instant now) const {
+export_wait engine::prepare_export(instant now) {
+  parts_->survey.ask_for_export(now);
   return {{parts_->ledger.origins, parts_->ledger.versions, parts_->ledger.gaps, parts_->ledger.recorder},
-          [this] { return parts_->catching_up.expects_data(objects()); },
+          [this](instant time) {
+            return parts_->catching_up.expects_data(objects()) || parts_->survey.expects_data(time);
+          },
           now};
 }
 

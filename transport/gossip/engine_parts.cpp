@@ -56,7 +56,7 @@ void engine_parts::on_shown(const peer& by, std::span<const version_vector::entr
   if (by.answers_inquiries == false) ledger.survivors.on_old_peer();
   if (entries.empty() && !by.attached) ledger.copied.announce_leftovers(identity.id(), by.last_heard);
   holders.on_vector(by, entries, joining.done());
-  survey.on_vector(by, entries);
+  survey.on_vector(by, entries, whole != nullptr);
 }
 
 void engine_parts::join(instant now) {

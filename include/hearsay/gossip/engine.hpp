@@ -240,9 +240,9 @@ class engine {
 
   /// True while `sync`, `leave` or `stop` waits. Each `tick` can then end the wait.
   bool waiting() const;
-  /// Begins to wait until a copy of `options::storage`, which must be set, is a complete export. Only for
-  /// hearsay itself.
-  export_wait prepare_export(instant now) const;
+  /// Asks the peers what they have, and begins to wait until a copy of `options::storage`, which must be set,
+  /// is a complete export. Only for hearsay itself.
+  export_wait prepare_export(instant now);
 
   /// Puts all pending updates into batches at once. Returns false if some stay pending, because another
   /// update of their object is running.

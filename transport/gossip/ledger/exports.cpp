@@ -15,7 +15,7 @@ bool export_wait::ready(instant now) {
     const auto& all = with_.gaps.all();
     const auto lacking = std::ranges::find_if(
         all, [](const auto& each) { return !each.first.name.starts_with(reserved_names); });
-    const bool joining = joining_();
+    const bool joining = joining_(now);
     const bool moves = std::exchange(vector_hash_, with_.versions.hash()) != with_.versions.hash() ||
                        with_.origins.beyond_vector();
     // Batches go on arriving at a node whose gap never ends, but a copy can close it.

@@ -33,9 +33,9 @@ class export_wait {
   /// Peers get this time to repair incomplete objects.
   static constexpr duration repair_time = std::chrono::seconds(5);
 
-  /// Begins the wait. The ledger must have a storage, and must outlive this object. `joining()` is true while
-  /// the node may still get the data of its first peer.
-  export_wait(const needs& with, std::function<bool()> joining, instant now)
+  /// Begins the wait. The ledger must have a storage, and must outlive this object. `joining(now)` is true
+  /// while the node may still get data that its peers have had at the beginning.
+  export_wait(const needs& with, std::function<bool(instant)> joining, instant now)
       : with_(with), joining_(std::move(joining)), repair_until_(now + repair_time) {}
 
   /// True if the storage has everything that the objects showed at the beginning. Call it again and again.
@@ -45,7 +45,7 @@ class export_wait {
 
  private:
   const needs with_;
-  std::function<bool()> joining_;
+  std::function<bool(instant)> joining_;
   instant repair_until_;
   std::uint64_t vector_hash_ = 0;        // at the last call of `ready`
   std::optional<std::uint64_t> copies_;  // see `recorder::copies`

@@ -37,11 +37,13 @@ survey::record& survey::record_for(replica_id who) {
   return records_[who];
 }
 
-void survey::ask(instant now) {
+void survey::ask(instant now) { ask(now - question_pause, now); }
+
+void survey::ask(instant asked_before, instant now) {
   std::vector<std::pair<instant, const peer*>> due;
   for (const auto& [endpoint, each] : with_.peers.all()) {
     const instant last = of(each.id).asked.value_or(instant::min());
-    if (each.id != replica_id{} && last <= now - question_pause) due.emplace_back(last, &each);
+    if (each.id != replica_id{} && last <= asked_before) due.emplace_back(last, &each);
   }
   if (due.empty()) return;
   std::ranges::stable_sort(due, {}, [](const auto& each) { return each.first; });
@@ -63,6 +65,35 @@ bool survey::awaits_answers() const {
   return std::ranges::any_of(last_asked_, [this](replica_id who) {
     const record& known = of(who);
     return with_.peers.find(who) != nullptr && (known.awaited || known.shown < known.asked);
+  });
+}
+
+void survey::ask_for_export(instant now) {
+  last_asked_.clear(), goals_.clear();
+  ask(now, now);
+  for (const replica_id who : last_asked_) goals_[who];
+  export_asked_ = now;
+}
+
+void survey::note_goal(replica_id who, std::span<const version_vector::entry> theirs) {
+  const auto found = goals_.find(who);
+  // A vector that comes before the answer to the hello may have waited while this process was stopped.
+  if (found == goals_.end() || of(who).awaited) return;
+  if (found->second && !found->second->is_outdated_by(theirs)) return;
+  std::vector<version_vector::entry>& lacking = found->second.emplace(theirs).lacking;
+  // A peer that has yet to hear of a fold lists origins that this node may have forgotten.
+  const auto is_unlisted = [&](const auto& fold) { return std::ranges::count(theirs, fold) == 0; };
+  if (!theirs.empty() && std::ranges::any_of(with_.versions.folds(), is_unlisted))
+    std::erase_if(lacking, [this](const auto& each) { return with_.versions.at(each.origin) == 0; });
+}
+
+bool survey::expects_data(instant now) const {
+  const auto is_here = [this](const auto& each) {
+    return with_.origins.reached(each.origin) >= each.sequence;
+  };
+  return std::ranges::any_of(goals_, [&](const auto& each) {
+    return each.second ? !std::ranges::all_of(each.second->lacking, is_here)
+                       : now < export_asked_ + export_patience;
   });
 }
 
@@ -106,8 +137,9 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   return answer;
 }
 
-void survey::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
+void survey::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool is_whole) {
   const instant now = from.last_heard;
+  if (is_whole || theirs.empty()) note_goal(from.id, theirs);
   // A peer lists no origin that it has folded. Versions before 0.4 drop origins without a fold.
   const bool may_omit = from.handles_churn == false || std::ranges::any_of(theirs, [this](const auto& each) {
                           return each.is_fold() && with_.origins.reached(each.origin) == 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -41,6 +42,7 @@ class survey {
   };
 
   static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
+  static constexpr duration export_patience = std::chrono::seconds(1);
 
   /// What this node knows of a peer.
   struct record {
@@ -63,22 +65,30 @@ class survey {
   void ask(instant now);
   /// True while a peer that `ask` has just chosen has not answered.
   bool awaits_answers() const;
+  /// Asks at once, and notes what each answer shows that this node lacks.
+  void ask_for_export(instant now);
+  /// True until this node has all that, and for `export_patience` while an answer is missing.
+  bool expects_data(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
   const char* doubt() const;
   /// Takes a hello. Returns the one that answers it.
   hello on_hello(const peer& from, const hello& body, instant now);
   /// Takes the entries in which the version vector of a peer may differ from this node's.
-  void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
+  void on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool is_whole);
 
   /// Returns what is known of a peer, or an empty record.
   const record& of(replica_id who) const;
 
  private:
   record& record_for(replica_id who);
+  void ask(instant asked_before, instant now);
+  void note_goal(replica_id who, std::span<const version_vector::entry> theirs);
 
   const needs with_;
   std::map<replica_id, record> records_;
   std::vector<replica_id> last_asked_;
+  std::map<replica_id, std::optional<goal>> goals_;  // of the last export; nothing until the peer answers
+  instant export_asked_{0};
 };
 
 }  // namespace hearsay::gossip
