@@ -374,6 +374,8 @@ bool engine::knows_members() const { return parts_->delivery.knows_members(); }
 
 void engine::forget_confirmations() { parts_->holders.forget_plans(); }
 
+void engine::seal_empty(instant now) { parts_->ledger.own.seal_empty(now); }
+
 const membership::detector* engine::detector() const {
   return parts_->group ? &parts_->group->detector() : nullptr;
 }

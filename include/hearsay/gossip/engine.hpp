@@ -303,6 +303,8 @@ class engine {
   bool knows_members() const;
   /// Lets `sync` count only those nodes that answer a new inquiry.
   void forget_confirmations();
+  /// Makes a batch without updates. A node that confirms it has just proved that its storage works.
+  void seal_empty(instant now);
   /// The failure detector, or null without `options::members`.
   const membership::detector* detector() const;
   /// @}

@@ -230,6 +230,20 @@ TEST_CASE_METHOD(shared_folder_test, "sync brings a removed folder back, and eve
   CHECK(visits(*start()).value() == 2);
 }
 
+TEST_CASE_METHOD(shared_folder_test, "sync saves earlier updates again after their folder was removed") {
+  const auto first = start(), second = start();
+  visits(*second).update(plus(1));
+  second->sync();
+  fs::rename(path, path + "-2");
+  if (GENERATE(false, true)) first->sync();  // which creates the folder
+  second->sync();
+  const std::string copy = path + "-2/copy";
+  fs::create_directory(copy);
+  for (const char* const each : {"/state.sqlite", "/state.sqlite-wal"}) fs::copy(path + each, copy);
+  node alone({.data_dir = copy});
+  CHECK(visits(alone).value() == 1);
+}
+
 TEST_CASE_METHOD(shared_folder_test,
                  "leave fails while the folder is gone, also without updates of its own") {
   const auto first = start(), second = start();

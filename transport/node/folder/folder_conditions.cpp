@@ -15,6 +15,8 @@ condition::progress in_folder::look(gossip::engine& engine, instant now, bool st
     const bool saved = folder_.was_saved_by_stop() && engine.is_confirmed();
     return {.found = {saved ? 1U : 0U, saved}};
   }
+  // The keeper may have confirmed the updates in a folder that is gone. It notices that at its next commit.
+  if (!call_.has_begun() && folder_.roster().take_replacement()) engine.seal_empty(now);
   const auto keeper = [&] {
     // A failure in the keeper's note may be over, so the keeper gets one chance to answer.
     if (call_.has_begun()) {

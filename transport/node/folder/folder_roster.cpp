@@ -48,12 +48,22 @@ std::filesystem::path folder_roster::scratch() const {
   return folder_ / fmt::format("{}{}", scratch_prefix, name_);
 }
 
+std::filesystem::path folder_roster::entry() const {
+  return folder_ / fmt::format("{}{}", process_prefix, name_);
+}
+
+bool folder_roster::take_replacement() const {
+  std::error_code unknown;
+  const bool is_missing = !std::filesystem::exists(entry(), unknown);  // first, since `beat` may make it now
+  return replaced_.exchange(false) || is_missing;
+}
+
 void folder_roster::beat() {
   const gossip::instant now = steady_now();
-  if (own_ && !own_->is_in_place()) own_.reset(), lapsed_ = true;
+  if (own_ && !own_->is_in_place()) own_.reset(), lapsed_ = true, replaced_ = true;
   if (own_ && last_beat_ && now < *last_beat_ + stopped_after / 5) return;
   // Another process removes a new file that it finds unlocked.
-  while (!own_) own_ = locked_file::try_lock(folder_ / fmt::format("{}{}", process_prefix, name_));
+  while (!own_) own_ = locked_file::try_lock(entry());
   try {
     own_->write(fmt::format("{:020}\n", now.count()));
   } catch (const std::filesystem::filesystem_error&) {  // the disk is full

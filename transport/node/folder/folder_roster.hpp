@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -34,12 +35,16 @@ class folder_roster {
   gossip::instant last_beat() const { return last_beat_.value_or(gossip::instant{0}); }
   /// Likewise: true once if a `beat` has found that this process was missing, or counted as stopped.
   bool take_lapse() { return std::exchange(lapsed_, false); }
+  /// For any thread: true if the entry of this process has been missing since the last call, as it is after
+  /// somebody has removed the folder.
+  bool take_replacement() const;
   /// Removes this process. Requires that no thread calls `beat` any more.
   void leave() const noexcept;
   /// The names of the other processes that run. Removes the files of those that have ended.
   std::set<std::string> others() const;
 
  private:
+  std::filesystem::path entry() const;
   bool runs(const std::filesystem::path& file, const std::string& name) const;
 
   const std::filesystem::path folder_;
@@ -47,6 +52,7 @@ class folder_roster {
   std::optional<locked_file> own_;
   std::optional<gossip::instant> last_beat_;
   bool lapsed_ = false;
+  mutable std::atomic<bool> replaced_ = false;
 };
 
 }  // namespace hearsay::transport
