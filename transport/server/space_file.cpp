@@ -60,6 +60,15 @@ spaces::stored_space about(std::string name, std::span<const std::byte> column) 
   return {std::move(name)};
 }
 
+// The number of records follows the `stored_space`. Version 0.4 ignores it, and drops it with each write.
+using counted_space = std::pair<spaces::stored_space, std::uint64_t>;
+
+std::optional<std::uint64_t> records_in(std::span<const std::byte> about) try {
+  return wire::decode<counted_space>(about, {}, wire::rest::ignored).second;
+} catch (const decode_error&) {
+  return std::nullopt;
+}
+
 bool is_reserved(const std::string& space) { return space.starts_with("hearsay."); }
 
 void check_format(sqlite3* db, const std::string& path) {
@@ -97,15 +106,18 @@ struct space_file::statements {
   sqlite3* db;
   sql_statement find{db, "SELECT about, id, key FROM spaces LEFT JOIN keys ON id = space WHERE name = ?"};
   sql_statement load{db,
-                     "SELECT records.key, value, keys.key FROM spaces JOIN records ON id = records.space "
-                     "LEFT JOIN keys ON id = keys.space WHERE name = ? ORDER BY records.key"};
+                     "SELECT records.key, value, keys.key, about, records.space NOT NULL FROM spaces "
+                     "LEFT JOIN records ON id = records.space LEFT JOIN keys ON id = keys.space "
+                     "WHERE name = ? ORDER BY records.key"};
+  sql_statement count{db, "SELECT count(*) FROM records WHERE space = ?"};
   sql_statement add{db, "INSERT INTO spaces (name, change) VALUES (?, 0)"};
   sql_statement describe{db, "UPDATE spaces SET about = nullif(?2, x'') WHERE id = ?1"};
   sql_statement touch{db, "UPDATE spaces SET about = nullif(?2, x''), change = ?3 WHERE id = ?1"};
   sql_statement set_key{db, "INSERT INTO keys VALUES (?1, ?2) ON CONFLICT (space) DO UPDATE SET key = ?2"};
   sql_statement erase{db, "DELETE FROM records WHERE space = ? AND key >= ? AND key < ?"};
   sql_statement erase_all{db, "DELETE FROM records WHERE space = ?"};
-  sql_statement put{db, "INSERT OR REPLACE INTO records VALUES (?, ?, ?)"};
+  sql_statement put{db, "INSERT OR IGNORE INTO records VALUES (?, ?, ?)"};
+  sql_statement replace{db, "UPDATE records SET value = ?3 WHERE space = ?1 AND key = ?2"};
 };
 
 space_file::space_file(std::string path, bool writes) : path_(std::move(path)) {
@@ -154,11 +166,17 @@ std::vector<spaces::stored_space> space_file::list(const std::string& prefix, co
 void space_file::load(const std::string& space, const gossip::storage::reader& take) {
   const resetting rows{prepared_->load};
   rows.statement.bind_text(1, space);
-  for (bytes content; rows.statement.next();) {
+  std::optional<std::uint64_t> expected;
+  std::uint64_t found = 0;
+  for (bytes content; rows.statement.next(); ++found) {
+    if (found == 0) expected = records_in(rows.statement.column(3));
+    if (rows.statement.large_number(4) == 0) break;
     const std::string record = rows.statement.text(0);
     const bool whole = unseal(content, key_in(rows.statement.column(2)), record, rows.statement.column(1));
     take(record, whole ? std::optional<std::span<const std::byte>>(content) : std::nullopt);
   }
+  // A damaged page can hide rows without any error.
+  if (found < expected.value_or(0)) take({}, std::nullopt);
 }
 
 changed_spaces space_file::changes(std::int64_t cursor, const std::string& prefix, std::size_t most) {
@@ -197,6 +215,7 @@ void space_file::apply(const spaces::space_write& change) {
   const bool lives = known && !sql.find.column(0).empty();
   std::int64_t id = known ? sql.find.large_number(1) : 0;
   space_key key = lives && !change.erases ? key_in(sql.find.column(2)) : space_key();
+  const std::optional<std::uint64_t> counted = lives ? records_in(sql.find.column(0)) : 0;
   sql.find.reset();
   if (change.erases && known && !lives) return;
   if (!known) {
@@ -204,23 +223,36 @@ void space_file::apply(const spaces::space_write& change) {
     sql.add.next();
     id = sqlite3_last_insert_rowid(db_.get());
   }
-  const auto run = [id](sql_statement& statement, const auto&... values) {
+  const auto run = [this, id](sql_statement& statement, const auto&... values) {
     int place = 1;
     statement.bind_number(place, id);
     (statement.bind(++place, values), ...);
     statement.next();
+    return static_cast<std::uint64_t>(sqlite3_changes(db_.get()));
   };
   if (!lives && !change.erases) randombytes_buf(key.data(), key.size());
   if (!lives || change.erases) run(sql.set_key, key);
   if (change.erases) run(sql.erase_all);
-  for (const auto& [first, end] : change.changes.erased) run(sql.erase, first, end);
+  std::uint64_t records = counted.value_or(0);
+  bool counts_anew = !counted;
+  for (const auto& [first, end] : change.changes.erased) {
+    records -= run(sql.erase, first, end);
+    counts_anew |= first.empty();  // the engine has noted that records are missing, and erases that report
+  }
   bytes sealed;
   for (const auto& [record, content] : change.changes.records) {
     seal(sealed, key, record, content);
-    run(sql.put, record, sealed);
+    const std::uint64_t added = run(sql.put, record, sealed);
+    if (added == 0) run(sql.replace, record, sealed);
+    records += added;
   }
-  const bytes about = change.erases ? bytes() : wire::encode(change.space);
-  if (!change.erases && change.changes.records.empty()) return run(sql.describe, about);
+  if (counts_anew) {
+    const resetting row{sql.count};
+    run(row.statement);
+    records = static_cast<std::uint64_t>(row.statement.large_number(0));
+  }
+  const bytes about = change.erases ? bytes() : wire::encode(counted_space(change.space, records));
+  if (!change.erases && change.changes.records.empty()) return void(run(sql.describe, about));
   // With the time in it, a cursor stays valid after the server was restored from a backup.
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   last_change_ = std::max<std::int64_t>(last_change_ + 1, now / std::chrono::microseconds(1));

@@ -51,7 +51,7 @@ def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
     until(lambda: server.ask("GET", "/spaces/list/1")[0], 200)
 
 
-def test_backup_and_restore_notice_a_page_that_hides_a_record(site):
+def test_a_page_that_hides_a_record_is_noticed(site):
     server = stopped_with_notes(site)
     database = server.folder / "spaces.sqlite"
     with contextlib.closing(sqlite3.connect(database)) as file:
@@ -62,6 +62,20 @@ def test_backup_and_restore_notice_a_page_that_hides_a_record(site):
     database.write_bytes(content)
     for done in server.command("backup", site.folder / "monday"), command("restore", database, "--data-dir", site.folder / "restored"):
         assert done.returncode == 1 and "is damaged" in done.stderr
+    assert server.start().ask("GET", "/spaces/list/1")[0] == 503
+
+
+def test_a_missing_record_is_reported_until_the_operator_accepts_it(site):
+    server = stopped_with_notes(site)
+    with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file, file:
+        file.execute("DELETE FROM records WHERE space = (SELECT id FROM spaces WHERE name = 'list/1')")
+    server.start()
+    assert server.ask("GET", "/spaces/list/1")[0] == 503
+    until(lambda: "list/1" in str(server.status()["problems"]))
+    assert server.ask("POST", "/accept/list/1")[0] == 200
+    until(lambda: server.ask("GET", "/spaces/list/1")[0], 200)
+    server.kill()
+    assert server.start().ask("GET", "/spaces/list/1")[0] == 200
 
 
 def test_a_server_does_not_start_empty_after_a_killed_restore(site):
