@@ -72,7 +72,12 @@ std::vector<key_row> cluster_keys::list() const {
   return rows;
 }
 
-std::string cluster_keys::invite() const { return hearsay::invite(node_, folder_.cluster_key()).text(); }
+std::string cluster_keys::invite() const {
+  std::string text = hearsay::invite(node_, folder_.cluster_key()).text();
+  if (!node_.sync(1, save_timeout).enough)
+    throw std::runtime_error("the invitation is not on this disk yet: check hearsay status, and try again");
+  return text;
+}
 
 bool cluster_keys::revoke(const std::string& name) const {
   if (name.empty()) throw std::invalid_argument("name the machine or the key to revoke");

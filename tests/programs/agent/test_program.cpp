@@ -513,7 +513,7 @@ TEST_CASE("machines join a closed cluster by invitation, and leave it when they 
   }
 }
 
-TEST_CASE("a revocation outlives a SIGKILL right after its command") {
+TEST_CASE("an invitation and a revocation outlive a SIGKILL right after their commands") {
   const testing::folder home;
   const words with_disk{"--keys", home.path("keys"), "--data-dir",       home.path("data"), "--name",
                         "ann",    "--listen",        "tcp://127.0.0.1:*"};
@@ -521,7 +521,7 @@ TEST_CASE("a revocation outlives a SIGKILL right after its command") {
   std::optional<agent> a(std::in_place, home.path("a"), with_disk);
   for (int round = 0; round < 5; ++round) {
     a->ask({"keys", "invite"});
-    REQUIRE((*a)({"incr", "visits", "--wait", "disk"}).code == 0);
+    a.emplace(home.path("a"), with_disk);
     const auto invited = [&] {
       words found;
       for (const auto& each : a->ask({"keys", "list"})) {
