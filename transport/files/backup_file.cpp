@@ -42,6 +42,12 @@ void check_count(const std::string& file, std::int64_t records) {
     throw sqlite_error(nullptr, SQLITE_CORRUPT);
 }
 
+bool is_of_server(const std::string& file) try {
+  return has_table(transport::open_read_only(file).get(), "spaces");
+} catch (const sqlite_error&) {
+  return false;
+}
+
 void read_backup_records(const std::string& file, const backup_sink& to) {
   std::set<bytes> keys;
   const auto pass_on = [&](std::span<const std::byte> key, std::span<const std::byte> value) {
@@ -120,6 +126,11 @@ void write_pieces(int file, const backup_source& from) {
 void read_backup(const std::string& file, const backup_sink& to) {
   if (std::error_code unknown; !std::filesystem::exists(file, unknown) && !unknown)
     throw std::runtime_error(fmt::format("{} does not exist: name a file that export_to has written", file));
+  if (is_of_server(file))
+    throw std::runtime_error(fmt::format(
+        "{} is the backup of a sync server, and no export. To verify it, run hearsay-server restore with a "
+        "temporary --data-dir",
+        file));
   read_backup_records(file, to);
   read_backup_blocks(file, to);
 }

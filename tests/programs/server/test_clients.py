@@ -6,6 +6,7 @@ import os
 import select
 import signal
 import socket
+import subprocess
 import threading
 
 import pytest
@@ -116,6 +117,9 @@ def test_the_agent_is_a_client(site):
     output_of(*hearsay_command, "set", "todo", "/milk", "false", "--wait", "majority")
     output_of(*hearsay_command, "restore", site.folder / "backup")
     assert server.value("list/1", "todo") == {"milk": True}
+    assert server.command("backup", site.folder / "spaces").returncode == 0
+    verified = subprocess.run([*hearsay_command, "verify", site.folder / "spaces"], capture_output=True, text=True)
+    assert verified.returncode == 1 and "is the backup of a sync server" in verified.stderr
     server.kill()
     output_of(*hearsay_command, "incr", "hits", "1")
     agent.send_signal(signal.SIGTERM)
