@@ -126,8 +126,8 @@ class node {
     return hearsay::presence<T>(core_, name);
   }
 
-  /// The id of the replica under which this node writes. It can change; see
-  /// `gossip::engine::renew_identity`.
+  /// The id by which peers know this node. It can change; see `gossip::engine::renew_identity`. Updates can
+  /// have another one, `me.author()`, since a node may continue the writer id of a process that has ended.
   replica_id id() const;
   /// The endpoint at which other nodes reach this node. It can change; see `node_options::advertise`. The
   /// reference stays valid and keeps its value. An endpoint that begins with `out:` cannot be dialled.
