@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <map>
 #include <utility>
 
 #include "rich_form.hpp"
@@ -136,7 +137,8 @@ text_pieces parts_to_pair(std::string_view text) {
   return all;
 }
 
-// The parts that share a word which no other part has.
+// The parts that share words which no other part has. If a part shares some with two others, the longer words
+// decide, since a running number can have passed to the next row.
 index_pairs sharing_words(piece_span old, piece_span fresh) {
   const auto words_in = [](piece_span parts) {
     std::pair<text_pieces, std::vector<std::size_t>> all;  // with the index of the part for each word
@@ -148,11 +150,15 @@ index_pairs sharing_words(piece_span old, piece_span fresh) {
     return all;
   };
   const auto a = words_in(old), b = words_in(fresh);
+  std::map<index_pairs::value_type, std::size_t> shared_bytes;
+  for (const auto& [in_old, in_fresh] : landmarks(a.first, b.first))
+    shared_bytes[{a.second[in_old], b.second[in_fresh]}] += a.first[in_old].size();
   index_pairs all;
-  for (const auto& [in_old, in_fresh] : landmarks(a.first, b.first)) {
-    const std::pair parts(a.second[in_old], b.second[in_fresh]);
+  for (const auto& [parts, bytes] : shared_bytes) {
     if (all.empty() || (all.back().first < parts.first && all.back().second < parts.second))
       all.push_back(parts);
+    else if (bytes > shared_bytes.at(all.back()))
+      all.back() = parts;
   }
   return all;
 }
@@ -172,26 +178,27 @@ index_pairs equal_parts(piece_span old, piece_span fresh) {
 
 index_pairs frames_in_order(piece_span old, piece_span fresh) {
   index_pairs all;
-  for (std::size_t i = 0, j = 0; i != old.size() && j != fresh.size();) {
-    if (!is_frame(old[i]))
-      ++i;
-    else if (!is_frame(fresh[j]))
-      ++j;
-    else
-      all.emplace_back(i++, j++);
+  for (std::size_t i = 0, j = 0;; all.emplace_back(i++, j++)) {
+    while (i != old.size() && !is_frame(old[i])) ++i;
+    while (j != fresh.size() && !is_frame(fresh[j])) ++j;
+    if (i == old.size() || j == fresh.size()) return all;
   }
-  return all;
+}
+
+// The columns of a row have most likely stayed if their number has, unless the words of several cells have
+// moved.
+bool has_same_columns(piece_span old, piece_span fresh) {
+  const auto is_cell = [](std::string_view each) { return each.front() == cell_start; };
+  const auto has_moved = [](auto cells) { return cells.first != cells.second; };
+  return old.size() == fresh.size() && std::ranges::all_of(old, is_cell) &&
+         std::ranges::all_of(fresh, is_cell) &&
+         std::ranges::count_if(sharing_words(old, fresh), has_moved) < 2;
 }
 
 // Which table, row or cell has become which. Each rule pairs parts between those of the rules before it.
 // Lines take part, or all the text between two tables that have nothing in common could be written anew.
 index_pairs partners_of(piece_span old, piece_span fresh) {
-  // The columns of a row have most likely stayed if their number has, whatever has happened to the cells.
-  const auto is_cell = [](std::string_view each) { return each.front() == cell_start; };
-  if (old.empty() || fresh.empty() ||
-      (old.size() == fresh.size() && std::ranges::all_of(old, is_cell) &&
-       std::ranges::all_of(fresh, is_cell)))
-    return frames_in_order(old, fresh);
+  if (old.empty() || fresh.empty() || has_same_columns(old, fresh)) return frames_in_order(old, fresh);
   index_pairs all;
   for (const auto rule : {sharing_words, equal_parts, frames_in_order}) {
     index_pairs stops = std::exchange(all, {});

@@ -82,6 +82,8 @@ TEST_CASE("a restore erases whole rows and cells, so that typing stays in the ce
       {"a,b;x,y;new,row", "a,b;c,d", "a,b;c!,d"},
       {"a,new,x;c,new,d", "a,x;c,d", "a,x!;c,d"},
       {"w,x;c,d", "x,y;c,d", "x,y!;c,d"},
+      {"1,Zoe,milk;2,Ann,tax;3,Bob,rent", "1,Ann,tax;2,Bob,rent", "1,Ann,tax!;2,Bob,rent"},
+      {"Max,Friday,5", "report,Max,Friday", "report,Max!,Friday"},
       {"x,d", "a,b;x,d", "a,b;x!,d"},
       {",;a x,b;,;c,d", "x,b;,;c,d", "x!,b;,;c,d"},
       {"no,no;yes,x;no,y;yes,x;no,y;sum,3", "yes,x;no,y;yes,x;no,y;sum,2", "yes,x!;no,y;yes,x;no,y;sum,2"},
