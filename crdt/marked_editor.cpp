@@ -127,7 +127,7 @@ void marked_editor::mark(common::text& x, replica& by, const marked_span& span, 
 void marked_editor::revert(common::text& x, replica& by, bool redo) {
   if (auto& steps = redo ? history_->undone_ : history_->done_;
       !steps.empty() && !steps.back().marks_reverted)
-    spare_filled_frames(x->text, steps.back().inserted, steps.back().marked);
+    spare_filled_frames(x->text, steps.back().inserted, steps.back().erased, steps.back().marked);
   const auto step = [&](auto& field) { redo ? history_->redo(field, by) : history_->undo(field, by); };
   x.update(&common::text_fields::marks, step), x.update(&common::text_fields::text, step);
 }

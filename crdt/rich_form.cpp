@@ -6,13 +6,16 @@
 #include <map>
 #include <string>
 
+#include "text_positions.hpp"
+
 namespace hearsay::detail {
 namespace {
 
 constexpr std::string_view empty_block = "\x10\n";
 constexpr std::string_view frame_starts = "\x11\x12\x13", frame_ends = "\x14\x15\x16";
 
-bool is_marker(char byte) { return byte == '\n' || (byte >= '\x10' && byte <= '\x16'); }
+bool is_of_frame(char byte) { return byte >= frame_starts.front() && byte <= frame_ends.back(); }
+bool is_marker(char byte) { return is_of_frame(byte) || empty_block.find(byte) != std::string::npos; }
 
 // Characters of a step that are still in the text, and stand together there.
 struct own_piece {
@@ -24,7 +27,6 @@ struct own_piece {
 
 struct own_marker {
   dot event;
-  char character;
   std::size_t position;
   std::size_t foreign_before;  // the number of characters before it that the step has not inserted
 };
@@ -60,8 +62,7 @@ std::map<std::size_t, inserted_markers> markers_by_insertion(const std::map<std:
       if (is_marker(byte)) {
         inserted_markers& to = all[piece.insertion];
         to.characters += byte;
-        to.places.push_back(
-            {{piece.by, piece.counters.lo + offset}, byte, position + offset, position - own});
+        to.places.push_back({{piece.by, piece.counters.lo + offset}, position + offset, position - own});
       }
       if (begins_character(byte)) ++offset;
     }
@@ -79,6 +80,7 @@ std::vector<own_marker> of_filled_frames(const std::map<std::size_t, inserted_ma
     for (auto at = characters.find(empty_block); at != std::string::npos;
          at = characters.find(empty_block, at + 1))
       frames.push_back(characters.substr(at, empty_block.size()));
+    const std::size_t found_before = found.size();
     for (const std::string_view frame : frames) {
       const auto first = each.places.begin() + (frame.data() - characters.data());
       const auto end = first + std::ssize(frame);
@@ -91,9 +93,28 @@ std::vector<own_marker> of_filled_frames(const std::map<std::size_t, inserted_ma
         found.insert(found.end(), first, end);
       }
     }
+    // The halves of a block that the edit has split cannot join around what stays.
+    if (found.size() != found_before && characters.front() == empty_block.back() &&
+        characters.back() == empty_block.front())
+      found.insert(found.end(), {each.places.front(), each.places.back()});
   }
   if (fills_column) found.insert(found.end(), of_columns.begin(), of_columns.end());
   return found;
+}
+
+// The positions of the first and the last character of each outermost table that has one of these markers.
+std::vector<interval> tables_with(const std::vector<own_marker>& sorted, std::string_view text) {
+  std::vector<interval> all;
+  std::size_t position = 0;
+  for (const std::string_view table : frames_in(text)) {
+    const auto before = static_cast<std::size_t>(table.data() - text.data());
+    const std::size_t first = position + length_in(text_unit::characters, text.substr(0, before));
+    position = first + length_in(text_unit::characters, table);
+    text.remove_prefix(before + table.size());
+    const auto next = std::ranges::lower_bound(sorted, first, {}, &own_marker::position);
+    if (next != sorted.end() && next->position < position) all.push_back({first, position - 1});
+  }
+  return all;
 }
 
 }  // namespace
@@ -102,7 +123,7 @@ std::vector<std::string_view> frames_in(std::string_view text) {
   std::vector<std::string_view> all;
   std::vector<std::size_t> open;
   for (std::size_t at = 0; at != text.size(); ++at) {
-    if (text[at] < frame_starts.front() || text[at] > frame_ends.back()) continue;
+    if (!is_of_frame(text[at])) continue;
     const std::size_t level = frame_ends.find(text[at]);
     if (level == std::string::npos) {
       open.push_back(at);
@@ -117,7 +138,11 @@ std::vector<std::string_view> frames_in(std::string_view text) {
   return all;
 }
 
-void spare_filled_frames(const text& in, run_table<bool>& inserted, std::vector<mark_change>& marked) {
+void spare_filled_frames(const text& in, run_table<bool>& inserted, std::span<const text_piece> erased,
+                         std::vector<mark_change>& marked) {
+  // Such a step may have moved a row or a column. The markers that return could then enclose those that stay.
+  const auto is_of_table = [](const text_piece& each) { return std::ranges::any_of(each.text, is_of_frame); };
+  if (std::ranges::any_of(erased, is_of_table)) return;
   const auto pieces = pieces_by_position(causal_access::store(in), inserted);
   std::vector<own_marker> spared = of_filled_frames(markers_by_insertion(pieces));
   if (spared.empty()) return;
@@ -127,13 +152,16 @@ void spare_filled_frames(const text& in, run_table<bool>& inserted, std::vector<
   for (const own_marker& each : spared)
     inserted.erase(each.event.by, {each.event.counter, each.event.counter});
   std::ranges::sort(spared, {}, &own_marker::position);
-  const bool spares_cells = std::ranges::count(spared, cell_start, &own_marker::character) != 0;
+  const std::vector<interval> tables = tables_with(spared, in.str());
   std::erase_if(marked, [&](const mark_change& each) {
+    const mark_write& write = (each.made.empty() ? each.gone : each.made).at(0).second;
+    const auto position = in.position(write.from);
+    if (!position) return false;
     // The merged cells around a new row or column have made room for it.
-    const std::string& name = (each.made.empty() ? each.gone : each.made).at(0).second.name;
-    if (spares_cells && (name == "@.rowspan" || name == "@.colspan" || name == "@.colwidth")) return true;
-    const auto position = each.made.empty() ? std::nullopt : in.position(each.made.front().second.from);
-    return position && std::ranges::binary_search(spared, *position, {}, &own_marker::position);
+    if (write.name == "@.rowspan" || write.name == "@.colspan" || write.name == "@.colwidth")
+      return std::ranges::any_of(tables,
+                                 [&](interval all) { return all.lo <= *position && *position <= all.hi; });
+    return !each.made.empty() && std::ranges::binary_search(spared, *position, {}, &own_marker::position);
   });
 }
 

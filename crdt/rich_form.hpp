@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -18,6 +19,7 @@ std::vector<std::string_view> frames_in(std::string_view text);
 
 /// Takes the markers and their marks out of a step of undo, for each of its new blocks, rows, columns and
 /// tables in which somebody else has typed. Without these markers, the words there would run together.
-void spare_filled_frames(const text& in, run_table<bool>& inserted, std::vector<mark_change>& marked);
+void spare_filled_frames(const text& in, run_table<bool>& inserted, std::span<const text_piece> erased,
+                         std::vector<mark_change>& marked);
 
 }  // namespace hearsay::detail

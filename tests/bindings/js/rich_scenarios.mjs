@@ -87,6 +87,10 @@ const cases = {
   "undo and redo a table after typing in it": [two, [[append(grid)], [], [], ["a|", type("1")], [undo, redo], []], two + table("a1,b", "c,d")],
   "undo new blocks after typing in them": [two, [[append(`<h2>A</h2>${p("B")}${ul("C")}`)], [], [], ["A|", type("1"), "C|", type("2")], [undo], []], `${two}<h2>1</h2>${ul("2")}`],
   "undo an erased row that has returned": [grid, [["d|", run(addRowAfter)], [], [], ["d|", tab, type("1"), tab, type("2")], ["1|", run(deleteRow), undo, undo], []], table("a,b", "c,d", "1,2")],
+  "undo a table within a heading after typing in it": ["<h1>pre post</h1>",
+    [["pre |post", edit((tr) => tr.replaceSelectionWith(parse(grid).firstChild))], [], [], ["a|", type("X")], [undo], []], `<h1>pre </h1>${table("X,", ",")}<h1>post</h1>`],
+  "undo a restore of two tables after typing in one": [table("a,b", "c,d") + p("-") + table("m", "n"),
+    [[save, "a|", run(merge("horiz")), "n|", run(deleteRow), restore], [], [], ["n|", type("X")], [undo], []], table("a/b>", "c,d") + p("-") + table("m", "X")],
   "restore, type in a new row": [grid, [[save, "b|", run(addRowAfter), tab, type("e")], [], ["c|", type("!"), restore], ["e|", type("X"), "d|", type("Y")]], table("a,b", "X,", "c,dY")],
   "restore, type beside a new column": [grid, [[save, "a|", run(addColumnAfter)], [], [restore], ["b|", type("X")]], table("a,bX", "c,d")],
   "undo an input rule": [p("#one"), [[edit((tr) => tr.delete(1, 2).setBlockType(1, 1, nodes.heading)), undo], []], p("#one")],
@@ -110,6 +114,7 @@ const cases = {
   "merge down, erase the upper row": [grid, [["a|", run(merge("vert"))], ["b|", run(deleteRow)]], table("d")],
   "both merge down": [grid, [["a|", run(merge("vert"))], ["a|", run(merge("vert"))]], table("a/c/c!,b", "d")],
   "move a row, type in both": [grid, [["a|", run(moveTableRow({ from: 0, to: 1 }))], ["a|", type("X"), "c|", type("Y")]], table("X,", "cY,d", "a,b")],
+  "undo a moved row after typing in it": [table("a,b", "c,d", "e,f"), [["a|", run(moveTableRow({ from: 0, to: 1 }))], [], [], ["a|", type("X")], [undo], []], table("a,b", "c,d", "X/e,f")],
   "undo and redo a join": [`${p("one")}<h2>two</h2>`, [["|two", join, undo, redo, undo], ["one|", type("X")]], [`${p("oneX")}<h2>two</h2>`, `${p("one")}<h2>Xtwo</h2>`]],
 };
 
