@@ -339,6 +339,25 @@ TEST_CASE("an export has the writes that a majority has confirmed while its node
   CHECK(fresh.read(0, set) == token_set{1});
 }
 
+TEST_CASE("an export at a busy node gives up on the writes of a peer that has died after its answer") {
+  members all(3);
+  all.read(2, set);
+  all.set({.bytes_per_second = 1 << 20});
+  const auto large = all[0].open<tokens::map>("large", all.now());
+  for (std::uint64_t key = 0; key != 100; ++key) {
+    all[0].update(
+        large, [&](auto& map, auto& me) { map.put(me, key, std::string(20'000, 'x')); }, all.now());
+  }
+  all[0].flush(all.now());
+  all.run_for(5ms);
+  gossip::export_wait wait = all[2].prepare_export(all.now());
+  REQUIRE_FALSE(all.run_until(all.now() + 1s, [&] { return wait.ready(all.now()); }));
+  all.crash(0);
+  for (tokens::token each = 0; each != 60 && !wait.ready(all.now()); ++each)
+    all.write(2, set, each), all.run_for(1s);
+  CHECK(wait.flaw().starts_with("this node has not got all data"));
+}
+
 TEST_CASE("a write from the future waits across a restart, and delays no confirmation") {
   members all(2, {.log_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20),
                   .checkpoint_bytes = GENERATE(as<std::size_t>(), 0, 1 << 20)});

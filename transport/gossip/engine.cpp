@@ -239,9 +239,10 @@ bool engine::waiting() const { return parts_->delivery.active(); }
 
 export_wait engine::prepare_export(instant now) {
   parts_->survey.ask_for_export(now);
-  return {{parts_->ledger.origins, parts_->ledger.versions, parts_->ledger.gaps, parts_->ledger.recorder},
+  return {{parts_->ledger.origins, parts_->ledger.gaps, parts_->ledger.recorder},
           [this](instant time) {
-            return parts_->catching_up.expects_data(objects()) || parts_->survey.expects_data(time);
+            return parts_->catching_up.expects_data(objects()) ? parts_->ledger.versions.hash()
+                                                               : parts_->survey.missing_batches(time);
           },
           now};
 }

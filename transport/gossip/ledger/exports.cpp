@@ -15,9 +15,9 @@ bool export_wait::ready(instant now) {
     const auto& all = with_.gaps.all();
     const auto lacking = std::ranges::find_if(
         all, [](const auto& each) { return !each.first.name.starts_with(reserved_names); });
-    const bool joining = joining_(now);
-    const bool moves = std::exchange(vector_hash_, with_.versions.hash()) != with_.versions.hash() ||
-                       with_.origins.beyond_vector();
+    const auto fetched = fetching_(now);
+    const bool joining = fetched.has_value();
+    const bool moves = std::exchange(fetched_, fetched) != fetched || with_.origins.beyond_vector();
     // Batches go on arriving at a node whose gap never ends, but a copy can close it.
     if (joining && (lacking == all.end() ? moves : !with_.origins.ahead().empty()))
       repair_until_ = now + repair_time;

@@ -25,7 +25,6 @@ class export_wait {
  public:
   struct needs {
     const gossip::origins& origins;
-    const version_vector& versions;
     const gossip::gaps& gaps;
     const std::optional<gossip::recorder>& recorder;
   };
@@ -33,10 +32,13 @@ class export_wait {
   /// Peers get this time to repair incomplete objects.
   static constexpr duration repair_time = std::chrono::seconds(5);
 
-  /// Begins the wait. The ledger must have a storage, and must outlive this object. `joining(now)` is true
-  /// while the node may still get data that its peers have had at the beginning.
-  export_wait(const needs& with, std::function<bool(instant)> joining, instant now)
-      : with_(with), joining_(std::move(joining)), repair_until_(now + repair_time) {}
+  /// Returns a number while the node may still get data that its peers have had at the beginning. The number
+  /// changes whenever some of that data arrives.
+  using progress = std::function<std::optional<std::uint64_t>(instant)>;
+
+  /// Begins the wait. The ledger must have a storage, and must outlive this object.
+  export_wait(const needs& with, progress fetching, instant now)
+      : with_(with), fetching_(std::move(fetching)), repair_until_(now + repair_time) {}
 
   /// True if the storage has everything that the objects showed at the beginning. Call it again and again.
   bool ready(instant now);
@@ -45,11 +47,11 @@ class export_wait {
 
  private:
   const needs with_;
-  std::function<bool(instant)> joining_;
+  progress fetching_;
   instant repair_until_;
-  std::uint64_t vector_hash_ = 0;        // at the last call of `ready`
-  std::optional<std::uint64_t> copies_;  // see `recorder::copies`
-  std::optional<std::uint64_t> write_;   // the last one that the export needs
+  std::optional<std::uint64_t> fetched_;  // at the last call of `ready`
+  std::optional<std::uint64_t> copies_;   // see `recorder::copies`
+  std::optional<std::uint64_t> write_;    // the last one that the export needs
   std::string flaw_;
 };
 

@@ -87,14 +87,19 @@ void survey::note_goal(replica_id who, std::span<const version_vector::entry> th
     std::erase_if(lacking, [this](const auto& each) { return with_.versions.at(each.origin) == 0; });
 }
 
-bool survey::expects_data(instant now) const {
-  const auto is_here = [this](const auto& each) {
-    return with_.origins.reached(each.origin) >= each.sequence;
-  };
-  return std::ranges::any_of(goals_, [&](const auto& each) {
-    return each.second ? !std::ranges::all_of(each.second->lacking, is_here)
-                       : now < export_asked_ + export_patience;
-  });
+std::optional<std::uint64_t> survey::missing_batches(instant now) const {
+  std::optional<std::uint64_t> missing;
+  for (const auto& [who, answer] : goals_) {
+    if (!answer) {
+      if (now < export_asked_ + export_patience) missing = missing.value_or(0);
+      continue;
+    }
+    for (const auto& [origin, sequence] : answer->lacking) {
+      if (const auto here = with_.origins.reached(origin); here < sequence)
+        missing = missing.value_or(0) + (sequence - here);
+    }
+  }
+  return missing;
 }
 
 const char* survey::doubt() const {

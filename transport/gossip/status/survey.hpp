@@ -67,8 +67,9 @@ class survey {
   bool awaits_answers() const;
   /// Asks at once, and notes what each answer shows that this node lacks.
   void ask_for_export(instant now);
-  /// True until this node has all that, and for `export_patience` while an answer is missing.
-  bool expects_data(instant now) const;
+  /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
+  /// peer has answered or `export_patience` is over.
+  std::optional<std::uint64_t> missing_batches(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
   const char* doubt() const;
   /// Takes a hello. Returns the one that answers it.
