@@ -48,7 +48,9 @@ async function sync_names(folder) {
 }
 
 /** Changes when somebody removes, replaces or overwrites a file. @param {string} path */
-const stamp_of = (path) => fs.stat(path, { bigint: true }).then(({ ino, size, mtimeNs }) => `${ino} ${size} ${mtimeNs}`, () => "");
+const stamp_of = (path) => fs.stat(path, { bigint: true }).then(({ ino, size, mtimeNs }) => `${size} ${ino} ${mtimeNs}`, () => "");
+/** @param {string} stamp */
+const size_in = (stamp) => parseInt(stamp, 10);
 
 /** Whose copy a folder has. Version 0.4 did not note that. @type {(path: string) => Promise<{ name: string, user: string }>} */
 const label_of = (path) => fs.readFile(join(path, "label"), "utf8").then(JSON.parse).catch(() => ({ name: "", user: "" }));
@@ -98,24 +100,34 @@ class Folder {
   /** @type {(entry: Uint8Array, replaces: boolean) => Promise<void>} */
   write(entry, replaces) { return ++this.#writing, this.#last = this.#save(entry, replaces).finally(() => --this.#writing); }
 
+  async #has_lock() {
+    const [held, found] = [await this.#handle?.stat(), await fs.stat(this.#path).catch(() => undefined)];
+    return this.#lock && found && (!held || (held.ino === found.ino && await stamp_of(String(this.#lock.address())) !== ""));
+  }
+
+  /** After somebody has removed the folder or its lock, another process may have saved its changes there. */
+  async #take_again() {
+    if (await this.#has_lock()) return;
+    await this.#release();
+    if (!["", this.#stamp].includes(await stamp_of(this.#file))) throw new Error(`the folder ${this.#path} was replaced`);
+    await this.#take();
+  }
+
   /** @type {Folder["write"]} */
   async #save(entry, replaces) {
-    // After somebody has removed the folder, another process may have taken the new one.
-    const [held, found] = [await this.#handle?.stat(), await fs.stat(this.#path).catch(() => undefined)];
-    if (!this.#lock || !found || (held && held.ino !== found.ino)) {
-      await this.#release();
-      if (await fs.access(this.#file).then(() => true, () => false)) throw new Error(`the folder ${this.#path} was replaced`);
-      await this.#take();
-    }
+    if (replaces) await this.#take_again();
     // An entry means nothing without those before it. After this error, the next write replaces the file.
-    if (!replaces && await stamp_of(this.#file) !== this.#stamp) throw new Error(`another program has changed or removed ${this.#file}`);
+    else if (await stamp_of(this.#file) !== this.#stamp) throw this.#tampered();
     const path = replaces ? `${this.#file}.new` : this.#file;
     const file = await fs.open(path, replaces ? "w" : fs.constants.O_WRONLY | fs.constants.O_APPEND, 0o600);
     await file.writeFile(entry).then(() => file.datasync()).finally(() => file.close());
     if (replaces) await fs.rename(path, this.#file), await sync_names(this.#path);
-    this.#stamp = await stamp_of(this.#file);
-    if (this.#stamp === "") throw new Error(`another program has removed ${this.#file}`);
+    const stamp = await stamp_of(this.#file);
+    if (size_in(stamp) !== (replaces ? 0 : size_in(this.#stamp)) + entry.length) throw this.#tampered();
+    this.#stamp = stamp;
   }
+
+  #tampered() { return new Error(`another program has changed or removed ${this.#file}`); }
 
   /** A write that is under way finds that out by itself. */
   async has_lost_entries() {
