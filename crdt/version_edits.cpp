@@ -25,9 +25,8 @@ std::size_t offset_in(std::string_view whole, std::string_view part) {
   return static_cast<std::size_t>(part.data() - whole.data());
 }
 
-bool has_letters(std::string_view text) {
-  return std::ranges::any_of(text, [](char byte) { return static_cast<unsigned char>(byte) > ' '; });
-}
+bool is_letter(char byte) { return static_cast<unsigned char>(byte) > ' '; }
+bool has_letters(std::string_view text) { return std::ranges::any_of(text, is_letter); }
 
 text_pieces lines_of(std::string_view text) {
   text_pieces all;
@@ -36,10 +35,9 @@ text_pieces lines_of(std::string_view text) {
   return all;
 }
 
-// The longest series of pieces that both texts have exactly once, and in the same order (patience diff).
-// A line that is doubled in the old text counts with its first copy, for everybody who restores.
-index_pairs landmarks(piece_span old, piece_span fresh) {
-  constexpr std::size_t none = std::string_view::npos;
+// The pieces that both texts have exactly once, in the order of the old one. A line that is doubled in the
+// old text counts with its first copy, for everybody who restores.
+index_pairs unique_in_both(piece_span old, piece_span fresh) {
   struct occurrences {
     std::size_t in_old = 0, in_fresh = 0, last_fresh = 0;
   };
@@ -49,23 +47,42 @@ index_pairs landmarks(piece_span old, piece_span fresh) {
     if (const auto known = found.find(fresh[i]); known != found.end())
       ++known->second.in_fresh, known->second.last_fresh = i;
   }
-  std::vector<std::size_t> partners(old.size()), previous(old.size());
-  std::vector<std::size_t> ends;  // of the best series of each length
+  index_pairs all;
   for (std::size_t i = 0; i < old.size(); ++i) {
     const occurrences& each = found[old[i]];
     const bool is_doubled = old[i].ends_with('\n') && i + 1 != old.size() && old[i + 1] == old[i];
-    if (each.in_old != (is_doubled ? 2U : 1U) || each.in_fresh != 1) continue;
-    partners[i] = each.last_fresh;
-    const auto longer =
-        std::ranges::partition_point(ends, [&](std::size_t end) { return partners[end] < partners[i]; });
-    previous[i] = longer == ends.begin() ? none : *std::prev(longer);
-    longer == ends.end() ? ends.push_back(i) : void(*longer = i);
+    if (each.in_old == (is_doubled ? 2U : 1U) && each.in_fresh == 1) all.emplace_back(i, each.last_fresh);
+  }
+  return all;
+}
+
+// Of the series of pairs that ascend in both texts, returns the one with the largest sum of weights. The
+// pairs have to ascend in the old text, and where they are equal in that, descend in the new one.
+index_pairs heaviest_series(const index_pairs& pairs, const auto& weight_of) {
+  constexpr std::size_t none = std::string_view::npos;
+  struct series {
+    std::size_t weight = 0, last = none;
+  };
+  std::map<std::size_t, series> best;  // by their ends in the new text; later ones are heavier
+  std::vector<std::size_t> previous(pairs.size());
+  for (std::size_t i = 0; i != pairs.size(); ++i) {
+    auto later = best.lower_bound(pairs[i].second);
+    const series before = later == best.begin() ? series() : std::prev(later)->second;
+    const series made{before.weight + weight_of(pairs[i]), i};
+    previous[i] = before.last;
+    while (later != best.end() && later->second.weight <= made.weight) later = best.erase(later);
+    best.try_emplace(later, pairs[i].second, made);
   }
   index_pairs all;
-  for (std::size_t i = ends.empty() ? none : ends.back(); i != none; i = previous[i])
-    all.emplace_back(i, partners[i]);
+  for (std::size_t i = best.empty() ? none : best.rbegin()->second.last; i != none; i = previous[i])
+    all.push_back(pairs[i]);
   std::ranges::reverse(all);
   return all;
+}
+
+// The longest series of pieces that both texts have exactly once, and in the same order (patience diff).
+index_pairs landmarks(piece_span old, piece_span fresh) {
+  return heaviest_series(unique_in_both(old, fresh), [](auto) { return std::size_t{1}; });
 }
 
 // Calls `compare(part of the old text, part of the new one)` for what lies between the landmarks, without the
@@ -137,30 +154,29 @@ text_pieces parts_to_pair(std::string_view text) {
   return all;
 }
 
-// The parts that share words which no other part has. If a part shares some with two others, the longer words
-// decide, since a running number can have passed to the next row.
+// The parts that share words or lines which no other part has. The most letters decide, since a running
+// number can have passed to the next row.
 index_pairs sharing_words(piece_span old, piece_span fresh) {
-  const auto words_in = [](piece_span parts) {
-    std::pair<text_pieces, std::vector<std::size_t>> all;  // with the index of the part for each word
+  const auto pieces_in = [](piece_span parts) {
+    std::pair<text_pieces, std::vector<std::size_t>> all;  // with the index of the part for each piece
     for (std::size_t i = 0; i != parts.size(); ++i) {
-      for (const std::string_view each : words_of(parts[i])) {
-        if (has_letters(each)) all.first.push_back(each), all.second.push_back(i);
-      }
+      std::ranges::copy_if(words_of(parts[i]), std::back_inserter(all.first), has_letters);
+      std::ranges::copy_if(lines_of(parts[i]), std::back_inserter(all.first), has_letters);
+      all.second.resize(all.first.size(), i);
     }
     return all;
   };
-  const auto a = words_in(old), b = words_in(fresh);
-  std::map<index_pairs::value_type, std::size_t> shared_bytes;
-  for (const auto& [in_old, in_fresh] : landmarks(a.first, b.first))
-    shared_bytes[{a.second[in_old], b.second[in_fresh]}] += a.first[in_old].size();
-  index_pairs all;
-  for (const auto& [parts, bytes] : shared_bytes) {
-    if (all.empty() || (all.back().first < parts.first && all.back().second < parts.second))
-      all.push_back(parts);
-    else if (bytes > shared_bytes.at(all.back()))
-      all.back() = parts;
+  const auto a = pieces_in(old), b = pieces_in(fresh);
+  std::map<index_pairs::value_type, std::size_t> letters;
+  for (const auto& [in_old, in_fresh] : unique_in_both(a.first, b.first)) {
+    letters[{a.second[in_old], b.second[in_fresh]}] +=
+        static_cast<std::size_t>(std::ranges::count_if(a.first[in_old], is_letter));
   }
-  return all;
+  index_pairs all;
+  for (const auto& each : letters) all.push_back(each.first);
+  std::ranges::sort(
+      all, [](auto x, auto y) { return std::pair(x.first, y.second) < std::pair(y.first, x.second); });
+  return heaviest_series(all, [&](auto parts) { return letters.at(parts); });
 }
 
 index_pairs equal_parts(piece_span old, piece_span fresh) {
