@@ -74,6 +74,21 @@ TEST_CASE("two members that leave together are not the last ones if one of them 
   CHECK_FALSE(all.leave(1));
 }
 
+TEST_CASE("a member leaves while it passes the large update of a dead one on over a slow link") {
+  members all(3);
+  all.read(2, map);
+  all.cut({2});
+  tokens::overwrite(all[0], 5'000, 1'000, all.now());
+  REQUIRE(all.sync(0, 2));
+  all.crash(0);
+  all.set({.bytes_per_second = 512 * 1024});
+  all.heal();
+  all.run_for(2s);
+  CHECK(all.leave(1));
+  CHECK(all[2].open<tokens::map>("map", all.now())->read([](const auto& each) { return each.size(); }) ==
+        5'000);
+}
+
 TEST_CASE("a new node can leave although the peer that it has asked for the data has ended") {
   members all(2, {.log_bytes = 0});  // a new node has to copy the objects
   all.options.log_bytes = 1 << 20;

@@ -337,10 +337,7 @@ void dispatcher::on_update(replica_id sender, peer* from, update body, instant n
 }
 
 void dispatcher::on_exchange(peer& from, exchange body, instant now) {
-  // A member acknowledges a train only at its end. Until then, its requests show the progress.
-  const auto own = std::ranges::find(body.missing, with_.identity.id(), &version_vector::entry::origin);
-  if (own != body.missing.end() && std::exchange(from.requested, own->sequence) < own->sequence)
-    with_.delivery.progressed(now);
+  with_.delivery.on_request(from, body.missing, now);
   if (std::ranges::find(body.runs, from.id, &origin_run::origin) != body.runs.end())
     with_.policy.met(from.id);
   with_.rounds.on_exchange(from, std::move(body), now);

@@ -417,6 +417,21 @@ bool delivery::has_late_updates() const {
   return closed_ && (with_.flushes.pending() || with_.own.sealed() != *closed_);
 }
 
+// A member acknowledges a train only at its end. Until then, its requests show the progress.
+void delivery::on_request(peer& from, std::span<const version_vector::entry> missing, instant now) {
+  for (const auto& [origin, sequence] : missing) {
+    if (origin == with_.identity.id() && std::exchange(from.requested, sequence) < sequence) progressed(now);
+    for (auto* const my : {&leave_, &stop_}) {
+      if (!*my) continue;
+      // Later batches do not count, or other writers would keep a wait going that cannot succeed.
+      const auto& batches = (*my)->relayed.batches;
+      const auto needed = std::ranges::find(batches, origin, &version_vector::entry::origin);
+      if (needed == batches.end() || needed->sequence <= sequence) continue;
+      if ((*my)->requested[from.id].raise(origin, sequence)) progressed(now);
+    }
+  }
+}
+
 void delivery::progressed(instant now) {
   if (leave_ && !left(now)) leave_->moved = now;
   if (!stop_) return;

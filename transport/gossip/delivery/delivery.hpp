@@ -110,6 +110,8 @@ class delivery {
 
   /// Takes a confirmation, or passes it on. Throws `decode_error`.
   void on_confirmation(replica_id sender, const confirmation& body, instant now);
+  /// Takes the sequences after which a peer requests batches.
+  void on_request(peer& from, std::span<const version_vector::entry> missing, instant now);
   /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.
   void progressed(instant now);
   /// Looks at the waits with the next `tick`, because something has happened. Answers the inquiries that have
@@ -144,6 +146,7 @@ class delivery {
     instant limit{0};
     bool handed_over = false;
     bool over = false;
+    std::map<replica_id, version_vector> requested{};  // how far each peer has come with `relayed`
 
     instant deadline() const { return std::min(moved + patience, limit); }
   };
