@@ -35,26 +35,19 @@ void on_disconnect(api::context*, api::blocked* client) {
     found->second.request_stop();
 }
 
-// Like `node::sync`, in short steps. Each of them also waits for the writes that were made meanwhile, so the
-// acknowledgements of the earlier ones are counted here.
+// Like `node::sync`, but returns when the client has gone.
 std::size_t wait_for_copies(const hearsay::node& node, std::size_t copies, std::chrono::milliseconds most,
                             const std::stop_token& stop) {
-  using steady = std::chrono::steady_clock;
-  const auto end = steady::now() + most;
-  std::size_t saved = node.sync(1, most).members;
-  if (saved == 0 || saved >= copies) return saved;
-  const hearsay::replica_id writer = node.id();
-  const std::uint64_t made = node.stats().gossip.flushed;
-  for (;;) {
-    const auto until = std::min(end, steady::now() + std::chrono::milliseconds(500));
-    saved = std::max(saved, node.sync(copies, until - steady::now()).members);
-    if (saved >= copies || steady::now() < until) return saved;  // early, if the node has stopped
-    const hearsay::node_stats stats = node.stats();
-    const auto others = std::ranges::count_if(
-        stats.unacknowledged, [&](const auto& each) { return each.second <= stats.gossip.flushed - made; });
-    if (node.id() == writer) saved = std::max(saved, 1 + static_cast<std::size_t>(others));
-    if (saved >= copies || until == end || stop.stop_requested()) return saved;
+  std::promise<std::size_t> answer;
+  std::future<std::size_t> saved = answer.get_future();
+  node.sync(copies, most,
+            [to = std::move(answer)](const std::exception_ptr& error, hearsay::saved_copies found) mutable {
+              error ? to.set_exception(error) : to.set_value(found.members);
+            });
+  while (saved.wait_for(std::chrono::milliseconds(500)) != std::future_status::ready) {
+    if (stop.stop_requested()) return 0;
   }
+  return saved.get();
 }
 
 void require_usage(bool valid, const char* usage) {
@@ -233,6 +226,7 @@ void admin::info(api::info* to) {
   add("members_behind",
       std::ranges::count_if(stats.unacknowledged, [](const auto& each) { return each.second != 0; }));
   add("stored_keys", shared_.stored_keys());
+  add("caught_up", shared_.is_caught_up() ? 1 : 0);
   add("copying", stats.transferring ? 1 : 0);
   add("bytes_sent", stats.transport.bytes_sent);
   add("bytes_received", stats.transport.bytes_received);

@@ -79,6 +79,8 @@ bool bridge::has_peers() const {
          });
 }
 
+bool bridge::is_caught_up() const { return !has_peers() || node_.catch_up(0s, 0s); }
+
 void bridge::fail(std::string why) {
   const std::lock_guard lock(mutex_);
   failing_ = !why.empty();
@@ -96,10 +98,10 @@ void bridge::start(const database& redis) {
   started_ = true;
   const bool first = !std::exchange(adopted_, true);
   const auto adopted = first ? keys_to_adopt(given_, redis) : std::vector<std::string>();
-  // Others may have deleted the keys of the folder. And a key that the cluster has stays as it is, since the
-  // adopted copy of a counter would add to the original.
-  if (first && (!adopted.empty() || stored_keys() != 0) && has_peers())
-    node_.catch_up(3s, adopted.empty() ? 30s : 1h);
+  // Others may have deleted the keys of the folder. A new server would miss all keys, and a DEL there would
+  // do nothing. And a key that the cluster has stays as it is, since the adopted copy of a counter would add
+  // to the original.
+  if (first && has_peers()) node_.catch_up(3s, adopted.empty() && stored_keys() != 0 ? 30s : 1h);
   settled([&](keyspace& state, hearsay::replica& me) {
     for (const std::string& key : adopted) {
       if (state.type_of(key)) continue;
@@ -116,7 +118,10 @@ void bridge::stop(bool within_script) {
   if (within_script) open_ = {};
   settled([](keyspace&, hearsay::replica&) {});
   worker_ = {};
-  node_.leave_for_now();
+  if (!node_.leave_for_now())
+    given_.node.log(
+        "no other server has confirmed the last writes of this one. Keep its data folder, and start it again "
+        "when the others are reachable");
 }
 
 void bridge::add(std::string_view key, change what) {

@@ -41,10 +41,12 @@ class bridge {
   servers& cluster() { return servers_; }
   /// The keys in the state, also those that Redis has evicted or that have just expired.
   std::size_t stored_keys() const;
+  /// Whether the state has what the other servers had at the start.
+  bool is_caught_up() const;
   const settings& given() const { return given_; }
 
-  /// Replaces the shared keys that Redis has loaded by those of the node, once that has caught up or waited
-  /// some seconds. Throws as `keys_to_adopt`.
+  /// Replaces the shared keys that Redis has loaded by those of the node, once that has caught up or given
+  /// up. Throws as `keys_to_adopt`.
   void start(const database& redis);
   bool started() const { return started_; }
   /// Notes that Redis has loaded a file again.

@@ -4,7 +4,8 @@ import signal
 import threading
 import time
 
-from servers import Case, until
+from servers import Case, Server, until
+from slow_link import slow_link
 
 
 def stored(server):
@@ -104,6 +105,19 @@ class Trouble(Case):
         self.assertLess(a("HEARSAY.SYNC 2 1200"), 2)
         b.faults(disk_hangs=False)
         self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+
+    def test_a_sync_also_waits_for_the_writes_from_before_a_restart(self):
+        a, b = self.server(), Server()
+        self.addCleanup(b.close)
+        b.arguments += ["seed", a.endpoint, "advertise", self.enterContext(slow_link(b.endpoint))]
+        self.settle([a, b.start()])
+        for each in range(200):
+            a("SET", each, "x" * 5000)
+        self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
+        a.kill()
+        self.assertEqual(a.start()("HEARSAY.SYNC 2 100000"), 2)
+        a.kill()
+        until(lambda: b("DBSIZE"), 200)
 
     def test_a_disk_that_stays_silent_ends_the_wait(self):
         a = self.server(faults=True)
