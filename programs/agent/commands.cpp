@@ -13,6 +13,7 @@
 
 #include "common/command_line.hpp"
 #include "json_commands.hpp"
+#include "redis_keys.hpp"
 
 namespace program {
 namespace {
@@ -49,6 +50,11 @@ void add_agent(CLI::App& app, arguments& given) {
       .add_flag("--show-names", given.agent.shows_names,
                 "Show the names of objects and members there to other machines, too")
       ->envname("HEARSAY_SHOW_NAMES");
+  command
+      .add_flag_callback(
+          "--redis", [&given] { merge_redis_keys(given.agent.settings.node.gossip); },
+          "Keep the shared keys of Redis servers in any amount, for backups")
+      ->envname("HEARSAY_REDIS");
   const auto set_format = [&given](const std::string& text) {
     using enum log_format;
     given.agent.log_format = text == "json" ? json : text == "timed" ? timed : plain;

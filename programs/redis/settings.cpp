@@ -16,8 +16,7 @@ namespace {
 void set_limits(hearsay::node_options& node) {
   using namespace std::chrono_literals;
   hearsay::gossip::options& gossip = node.gossip;
-  // A key, a member and a value have to fit into half a frame.
-  gossip.wire = {.frame_bytes = 8 * longest_word, .string_bytes = longest_word, .elements = 8 * longest_word};
+  gossip.wire = wire_limits;
   gossip.flush_bytes = 256 * 1024;  // peers merge this much at once
   gossip.log_bytes = 4 * longest_word;
   // Sites are few. They look for each other often, and are equal soon after a partition.

@@ -15,6 +15,9 @@ namespace redis {
 
 /// The limit of a shared key, member or value, in bytes.
 inline constexpr std::size_t longest_word = std::size_t{4} << 20;
+/// A key, a member and a value have to fit into half a frame.
+inline constexpr hearsay::wire::limits wire_limits{
+    .frame_bytes = 8 * longest_word, .string_bytes = longest_word, .elements = 8 * longest_word};
 /// Smaller steps of a clock do not count as jumps, in milliseconds.
 inline constexpr std::int64_t clock_tolerance = hearsay::wall_clock::tolerance;
 /// The tag of a member that `deliveries` maintains.

@@ -2,8 +2,7 @@
 if(NOT TARGET hearsay_redis OR NOT TARGET hearsay OR NOT HEARSAY_INSTALL)
   return()
 endif()
-hearsay_add_test(redis_keyspace SOURCES test_keyspace.cpp ../../../programs/redis/entry.cpp ../../../programs/redis/keyspace.cpp
-                 ../../../programs/redis/unshown.cpp LIBS hearsay::sim)
+hearsay_add_test(redis_keyspace SOURCES test_keyspace.cpp ../../../programs/redis/unshown.cpp LIBS hearsay_keyspace hearsay::sim)
 
 add_library(redis_faults MODULE faults.cpp)
 hearsay_warnings(redis_faults)

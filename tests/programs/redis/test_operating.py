@@ -10,10 +10,28 @@ import subprocess
 import tempfile
 
 import redis
-from servers import Case, until
+from servers import Case, Server, until
+
+
+def first_answer(starting, peer, command):
+    """Starts a server, and sends it a command while its peer is still stopped."""
+    peer.process.send_signal(signal.SIGSTOP)
+    starting.launch()
+    until(lambda: "eady to accept" in (starting.folder / "log").read_text())
+    with socket.create_connection(("127.0.0.1", starting.port)) as early:
+        early.sendall(command + b"\r\n")
+        peer.process.send_signal(signal.SIGCONT)
+        return early.recv(100)
 
 
 class Operating(Case):
+    def agent(self, beside, *options):
+        """Starts an agent in the cluster of a server. Returns a function that runs a command there."""
+        command = [os.environ["HEARSAY"], "--ipc", beside.folder / "ipc/agent", "--keys", beside.folder / "keys"]
+        agent = self.enterContext(subprocess.Popen([*command, "agent", "--seed", beside.endpoint, *options], stdout=subprocess.DEVNULL))
+        self.addCleanup(agent.kill)
+        return lambda *words: subprocess.run([*command, *words], check=True, stdout=subprocess.DEVNULL)
+
     def test_no_deleted_key_returns_from_the_files_of_redis(self):
         for config in ([], ["--appendonly", "yes"]):
             a, b = both = self.cluster(2, config=config)
@@ -38,13 +56,34 @@ class Operating(Case):
             returning.kill()
             other("DEL login")
             self.assertEqual(other("HEARSAY.SYNC 1 60000"), 1)
-            other.process.send_signal(signal.SIGSTOP)
-            returning.launch()
-            until(lambda: "eady to accept" in (returning.folder / "log").read_text())
-            with socket.create_connection(("127.0.0.1", returning.port)) as early:
-                early.sendall(b"EXISTS login\r\n")
-                other.process.send_signal(signal.SIGCONT)
-                self.assertEqual(early.recv(100), b":0\r\n")
+            self.assertEqual(first_answer(returning, other, b"EXISTS login"), b":0\r\n")
+
+    def test_so_does_a_new_one(self):
+        a = self.server()
+        a("SET login ada")
+        self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
+        b = Server("seed", a.endpoint)
+        self.addCleanup(b.close)
+        self.assertEqual(first_answer(b, a, b"DEL login"), b":1\r\n")
+
+    def test_a_server_says_that_it_has_not_caught_up(self):
+        a = self.server()
+        self.assertEqual(a.client.info("hearsay")["hearsay_caught_up"], 1)
+        a.process.send_signal(signal.SIGSTOP)
+        b = self.server("seed", a.endpoint)
+        self.assertEqual(b.client.info("hearsay")["hearsay_caught_up"], 0)
+        a.process.send_signal(signal.SIGCONT)
+        until(lambda: b.client.info("hearsay")["hearsay_caught_up"], 1)
+
+    def test_a_failed_handover_is_logged(self):
+        a = self.server()
+        b = self.server("seed", a.endpoint)
+        self.settle([a, b])
+        a.kill()
+        b("SET order 1")
+        b.process.terminate()
+        self.assertEqual(b.process.wait(), 0)
+        self.assertIn("Keep its data folder", (b.folder / "log").read_text())
 
     def test_clients_that_leave_a_sync_free_their_places(self):
         a = self.server()
@@ -140,15 +179,13 @@ class Operating(Case):
 
     def test_each_connection_hears_of_discarded_writes_once(self):
         a = self.server()
-        command = [os.environ["HEARSAY"], "--ipc", a.folder / "ipc/agent", "--keys", a.folder / "keys"]
-        agent = self.enterContext(subprocess.Popen([*command, "agent", "--seed", a.endpoint], stdout=subprocess.DEVNULL))
-        self.addCleanup(agent.kill)
+        hearsay = self.agent(a)
         a("SET old 1")
         until(lambda: a("HEARSAY.SYNC 2 1000"), 2)
         a("HEARSAY.ONLINE no")
         a("SET first 1"), a.client.set("second", 1)
         self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
-        subprocess.run([*command, "drop", "redis"], check=True, capture_output=True)
+        hearsay("drop", "redis")
         a("HEARSAY.ONLINE yes")
         self.assertIn("discarded", a("HEARSAY.SYNC 2 60000"))
         self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
@@ -156,6 +193,18 @@ class Operating(Case):
             a.client.execute_command("HEARSAY.SYNC", 2, 60000)
         a.raw.connection_pool.disconnect()
         self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+
+    def test_an_agent_backs_up_more_keys_than_a_node_keeps_of_an_unknown_type(self):
+        a = self.server()
+        hearsay = self.agent(a, "--redis", "--data-dir", a.folder / "agent")
+        for each in range(64):
+            a("SET", each, "x" * 2**20)
+        self.assertEqual(a("HEARSAY.SYNC 2 100000"), 2)
+        hearsay("export", a.folder / "backup")
+        a("DEL 7"), a("SET later 1")
+        self.assertEqual(a("HEARSAY.SYNC 2 100000"), 2)
+        hearsay("--timeout", "100", "restore", a.folder / "backup", "redis")
+        until(lambda: (a("STRLEN 7"), a("DBSIZE")), (2**20, 64))
 
     def test_a_closed_cluster(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
