@@ -138,7 +138,7 @@ void hearsay_let_reads_wait(int32_t wait);
  *  @{ */
 
 /** Starts a node. The options are a JSON object, or null for the defaults. An unknown option is an error.
- *  docs/guide/c.md lists them. */
+ *  docs/guide/c.md describes them. */
 hearsay_status hearsay_node_open(const char* options, hearsay_node** node);
 /** Hands the last updates over to other members, tells them that this node leaves, and stops it. Returns
  *  HEARSAY_TIMEOUT if no member has confirmed these updates; the node has stopped then, too. */
@@ -179,7 +179,8 @@ hearsay_status hearsay_node_erase(hearsay_node* node, const char* name);
  *  with a data folder counts when they are on its disk. With "shared_dir", the folder is one member, and the
  * call also waits until all its processes show the updates. */
 hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t timeout_ms);
-/** Waits until this node has the data of its cluster. Gives up when nothing arrives for `quiet_ms`. */
+/** Waits until this node has the data of a peer that has caught up itself. That peer can lack the latest
+ *  writes of others. Gives up when nothing arrives for `quiet_ms`. */
 hearsay_status hearsay_node_catch_up(hearsay_node* node, int64_t quiet_ms, int64_t timeout_ms);
 /** Writes all objects to a new file. Needs the option "data_dir" or "shared_dir". */
 hearsay_status hearsay_node_export(hearsay_node* node, const char* file);

@@ -30,7 +30,8 @@ export interface Delay {
   object?: string;
 }
 
-/** A connection to a node. Requests wait until the node answers, and each is carried out once. */
+/** A connection to a node. Requests wait until the node answers, and each is carried out once. Only if the node dies between a write
+ * and its answer, an addition to a counter can count twice. */
 export interface Node extends Emits<{
   /** The connection has broken. */
   lost: Event;
