@@ -5,8 +5,11 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <iterator>
 #include <map>
+#include <set>
+#include <tuple>
 #include <utility>
 
 #include "rich_form.hpp"
@@ -25,8 +28,9 @@ std::size_t offset_in(std::string_view whole, std::string_view part) {
   return static_cast<std::size_t>(part.data() - whole.data());
 }
 
-bool is_letter(char byte) { return static_cast<unsigned char>(byte) > ' '; }
-bool has_letters(std::string_view text) { return std::ranges::any_of(text, is_letter); }
+bool has_letters(std::string_view text) {
+  return std::ranges::any_of(text, [](char byte) { return static_cast<unsigned char>(byte) > ' '; });
+}
 
 text_pieces lines_of(std::string_view text) {
   text_pieces all;
@@ -58,7 +62,8 @@ index_pairs unique_in_both(piece_span old, piece_span fresh) {
 
 // Of the series of pairs that ascend in both texts, returns the one with the largest sum of weights. The
 // pairs have to ascend in the old text, and where they are equal in that, descend in the new one.
-index_pairs heaviest_series(const index_pairs& pairs, const auto& weight_of) {
+index_pairs heaviest_series(const index_pairs& pairs,
+                            const std::function<std::size_t(index_pairs::value_type)>& weight_of) {
   constexpr std::size_t none = std::string_view::npos;
   struct series {
     std::size_t weight = 0, last = none;
@@ -154,29 +159,45 @@ text_pieces parts_to_pair(std::string_view text) {
   return all;
 }
 
-// The parts that share words or lines which no other part has. The most letters decide, since a running
-// number can have passed to the next row.
-index_pairs sharing_words(piece_span old, piece_span fresh) {
-  const auto pieces_in = [](piece_span parts) {
-    std::pair<text_pieces, std::vector<std::size_t>> all;  // with the index of the part for each piece
-    for (std::size_t i = 0; i != parts.size(); ++i) {
-      std::ranges::copy_if(words_of(parts[i]), std::back_inserter(all.first), has_letters);
-      std::ranges::copy_if(lines_of(parts[i]), std::back_inserter(all.first), has_letters);
-      all.second.resize(all.first.size(), i);
-    }
-    return all;
+// The words and lines of some parts.
+struct pieces_of_parts {
+  struct place {
+    std::size_t part;
+    std::string_view line;
   };
-  const auto a = pieces_in(old), b = pieces_in(fresh);
-  std::map<index_pairs::value_type, std::size_t> letters;
-  for (const auto& [in_old, in_fresh] : unique_in_both(a.first, b.first)) {
-    letters[{a.second[in_old], b.second[in_fresh]}] +=
-        static_cast<std::size_t>(std::ranges::count_if(a.first[in_old], is_letter));
+
+  explicit pieces_of_parts(piece_span parts) {
+    for (std::size_t i = 0; i != parts.size(); ++i) {
+      for (const std::string_view line : lines_of(parts[i])) {
+        std::ranges::copy_if(words_of(line), std::back_inserter(pieces), has_letters);
+        if (has_letters(line)) pieces.push_back(line);
+        places.resize(pieces.size(), {i, line});
+      }
+    }
+  }
+
+  text_pieces pieces;
+  std::vector<place> places;
+};
+
+// The parts that share words or lines which no other part has. Each line votes once with its words, however
+// many these are, and once as a whole. Numbers have less weight, since a running one passes to the next row.
+index_pairs sharing_words(piece_span old, piece_span fresh) {
+  const auto is_alphabetic = [](char byte) { return static_cast<unsigned char>(byte) >= 'A'; };
+  const pieces_of_parts a(old), b(fresh);
+  std::set<std::tuple<const char*, bool, std::size_t>> voted;
+  std::map<index_pairs::value_type, std::size_t> votes;
+  for (const auto& [in_old, in_fresh] : unique_in_both(a.pieces, b.pieces)) {
+    const auto [part, line] = a.places[in_old];
+    const std::size_t partner = b.places[in_fresh].part;
+    if (voted.emplace(line.data(), a.pieces[in_old].size() == line.size(), partner).second)
+      votes[{part, partner}] += std::ranges::any_of(line, is_alphabetic) ? 3U : 1U;
   }
   index_pairs all;
-  for (const auto& each : letters) all.push_back(each.first);
+  for (const auto& each : votes) all.push_back(each.first);
   std::ranges::sort(
       all, [](auto x, auto y) { return std::pair(x.first, y.second) < std::pair(y.first, x.second); });
-  return heaviest_series(all, [&](auto parts) { return letters.at(parts); });
+  return heaviest_series(all, [&](auto parts) { return votes.at(parts); });
 }
 
 index_pairs equal_parts(piece_span old, piece_span fresh) {
@@ -201,20 +222,21 @@ index_pairs frames_in_order(piece_span old, piece_span fresh) {
   }
 }
 
-// The columns of a row have most likely stayed if their number has, unless the words of several cells have
-// moved.
-bool has_same_columns(piece_span old, piece_span fresh) {
+// The columns of a row have most likely stayed if their number has. Words that have moved in several cells
+// speak against that, unless the table has an unchanged row.
+bool has_same_columns(piece_span old, piece_span fresh, bool beside_equal) {
   const auto is_cell = [](std::string_view each) { return each.front() == cell_start; };
   const auto has_moved = [](auto cells) { return cells.first != cells.second; };
   return old.size() == fresh.size() && std::ranges::all_of(old, is_cell) &&
          std::ranges::all_of(fresh, is_cell) &&
-         std::ranges::count_if(sharing_words(old, fresh), has_moved) < 2;
+         (beside_equal || std::ranges::count_if(sharing_words(old, fresh), has_moved) < 2);
 }
 
 // Which table, row or cell has become which. Each rule pairs parts between those of the rules before it.
 // Lines take part, or all the text between two tables that have nothing in common could be written anew.
-index_pairs partners_of(piece_span old, piece_span fresh) {
-  if (old.empty() || fresh.empty() || has_same_columns(old, fresh)) return frames_in_order(old, fresh);
+index_pairs partners_of(piece_span old, piece_span fresh, bool beside_equal) {
+  if (old.empty() || fresh.empty() || has_same_columns(old, fresh, beside_equal))
+    return frames_in_order(old, fresh);
   index_pairs all;
   for (const auto rule : {sharing_words, equal_parts, frames_in_order}) {
     index_pairs stops = std::exchange(all, {});
@@ -238,13 +260,16 @@ index_pairs partners_of(piece_span old, piece_span fresh) {
 // Collects the edits of one text, from its beginning to its end.
 struct version_comparison {
   // Compares rows with rows, and cells with cells, so that no edit takes half of each of two rows.
-  void compare(std::string_view old, std::string_view fresh, int depth) {
+  void compare(std::string_view old, std::string_view fresh, int depth, bool beside_equal) {
     if (old == fresh) return;
     if (depth == most_frame_depth) return compare_lines(old, fresh);
     const text_pieces a = parts_to_pair(old), b = parts_to_pair(fresh);
-    for (const auto& [i, j] : partners_of(a, b)) {
+    const index_pairs partners = partners_of(a, b, beside_equal);
+    const bool any_equal = std::ranges::any_of(
+        partners, [&](auto each) { return a[each.first] == b[each.second] && has_letters(a[each.first]); });
+    for (const auto& [i, j] : partners) {
       compare_lines(take_before(old, a[i]), take_before(fresh, b[j]));
-      compare(a[i].substr(1, a[i].size() - 2), b[j].substr(1, b[j].size() - 2), depth + 1);
+      compare(a[i].substr(1, a[i].size() - 2), b[j].substr(1, b[j].size() - 2), depth + 1, any_equal);
     }
     compare_lines(old, fresh);
   }
@@ -284,7 +309,7 @@ struct version_comparison {
 
 std::vector<byte_edit> version_edits(std::string_view before, std::string_view after) {
   version_comparison all{before};
-  all.compare(before, after, 0);
+  all.compare(before, after, 0, false);
   return std::move(all.edits);
 }
 
