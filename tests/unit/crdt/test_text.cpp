@@ -430,7 +430,8 @@ TEST_CASE("text_history: an anchor finds its character whoever has erased and re
 
 TEST_CASE("text_history: an anchor whose copy is erased looks for another one within 16 pieces") {
   const std::size_t pieces = GENERATE(8U, 40U);
-  replica ann, bob, cleo, dan;
+  // These ids put the tombstone of Bob's copy behind what Dan types.
+  auto ann = replica_with_id(1), dan = replica_with_id(2), cleo = replica_with_id(3), bob = replica_with_id(4);
   text x;
   x.insert(ann, 0, std::string(pieces, 'a') + "Z");
   const text_anchor before_z = x.anchor(pieces, text_side::right);
