@@ -5,6 +5,8 @@
 #include <chrono>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -233,7 +235,8 @@ void holders::note_misses(replica_id server, std::span<const version_vector::ent
 void holders::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up) {
   note_shown(theirs, true);
   if (from.attached != role::sibling) note_delivered(theirs);  // another tab may be just as offline
-  if (from.attached == role::server && with_.options.is_client()) note_misses(from.id, theirs);
+  if (from.attached == role::server && role_rules(with_.options).relies_on_server)
+    note_misses(from.id, theirs);
   if (from.answers_inquiries != false || of(from.id).silent_since == instant::max()) return;
   record& known = records_.at(from.id);
   std::map<replica_id, std::uint64_t> all;
