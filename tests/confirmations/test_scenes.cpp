@@ -365,9 +365,12 @@ TEST_CASE("an export at a busy node gives up on the writes of a peer that has di
   }
   all[0].flush(all.now());
   all.run_for(5ms);
+  const bool has_caught_up = GENERATE(true, false);
+  if (!has_caught_up) all.restart_with_data(2, all.options);
   gossip::export_wait wait = all[2].prepare_export(all.now());
   REQUIRE_FALSE(all.run_until(all.now() + 1s, [&] { return wait.ready(all.now()); }));
   all.crash(0);
+  if (!has_caught_up) all.crash(1);
   for (tokens::token each = 0; each != 60 && !wait.ready(all.now()); ++each)
     all.write(2, set, each), all.run_for(1s);
   CHECK(wait.flaw().starts_with("this node has not got all data"));

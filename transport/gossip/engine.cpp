@@ -240,9 +240,12 @@ bool engine::waiting() const { return parts_->delivery.active(); }
 export_wait engine::prepare_export(instant now) {
   parts_->survey.ask_for_export(now);
   return {{parts_->ledger.origins, parts_->ledger.gaps, parts_->ledger.recorder},
-          [this](instant time) {
-            return parts_->catching_up.expects_data(objects()) ? parts_->ledger.versions.hash()
-                                                               : parts_->survey.missing_batches(time);
+          [this](instant time) -> std::optional<std::uint64_t> {
+            if (!parts_->catching_up.expects_data(objects())) return parts_->survey.missing_batches(time);
+            std::uint64_t received = 0;
+            for (const auto& [origin, sequence] : parts_->ledger.versions.entries())
+              received += origin == self().id() ? 0 : sequence;
+            return received;
           },
           now};
 }
