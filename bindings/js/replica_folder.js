@@ -115,9 +115,9 @@ class Folder {
 
   /** @type {Folder["write"]} */
   async #save(entry, replaces) {
-    if (replaces) await this.#take_again();
+    await this.#take_again();
     // An entry means nothing without those before it. After this error, the next write replaces the file.
-    else if (await stamp_of(this.#file) !== this.#stamp) throw this.#tampered();
+    if (!replaces && await stamp_of(this.#file) !== this.#stamp) throw this.#tampered();
     const path = replaces ? `${this.#file}.new` : this.#file;
     const file = await fs.open(path, replaces ? "w" : fs.constants.O_WRONLY | fs.constants.O_APPEND, 0o600);
     await file.writeFile(entry).then(() => file.datasync()).finally(() => file.close());

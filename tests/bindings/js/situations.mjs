@@ -118,12 +118,12 @@ for (const [mishap, happen] of Object.entries({
   assert.equal((await client(t, null, "ann", { folder: later })).counter("hits").value, step === "a write" ? 3 : 2);
 });
 
-test("a process whose files were removed locks its folder again", async (t) => {
+for (const ending of ["", ".lock"]) test(`a process whose files *${ending} were removed locks its folder again`, async (t) => {
   const home = folder(), space = await client(t, null, "ann", { folder: home });
   space.counter("hits").add(), await space.keep();
   const files = () => fs.readdirSync(home, { recursive: true }).filter((path) => path.includes("/"));
-  for (const each of files()) fs.rmSync(`${home}/${each}`);
-  await space.keep();
+  for (const each of files()) if (each.endsWith(ending)) fs.rmSync(`${home}/${each}`);
+  space.counter("hits").add(), await space.keep();
   assert.deepEqual(files().map((path) => path.split(/[/.]/).at(-1)).sort(), ["entries", "label", "lock"]);
 });
 
