@@ -101,7 +101,7 @@ void bridge::start(const database& redis) {
   // Others may have deleted the keys of the folder. A new server would miss all keys, and a DEL there would
   // do nothing. And a key that the cluster has stays as it is, since the adopted copy of a counter would add
   // to the original.
-  if (first && has_peers()) node_.catch_up(3s, adopted.empty() && stored_keys() != 0 ? 30s : 1h);
+  if (first && has_peers()) node_.catch_up(3s, adopted.empty() ? 30s : 1h);
   settled([&](keyspace& state, hearsay::replica& me) {
     for (const std::string& key : adopted) {
       if (state.type_of(key)) continue;
@@ -120,8 +120,9 @@ void bridge::stop(bool within_script) {
   worker_ = {};
   if (!node_.leave_for_now())
     given_.node.log(
-        "no other server has confirmed the last writes of this one. Keep its data folder, and start it again "
-        "when the others are reachable");
+        "the handover has failed, so the other servers may lack the last writes of this one. If it has a "
+        "data "
+        "folder, keep that, and start the server again when the others are reachable");
 }
 
 void bridge::add(std::string_view key, change what) {

@@ -83,7 +83,7 @@ class Operating(Case):
         b("SET order 1")
         b.process.terminate()
         self.assertEqual(b.process.wait(), 0)
-        self.assertIn("Keep its data folder", (b.folder / "log").read_text())
+        self.assertIn("the handover has failed", (b.folder / "log").read_text())
 
     def test_clients_that_leave_a_sync_free_their_places(self):
         a = self.server()
