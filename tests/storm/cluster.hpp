@@ -79,6 +79,7 @@ class cluster : public deployment {
   void check_majority(const process& at, const copies& holders);
   copies heirs_since(moment then, const process& of, bool also_memories) const;
   void export_at_new_node();
+  void export_after_absence();
   void switch_off(process& at);
   void overwrite(process& at);
   void flood(process& at);

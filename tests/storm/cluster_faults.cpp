@@ -170,6 +170,21 @@ void cluster::export_at_new_node() {
   replace(at, false);
 }
 
+void cluster::export_after_absence() {
+  process &away = processes.front(), &writer = any_lasting();
+  if (!named_ || &writer == &away || !writer.opens || away.disk == 0 || writer.disk == 0) return;
+  isolate(away);
+  write(writer, subjects.front());
+  sync(writer, 1, 1s);
+  heal();
+  const storm::judge at_the_call = judge;
+  const std::optional<backup> file = export_from(away);
+  require(file.has_value(), "an export fails in a healthy cluster");
+  note(away.name, "exports after an absence");
+  at_the_call.check_copy(subjects.front().label(), view_in(*file, subjects.front()), writer.disk);
+  settle();
+}
+
 // Waits until the status says that nothing exists only at this node.
 void cluster::switch_off(process& at) {
   const moment call = judge.now();
@@ -193,6 +208,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
     require(export_.has_value(), "an export fails in a healthy cluster");
   }
   if (draw.one_in(8)) export_at_new_node();
+  if (draw.one_in(8)) export_after_absence();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {
     case 0:
