@@ -240,8 +240,15 @@ bool engine::waiting() const { return parts_->delivery.active(); }
 export_wait engine::prepare_export(instant now) {
   parts_->survey.ask_for_export(now);
   return {{parts_->ledger.origins, parts_->ledger.gaps, parts_->ledger.recorder},
-          [this](instant time) -> std::optional<std::uint64_t> {
-            if (!parts_->catching_up.expects_data(objects())) return parts_->survey.missing_batches(time);
+          [this, now](instant time) -> std::optional<std::uint64_t> {
+            const bool is_joining = parts_->catching_up.expects_data(objects());
+            const auto missing = parts_->survey.missing_batches(time);
+            if (!is_joining && !missing) return std::nullopt;
+            // A copy shows no progress before its end, and it may be stuck at a peer that cannot save. An
+            // incomplete export is better than none.
+            if (parts_->ledger.origins.beyond_vector() && time < now + std::chrono::minutes(is_joining ? 8 : 1))
+              return static_cast<std::uint64_t>(time.count());
+            if (!is_joining) return missing;
             std::uint64_t received = 0;
             for (const auto& [origin, sequence] : parts_->ledger.versions.entries())
               received += origin == self().id() ? 0 : sequence;

@@ -17,9 +17,9 @@ bool export_wait::ready(instant now) {
         all, [](const auto& each) { return !each.first.name.starts_with(reserved_names); });
     const auto fetched = fetching_(now);
     const bool joining = fetched.has_value();
-    const bool moves = std::exchange(fetched_, fetched) != fetched || with_.origins.beyond_vector();
+    const bool moves = std::exchange(fetched_, fetched) != fetched;
     // Batches go on arriving at a node whose gap never ends, but a copy can close it.
-    if (joining && (lacking == all.end() ? moves : !with_.origins.ahead().empty()))
+    if (joining && moves && (lacking == all.end() || !with_.origins.ahead().empty()))
       repair_until_ = now + repair_time;
     if ((joining || lacking != all.end()) && now < repair_until_) return false;
     if (joining) flaw_ = "this node has not got all data of its peers yet. Try again when they answer";
