@@ -80,6 +80,27 @@ TEST_CASE("large values cross a slow link once, and nobody is taken for dead") {
   for (std::size_t i = 0; i < 3; ++i) CHECK_FALSE(has_event(net[i], event_kind::member_died));
 }
 
+TEST_CASE("transfers become fast again after the round trip has become much longer") {
+  const auto [count, size] = GENERATE(table<int, std::size_t>({{3, 4'000'000}, {12'000, 1000}}));
+  const duration delay = GENERATE(150ms, 300ms, 600ms);
+  CAPTURE(count, delay / 1ms);
+  network net(1, {.latency_min = 1ms, .latency_max = 1ms});
+  gossip::options options = members(2);
+  options.wire = {.frame_bytes = 32 << 20, .string_bytes = 4 << 20, .elements = 32 << 20};
+  for (int i = 0; i < 2; ++i) net.add(options).open<strings>("values");
+  for (int i = 0; i < 10; ++i) visit(net, 0), net.run_for(1s);
+  net.set(0, 1, {.latency_min = delay, .latency_max = delay, .bytes_per_second = 1'000'000});
+  for (int i = 0; i < count; ++i) {
+    net[0].update(
+        net[0].open<strings>("values"),
+        [&, length = size](auto& map, auto& me) { map.put(me, i, std::string(length, 'x')); }, net.now());
+    net.run_for(1ms);
+  }
+  CHECK(net.run_until(net.now() + 100s, [&, values = count] {
+    return net[1].open<strings>("values")->read([&](const auto& map) { return std::ssize(map) == values; });
+  }));
+}
+
 TEST_CASE("a type that cannot be divided reaches a new node, over a link that loses and reorders") {
   const std::size_t log_bytes = GENERATE(std::size_t{0}, std::size_t{64} << 20);
   CAPTURE(log_bytes);

@@ -62,7 +62,7 @@ void download::take(fragment answer, instant now) {
   refused_ |= answer.total != total_;
   const std::size_t size = answer.data.size();
   if (refused_ || size == 0 || answer.offset >= asked_ || size > asked_ - answer.offset) return;
-  adapt(std::min<duration>(request_tick * (request_time(now) - answer.answers), longest_trip), size);
+  adapt(std::min<duration>(request_tick * (request_time(now) - answer.answers), longest_trip), size, now);
   if (answer.offset + size <= offset_) return;
   if (answer.offset > offset_ && arrived_bytes_ + size > 2 * fragments_in_window * largest_) return;
   bytes& held = arrived_[answer.offset];
@@ -74,12 +74,17 @@ void download::take(fragment answer, instant now) {
   repeat_at_ = instant::max();  // `request` starts it again
 }
 
-void download::adapt(duration trip, std::size_t size) {
+void download::adapt(duration trip, std::size_t size, instant now) {
   pace_.shortest = std::min(pace_.shortest, trip);
   pace_.trip = std::max(trip, (3 * pace_.trip + trip) / 4);
   const duration queueing = trip - pace_.shortest;
-  if (queueing < most_queueing / 2) pace_.window += size;
-  if (queueing > most_queueing) pace_.window -= std::min(pace_.window / 2, size);
+  if (queueing < most_queueing / 2) {
+    pace_.window += size;
+  } else if (pace_.window > least_window) {
+    pace_.window -= std::min(pace_.window / 2, queueing > most_queueing ? size : size / 8);
+  } else if (may_replace_shortest(trip, now)) {
+    pace_.shortest = trip;
+  }
   pace_.window = std::min(std::max(pace_.window, least_window), fragments_in_window * largest_);
 }
 

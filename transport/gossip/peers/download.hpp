@@ -18,6 +18,11 @@ struct link_pace {
   duration trip{0};                     ///< the time of recent answers
 };
 
+/// If even the smallest requests get late answers, the route may have become longer. The time of such an
+/// answer may replace the shortest one once a minute. More often, transfers on one link would raise each
+/// other's delay.
+inline bool may_replace_shortest(duration trip, instant now) { return now % std::chrono::minutes(1) < trip; }
+
 /// Decides which fragments to ask a peer for, and puts them in order. It does no I/O.
 ///
 /// Four requests are on their way at a time. Their size follows the delay that they cause, so that other
@@ -51,7 +56,7 @@ class download {
 
  private:
   instant give_up() const;
-  void adapt(duration trip, std::size_t size);
+  void adapt(duration trip, std::size_t size, instant now);
 
   large_item of_;
   std::uint64_t total_;

@@ -137,6 +137,7 @@ std::optional<bytes> fragments::on_fragment(peer& from, fragment answer, instant
   if (item.moved == now) with_.trains.still_arriving(item.batch.by, now);
   if (!item.pulled->complete()) return ask(item, now), std::nullopt;
 
+  from.shortest_trip = item.pulled->pace().shortest;
   peer_table::on_pulled(from, item.pulled->pace().window);
   arriving whole = std::move(item);
   arriving_.erase(known);

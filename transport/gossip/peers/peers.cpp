@@ -6,6 +6,7 @@
 
 #include <hearsay/gossip/detail/peers/peers.hpp>
 
+#include "transport/gossip/peers/download.hpp"
 #include "transport/membership/draw.hpp"
 
 namespace hearsay::gossip {
@@ -14,7 +15,8 @@ namespace {
 constexpr std::size_t most_neighbours = 24;  // less than the connections that a transport keeps open
 constexpr std::size_t probed_at_once = 16;   // of the peers in a full table
 constexpr unsigned neighbour_decks = 8;      // for which a neighbour stays, on average
-constexpr duration max_delay = std::chrono::milliseconds(400);  // of other frames by data
+constexpr duration usual_delay = std::chrono::milliseconds(200);  // of other frames by data
+constexpr int least_room = 13;
 constexpr duration burst = std::chrono::milliseconds(50);  // how far a peer may be ahead of its answer rate
 
 // Times in demands. They are short, and only differences of less than two minutes matter.
@@ -27,7 +29,7 @@ void set_room(peer& remote, int wanted) {
   // millisecond.
   const auto way = static_cast<std::uint64_t>(remote.shortest_trip / std::chrono::milliseconds(1));
   const int most = std::min(15 + static_cast<int>(std::bit_width(way)), 30);
-  remote.room = static_cast<std::uint8_t>(std::clamp(wanted, 13, most));
+  remote.room = static_cast<std::uint8_t>(std::clamp(wanted, least_room, most));
 }
 
 }  // namespace
@@ -292,8 +294,9 @@ void peer_table::on_answer(peer& remote, std::uint32_t time, std::size_t size, i
   if (size < demand{remote.room}.bytes() / 2) return;  // says little about the link
   remote.rtt = std::max(remote.rtt, trip);             // the next answer will take as long
   const duration delay = trip - remote.shortest_trip;
-  if (delay <= max_delay / 2) set_room(remote, remote.room + 1);
-  if (delay > max_delay) set_room(remote, remote.room - 1);
+  if (delay <= usual_delay) return set_room(remote, remote.room + 1);
+  if (remote.room > least_room) return set_room(remote, remote.room - 1);
+  if (may_replace_shortest(trip, now)) remote.shortest_trip = trip;
 }
 
 void peer_table::on_pulled(peer& remote, std::size_t window) {
