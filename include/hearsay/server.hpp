@@ -98,6 +98,9 @@ class sync_server {
   /// Deletes a space on its servers and clients, and refuses its name for ever. Returns when that is on the
   /// disk. Throws `std::invalid_argument` for a wrong name, and `storage_error` if the disk takes over 30 s.
   void erase(const std::string& space);
+  /// Erases a space on this server only, after it has moved to another one. Its clients keep their copies,
+  /// and try their next server. Returns and throws like `erase`.
+  void erase_moved(const std::string& space);
   /// Ends the channels of a user on all servers, and refuses the tokens that were issued until now. Returns
   /// and throws like `erase`.
   void revoke(const std::string& user);

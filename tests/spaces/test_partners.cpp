@@ -138,6 +138,34 @@ TEST_CASE_METHOD(one_server, "partners share all revocations, but only the delet
   }
 }
 
+TEST_CASE_METHOD(one_server, "a space that has moved survives a late client, and a later partner") {
+  device& ann = joined();
+  ann.add("milk");
+  REQUIRE(ann.sync());
+  server_machine& second = all.add_server();
+  second.follow(server, "list");
+  REQUIRE(
+      all.run(10s, [&] { return second.disk.all.contains("list") && second.core->stats().comparing == 0; }));
+  second.stop();
+  second.stop_following();
+  second.start();
+
+  server.core->erase_moved("list", all.now);
+  server.serve();
+  ann.add("eggs");
+  if (GENERATE(false, true)) all.run(1s), server.crash(), server.start();
+  CHECK_FALSE(ann.sync(1min));
+  CHECK(has_problem(ann, "has moved"));
+  CHECK(ann.items() == strings{"eggs", "milk"});
+  CHECK_FALSE(server.disk.all.contains("list"));
+
+  second.follow(server);
+  CHECK(all.run(2min, [&] { return second.stored_items("list") == strings{"eggs", "milk"}; }));
+  server.stop();
+  server.start();
+  CHECK_FALSE(server.core->is_moved("list"));
+}
+
 TEST_CASE_METHOD(one_server,
                  "a ring of partners keeps the later revocation, and a new connection writes nothing") {
   server_machine& second = all.add_server();

@@ -191,8 +191,19 @@ void spaces::move(const std::string& space, bool trusts_status) {
   }
   note("the judge", "reads the new server");
   check_copy(*to.core->copy_of(space, now())(), space, servers.front().disk);
-  from.core->erase(space, now());
-  from.serve();
+  for (server& each : servers) {
+    if (&each.machine == &to || !each.machine.core) continue;
+    each.machine.core->erase_moved(space, now());
+    each.machine.serve();
+  }
+  if (draw.one_in(3)) {
+    note("the operator", "lets the new server follow the old one again", space);
+    to.follow(from, space);
+    run(1min);
+    stop(servers.back());
+    to.stop_following();
+    to.start();
+  }
   settle();
 }
 

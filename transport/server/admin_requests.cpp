@@ -65,6 +65,8 @@ json list_changes(server_thread& server, const std::string& since, const std::st
 json read_space(server_thread& server, const std::string& space) {
   if (server.call([&](const spaces::server& of, auto) { return of.is_erased(space); }))
     throw http_error(410, fmt::format("the space '{}' was deleted", space));
+  if (server.call([&](const spaces::server& of, auto) { return of.is_moved(space); }))
+    throw http_error(421, fmt::format("the space '{}' has moved: ask the server that has it now", space));
   std::optional<json> objects = contents_of(server, space);
   if (!objects) throw http_error(404, fmt::format("nobody has written to the space '{}'", space));
   return {{"name", space}, {"objects", std::move(*objects)}};
@@ -97,6 +99,14 @@ json route(server_thread& server, const websocket::request& asked) {
     erase_space(server, name);
     return {{"deleted", name}};
   }
+  if (to.path.starts_with("/moved/")) {
+    require_method(asked, {"POST"});
+    const std::string space = to.path.substr(std::string_view("/moved/").size());
+    spaces::check_name(space);
+    require_admin(server, asked, space);
+    erase_moved_space(server, space);
+    return {{"moved", space}};
+  }
   if (to.path.starts_with("/revoke/")) {
     require_method(asked, {"POST"});
     require_admin(server, asked, "*");  // the user loses all spaces
@@ -111,9 +121,9 @@ json route(server_thread& server, const websocket::request& asked) {
     return {{"accepted", name}};
   }
   throw http_error(404,
-                   "the requests are GET /spaces, GET /spaces/NAME, DELETE /spaces/NAME, POST /revoke/USER "
-                   "and POST /accept/NAME, "
-                   "without a prefix. For a WebSocket, a proxy has to pass the header Upgrade on");
+                   "the requests are GET /spaces, GET /spaces/NAME, DELETE /spaces/NAME, POST /moved/NAME, "
+                   "POST /revoke/USER and POST /accept/NAME, without a prefix. For a WebSocket, a proxy has "
+                   "to pass the header Upgrade on");
 }
 
 }  // namespace

@@ -59,6 +59,11 @@ void erase_space(server_thread& server, const std::string& space) {
   server.await(server.call([&](spaces::server& of, gossip::instant now) { return of.erase(space, now); }));
 }
 
+void erase_moved_space(server_thread& server, const std::string& space) {
+  server.await(
+      server.call([&](spaces::server& of, gossip::instant now) { return of.erase_moved(space, now); }));
+}
+
 void revoke_user(server_thread& server, const std::string& user) {
   server.await(server.call([&](spaces::server& of, gossip::instant now) { return of.revoke(user, now); }));
 }

@@ -12,6 +12,7 @@ namespace hearsay::transport {
 /// @{
 std::optional<nlohmann::json> contents_of(server_thread& server, const std::string& space);
 void erase_space(server_thread& server, const std::string& space);
+void erase_moved_space(server_thread& server, const std::string& space);
 void revoke_user(server_thread& server, const std::string& user);
 server_status status_of(server_thread& server);
 /// @}

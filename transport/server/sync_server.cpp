@@ -41,6 +41,10 @@ std::optional<nlohmann::json> sync_server::contents(const std::string& space) co
 
 void sync_server::erase(const std::string& space) { transport::erase_space(parts_->thread, space); }
 
+void sync_server::erase_moved(const std::string& space) {
+  transport::erase_moved_space(parts_->thread, space);
+}
+
 void sync_server::revoke(const std::string& user) { transport::revoke_user(parts_->thread, user); }
 
 void sync_server::backup(const std::string& data_dir, const std::string& file) {

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "transport/spaces/moved_spaces.hpp"
 #include "transport/spaces/token_checks.hpp"
 
 namespace hearsay::spaces {
@@ -25,6 +26,7 @@ class channels {
     token_checks& tokens;
     const first_copies& copies;
     spaces::outages& outages;
+    const moved_spaces& moved;
   };
 
   explicit channels(const needs& with) : with_(with) {}

@@ -7,6 +7,7 @@
 #include <random>
 #include <string>
 
+#include "transport/spaces/moved_spaces.hpp"
 #include "transport/spaces/registry_filter.hpp"
 #include "transport/spaces/token_checks.hpp"
 
@@ -32,6 +33,7 @@ class partners {
     std::mt19937_64& random;
     first_copies& copies;
     spaces::outages& outages;
+    moved_spaces& moved;
   };
 
   /// The next page is requested when fewer spaces than this wait to be compared.

@@ -15,7 +15,7 @@ registry::registry(space_table& table, const server_options& options, instant no
 void registry::after_step(instant now) {
   registry_entries some = lists_.take_added();
   some.deleted.erase(space_name);
-  for (const std::string& each : some.deleted) table_.erase(each, now);
+  for (const std::string& each : some.deleted) table_.erase(each, was_deleted(), now);
   for (const auto& [user, time] : some.revoked) noticed_.erase(user);
   if (!some.empty()) added.push_back(std::move(some));
 }

@@ -53,6 +53,8 @@ class registry {
   registry_lists lists_;
 };
 
+inline refusal was_deleted() { return refusal("the space was deleted", reason::deleted); }
+
 /// A time in milliseconds since 1970. Earlier ones count as 0.
 inline std::uint64_t milliseconds_of(std::chrono::system_clock::time_point time) {
   const auto since = std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch()).count();

@@ -95,6 +95,10 @@ struct server::parts {
       partners.on(from, std::move(body), now);
   }
 
+  bool serves(const std::string& space) const {
+    return !stopping && !registry.is_erased(space) && !moved.contains(space);
+  }
+
   bool has_loose_ends() const {
     return !table.dismissed.empty() || !registry.added.empty() || !out.stuck.empty();
   }
@@ -140,10 +144,12 @@ struct server::parts {
   first_copies copies{options, disk, stats};
   space_table table{{options, disk, around, out, stats, random, copies}};
   spaces::registry registry;
+  moved_spaces moved{disk, table};
   token_checks tokens{{options, disk, around, registry, outages}};
-  spaces::channels channels{{options, disk, around, out, stats, table, registry, tokens, copies, outages}};
+  spaces::channels channels{
+      {options, disk, around, out, stats, table, registry, tokens, copies, outages, moved}};
   spaces::partners partners{
-      {options, disk, around, out, stats, table, registry, tokens, random, copies, outages}};
+      {options, disk, around, out, stats, table, registry, tokens, random, copies, outages, moved}};
   std::map<connection, caller> callers;
   std::set<std::pair<instant, connection>> checks;
   bool stopping = false;
@@ -210,6 +216,14 @@ std::uint64_t server::erase(const std::string& space, instant now) {
 
 bool server::is_erased(const std::string& space) const { return parts_->registry.is_erased(space); }
 
+std::uint64_t server::erase_moved(const std::string& space, instant now) {
+  check_name(space);
+  if (parts_->stopping) throw std::logic_error("the server is stopping");
+  return parts_->moved.add(space, now);
+}
+
+bool server::is_moved(const std::string& space) const { return parts_->moved.contains(space); }
+
 std::uint64_t server::revoke(const std::string& user, instant now) {
   if (parts_->stopping) throw std::logic_error("the server is stopping");
   const std::uint64_t write = parts_->registry.revoke(user, now);
@@ -223,12 +237,12 @@ void server::require_copied(const std::string& spaces) const {
 
 void server::repair(const std::string& space, instant now) {
   check_name(space);
-  if (!parts_->stopping && !is_erased(space)) parts_->table.repair(space, false, now);
+  if (parts_->serves(space)) parts_->table.repair(space, false, now);
 }
 
 void server::accept_damage(const std::string& space, instant now) {
   if (space != registry::space_name) check_name(space);
-  if (!parts_->stopping && !is_erased(space)) parts_->table.repair(space, true, now);
+  if (parts_->serves(space)) parts_->table.repair(space, true, now);
 }
 
 std::function<std::unique_ptr<gossip::engine>()> server::copy_of(const std::string& space, instant now) {

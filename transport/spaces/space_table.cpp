@@ -324,17 +324,18 @@ void space_table::dismiss(entry& of, reason cause, const std::string& text, inst
   std::erase_if(of.waiting, [](const auto& each) { return !each.first.is_partner(); });
 }
 
-void space_table::erase(const std::string& name, instant now) {
+std::uint64_t space_table::erase(const std::string& name, const refusal& why, instant now) {
   if (const auto found = all_.find(name); found != all_.end()) {
     entry& of = *found->second;
-    dismiss(of, reason::deleted, "the space was deleted", now);
+    dismiss(of, why.cause(), why.what(), now);
     if (of.is == phase::awake) unload(of, false);
     forget(of);
   }
-  with_.disk.write({.space = {name}, .erases = true});
+  const std::uint64_t write = with_.disk.write({.space = {name}, .erases = true});
   tickets_.take(name, 0);
   with_.copies.on_deleted(name);
   note_damage(name, false);
+  return write;
 }
 
 void space_table::forget(entry& of) {

@@ -83,8 +83,9 @@ class space_table {
   /// See `server::repair`, and with `accepts`, `server::accept_damage`.
   void repair(const std::string& name, bool accepts, instant now);
 
-  /// Removes a space from memory and from the store, and dismisses its clients.
-  void erase(const std::string& name, instant now);
+  /// Removes a space from memory and from the store, and dismisses its clients. Returns the number of the
+  /// write.
+  std::uint64_t erase(const std::string& name, const refusal& why, instant now);
   /// Unloads all spaces as soon as they are settled. They must have no links any more.
   void stop(instant now);
   bool empty() const { return all_.empty(); }

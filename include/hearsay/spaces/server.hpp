@@ -144,8 +144,13 @@ class server {
   std::uint64_t erase(const std::string& space, instant now);
   /// Whether that has happened.
   bool is_erased(const std::string& space) const;
+  /// Erases a space on this server only, after it has moved to another one. Its clients keep their copies,
+  /// and are sent on, until a partner that connects shares the space again. Returns the same as `erase`.
+  std::uint64_t erase_moved(const std::string& space, instant now);
+  /// Whether the clients of a space are sent on for that reason.
+  bool is_moved(const std::string& space) const;
   /// Ends the channels of a user on all servers, and refuses the tokens that were issued until now. Returns
-  /// the same.
+  /// the same as `erase`.
   std::uint64_t revoke(const std::string& user, instant now);
   /// Throws `refusal` while this server has yet to copy a space, or some that a pattern such as `a/*` covers.
   void require_copied(const std::string& spaces) const;

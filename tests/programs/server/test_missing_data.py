@@ -30,6 +30,24 @@ def test_a_new_follower_is_not_ready_before_it_has_copied(site):
     assert "first" in second.value("list/1", "notes")
 
 
+def test_a_moved_space_is_not_shown_as_empty_and_can_return(site):
+    old = stopped_with_notes(site).start()
+    token = site.file("admin.jwt", site.token("second", "*", "admin"))
+    new = site.server("--follow", old.url, "--token-file", token, name="second")
+    until(lambda: new.value("list/1", "notes") is not None)
+    new.stop()
+    assert old.ask("POST", "/moved/list/1", site.token())[0] == 403
+    assert old.ask("POST", "/moved/list/1") == (200, {"moved": "list/1"})
+    old.kill()
+    assert old.start().ask("GET", "/spaces/list/1")[0] == 421
+    late = site.client(old)
+    late.map("notes")["late"] = "eggs"
+    until(lambda: "has moved" in problems(late))
+    assert not late.catch_up(0.2)
+    new.start()
+    until(lambda: sorted(new.value("list/1", "notes") or []), ["first", "late"])
+
+
 def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
     server = stopped_with_notes(site)
     with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file, file:
