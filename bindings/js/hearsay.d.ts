@@ -41,7 +41,7 @@ export interface Node extends Emits<{
   delayed: CustomEvent<Delay>;
   /**
    * A write was refused and taken back, or the node has no object with a name. With the status 500, the node could not store an edit of a
-   * text, and the page keeps it.
+   * text, and the page keeps it. With the status 409, the node lacks the text that the page has edited, so an erasure may have had no effect.
    */
   refused: CustomEvent<Refused>;
   /** `saved` or `kept` may have changed. */

@@ -47,7 +47,7 @@ export class Node extends EventTarget {
   #taken = false;        // whether another page has taken over the work of this one
   #kept = true;
   #updating = false;
-  #denied = false;       // whether the node has left out an object for now
+  #denied = false;       // see `follow_later`
   #doubtful = 0;         // a stream for which an old request to follow can still arrive
   #alarm;
 
@@ -140,13 +140,16 @@ export class Node extends EventTarget {
       const { unknown, denied = {}, gone } = await this.ask(request, "follow");
       if (gone) this.#doubtful = gone;  // a proxy may have chosen another node than the one with the stream
       if (unknown) this.refuse(unknown, 404);
-      for (const [object, { status, error }] of Object.entries(denied)) {
-        this.#denied = true;
-        this.#emit("delayed", { status, message: error, object });
-      }
+      for (const [object, { status, error }] of Object.entries(denied)) this.follow_later(object, error, status);
     } catch (error) {
       this.#emit("refused", error);
     }
+  }
+
+  /** Reports why the page cannot follow an object now, and tries again soon. */
+  follow_later(object, message, status) {
+    this.#denied = true;
+    this.#emit("delayed", { status, message, object });
   }
 
   /** Follows an object no longer. Returns false if it was not followed. */

@@ -11,6 +11,20 @@
 export const identities = (runs) => runs.flatMap(([writer, first, size]) => Array.from({ length: size }, (_, i) => `${writer} ${first + i}`));
 
 /**
+ * Returns a function that tells whether an identity is in none of these runs.
+ * @param {Run[]} runs
+ */
+export function outside_of(runs) {
+  /** @type {Map<string, Run[]>} */
+  const by_writer = new Map(runs.map(([writer]) => [writer, []]));
+  for (const run of runs) by_writer.get(run[0])?.push(run);
+  return (/** @type {string} */ identity) => {
+    const [writer, counter] = identity.split(" ");
+    return !by_writer.get(writer)?.some(([, first, size]) => first <= Number(counter) && Number(counter) < first + size);
+  };
+}
+
+/**
  * The runs that the node makes of the changes of a request, in the order of the text. It inserts the last one first.
  * @param {{ changes: Step[], written: number }} request
  * @param {string} writer

@@ -4,7 +4,9 @@
 
 import { differences } from "./difference.js";
 import { at_ends, brought, covered, follow, taken } from "./marks.js";
-import { identities, runs_of, steps_between } from "./runs.js";
+import { identities, outside_of, runs_of, steps_between } from "./runs.js";
+
+const longest_wait = 60_000;  // for a node that lacks what the page has edited
 
 const characters = (text) => text.length - (text.match(/[\uDC00-\uDFFF]/g)?.length ?? 0);
 /** Replaces each half of a character by U+FFFD. */
@@ -50,6 +52,7 @@ export class Text extends EventTarget {
   #accepted = 0;      // the version with these changes, or 0 if the node lacks them
   #news = [];
   #held = false;
+  #waits_until = Infinity;  // see `#must_wait`; 0 once the page has a text of this run of the node
   #undone = null;     // the id of the last request to undo or redo
   #reverts = [];      // such requests wait until the node has the marks before them. A new edit drops them, since they would hit it
   #selection = null;  // waits until the node has the edits before it
@@ -204,6 +207,7 @@ export class Text extends EventTarget {
   restart() {
     this.seen = this.#accepted = 0;
     this.#news = [];
+    this.#waits_until ||= Infinity;
     if (this.#marked !== Infinity) this.#marked = null;
     if (this.#request && !this.#asking) this.#deliver();  // its answer tells whether the changes have survived
   }
@@ -309,7 +313,7 @@ export class Text extends EventTarget {
 
   #read() {
     while (this.#news.length !== 0 && !this.#held) {
-      const { seen, text, runs, steps: entries, size, most, people, marks = [] } = this.#news[0];
+      const { seen, text, runs, known, steps: entries, size, most, people, marks = [] } = this.#news[0];
       if (text !== undefined && this.#asking) return;  // until it is known whether the node has the changes
       this.#news.shift();
       if (text === undefined ? this.seen === 0 : seen <= this.seen) continue;  // the whole text is on its way, or came twice
@@ -320,6 +324,7 @@ export class Text extends EventTarget {
           this.#again();
           continue;
         }
+        if (this.#must_wait(known)) continue;
         const has = this.#request !== null && this.#accepted !== 0;
         const old = this.#runs && this.#identities(has);
         this.#settle(has);
@@ -349,6 +354,33 @@ export class Text extends EventTarget {
       this.dispatchEvent(new Event("marks"));
       this.#send();
     }
+  }
+
+  // A node that has restarted, or another one behind the same proxy, can lack characters that this page has erased, or typed beside. With
+  // that node's text, the erasure would be lost, and the typing misplaced. So the page keeps its own text, and asks again.
+  #must_wait(known) {
+    if (this.#waits_until !== 0 && known && this.#runs && this.#touches(outside_of(known))) {
+      this.#waits_until = Math.min(this.#waits_until, Date.now() + longest_wait);
+      if (Date.now() < this.#waits_until) {
+        this.seen = 0;
+        this.node.follow_later(this.name, "The node does not have the text that this page has edited yet.", 503);
+        return true;
+      }
+      this.node.refuse("The node still lacks the text that this page has edited. The typing is kept, but check its place, and repeat your erasures later.", 409);
+    }
+    this.#waits_until = 0;
+    return false;
+  }
+
+  // Whether a change of this page erases a character whose identity fits, or inserts beside one.
+  #touches(fits) {
+    const all = identities(this.#runs);
+    let next = 0;
+    return this.#pieces.some(({ text, node, here }) => {
+      const first = next;
+      if (node) next += characters(text);
+      return node !== here && (node ? all.slice(first, next) : all.slice(Math.max(first - 1, 0), first + 1)).some(fits);
+    });
   }
 
   // The identities of the characters in the layer `node`, or in `sent` if the node has the changes.

@@ -73,7 +73,9 @@ void run(arguments& given) {
   for (const auto& [kind, some] : given.named) {
     for (const std::string& name : some) pages.share(name, hearsay::any_object(node, kind, name));
   }
-  if (!given.pages.save && !given.settings.node.seeds.empty()) node.catch_up(std::chrono::seconds(3));
+  // Pages that come from another node have shown what this one has missed.
+  if (!given.settings.node.seeds.empty() || node.known_members().size() > 1)
+    node.catch_up(std::chrono::seconds(3));
 
   web::server server(pages, given.server);
   server.add_folder(given.folder);

@@ -314,6 +314,7 @@ json open_text::since(std::uint64_t& seen) {
   if (!remembers(seen)) {
     news["text"] = seen_.str();
     news["runs"] = runs_.all();
+    news["known"] = text_runs::known_to(seen_);
   } else {
     auto& all = news["steps"] = json::array();
     for (auto next = after(seen); next != entries_.end(); ++next) {

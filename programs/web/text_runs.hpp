@@ -30,6 +30,15 @@ class text_runs {
   }
   json all() const { return as_json(all_); }
 
+  /// The dots of all characters that a text has ever had, in the same form.
+  static json known_to(const hearsay::text& now) {
+    std::vector<run> known;
+    now.context().for_each_interval([&](hearsay::replica_id by, hearsay::interval counters) {
+      known.emplace_back(by, counters.lo, counters.hi);
+    });
+    return as_json(known);
+  }
+
  private:
   using run = hearsay::causal_context::run;
 

@@ -26,7 +26,10 @@ const random = (below) => {  // an integer; mulberry32 by Tommy Ettinger
   return ((t ^ (t >>> 14)) >>> 0) % below;
 };
 
-const browser_at = (node, options) => Object.assign(new Browser((what, ...more) => ask(what, node, ...more), random, options), { node });
+function browser_at(node, options) {
+  const browser = new Browser((what, ...more) => ask(what, browser.node, ...more), random, options);
+  return Object.assign(browser, { node });
+}
 
 /** A tab whose user is simulated. */
 class Page {
@@ -193,7 +196,53 @@ async function run(seed) {
   assert(await is_over(), "all pages show what their nodes have, and nothing is left");
 }
 
+/** Ann's node dies before the other one has her last sentence. She edits on, and her page continues at the other node. */
+async function moved_page(edit) {
+  const ann = new Page(0);
+  ann.type(0, "Dear Bob. ");
+  await settle(ann);
+  await ask("merge", 1, 0);
+  ann.type(10, "Come on Monday.");
+  await settle(ann);
+  ann.browser.disconnect();
+  ann.browser.node = 1;
+  edit(ann);
+  return ann;
+}
+
 const cases = {
+  async "a page keeps its edits until its new node has the edited text, also across a reload"() {
+    const ann = await moved_page((page) => page.type(18, "Tues", 3));
+    for (const reloads of [false, true]) {
+      if (reloads) ann.reload();
+      const statuses = new Set();
+      ann.hearsay.addEventListener("delayed", ({ detail }) => statuses.add(detail.status));
+      await settle(ann, ann, ann, ann, ann);
+      assert.deepEqual([ann.shown, ann.hearsay.saved, statuses.has(503)], ["Dear Bob. Come on Tuesday.", false, true]);
+    }
+    await ask("merge", 1, 0);
+    await settle(ann, ann, ann, ann);
+    assert(ann.hearsay.saved);
+    await ask("merge", 0, 1);
+    return "Dear Bob. Come on Tuesday.";
+  },
+  async "an edit of the text that the new node has does not wait"() {
+    const ann = await moved_page((page) => page.type(5, "Eve", 3));
+    await settle(ann, ann, ann, ann);
+    assert(ann.hearsay.saved);
+    await ask("merge", 0, 1);
+    return "Dear Eve. Come on Monday.";
+  },
+  async "after a minute, the page goes on without the edited text, and says so"() {
+    const ann = await moved_page((page) => page.type(25, " Bye"));
+    const refusals = [];
+    ann.hearsay.addEventListener("refused", ({ detail }) => refusals.push(detail.status));
+    await settle(...Array(50).fill(ann));
+    assert.deepEqual([refusals, ann.hearsay.saved], [[], false]);
+    await settle(...Array(20).fill(ann));
+    assert.deepEqual([refusals, ann.hearsay.saved, await ask("text", 1)], [[409], true, "Dear Bob.  Bye"]);
+    return "Dear Bob. Come on Monday.";
+  },
   async "others see a selection that a person makes while an edit is on its way"() {
     const [ann, bob] = [new Page(0), new Page(0)];
     await settle(ann, bob);
