@@ -78,12 +78,11 @@ void download::adapt(duration trip, std::size_t size, instant now) {
   pace_.shortest = std::min(pace_.shortest, trip);
   pace_.trip = std::max(trip, (3 * pace_.trip + trip) / 4);
   const duration queueing = trip - pace_.shortest;
-  if (queueing < most_queueing / 2) {
-    pace_.window += size;
-  } else if (pace_.window > least_window) {
-    pace_.window -= std::min(pace_.window / 2, queueing > most_queueing ? size : size / 8);
-  } else if (may_replace_shortest(trip, now)) {
-    pace_.shortest = trip;
+  if (queueing < most_queueing / 2) pace_.window += size;
+  if (queueing > most_queueing) pace_.window -= std::min(pace_.window / 2, size);
+  if (queueing >= most_queueing / 2 && checks_route(trip, now)) {
+    if (size <= least_window / fragments_in_window) pace_.shortest = trip;
+    pace_.window = least_window;
   }
   pace_.window = std::min(std::max(pace_.window, least_window), fragments_in_window * largest_);
 }

@@ -18,10 +18,10 @@ struct link_pace {
   duration trip{0};                     ///< the time of recent answers
 };
 
-/// If even the smallest requests get late answers, the route may have become longer. The time of such an
-/// answer may replace the shortest one once a minute. More often, transfers on one link would raise each
-/// other's delay.
-inline bool may_replace_shortest(duration trip, instant now) { return now % std::chrono::minutes(1) < trip; }
+/// Late answers can also mean that the route has become longer. So once a minute, a late answer makes the
+/// node ask for as little as it can. If it has done so already, that answer replaces the shortest round trip.
+/// If that happened more often, transfers on one link would keep raising each other's delay.
+inline bool checks_route(duration trip, instant now) { return now % std::chrono::minutes(1) < trip; }
 
 /// Decides which fragments to ask a peer for, and puts them in order. It does no I/O.
 ///

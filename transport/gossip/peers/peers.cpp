@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t most_neighbours = 24;  // less than the connections that a transport keeps open
 constexpr std::size_t probed_at_once = 16;   // of the peers in a full table
 constexpr unsigned neighbour_decks = 8;      // for which a neighbour stays, on average
-constexpr duration usual_delay = std::chrono::milliseconds(200);  // of other frames by data
+constexpr duration max_delay = std::chrono::milliseconds(400);  // of other frames by data
 constexpr int least_room = 13;
 constexpr duration burst = std::chrono::milliseconds(50);  // how far a peer may be ahead of its answer rate
 
@@ -294,9 +294,14 @@ void peer_table::on_answer(peer& remote, std::uint32_t time, std::size_t size, i
   if (size < demand{remote.room}.bytes() / 2) return;  // says little about the link
   remote.rtt = std::max(remote.rtt, trip);             // the next answer will take as long
   const duration delay = trip - remote.shortest_trip;
-  if (delay <= usual_delay) return set_room(remote, remote.room + 1);
-  if (remote.room > least_room) return set_room(remote, remote.room - 1);
-  if (may_replace_shortest(trip, now)) remote.shortest_trip = trip;
+  if (delay <= max_delay / 2) {
+    set_room(remote, remote.room + 1);
+  } else if (checks_route(trip, now)) {
+    if (remote.room == least_room) remote.shortest_trip = trip;
+    set_room(remote, least_room);
+  } else if (delay > max_delay) {
+    set_room(remote, remote.room - 1);
+  }
 }
 
 void peer_table::on_pulled(peer& remote, std::size_t window) {
