@@ -240,19 +240,16 @@ bool engine::waiting() const { return parts_->delivery.active(); }
 export_wait engine::prepare_export(instant now) {
   parts_->survey.ask_for_export(now);
   return {{parts_->ledger.origins, parts_->ledger.gaps, parts_->ledger.recorder},
-          [this, now](instant time) -> std::optional<std::uint64_t> {
-            const bool is_joining = parts_->catching_up.expects_data(objects());
+          [this](instant time) -> std::optional<export_wait::fetch> {
+            const bool is_first = parts_->catching_up.expects_data(objects());
             const auto missing = parts_->survey.missing_batches(time);
-            if (!is_joining && !missing) return std::nullopt;
-            // A copy shows no progress before its end, and it may be stuck at a peer that cannot save. An
-            // incomplete export is better than none.
-            if (parts_->ledger.origins.beyond_vector() && time < now + std::chrono::minutes(is_joining ? 8 : 1))
-              return static_cast<std::uint64_t>(time.count());
-            if (!is_joining) return missing;
-            std::uint64_t received = 0;
-            for (const auto& [origin, sequence] : parts_->ledger.versions.entries())
-              received += origin == self().id() ? 0 : sequence;
-            return received;
+            if (!is_first && !missing) return std::nullopt;
+            // The parts of a large update count, too. Whole batches count only if the export needs them.
+            std::uint64_t count = (is_first ? 0 : *missing) + parts_->fragments.arriving_bytes();
+            for (const auto& [origin, sequence] : parts_->ledger.origins.received()) {
+              if (origin != self().id()) count += sequence - (is_first ? 0 : parts_->ledger.origins.merged(origin));
+            }
+            return export_wait::fetch{count, is_first};
           },
           now};
 }

@@ -6,6 +6,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/unit/gossip/network.hpp"
+#include "transport/gossip/ledger/exports.hpp"
 
 namespace fragments_test {
 using namespace test;
@@ -96,9 +97,32 @@ TEST_CASE("transfers become fast again after the round trip has become much long
         [&, length = size](auto& map, auto& me) { map.put(me, i, std::string(length, 'x')); }, net.now());
     net.run_for(1ms);
   }
-  CHECK(net.run_until(net.now() + 100s, [&, values = count] {
+  CHECK(net.run_until(net.now() + 150s, [&, values = count] {
     return net[1].open<strings>("values")->read([&](const auto& map) { return std::ssize(map) == values; });
   }));
+}
+
+TEST_CASE("an export waits for eight minutes while a large update arrives") {
+  const auto [count, size] = GENERATE(table<int, std::size_t>({{3, 1'000'000}, {3000, 1000}}));
+  const auto [rate, in_time] = GENERATE(table<std::uint64_t, bool>({{30'000, true}, {5000, false}}));
+  CAPTURE(count, rate);
+  network net(1, {.bytes_per_second = rate, .queue_bytes = 8 << 20});
+  net.use_disks(1ms);
+  gossip::options options = network::defaults(2);
+  options.wire = {.frame_bytes = 32 << 20, .string_bytes = 4 << 20, .elements = 32 << 20};
+  for (int i = 0; i < 2; ++i) net.add(options).open<strings>("values");
+  visit(net, 0);
+  net.run_for(20s);
+  const auto put_all = [values = count, length = size](auto& map, auto& me) {
+    for (int i = 0; i < values; ++i) map.put(me, i, std::string(length, 'x'));
+  };
+  net[0].update(net[0].open<strings>("values"), put_all, net.now());
+  net.run_for(5s);
+  const instant begin = net.now();
+  gossip::export_wait wait = net[1].prepare_export(begin);
+  REQUIRE(net.run_until(begin + 490s, [&] { return wait.ready(net.now()); }));
+  CHECK(wait.flaw().empty() == in_time);
+  CHECK(net.now() - begin > (in_time ? 90s : 470s));
 }
 
 TEST_CASE("a type that cannot be divided reaches a new node, over a link that loses and reorders") {

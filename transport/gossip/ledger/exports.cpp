@@ -17,10 +17,12 @@ bool export_wait::ready(instant now) {
         all, [](const auto& each) { return !each.first.name.starts_with(reserved_names); });
     const auto fetched = fetching_(now);
     const bool joining = fetched.has_value();
-    const bool moves = std::exchange(fetched_, fetched) != fetched;
+    const bool moves =
+        joining && (std::exchange(fetched_, fetched->count) != fetched->count ||
+                    (with_.origins.beyond_vector() && (fetched->is_first || now < begun_ + copy_time)));
     // Batches go on arriving at a node whose gap never ends, but a copy can close it.
-    if (joining && moves && (lacking == all.end() || !with_.origins.ahead().empty()))
-      repair_until_ = now + repair_time;
+    if (moves && (lacking == all.end() || !with_.origins.ahead().empty()))
+      repair_until_ = std::min(now + repair_time, begun_ + longest_fetch);
     if ((joining || lacking != all.end()) && now < repair_until_) return false;
     if (joining) flaw_ = "this node has not got all data of its peers yet. Try again when they answer";
     if (lacking != all.end()) {

@@ -32,13 +32,23 @@ class export_wait {
   /// Peers get this time to repair incomplete objects.
   static constexpr duration repair_time = std::chrono::seconds(5);
 
-  /// Returns a number while the node may still get data that its peers have had at the beginning. The number
-  /// changes whenever some of that data arrives.
-  using progress = std::function<std::optional<std::uint64_t>(instant)>;
+  /// A copy of whole objects shows no progress before its end, and may be stuck at a peer that cannot save.
+  /// It gets this time, unless it is the first one of the node.
+  static constexpr duration copy_time = std::chrono::minutes(1);
+  /// After this time, an incomplete export is better than none.
+  static constexpr duration longest_fetch = std::chrono::minutes(8);
+
+  /// How the node gets data that its peers have had at the beginning.
+  struct fetch {
+    std::uint64_t count = 0;  ///< changes whenever a part of that data arrives
+    bool is_first = false;    ///< true if the node has never caught up
+  };
+  /// Returns nothing once the node expects no such data.
+  using progress = std::function<std::optional<fetch>(instant)>;
 
   /// Begins the wait. The ledger must have a storage, and must outlive this object.
   export_wait(const needs& with, progress fetching, instant now)
-      : with_(with), fetching_(std::move(fetching)), repair_until_(now + repair_time) {}
+      : with_(with), fetching_(std::move(fetching)), begun_(now), repair_until_(now + repair_time) {}
 
   /// True if the storage has everything that the objects showed at the beginning. Call it again and again.
   bool ready(instant now);
@@ -48,8 +58,8 @@ class export_wait {
  private:
   const needs with_;
   progress fetching_;
-  instant repair_until_;
-  std::optional<std::uint64_t> fetched_;  // at the last call of `ready`
+  instant begun_, repair_until_;
+  std::optional<std::uint64_t> fetched_;  // the count at the last call of `ready`
   std::optional<std::uint64_t> copies_;   // see `recorder::copies`
   std::optional<std::uint64_t> write_;    // the last one that the export needs
   std::string flaw_;

@@ -166,6 +166,12 @@ bool fragments::brings_chunk(replica_id from) const {
   });
 }
 
+std::uint64_t fragments::arriving_bytes() const {
+  std::uint64_t sum = 0;
+  for (const auto& [name, each] : arriving_) sum += each.data.size();
+  return sum;
+}
+
 void fragments::tick(instant now) {
   std::erase_if(kept_, [now](const auto& each) { return each.second.used + keep_unmoved <= now; });
   std::erase_if(arriving_, [&](const auto& each) {

@@ -77,6 +77,8 @@ class fragments {
   bool brings_batch(replica_id origin, instant now) const;
   /// Whether a chunk of this peer is being pulled.
   bool brings_chunk(replica_id from) const;
+  /// The bytes that have arrived of the items that are not complete yet.
+  std::uint64_t arriving_bytes() const;
   /// @}
 
   /// Repeats requests, and drops what has not moved for a minute.
