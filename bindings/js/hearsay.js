@@ -326,8 +326,15 @@ export class Node extends EventTarget {
       this.#heirs.set(page, heir);
       const left = await UnsentWork.adopt(this.#address, page);
       if (this.#heirs.get(page) !== heir) left?.release();
-      else if (left) (heir.node = new Node(this.#address, left)).#activate();
+      else if (left) heir.node = this.#heir_of(left);
       else this.#heirs.delete(page);
     }
+  }
+
+  #heir_of(left) {
+    const heir = new Node(this.#address, left);
+    heir.addEventListener("refused", ({ detail }) => this.refuse(`In a tab that was closed: ${detail.message}`, detail.status));
+    heir.#activate();
+    return heir;
   }
 }

@@ -207,7 +207,7 @@ export class Text extends EventTarget {
   restart() {
     this.seen = this.#accepted = 0;
     this.#news = [];
-    this.#waits_until ||= Infinity;
+    this.#waits_until = Infinity;
     if (this.#marked !== Infinity) this.#marked = null;
     if (this.#request && !this.#asking) this.#deliver();  // its answer tells whether the changes have survived
   }
@@ -356,7 +356,7 @@ export class Text extends EventTarget {
     }
   }
 
-  // A node that has restarted, or another one behind the same proxy, can lack characters that this page has erased, or typed beside. With
+  // A node that has restarted, or another one behind the same proxy, can lack characters that this page has edited. With
   // that node's text, the erasure would be lost, and the typing misplaced. So the page keeps its own text, and asks again.
   #must_wait(known) {
     if (this.#waits_until !== 0 && known && this.#runs && this.#touches(outside_of(known))) {
@@ -366,21 +366,29 @@ export class Text extends EventTarget {
         this.node.follow_later(this.name, "The node does not have the text that this page has edited yet.", 503);
         return true;
       }
-      this.node.refuse("The node still lacks the text that this page has edited. The typing is kept, but check its place, and repeat your erasures later.", 409);
+      this.node.refuse("The node still lacks the text that this page has edited. The typing is kept, but check its place, and repeat your erasures and formats later.", 409);
     }
+    const has_waited = ![0, Infinity].includes(this.#waits_until);
     this.#waits_until = 0;
-    return false;
+    if (!has_waited || !this.#request) return false;
+    this.#deliver();  // the text that has arrived may contain this request, which the node can tell now
+    this.#again();
+    return true;
   }
 
-  // Whether a change of this page erases a character whose identity fits, or inserts beside one.
+  // Whether this page has erased or marked a character whose identity fits, or has typed beside one.
   #touches(fits) {
     const all = identities(this.#runs);
+    const before = this.#layer("node");
+    const index = (at) => characters(before.slice(0, this.#to("node", at)));
+    const ranges = this.#markings.map(({ from, to }) => [index(from), index(to)]);
     let next = 0;
-    return this.#pieces.some(({ text, node, here }) => {
+    for (const { text, node, here } of this.#pieces) {
       const first = next;
       if (node) next += characters(text);
-      return node !== here && (node ? all.slice(first, next) : all.slice(Math.max(first - 1, 0), first + 1)).some(fits);
-    });
+      if (node !== here) ranges.push(node ? [first, next] : [Math.max(first - 1, 0), first + 1]);
+    }
+    return ranges.some(([from, to]) => all.slice(from, to).some(fits));
   }
 
   // The identities of the characters in the layer `node`, or in `sent` if the node has the changes.

@@ -226,6 +226,34 @@ const cases = {
     await ask("merge", 0, 1);
     return "Dear Bob. Come on Tuesday.";
   },
+  async "an edit that has waited is not made twice if the first node had carried it out"() {
+    const ann = await moved_page((page) => page.type(18, "Tues", 3));
+    await done();
+    await ask("ask", 0, ann.browser.requests[0].body);
+    await settle(ann, ann, ann, ann);
+    await ask("merge", 1, 0);
+    await settle(ann, ann, ann, ann);
+    assert(ann.hearsay.saved);
+    await ask("merge", 0, 1);
+    return "Dear Bob. Come on Tuesday.";
+  },
+  async "a mark waits for its text, too"() {
+    const ann = await moved_page((page) => page.text.mark(18, 24, "bold"));
+    ann.gateway = (request) => request.do === "mark" ? [409, { error: "Load it again.", refused: true }] : undefined;
+    await settle(ann, ann, ann, ann);
+    assert.deepEqual([ann.text.marks.map(({ from, to }) => [from, to]), ann.hearsay.saved], [[[18, 24]], false]);
+    return "Dear Bob. Come on Monday.";
+  },
+  async "an open page reports what a closed one could not erase"() {
+    const ann = await moved_page((page) => page.type(18, "", 3));
+    await settle(ann);
+    ann.crash();
+    const refusals = [];
+    ann.hearsay.addEventListener("refused", ({ detail }) => refusals.push(detail.status));
+    await settle(...Array(80).fill(ann));
+    assert.deepEqual(refusals, [409]);
+    return "Dear Bob. Come on Monday.";
+  },
   async "an edit of the text that the new node has does not wait"() {
     const ann = await moved_page((page) => page.type(5, "Eve", 3));
     await settle(ann, ann, ann, ann);
