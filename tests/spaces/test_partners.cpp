@@ -138,6 +138,15 @@ TEST_CASE_METHOD(one_server, "partners share all revocations, but only the delet
   }
 }
 
+TEST_CASE_METHOD(one_server, "a space that is held for a move takes no writes for 30 s") {
+  device& ann = joined();
+  server.core->hold("list", all.now);
+  server.serve();
+  ann.add("milk");
+  CHECK_FALSE(ann.sync(29s));
+  CHECK(ann.sync(1min));
+}
+
 TEST_CASE_METHOD(one_server, "a space that has moved survives a late client, and a later partner") {
   device& ann = joined();
   ann.add("milk");
@@ -159,7 +168,16 @@ TEST_CASE_METHOD(one_server, "a space that has moved survives a late client, and
   CHECK(ann.items() == strings{"eggs", "milk"});
   CHECK_FALSE(server.disk.all.contains("list"));
 
+  server_machine& third = all.add_server();
+  third.follow(server);
+  third.stop();
+  third.start();
+  REQUIRE(all.run(10s, [&] { return third.core->stats().ready; }));
+  CHECK(third.core->is_moved("list"));
+
   second.follow(server);
+  REQUIRE(all.run(1min, [&] { return !server.core->is_moved("list"); }));
+  CHECK(server.stored_items("list").contains("milk"));
   CHECK(all.run(2min, [&] { return second.stored_items("list") == strings{"eggs", "milk"}; }));
   server.stop();
   server.start();

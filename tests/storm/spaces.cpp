@@ -182,6 +182,21 @@ void spaces::move(const std::string& space, bool trusts_status) {
   const auto may_switch = [&] { return to.core->stats().partners == 1 && to.core->stats().comparing == 0; };
   require(within(10min, may_switch), "the status never allows the switch");
   if (!trusts_status) run(1min);
+  const auto checksum = [&](spaces_test::server_machine& at) {
+    return at.core->copy_of(space, now())()->versions().hash();
+  };
+  const std::vector<server*> homes = servers_of(space);
+  std::set<server*> left(homes.begin(), homes.end());
+  for (int attempt = 0; attempt != 10 && !left.empty(); ++attempt, run(1s)) {
+    for (server* each : homes) {
+      spaces_test::server_machine& old = each->machine;
+      if (!old.core || !left.contains(each)) continue;
+      old.core->hold(space, now());
+      if (checksum(old) == checksum(to)) old.core->erase_moved(space, now()), left.erase(each);
+      old.serve();
+    }
+  }
+  require(!left.contains(homes.front()), "the checksums of a moved space never agree");
   stop(servers.back());
   to.stop_following();
   to.start();
@@ -191,11 +206,6 @@ void spaces::move(const std::string& space, bool trusts_status) {
   }
   note("the judge", "reads the new server");
   check_copy(*to.core->copy_of(space, now())(), space, servers.front().disk);
-  for (server& each : servers) {
-    if (&each.machine == &to || !each.machine.core) continue;
-    each.machine.core->erase_moved(space, now());
-    each.machine.serve();
-  }
   if (draw.one_in(3)) {
     note("the operator", "lets the new server follow the old one again", space);
     to.follow(from, space);

@@ -67,9 +67,9 @@ json read_space(server_thread& server, const std::string& space) {
     throw http_error(410, fmt::format("the space '{}' was deleted", space));
   if (server.call([&](const spaces::server& of, auto) { return of.is_moved(space); }))
     throw http_error(421, fmt::format("the space '{}' has moved: ask the server that has it now", space));
-  std::optional<json> objects = contents_of(server, space);
-  if (!objects) throw http_error(404, fmt::format("nobody has written to the space '{}'", space));
-  return {{"name", space}, {"objects", std::move(*objects)}};
+  std::optional<space_reading> found = read_from_disk(server, space);
+  if (!found) throw http_error(404, fmt::format("nobody has written to the space '{}'", space));
+  return {{"name", space}, {"objects", std::move(found->objects)}, {"checksum", found->checksum}};
 }
 
 void require_method(const websocket::request& asked, std::initializer_list<std::string_view> methods) {
@@ -104,7 +104,14 @@ json route(server_thread& server, const websocket::request& asked) {
     const std::string space = to.path.substr(std::string_view("/moved/").size());
     spaces::check_name(space);
     require_admin(server, asked, space);
-    erase_moved_space(server, space);
+    const std::string& checksum = to.query["checksum"];
+    if (checksum.empty())
+      throw http_error(400, "add ?checksum= and the checksum that GET /spaces/NAME gives on the new server");
+    if (!erase_moved_space(server, space, checksum))
+      throw http_error(
+          409, fmt::format("'{}' has other updates here than at the checksum {:?}, so it stays. Check that "
+                           "the new server follows this one, and repeat the request with a new checksum",
+                           space, checksum));
     return {{"moved", space}};
   }
   if (to.path.starts_with("/revoke/")) {

@@ -34,7 +34,7 @@ nlohmann::json describe_object(const gossip::object_table& objects, const gossip
 
 }  // namespace
 
-std::optional<nlohmann::json> contents_of(server_thread& server, const std::string& space) {
+std::optional<space_reading> read_from_disk(server_thread& server, const std::string& space) {
   const auto load = server.call([&](spaces::server& of, gossip::instant now) {
     of.require_copied(space);
     return of.copy_of(space, now);
@@ -52,16 +52,28 @@ std::optional<nlohmann::json> contents_of(server_thread& server, const std::stri
         std::ranges::binary_search(filled, each.first.name, {}, &gossip::object_info::name))
       all.push_back(describe_object(copy->objects(), each));
   }
-  return std::optional<nlohmann::json>(std::in_place, std::move(all));
+  // An incomplete object lacks updates that the version vector lists.
+  const std::uint64_t hash = copy->versions().hash() + copy->objects().incomplete().size();
+  return space_reading{std::move(all), fmt::format("{:016x}", hash)};
 }
 
 void erase_space(server_thread& server, const std::string& space) {
   server.await(server.call([&](spaces::server& of, gossip::instant now) { return of.erase(space, now); }));
 }
 
-void erase_moved_space(server_thread& server, const std::string& space) {
-  server.await(
-      server.call([&](spaces::server& of, gossip::instant now) { return of.erase_moved(space, now); }));
+bool erase_moved_space(server_thread& server, const std::string& space, const std::string& checksum) {
+  // From now on, each update that this server has confirmed is on its disk.
+  const gossip::instant held = server.call([&](spaces::server& of, gossip::instant now) {
+    of.hold(space, now);
+    return now;
+  });
+  if (const auto here = read_from_disk(server, space); here && here->checksum != checksum) return false;
+  server.await(server.call([&](spaces::server& of, gossip::instant now) {
+    if (now >= held + spaces::server::hold_time)
+      throw gossip::storage_error("reading the space has taken too long: repeat the request");
+    return of.erase_moved(space, now);
+  }));
+  return true;
 }
 
 void revoke_user(server_thread& server, const std::string& user) {

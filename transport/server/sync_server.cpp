@@ -36,13 +36,20 @@ server_status sync_server::status() const { return transport::status_of(parts_->
 std::exception_ptr sync_server::error() const { return parts_->thread.error(); }
 
 std::optional<nlohmann::json> sync_server::contents(const std::string& space) const {
-  return transport::contents_of(parts_->thread, space);
+  auto found = transport::read_from_disk(parts_->thread, space);
+  if (!found) return std::nullopt;
+  return std::optional<nlohmann::json>(std::in_place, std::move(found->objects));
+}
+
+std::optional<std::string> sync_server::checksum(const std::string& space) const {
+  const auto found = transport::read_from_disk(parts_->thread, space);
+  return found ? std::optional(found->checksum) : std::nullopt;
 }
 
 void sync_server::erase(const std::string& space) { transport::erase_space(parts_->thread, space); }
 
-void sync_server::erase_moved(const std::string& space) {
-  transport::erase_moved_space(parts_->thread, space);
+bool sync_server::erase_moved(const std::string& space, const std::string& checksum) {
+  return transport::erase_moved_space(parts_->thread, space, checksum);
 }
 
 void sync_server::revoke(const std::string& user) { transport::revoke_user(parts_->thread, user); }

@@ -68,7 +68,8 @@ void channels::on_verdict(link at, channel& which, const token_checks::verdict& 
   std::optional<refusal> refused = found.refused;
   // The server reports a deletion only to clients with a valid token for that space.
   if (!refused && with_.registry.is_erased(which.space)) refused = was_deleted();
-  if (!refused && with_.moved.contains(which.space)) refused = has_moved();
+  if (!refused && (with_.moved.contains(which.space) || with_.moved.is_held(which.space, now)))
+    refused = has_moved();
   if (!refused && which.allowed && which.allowed->user != found.allowed.user)
     refused = refusal("a channel cannot change its user");
   if (!refused && with_.copies.lacks(which.space)) refused = not_copied();

@@ -13,25 +13,42 @@ std::string mark_of(const std::string& space) { return std::string(moved_mark) +
 
 }  // namespace
 
-moved_spaces::moved_spaces(store& disk, space_table& table) : disk_(disk), table_(table) {
+moved_spaces::moved_spaces(store& disk) : disk_(disk) {
   std::string after;
   for (std::vector<stored_space> page; !(page = disk.list(mark_of(""), after, page_size)).empty();) {
-    for (const stored_space& each : page) writes_[each.name.substr(moved_mark.size())] = 0;
+    for (const stored_space& each : page) all_[each.name.substr(moved_mark.size())];
     after = page.back().name;
   }
 }
 
-std::uint64_t moved_spaces::add(const std::string& space, instant now) {
-  disk_.write({.space = {mark_of(space)}});
-  return writes_[space] = table_.erase(space, has_moved(), now);
+void moved_spaces::hold(const std::string& space, instant now) {
+  std::erase_if(held_, [now](const auto& each) { return each.second <= now; });
+  held_[space] = now + server::hold_time;
 }
 
-void moved_spaces::on_listed(const std::string& space) {
-  const auto found = writes_.find(space);
-  // Until the erasure is confirmed, the server would load the records that it is about to lose.
-  if (found == writes_.end() || disk_.confirmed() < found->second) return;
+void moved_spaces::add(const std::string& space) {
+  disk_.write({.space = {mark_of(space)}});
+  all_[space] = {};
+  held_.erase(space);
+}
+
+void moved_spaces::on_erased(const std::string& space, std::uint64_t write) {
+  if (contains(space)) all_.at(space) = {write};
+}
+
+void moved_spaces::on_listed(const std::string& name, bool is_new) {
+  if (name.starts_with(moved_mark)) {
+    if (const std::string space = name.substr(moved_mark.size()); is_new && !contains(space)) add(space);
+  } else if (contains(name)) {
+    // Until the erasure is confirmed, the server would load the records that it is about to lose.
+    all_.at(name).returns = disk_.confirmed() >= all_.at(name).erased_with;
+  }
+}
+
+void moved_spaces::on_copied(const std::string& space) {
+  if (!contains(space) || stays_away(space)) return;
   disk_.write({.space = {mark_of(space)}, .erases = true});
-  writes_.erase(found);
+  all_.erase(space);
 }
 
 }  // namespace hearsay::spaces

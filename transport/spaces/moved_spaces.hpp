@@ -5,30 +5,48 @@
 #include <map>
 #include <string>
 
-#include "transport/spaces/space_table.hpp"
+#include <hearsay/spaces/server.hpp>
 
 namespace hearsay::spaces {
 
 /// The spaces that this server has given up, because other servers have them now. It sends their clients on,
-/// since it would show them an empty space. Unlike a deletion, this never reaches a partner or a client's
-/// copy.
+/// since it would show them an empty space. Unlike a deletion, a move erases nothing at partners or clients.
 ///
-/// > The store gets the mark of a space before it erases the space.
+/// > The store has the mark of a space from before its erasure until it has copied the space again.
 class moved_spaces {
  public:
-  /// Reads the marks.
-  moved_spaces(store& disk, space_table& table);
+  using instant = gossip::instant;
 
-  bool contains(const std::string& space) const { return writes_.contains(space); }
-  /// See `server::erase_moved`.
-  std::uint64_t add(const std::string& space, instant now);
-  /// Notes that a partner shares this space. The server then keeps a copy again.
-  void on_listed(const std::string& space);
+  /// Reads the marks.
+  explicit moved_spaces(store& disk);
+
+  bool contains(const std::string& space) const { return all_.contains(space); }
+  /// True for such a space until a partner has listed it.
+  bool stays_away(const std::string& space) const { return contains(space) && !all_.at(space).returns; }
+
+  /// See `server::hold`.
+  void hold(const std::string& space, instant now);
+  bool is_held(const std::string& space, instant now) const {
+    return held_.contains(space) && now < held_.at(space);
+  }
+  /// Marks a space. The caller then erases it.
+  void add(const std::string& space);
+  /// Notes the write with which the store erases a space.
+  void on_erased(const std::string& space, std::uint64_t write);
+  /// Takes a name from the list of a partner. A server that `is_new` takes over the marks of that partner.
+  void on_listed(const std::string& name, bool is_new);
+  /// Notes that the store has got all that the partners had of a space.
+  void on_copied(const std::string& space);
 
  private:
+  struct absence {
+    std::uint64_t erased_with = 0;
+    bool returns = false;
+  };
+
   store& disk_;
-  space_table& table_;
-  std::map<std::string, std::uint64_t> writes_;  // the one that erases each space, or 0 after a restart
+  std::map<std::string, absence> all_;
+  std::map<std::string, instant> held_;  // until when
 };
 
 inline refusal has_moved() { return refusal("the space has moved to another server", reason::busy); }

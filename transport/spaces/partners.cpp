@@ -14,7 +14,7 @@ bool partners::has(server::connection which) const {
 bool partners::shares(server::connection with, const std::string& space) const try {
   check_name(space);
   return has(with) && space.starts_with(all_.at(with).prefix) && !with_.registry.is_erased(space) &&
-         !with_.moved.contains(space);
+         !with_.moved.stays_away(space);
 } catch (const std::invalid_argument&) {
   return false;
 }
@@ -164,7 +164,7 @@ void partners::on(server::connection from, const listed& body, instant now) {
   if (at.listed && at.dialled) with_.copies.on_list_end(at.prefix);
   if (!at.listed) at.next_page = body.page.back().name;
   for (const stored_space& each : body.page) {
-    if (each.name.starts_with(at.prefix)) with_.moved.on_listed(each.name);
+    if (each.name.starts_with(at.prefix)) with_.moved.on_listed(each.name, at.dialled && with_.stats.copying);
     if (!shares(from, each.name)) continue;
     if (at.dialled) with_.copies.on_listed(at.prefix, each.name);
     with_.table.compare(each.name, from, each.rests_with, now);

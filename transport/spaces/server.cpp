@@ -142,9 +142,9 @@ struct server::parts {
   spaces::outages outages{stats};
   post out{around, options.limits, stats};
   first_copies copies{options, disk, stats};
-  space_table table{{options, disk, around, out, stats, random, copies}};
+  moved_spaces moved{disk};
+  space_table table{{options, disk, around, out, stats, random, copies, moved}};
   spaces::registry registry;
-  moved_spaces moved{disk, table};
   token_checks tokens{{options, disk, around, registry, outages}};
   spaces::channels channels{
       {options, disk, around, out, stats, table, registry, tokens, copies, outages, moved}};
@@ -216,10 +216,18 @@ std::uint64_t server::erase(const std::string& space, instant now) {
 
 bool server::is_erased(const std::string& space) const { return parts_->registry.is_erased(space); }
 
+void server::hold(const std::string& space, instant now) {
+  check_name(space);
+  parts_->moved.hold(space, now);
+  parts_->table.dismiss(space, has_moved(), now);
+  parts_->tie_loose_ends(now);
+}
+
 std::uint64_t server::erase_moved(const std::string& space, instant now) {
   check_name(space);
   if (parts_->stopping) throw std::logic_error("the server is stopping");
-  return parts_->moved.add(space, now);
+  parts_->moved.add(space);
+  return parts_->table.erase(space, has_moved(), now);
 }
 
 bool server::is_moved(const std::string& space) const { return parts_->moved.contains(space); }

@@ -155,7 +155,7 @@ void space_table::advance(entry& of, instant now) {
   if (of.is == phase::closing && with_.disk.confirmed() >= of.last_write) rest(of, now);
   if (of.is != phase::resting) return;
   const auto& own = of.known.rests_with;
-  if (own && of.differences.compare(*own)) with_.copies.on_copied(of.name());
+  if (own && of.differences.compare(*own)) note_copied(of.name());
   count_differences(of);
   of.wanted |= !own && of.clients() != 0;  // nobody can tell them that they have everything
   if (!stopping_ && (of.wanted || of.copies)) return load(of, now);
@@ -254,7 +254,7 @@ void space_table::serve(entry& of, instant now) {
   if (std::exchange(of.accepts_damage, false)) live.engine().accept_damage(now);
   of.serve(now);
   note_damage(of.name(), live.engine().is_damaged());
-  if (of.differences.compare(live, with_.disk.confirmed())) with_.copies.on_copied(of.name());
+  if (of.differences.compare(live, with_.disk.confirmed())) note_copied(of.name());
   count_differences(of);
   if (live.storage().is_writing()) writing_.insert(of.name());
   if (std::exchange(of.ranked_at, of.used_at()) != of.used_at())
@@ -324,6 +324,13 @@ void space_table::dismiss(entry& of, reason cause, const std::string& text, inst
   std::erase_if(of.waiting, [](const auto& each) { return !each.first.is_partner(); });
 }
 
+void space_table::dismiss(const std::string& name, const refusal& why, instant now) {
+  const auto found = all_.find(name);
+  if (found == all_.end()) return;
+  dismiss(*found->second, why.cause(), why.what(), now);
+  advance(*found->second, now);
+}
+
 std::uint64_t space_table::erase(const std::string& name, const refusal& why, instant now) {
   if (const auto found = all_.find(name); found != all_.end()) {
     entry& of = *found->second;
@@ -334,6 +341,7 @@ std::uint64_t space_table::erase(const std::string& name, const refusal& why, in
   const std::uint64_t write = with_.disk.write({.space = {name}, .erases = true});
   tickets_.take(name, 0);
   with_.copies.on_deleted(name);
+  with_.moved.on_erased(name, write);
   note_damage(name, false);
   return write;
 }
@@ -359,6 +367,11 @@ void space_table::count_differences(entry& of) {
   };
   count(copying_, of.copies, of.differences.need_copy());
   count(with_.stats.comparing, of.differs, of.differences.exist());
+}
+
+void space_table::note_copied(const std::string& name) {
+  with_.copies.on_copied(name);
+  with_.moved.on_copied(name);
 }
 
 void space_table::note_damage(const std::string& name, bool damaged) {

@@ -11,6 +11,7 @@
 
 #include "transport/spaces/differences.hpp"
 #include "transport/spaces/first_copies.hpp"
+#include "transport/spaces/moved_spaces.hpp"
 #include "transport/spaces/space.hpp"
 #include "transport/spaces/ticket_shelf.hpp"
 
@@ -30,6 +31,7 @@ class space_table {
     server_stats& stats;
     std::mt19937_64& random;
     first_copies& copies;
+    moved_spaces& moved;
   };
   /// A client that the table cannot serve. The caller has to close its channel.
   struct dismissal {
@@ -83,6 +85,8 @@ class space_table {
   /// See `server::repair`, and with `accepts`, `server::accept_damage`.
   void repair(const std::string& name, bool accepts, instant now);
 
+  /// Dismisses the clients of a space.
+  void dismiss(const std::string& name, const refusal& why, instant now);
   /// Removes a space from memory and from the store, and dismisses its clients. Returns the number of the
   /// write.
   std::uint64_t erase(const std::string& name, const refusal& why, instant now);
@@ -142,6 +146,7 @@ class space_table {
   void dismiss(entry& of, reason cause, const std::string& text, instant now);
   void set_memory(entry& of, std::uint64_t memory);
   void count_differences(entry& of);
+  void note_copied(const std::string& name);
   void note_damage(const std::string& name, bool damaged);
   void schedule(entry& of, instant due);
   void forget(entry& of);

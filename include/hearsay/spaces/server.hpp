@@ -144,8 +144,13 @@ class server {
   std::uint64_t erase(const std::string& space, instant now);
   /// Whether that has happened.
   bool is_erased(const std::string& space) const;
-  /// Erases a space on this server only, after it has moved to another one. Its clients keep their copies,
-  /// and are sent on, until a partner that connects shares the space again. Returns the same as `erase`.
+  /// The time for which `hold` works.
+  static constexpr gossip::duration hold_time = std::chrono::seconds(30);
+  /// Sends the clients of a space on, so that this server confirms no further updates of it for now.
+  void hold(const std::string& space, instant now);
+  /// Erases a space on this server only. The caller has held it, and has seen that another server has all
+  /// its updates. Its clients are sent on until this server has copied it from a partner again. Returns the
+  /// same as `erase`.
   std::uint64_t erase_moved(const std::string& space, instant now);
   /// Whether the clients of a space are sent on for that reason.
   bool is_moved(const std::string& space) const;

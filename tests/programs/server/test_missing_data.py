@@ -35,9 +35,21 @@ def test_a_moved_space_is_not_shown_as_empty_and_can_return(site):
     token = site.file("admin.jwt", site.token("second", "*", "admin"))
     new = site.server("--follow", old.url, "--token-file", token, name="second")
     until(lambda: new.value("list/1", "notes") is not None)
+
+    def move():
+        return "/moved/list/1?checksum=" + new.ask("GET", "/spaces/list/1")[1]["checksum"]
+
+    early = move()
     new.stop()
-    assert old.ask("POST", "/moved/list/1", site.token())[0] == 403
-    assert old.ask("POST", "/moved/list/1") == (200, {"moved": "list/1"})
+    writer = site.client(old)
+    writer.map("notes")["second"] = "bread"
+    writer.sync(2, PATIENCE)
+    assert [old.ask("POST", early, site.token())[0], old.ask("POST", "/moved/list/1")[0], old.ask("POST", early)[0]] == [403, 400, 409]
+    until(lambda: "has moved" in problems(writer))
+    writer.close()
+    new.start()
+    until(lambda: old.ask("POST", move()), (200, {"moved": "list/1"}))
+    new.stop()
     old.kill()
     assert old.start().ask("GET", "/spaces/list/1")[0] == 421
     late = site.client(old)
@@ -45,7 +57,7 @@ def test_a_moved_space_is_not_shown_as_empty_and_can_return(site):
     until(lambda: "has moved" in problems(late))
     assert not late.catch_up(0.2)
     new.start()
-    until(lambda: sorted(new.value("list/1", "notes") or []), ["first", "late"])
+    until(lambda: sorted(new.value("list/1", "notes") or []), ["first", "late", "second"])
 
 
 def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
