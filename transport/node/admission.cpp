@@ -30,6 +30,7 @@ admission::admission(gossip::engine& engine, security& keys, const node_options&
       keys_(keys),
       cluster_(*options.cluster_key),
       seeds_(keys_of(options.seeds)),
+      introduced_(options.trusted),
       list_(engine.open<key_list, detail::object_mutex>(list_name, now)),
       listener_(list_->on_change([this](const key_list&) { changed_ = true; }, {.local = true})) {
   const auto start = [&](key_list& list, replica& by) {
@@ -54,6 +55,7 @@ bool admission::update(instant now) {
   std::set<public_key> trusted, invited;
   next_ = instant::max();
   for (const listed_key& each : all) {
+    introduced_.erase(each.key);
     if (each.accepted()) trusted.insert(each.key);
     if (each.standing != listed_key::status::invited) continue;
     invited.insert(each.key);
@@ -61,7 +63,12 @@ bool admission::update(instant now) {
     next_ =
         std::min(next_, now + std::chrono::milliseconds(std::min<std::uint64_t>(each.until - wall, 60'000)));
   }
-  return keys_.set_trusted(trusted.empty() ? seeds_ : std::move(trusted), invited);
+  if (trusted.empty()) trusted = seeds_;
+  // An old list lacks the keys that the members have got since, and only these members can send a newer one.
+  if (engine_.caught_up()) introduced_.clear();
+  if (!introduced_.empty()) next_ = std::min<instant>(next_, now + std::chrono::seconds(1));
+  trusted.insert(introduced_.begin(), introduced_.end());
+  return keys_.set_trusted(std::move(trusted), invited);
 }
 
 bool admission::enrol(std::span<const std::byte> frame, const public_key& invited, instant now) {

@@ -43,6 +43,7 @@ cluster_keys::cluster_keys(hearsay::node& node, key_folder folder, const hearsay
       cluster_(*options.cluster_key),
       log_(options.log ? options.log
                        : [](std::string_view line) { fmt::print(stderr, "hearsay: {}\n", line); }),
+      introduced_(options.trusted),
       saved_keys_(options.keys),
       saved_seeds_(options.seeds) {
   std::erase_if(saved_seeds_, std::not_fn(can_be_saved));
@@ -142,6 +143,13 @@ void cluster_keys::save() noexcept {
 }
 
 void cluster_keys::write() {
+  // An old list from the data folder must not replace the invitation before the new one is here.
+  const auto is_unlisted = [this](const public_key& key) {
+    return std::ranges::count(listed(), key, &listed_key::key) == 0;
+  };
+  if (std::ranges::any_of(introduced_, is_unlisted) &&
+      !node_.catch_up(std::chrono::seconds(0), std::chrono::seconds(0)))
+    return;
   key_list keys = node_.keys().value();
   std::vector<std::string> seeds;
   for (const auto& [id, member] : node_.members()) {

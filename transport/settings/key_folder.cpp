@@ -46,6 +46,11 @@ saved load(const std::filesystem::path& path) {
   }
 }
 
+// The endpoint has to end with a key.
+hearsay::public_key key_in(const std::string& endpoint) {
+  return hearsay::public_key(endpoint.substr(endpoint.rfind('/') + 1));
+}
+
 hearsay::key_pair load_or_create(const std::filesystem::path& path) {
   if (!std::filesystem::exists(path)) hearsay::key_pair().save(path);
   return hearsay::key_pair::load(path);
@@ -59,7 +64,7 @@ bool can_be_saved(const std::string& endpoint) {
       !is_address(endpoint.substr(scheme.size(), endpoint.rfind(':') - scheme.size())))
     return false;
   try {
-    hearsay::public_key(endpoint.substr(endpoint.rfind('/') + 1));
+    key_in(endpoint);
     return true;
   } catch (const std::invalid_argument&) {
     return false;
@@ -106,12 +111,14 @@ bool key_folder::belongs_to(const hearsay::public_key& cluster) const {
 
 std::string key_folder::join(const std::string& line, const std::string& name) const {
   const hearsay::invitation invited(line);
-  if (belongs_to(invited.cluster) && hearsay::is_trusted(invited, own_key())) return own_key().id().text();
-  create_private_folder(path_, "--keys");
-  // Until the cluster has accepted it, the key is not that of this machine.
-  hearsay::join_cluster(invited, next_key(), name);
-  use_next_key();
-  write_file(path_ / "name", name);
+  if (!belongs_to(invited.cluster) || !hearsay::is_trusted(invited, own_key())) {
+    create_private_folder(path_, "--keys");
+    // Until the cluster has accepted it, the key is not that of this machine.
+    hearsay::join_cluster(invited, next_key(), name);
+    use_next_key();
+    write_file(path_ / "name", name);
+  }
+  // A machine that is still trusted needs these, too, if the members have new keys or addresses.
   save(invited.cluster, {}, invited.seeds);
   return own_key().id().text();
 }
@@ -132,7 +139,16 @@ void key_folder::apply(hearsay::node_options& node) const {
   node.key = own_key();
   node.cluster_key.emplace(last.cluster);
   node.keys = last.keys;
-  std::ranges::copy_if(last.seeds, std::back_inserter(node.seeds), can_be_saved);
+  const std::vector<listed_key> listed = last.keys.keys(*node.cluster_key, hearsay::system_milliseconds());
+  for (const std::string& seed : last.seeds) {
+    if (!can_be_saved(seed)) continue;
+    node.seeds.push_back(seed);
+    if (listed.empty()) node.trusted.insert(key_in(seed));  // the seeds are those of an invitation
+    // That member may have restarted with its new key while this machine was down.
+    const auto its = std::ranges::find(listed, key_in(seed), &listed_key::key);
+    if (its != listed.end() && its->successor)
+      node.seeds.push_back(seed.substr(0, seed.rfind('/') + 1) + its->successor->text());
+  }
 }
 
 void key_folder::save(const hearsay::public_key& cluster, const hearsay::key_list& keys,

@@ -513,6 +513,54 @@ TEST_CASE("machines join a closed cluster by invitation, and leave it when they 
   }
 }
 
+TEST_CASE("machines find each other again after they have rotated their keys") {
+  const testing::folder home;
+  const auto keys_of = [&](const std::string& name) { return home.path("keys of " + name); };
+  std::map<std::string, std::optional<agent>> all;
+  std::map<std::string, std::string> addresses{{"ann", "tcp://127.0.0.1:*"}, {"bob", "tcp://127.0.0.1:*"}};
+  const auto start = [&](const std::string& name) {
+    const words options{"--keys",   keys_of(name),  "--data-dir", home.path("data of " + name),
+                        "--listen", addresses[name]};
+    const std::string endpoint = all[name].emplace(home.path(name), options).endpoint();
+    addresses[name] = endpoint.substr(0, endpoint.rfind('/'));
+  };
+  const auto invite_bob = [&] {
+    const std::string line = all["ann"]->ask({"keys", "invite"}).at("invitation");
+    REQUIRE(run(home.path("bob"), {"--keys", keys_of("bob"), "keys", "join", line, "--name", "bob"}).code ==
+            0);
+  };
+  const auto both_count = [&](const std::string& total) {
+    for (const auto& [name, each] : all) REQUIRE((*each)({"incr", "visits", "--wait", "disk"}).code == 0);
+    return in_time(60s, [&] {
+      return std::ranges::all_of(all, [&](const auto& each) {
+        return (*each.second)({"get", "visits"}).text == total;
+      });
+    });
+  };
+  REQUIRE(run(home.path("ann"), {"--keys", keys_of("ann"), "keys", "init", "--name", "ann"}).code == 0);
+  start("ann");
+  invite_bob();
+  start("bob");
+  REQUIRE(both_count("2\n"));
+
+  SECTION("both restart together") {
+    for (const auto& [name, each] : all) REQUIRE((*each)({"keys", "rotate"}).code == 0);
+    for (auto& [name, each] : all) each.reset();
+    start("ann");
+  }
+  SECTION("one is away meanwhile") {
+    REQUIRE((*all["bob"])({"leave"}).code == 0);
+    all["bob"].reset();
+    REQUIRE((*all["ann"])({"keys", "rotate"}).code == 0);
+    start("ann");
+    if (GENERATE(false, true)) std::filesystem::remove_all(keys_of("bob"));
+    invite_bob();
+    start("bob");  // a first start that is killed at once must not use up the invitation
+  }
+  start("bob");
+  CHECK(both_count("4\n"));
+}
+
 TEST_CASE("an invitation and a revocation outlive a SIGKILL right after their commands") {
   const testing::folder home;
   const words with_disk{"--keys", home.path("keys"), "--data-dir",       home.path("data"), "--name",
