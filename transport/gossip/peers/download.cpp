@@ -57,12 +57,13 @@ std::optional<next_fragment> download::request(instant now) {
   return next_fragment{of_, from, wanted, request_time(now)};
 }
 
-void download::take(fragment answer, instant now) {
+void download::take(fragment answer, instant now, bool alone) {
   if (answer.of != of_ || answer.answers == 0) return;
   refused_ |= answer.total != total_;
   const std::size_t size = answer.data.size();
   if (refused_ || size == 0 || answer.offset >= asked_ || size > asked_ - answer.offset) return;
-  adapt(std::min<duration>(request_tick * (request_time(now) - answer.answers), longest_trip), size, now);
+  const auto trip = std::min<duration>(request_tick * (request_time(now) - answer.answers), longest_trip);
+  adapt(trip, size, alone && checks_route(trip, now));
   if (answer.offset + size <= offset_) return;
   if (answer.offset > offset_ && arrived_bytes_ + size > 2 * fragments_in_window * largest_) return;
   bytes& held = arrived_[answer.offset];
@@ -74,13 +75,13 @@ void download::take(fragment answer, instant now) {
   repeat_at_ = instant::max();  // `request` starts it again
 }
 
-void download::adapt(duration trip, std::size_t size, instant now) {
+void download::adapt(duration trip, std::size_t size, bool may_check_route) {
   pace_.shortest = std::min(pace_.shortest, trip);
   pace_.trip = std::max(trip, (3 * pace_.trip + trip) / 4);
   const duration queueing = trip - pace_.shortest;
   if (queueing < most_queueing / 2) pace_.window += size;
   if (queueing > most_queueing) pace_.window -= std::min(pace_.window / 2, size);
-  if (queueing >= most_queueing / 2 && checks_route(trip, now)) {
+  if (queueing >= most_queueing / 2 && may_check_route) {
     if (size <= least_window / fragments_in_window) pace_.shortest = trip;
     pace_.window = least_window;
   }

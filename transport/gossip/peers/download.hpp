@@ -39,8 +39,8 @@ class download {
 
   /// The next request that has to be sent, if there is one.
   std::optional<next_fragment> request(instant now);
-  /// Takes an answer. Ignores one that does not fit.
-  void take(fragment answer, instant now);
+  /// Takes an answer. Ignores one that does not fit. `alone` is false if other downloads may have delayed it.
+  void take(fragment answer, instant now, bool alone = true);
   /// Removes and returns the next bytes in order. Empty if they have not arrived.
   bytes pop();
 
@@ -56,7 +56,7 @@ class download {
 
  private:
   instant give_up() const;
-  void adapt(duration trip, std::size_t size, instant now);
+  void adapt(duration trip, std::size_t size, bool may_check_route);
 
   large_item of_;
   std::uint64_t total_;

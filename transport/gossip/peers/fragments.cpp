@@ -131,7 +131,8 @@ std::optional<bytes> fragments::on_fragment(peer& from, fragment answer, instant
   const auto known = arriving_.find(answer.of);
   if (known == arriving_.end() || !known->second.pulled || known->second.from != from.id) return std::nullopt;
   arriving& item = known->second;
-  item.pulled->take(std::move(answer), now);
+  const auto is_pulled = [](const auto& each) { return each.second.pulled.has_value(); };
+  item.pulled->take(std::move(answer), now, std::ranges::count_if(arriving_, is_pulled) == 1);
   for (bytes next; !(next = item.pulled->pop()).empty(); item.moved = now)
     item.data.insert(item.data.end(), next.begin(), next.end());
   if (item.moved == now) with_.trains.still_arriving(item.batch.by, now);
