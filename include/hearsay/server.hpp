@@ -98,12 +98,13 @@ class sync_server {
   /// Deletes a space on its servers and clients, and refuses its name for ever. Returns when that is on the
   /// disk. Throws `std::invalid_argument` for a wrong name, and `storage_error` if the disk takes over 30 s.
   void erase(const std::string& space);
-  /// A text that is equal on two servers if their disks have the same updates of a space. Returns nothing
-  /// and throws like `contents`.
+  /// A text that stands for the updates of a space on the disk, for `erase_moved` on another server. Returns
+  /// nothing and throws like `contents`.
   std::optional<std::string> checksum(const std::string& space) const;
   /// Erases a space on this server only, if it has the `checksum` that its new server has given. Its clients
   /// keep their copies, and try their next server. If the checksum differs, it returns false, and sends the
-  /// clients on for only 30 s, in which you can try again. Throws like `erase` and `checksum`.
+  /// clients on for only 30 s, in which you can try again. Throws like `erase` and `checksum`, also for an
+  /// unknown space or its own checksum.
   bool erase_moved(const std::string& space, const std::string& checksum);
   /// Ends the channels of a user on all servers, and refuses the tokens that were issued until now. Returns
   /// and throws like `erase`.

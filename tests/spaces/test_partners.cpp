@@ -168,6 +168,15 @@ TEST_CASE_METHOD(one_server, "a space that has moved survives a late client, and
   CHECK(ann.items() == strings{"eggs", "milk"});
   CHECK_FALSE(server.disk.all.contains("list"));
 
+  second.follow(server, "h");  // the names of the marks have this prefix, too
+  second.stop();
+  second.start();
+  all.run(10s);
+  CHECK_FALSE(second.core->is_moved("list"));
+  second.stop();
+  second.stop_following();
+  second.start();
+
   server_machine& third = all.add_server();
   third.follow(server);
   third.stop();

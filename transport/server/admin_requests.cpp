@@ -105,8 +105,6 @@ json route(server_thread& server, const websocket::request& asked) {
     spaces::check_name(space);
     require_admin(server, asked, space);
     const std::string& checksum = to.query["checksum"];
-    if (checksum.empty())
-      throw http_error(400, "add ?checksum= and the checksum that GET /spaces/NAME gives on the new server");
     if (!erase_moved_space(server, space, checksum))
       throw http_error(
           409, fmt::format("'{}' has other updates here than at the checksum {:?}, so it stays. Check that "

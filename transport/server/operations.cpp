@@ -54,7 +54,7 @@ std::optional<space_reading> read_from_disk(server_thread& server, const std::st
   }
   // An incomplete object lacks updates that the version vector lists.
   const std::uint64_t hash = copy->versions().hash() + copy->objects().incomplete().size();
-  return space_reading{std::move(all), fmt::format("{:016x}", hash)};
+  return space_reading{std::move(all), fmt::format("{:016x}-{:08x}", hash, server.instance)};
 }
 
 void erase_space(server_thread& server, const std::string& space) {
@@ -62,12 +62,20 @@ void erase_space(server_thread& server, const std::string& space) {
 }
 
 bool erase_moved_space(server_thread& server, const std::string& space, const std::string& checksum) {
+  const std::size_t dash = checksum.find('-');
+  if (dash == std::string::npos || checksum.substr(dash + 1) == fmt::format("{:08x}", server.instance))
+    throw std::invalid_argument(
+        fmt::format("{:?} is no checksum of another server: pass the one that the new server gives for '{}'",
+                    checksum, space));
   // From now on, each update that this server has confirmed is on its disk.
   const gossip::instant held = server.call([&](spaces::server& of, gossip::instant now) {
     of.hold(space, now);
     return now;
   });
-  if (const auto here = read_from_disk(server, space); here && here->checksum != checksum) return false;
+  const auto here = read_from_disk(server, space);
+  if (!here && !server.call([&](const spaces::server& of, auto) { return of.is_moved(space); }))
+    throw std::invalid_argument(fmt::format("this server has no space '{}': check the name", space));
+  if (here && !here->checksum.starts_with(checksum.substr(0, dash + 1))) return false;
   server.await(server.call([&](spaces::server& of, gossip::instant now) {
     if (now >= held + spaces::server::hold_time)
       throw gossip::storage_error("reading the space has taken too long: repeat the request");

@@ -11,6 +11,12 @@ constexpr std::string_view moved_mark = "hearsay.moved/";
 
 std::string mark_of(const std::string& space) { return std::string(moved_mark) + space; }
 
+bool may_have(store& disk, const std::string& space) try {
+  return disk.find(space).has_value();
+} catch (const std::exception&) {  // loading reports the cause
+  return true;
+}
+
 }  // namespace
 
 moved_spaces::moved_spaces(store& disk) : disk_(disk) {
@@ -38,7 +44,10 @@ void moved_spaces::on_erased(const std::string& space, std::uint64_t write) {
 
 void moved_spaces::on_listed(const std::string& name, bool is_new) {
   if (name.starts_with(moved_mark)) {
-    if (const std::string space = name.substr(moved_mark.size()); is_new && !contains(space)) add(space);
+    const std::string space = name.substr(moved_mark.size());
+    if (!is_new || contains(space) || may_have(disk_, space)) return;
+    add(space);
+    all_.at(space).returns = true;  // another partner may be sending it
   } else if (contains(name)) {
     // Until the erasure is confirmed, the server would load the records that it is about to lose.
     all_.at(name).returns = disk_.confirmed() >= all_.at(name).erased_with;

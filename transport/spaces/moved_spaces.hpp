@@ -33,7 +33,8 @@ class moved_spaces {
   void add(const std::string& space);
   /// Notes the write with which the store erases a space.
   void on_erased(const std::string& space, std::uint64_t write);
-  /// Takes a name from the list of a partner. A server that `is_new` takes over the marks of that partner.
+  /// Takes a name from the list of a partner. A server that `is_new` takes over the marks of that partner,
+  /// unless it has these spaces.
   void on_listed(const std::string& name, bool is_new);
   /// Notes that the store has got all that the partners had of a space.
   void on_copied(const std::string& space);

@@ -164,7 +164,8 @@ void partners::on(server::connection from, const listed& body, instant now) {
   if (at.listed && at.dialled) with_.copies.on_list_end(at.prefix);
   if (!at.listed) at.next_page = body.page.back().name;
   for (const stored_space& each : body.page) {
-    if (each.name.starts_with(at.prefix)) with_.moved.on_listed(each.name, at.dialled && with_.stats.copying);
+    if (each.name.starts_with(at.prefix))
+      with_.moved.on_listed(each.name, at.dialled && at.prefix.empty() && with_.stats.copying);
     if (!shares(from, each.name)) continue;
     if (at.dialled) with_.copies.on_listed(at.prefix, each.name);
     with_.table.compare(each.name, from, each.rests_with, now);

@@ -40,6 +40,7 @@ def test_a_moved_space_is_not_shown_as_empty_and_can_return(site):
         return "/moved/list/1?checksum=" + new.ask("GET", "/spaces/list/1")[1]["checksum"]
 
     early = move()
+    assert [new.ask("POST", early)[0], old.ask("POST", early.replace("list/1", "typo"))[0]] == [400, 400]
     new.stop()
     writer = site.client(old)
     writer.map("notes")["second"] = "bread"
