@@ -154,7 +154,7 @@ void gaps::shrunk(const object_key& key, const causal_context& closed) {
   changed_(key, closed);
   if (!of(key).batches.empty() || of(key).doubt) return;
   if (of(key).cause != gap_cause::early)
-    events_.add(event_kind::repaired, {}, key.name, "peers have sent the missing updates");
+    events_.add(event_kind::repaired, {}, key.name, "the node no longer waits for missing updates");
   gaps_.erase(key);
 }
 
