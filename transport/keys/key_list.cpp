@@ -16,6 +16,7 @@
 #include <hearsay/node/key_list.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/keys/mentions.hpp"
 #include "transport/keys/sodium.hpp"
 
 namespace hearsay {
@@ -256,6 +257,11 @@ std::vector<listed_key> key_list::keys(const public_key& cluster, std::uint64_t 
 
 bool key_list::only_replaces(const public_key& by) const {
   return size() == 1 && statements_.begin()->what == kind::replace && statements_.begin()->by == raw(by);
+}
+
+bool transport::mentions(const key_list& list, const public_key& key) {
+  const auto all = wire::decode<g_set<key_statement>>(wire::encode(list), wire::limits::none());
+  return std::ranges::any_of(all, [&](const key_statement& each) { return each.key == raw(key); });
 }
 
 }  // namespace hearsay

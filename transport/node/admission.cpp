@@ -7,6 +7,7 @@
 #include <hearsay/wire/codec.hpp>
 
 #include "transport/discovery/seed_sources.hpp"
+#include "transport/keys/mentions.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
@@ -48,14 +49,17 @@ bool admission::update(instant now) {
   if (!changed_.exchange(false) && now < next_) return false;
   const std::uint64_t wall = engine_.self().time().wall();
   std::vector<listed_key> all;
-  if (!list_->try_read([&](const key_list& list) { all = list.keys(cluster_, wall); })) {
+  const auto read = [&](const key_list& list) {
+    all = list.keys(cluster_, wall);
+    std::erase_if(introduced_, [&](const public_key& each) { return mentions(list, each); });
+  };
+  if (!list_->try_read(read)) {
     next_ = now + std::chrono::milliseconds(10);  // the program uses the list
     return false;
   }
   std::set<public_key> trusted, invited;
   next_ = instant::max();
   for (const listed_key& each : all) {
-    introduced_.erase(each.key);
     if (each.accepted()) trusted.insert(each.key);
     if (each.standing != listed_key::status::invited) continue;
     invited.insert(each.key);

@@ -13,6 +13,8 @@
 #include <tuple>
 #include <utility>
 
+#include "transport/keys/mentions.hpp"
+
 namespace hearsay::settings {
 namespace {
 
@@ -143,13 +145,6 @@ void cluster_keys::save() noexcept {
 }
 
 void cluster_keys::write() {
-  // An old list from the data folder must not replace the invitation before the new one is here.
-  const auto is_unlisted = [this](const public_key& key) {
-    return std::ranges::count(listed(), key, &listed_key::key) == 0;
-  };
-  if (std::ranges::any_of(introduced_, is_unlisted) &&
-      !node_.catch_up(std::chrono::seconds(0), std::chrono::seconds(0)))
-    return;
   key_list keys = node_.keys().value();
   std::vector<std::string> seeds;
   for (const auto& [id, member] : node_.members()) {
@@ -157,9 +152,17 @@ void cluster_keys::write() {
     if (id != node_.id() && seeds.size() < most_seeds && !member.is_leaf() && can_be_saved(endpoint))
       seeds.push_back(endpoint);
   }
-  if (seeds.empty()) seeds = saved_seeds_;
+  // The seeds of an invitation stay until a newer list has come from them.
+  const auto is_new = [&](const public_key& key) { return !transport::mentions(keys, key); };
+  constexpr std::chrono::seconds at_once{0};
+  if (seeds.empty() || (std::ranges::any_of(introduced_, is_new) && !node_.catch_up(at_once, at_once)))
+    seeds = saved_seeds_;
   if (keys == saved_keys_ && seeds == saved_seeds_) return;
-  folder_.save(cluster_, keys, seeds);
+  // The next start would trust any other key that the list lacks.
+  std::vector<std::string> safe = seeds;
+  std::erase_if(
+      safe, [&](const auto& each) { return !introduced_.contains(key_in(each)) && is_new(key_in(each)); });
+  folder_.save(cluster_, keys, safe);
   saved_keys_ = std::move(keys);
   saved_seeds_ = std::move(seeds);
 }

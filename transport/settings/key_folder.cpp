@@ -12,6 +12,7 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "transport/keys/mentions.hpp"
 #include "transport/settings/host.hpp"
 
 namespace hearsay::settings {
@@ -46,17 +47,16 @@ saved load(const std::filesystem::path& path) {
   }
 }
 
-// The endpoint has to end with a key.
-hearsay::public_key key_in(const std::string& endpoint) {
-  return hearsay::public_key(endpoint.substr(endpoint.rfind('/') + 1));
-}
-
 hearsay::key_pair load_or_create(const std::filesystem::path& path) {
   if (!std::filesystem::exists(path)) hearsay::key_pair().save(path);
   return hearsay::key_pair::load(path);
 }
 
 }  // namespace
+
+hearsay::public_key key_in(const std::string& endpoint) {
+  return hearsay::public_key(endpoint.substr(endpoint.rfind('/') + 1));
+}
 
 bool can_be_saved(const std::string& endpoint) {
   constexpr std::string_view scheme = "tcp://";
@@ -119,7 +119,10 @@ std::string key_folder::join(const std::string& line, const std::string& name) c
     write_file(path_ / "name", name);
   }
   // A machine that is still trusted needs these, too, if the members have new keys or addresses.
-  save(invited.cluster, {}, invited.seeds);
+  saved last = used() ? load(path_ / "cluster") : saved();
+  std::erase_if(last.seeds, [&](const auto& each) { return std::ranges::count(invited.seeds, each) != 0; });
+  last.seeds.insert(last.seeds.begin(), invited.seeds.begin(), invited.seeds.end());
+  save(invited.cluster, last.keys, last.seeds);
   return own_key().id().text();
 }
 
@@ -143,7 +146,7 @@ void key_folder::apply(hearsay::node_options& node) const {
   for (const std::string& seed : last.seeds) {
     if (!can_be_saved(seed)) continue;
     node.seeds.push_back(seed);
-    if (listed.empty()) node.trusted.insert(key_in(seed));  // the seeds are those of an invitation
+    if (!transport::mentions(last.keys, key_in(seed))) node.trusted.insert(key_in(seed));  // of an invitation
     // That member may have restarted with its new key while this machine was down.
     const auto its = std::ranges::find(listed, key_in(seed), &listed_key::key);
     if (its != listed.end() && its->successor)

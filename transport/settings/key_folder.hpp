@@ -65,6 +65,9 @@ class key_folder {
 /// cannot start with any other.
 bool can_be_saved(const std::string& endpoint);
 
+/// The key of such an endpoint.
+hearsay::public_key key_in(const std::string& endpoint);
+
 /// The default folder, in $XDG_CONFIG_HOME or in the home of the user.
 std::string default_keys();
 

@@ -483,6 +483,13 @@ TEST_CASE("machines join a closed cluster by invitation, and leave it when they 
   CHECK(late.code == 1);
   CHECK(late.text.find("it was used") != std::string::npos);
 
+  b.reset();
+  CHECK(run(home.path("b"), {"--keys", home.path("keys of bob"), "keys", "join", line}).code == 0);
+  b.emplace(home.path("b"), with_keys("bob", {"--name", "bob", "--cluster", "alone"}));
+  CHECK(statuses(*b) == listed{{"ann", "trusted"}, {"bob", "trusted"}});  // a second join keeps the list
+  b.emplace(home.path("b"), join);
+  CHECK(in_time(60s, [&] { return (*b)({"get", "visits"}).text == "1\n"; }));
+
   CHECK((*b)({"keys", "rotate"}).code == 0);
   CHECK((*b)({"keys", "rotate"}).text.find("restart") != std::string::npos);
   CHECK(in_time(60s, [&] { return statuses(a).count("bob") == 2; }));
