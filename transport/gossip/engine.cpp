@@ -247,7 +247,8 @@ export_wait engine::prepare_export(instant now) {
             // The parts of a large update count, too. Whole batches count only if the export needs them.
             std::uint64_t count = (is_first ? 0 : *missing) + parts_->fragments.arriving_bytes();
             for (const auto& [origin, sequence] : parts_->ledger.origins.received()) {
-              if (origin != self().id()) count += sequence - (is_first ? 0 : parts_->ledger.origins.merged(origin));
+              if (origin != self().id())
+                count += sequence - (is_first ? 0 : parts_->ledger.origins.merged(origin));
             }
             return export_wait::fetch{count, is_first};
           },
@@ -294,7 +295,7 @@ void engine::set_endpoint(const std::string& endpoint, instant now) {
 void engine::reconnect(instant now) {
   parts_->peers.schedule_hellos(now);
   parts_->rounds.wake(now);
- parts_->rejoining.begin(now);
+  parts_->rejoining.begin(now);
   if (parts_->group) parts_->group->reconnect();
 }
 
@@ -557,6 +558,8 @@ void engine::open_known_types(instant now) { parts_->ledger.opener.open_known_ty
 
 bool engine::caught_up() const { return parts_->catching_up.done() && has_joined(); }
 
-bool engine::has_joined() const { return parts_->joining.done() && parts_->rejoining.done() && parts_->succession.has_chosen(); }
+bool engine::has_joined() const {
+  return parts_->joining.done() && parts_->rejoining.done() && parts_->succession.has_chosen();
+}
 
 }  // namespace hearsay::gossip

@@ -16,7 +16,6 @@
 #include <hearsay/node/key_list.hpp>
 #include <hearsay/wire/codec.hpp>
 
-#include "transport/keys/mentions.hpp"
 #include "transport/keys/sodium.hpp"
 
 namespace hearsay {
@@ -259,9 +258,8 @@ bool key_list::only_replaces(const public_key& by) const {
   return size() == 1 && statements_.begin()->what == kind::replace && statements_.begin()->by == raw(by);
 }
 
-bool transport::mentions(const key_list& list, const public_key& key) {
-  const auto all = wire::decode<g_set<key_statement>>(wire::encode(list), wire::limits::none());
-  return std::ranges::any_of(all, [&](const key_statement& each) { return each.key == raw(key); });
+bool key_list::mentions(const public_key& key) const {
+  return std::ranges::any_of(statements_, [&](const key_statement& each) { return each.key == raw(key); });
 }
 
 }  // namespace hearsay

@@ -7,7 +7,6 @@
 #include <hearsay/wire/codec.hpp>
 
 #include "transport/discovery/seed_sources.hpp"
-#include "transport/keys/mentions.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
@@ -51,7 +50,7 @@ bool admission::update(instant now) {
   std::vector<listed_key> all;
   const auto read = [&](const key_list& list) {
     all = list.keys(cluster_, wall);
-    std::erase_if(introduced_, [&](const public_key& each) { return mentions(list, each); });
+    std::erase_if(introduced_, [&](const public_key& each) { return list.mentions(each); });
   };
   if (!list_->try_read(read)) {
     next_ = now + std::chrono::milliseconds(10);  // the program uses the list

@@ -13,8 +13,6 @@
 #include <tuple>
 #include <utility>
 
-#include "transport/keys/mentions.hpp"
-
 namespace hearsay::settings {
 namespace {
 
@@ -153,7 +151,7 @@ void cluster_keys::write() {
       seeds.push_back(endpoint);
   }
   // The seeds of an invitation stay until a newer list has come from them.
-  const auto is_new = [&](const public_key& key) { return !transport::mentions(keys, key); };
+  const auto is_new = [&](const public_key& key) { return !keys.mentions(key); };
   constexpr std::chrono::seconds at_once{0};
   if (seeds.empty() || (std::ranges::any_of(introduced_, is_new) && !node_.catch_up(at_once, at_once)))
     seeds = saved_seeds_;

@@ -12,7 +12,6 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "transport/keys/mentions.hpp"
 #include "transport/settings/host.hpp"
 
 namespace hearsay::settings {
@@ -146,7 +145,7 @@ void key_folder::apply(hearsay::node_options& node) const {
   for (const std::string& seed : last.seeds) {
     if (!can_be_saved(seed)) continue;
     node.seeds.push_back(seed);
-    if (!transport::mentions(last.keys, key_in(seed))) node.trusted.insert(key_in(seed));  // of an invitation
+    if (!last.keys.mentions(key_in(seed))) node.trusted.insert(key_in(seed));  // of an invitation
     // That member may have restarted with its new key while this machine was down.
     const auto its = std::ranges::find(listed, key_in(seed), &listed_key::key);
     if (its != listed.end() && its->successor)

@@ -105,6 +105,8 @@ class key_list {
   /// The keys that the owner of `cluster` trusts, has invited or has revoked, at a time in milliseconds since
   /// the Unix epoch. O(n log n).
   std::vector<listed_key> keys(const public_key& cluster, std::uint64_t now) const;
+  /// Whether any statement is about this key. Unlike `keys`, this also finds a key that has ended. O(n).
+  bool mentions(const public_key& key) const;
   /// Whether this is one statement, which replaces the key `by`. O(1).
   bool only_replaces(const public_key& by) const;
 

@@ -144,6 +144,7 @@ TEST_CASE("a node replaces its key, and the cluster survives a restart of all", 
       deadline, [&] { return all.first.node.keys().value() == second->node.keys().value(); }));
   const key_list saved = all.first.node.keys().value();
   const key_pair first_key = all.first.key;
+  const hearsay::public_key old_key = second->key.id();
   const std::string seed = all.first.node.endpoint(), listen = seed.substr(0, seed.rfind('/'));
   all.first.node.stop();
   second.reset();
@@ -161,6 +162,8 @@ TEST_CASE("a node replaces its key, and the cluster survives a restart of all", 
   const auto listed = first.keys().value().keys(all.key.id(), 0);
   CHECK(listed.size() == 2);
   for (const hearsay::listed_key& each : listed) CHECK(each.standing == hearsay::listed_key::status::trusted);
+  CHECK(first.keys().value().mentions(old_key));
+  CHECK_FALSE(first.keys().value().mentions(key_pair().id()));
 }
 
 }  // namespace joining_test
