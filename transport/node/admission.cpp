@@ -68,8 +68,6 @@ bool admission::update(instant now) {
   }
   if (trusted.empty()) trusted = seeds_;
   // An old list lacks the keys that the members have got since, and only these members can send a newer one.
-  if (engine_.caught_up()) introduced_.clear();
-  if (!introduced_.empty()) next_ = std::min<instant>(next_, now + std::chrono::seconds(1));
   trusted.insert(introduced_.begin(), introduced_.end());
   return keys_.set_trusted(std::move(trusted), invited);
 }

@@ -30,7 +30,7 @@ class admission {
   const std::shared_ptr<list_object>& list() const { return list_; }
   /// Applies changes of the list, and ends invitations. Returns whether a node is not trusted any more.
   bool update(instant now);
-  /// When `update` has to be called next.
+  /// When an invitation ends.
   instant next() const { return next_; }
   /// Adds the key that an invited node has sent. Returns false if the frame is anything else.
   bool enrol(std::span<const std::byte> frame, const public_key& invited, instant now);
@@ -40,7 +40,7 @@ class admission {
   security& keys_;
   const public_key cluster_;
   std::set<public_key> seeds_;       // the keys that are trusted while the list is empty
-  std::set<public_key> introduced_;  // `node_options::trusted`, as long as the list may not know them yet
+  std::set<public_key> introduced_;  // `node_options::trusted`, until the list names them
   std::shared_ptr<list_object> list_;
   std::atomic<bool> changed_ = true;
   decltype(list_->on_change({})) listener_;

@@ -150,17 +150,16 @@ void cluster_keys::write() {
     if (id != node_.id() && seeds.size() < most_seeds && !member.is_leaf() && can_be_saved(endpoint))
       seeds.push_back(endpoint);
   }
-  // The seeds of an invitation stay until a newer list has come from them.
-  const auto is_new = [&](const public_key& key) { return !keys.mentions(key); };
-  constexpr std::chrono::seconds at_once{0};
-  if (seeds.empty() || (std::ranges::any_of(introduced_, is_new) && !node_.catch_up(at_once, at_once)))
-    seeds = saved_seeds_;
+  // The next start trusts the seeds that the list lacks. Only those of an invitation may be among them, and
+  // these have to stay, since the other members that this node has met may have an equally old list.
+  const auto is_new = [&](const std::string& seed) { return !keys.mentions(key_in(seed)); };
+  std::erase_if(seeds, is_new);
+  const bool is_alone = seeds.empty();
+  std::ranges::copy_if(saved_seeds_, std::back_inserter(seeds), [&](const std::string& each) {
+    return is_new(each) ? introduced_.contains(key_in(each)) : is_alone;
+  });
   if (keys == saved_keys_ && seeds == saved_seeds_) return;
-  // The next start would trust any other key that the list lacks.
-  std::vector<std::string> safe = seeds;
-  std::erase_if(
-      safe, [&](const auto& each) { return !introduced_.contains(key_in(each)) && is_new(key_in(each)); });
-  folder_.save(cluster_, keys, safe);
+  folder_.save(cluster_, keys, seeds);
   saved_keys_ = std::move(keys);
   saved_seeds_ = std::move(seeds);
 }

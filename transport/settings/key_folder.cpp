@@ -112,26 +112,38 @@ std::string key_folder::join(const std::string& line, const std::string& name) c
   const hearsay::invitation invited(line);
   if (!belongs_to(invited.cluster) || !hearsay::is_trusted(invited, own_key())) {
     create_private_folder(path_, "--keys");
+    // A rotation that has not ended leaves a key, which the cluster has revoked together with the old one.
+    if (used() && load(path_ / "cluster").keys.mentions(next_key().id()))
+      std::filesystem::remove(path_ / "key.next");
     // Until the cluster has accepted it, the key is not that of this machine.
     hearsay::join_cluster(invited, next_key(), name);
     use_next_key();
     write_file(path_ / "name", name);
   }
-  // A machine that is still trusted needs these, too, if the members have new keys or addresses.
+  add_seeds(invited);
+  return own_key().id().text();
+}
+
+// A machine that is still trusted needs these, too, if the members have new keys or addresses.
+void key_folder::add_seeds(const hearsay::invitation& invited) const {
   saved last = used() ? load(path_ / "cluster") : saved();
   std::erase_if(last.seeds, [&](const auto& each) { return std::ranges::count(invited.seeds, each) != 0; });
   last.seeds.insert(last.seeds.begin(), invited.seeds.begin(), invited.seeds.end());
   save(invited.cluster, last.keys, last.seeds);
-  return own_key().id().text();
 }
 
 void key_folder::join_at_start(const std::string& line, const std::string& name) const {
   const hearsay::invitation invited(line);
-  try {
-    if (belongs_to(invited.cluster) && hearsay::is_trusted(invited, own_key(), std::chrono::seconds(1)))
+  if (belongs_to(invited.cluster)) {
+    try {
+      add_seeds(invited);
+    } catch (const std::runtime_error&) {  // a read-only folder is allowed, and `cluster_keys` logs it
+    }
+    try {
+      if (hearsay::is_trusted(invited, own_key(), std::chrono::seconds(1))) return;
+    } catch (const hearsay::no_answer&) {
       return;
-  } catch (const hearsay::no_answer&) {
-    return;
+    }
   }
   join(line, name);
 }

@@ -57,6 +57,7 @@ class key_folder {
 
  private:
   bool belongs_to(const hearsay::public_key& cluster) const;
+  void add_seeds(const hearsay::invitation& invited) const;
 
   std::filesystem::path path_;
 };

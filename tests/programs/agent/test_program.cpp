@@ -524,19 +524,28 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
   const testing::folder home;
   const auto keys_of = [&](const std::string& name) { return home.path("keys of " + name); };
   std::map<std::string, std::optional<agent>> all;
-  std::map<std::string, std::string> addresses{{"ann", "tcp://127.0.0.1:*"}, {"bob", "tcp://127.0.0.1:*"}};
-  const auto start = [&](const std::string& name) {
-    const words options{"--keys",   keys_of(name),  "--data-dir", home.path("data of " + name),
-                        "--listen", addresses[name]};
+  std::map<std::string, std::string> addresses;
+  const auto start = [&](const std::string& name, words options = {}) {
+    options.insert(options.end(), {"--keys", keys_of(name), "--data-dir", home.path("data of " + name),
+                                   "--listen", addresses.emplace(name, "tcp://127.0.0.1:*").first->second});
     const std::string endpoint = all[name].emplace(home.path(name), options).endpoint();
     addresses[name] = endpoint.substr(0, endpoint.rfind('/'));
   };
-  const auto invite_bob = [&] {
-    const std::string line = all["ann"]->ask({"keys", "invite"}).at("invitation");
-    REQUIRE(run(home.path("bob"), {"--keys", keys_of("bob"), "keys", "join", line, "--name", "bob"}).code ==
-            0);
+  const auto invitation = [&]() -> std::string {
+    return all["ann"]->ask({"keys", "invite"}).at("invitation");
   };
-  const auto both_count = [&](const std::string& total) {
+  const auto invite = [&](const std::string& name) {
+    REQUIRE(
+        run(home.path(name), {"--keys", keys_of(name), "keys", "join", invitation(), "--name", name}).code ==
+        0);
+  };
+  const auto rotate_ann = [&] {
+    for (const auto& [name, each] : all) REQUIRE((name == "ann" || (*each)({"leave"}).code == 0));
+    std::erase_if(all, [](const auto& each) { return each.first != "ann"; });
+    REQUIRE((*all["ann"])({"keys", "rotate"}).code == 0);
+    start("ann");
+  };
+  const auto all_count = [&](const std::string& total) {
     for (const auto& [name, each] : all) REQUIRE((*each)({"incr", "visits", "--wait", "disk"}).code == 0);
     return in_time(60s, [&] {
       return std::ranges::all_of(all, [&](const auto& each) {
@@ -546,26 +555,60 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
   };
   REQUIRE(run(home.path("ann"), {"--keys", keys_of("ann"), "keys", "init", "--name", "ann"}).code == 0);
   start("ann");
-  invite_bob();
+  invite("bob");
   start("bob");
-  REQUIRE(both_count("2\n"));
+  REQUIRE(all_count("2\n"));
 
   SECTION("both restart together") {
     for (const auto& [name, each] : all) REQUIRE((*each)({"keys", "rotate"}).code == 0);
     for (auto& [name, each] : all) each.reset();
     start("ann");
+    start("bob");
+    CHECK(all_count("4\n"));
   }
   SECTION("one is away meanwhile") {
-    REQUIRE((*all["bob"])({"leave"}).code == 0);
-    all["bob"].reset();
-    REQUIRE((*all["ann"])({"keys", "rotate"}).code == 0);
-    start("ann");
+    rotate_ann();
     if (GENERATE(false, true)) std::filesystem::remove_all(keys_of("bob"));
-    invite_bob();
+    invite("bob");
     start("bob");  // a first start that is killed at once must not use up the invitation
+    start("bob");
+    CHECK(all_count("4\n"));
   }
-  start("bob");
-  CHECK(both_count("4\n"));
+  SECTION("it gets the invitation as an option") {
+    rotate_ann();
+    start("bob", {"--join", invitation()});
+    CHECK(all_count("4\n"));
+  }
+  SECTION("it first meets another one that has been away") {
+    invite("cat");
+    start("cat");
+    REQUIRE(all_count("5\n"));
+    rotate_ann();
+    invite("bob");
+    all.erase("ann");
+    start("bob");
+    start("cat");
+    REQUIRE(all_count("7\n"));
+    REQUIRE(in_time(60s, [&] {
+      return json::parse((*all["bob"])({"--json", "status"}).text).at("ready") == true;
+    }));
+    all["bob"]->process().send_signal(SIGTERM);  // it saves its seeds at its end
+    all["bob"]->process().wait();
+    start("bob");
+    start("ann");
+    CHECK(all_count("10\n"));
+  }
+  SECTION("it is revoked after a rotation that has not ended") {
+    all.erase("ann");
+    REQUIRE((*all["bob"])({"keys", "rotate"}).code != 0);
+    start("ann");
+    REQUIRE(all_count("4\n"));
+    REQUIRE((*all["ann"])({"keys", "revoke", "bob"}).code == 0);
+    all["bob"].reset();
+    invite("bob");
+    start("bob");
+    CHECK(all_count("6\n"));
+  }
 }
 
 TEST_CASE("an invitation and a revocation outlive a SIGKILL right after their commands") {
