@@ -84,6 +84,22 @@ TEST_CASE_METHOD(with_list, "a space may differ until the disk has it") {
   CHECK(second.core->stats().comparing != 0);
 }
 
+TEST_CASE_METHOD(with_list, "a new follower admits nobody to a moved space whose mark is in a later page") {
+  for (int i = 0; i < 1100; ++i) {
+    const std::string name = fmt::format("b/{}", i);
+    (server.disk.all[name] = server.disk.all.at("list")).about.name = name;
+  }
+  server.core->erase_moved("a", all.now);
+  server.serve();
+  all.latency = 200ms;
+  server_machine& second = add_follower();
+  REQUIRE(all.run(10s, [&] { return second.disk.all.size() > 5; }));
+  REQUIRE_FALSE(second.core->is_moved("a"));
+  CHECK_THROWS_AS(second.core->require_copied("a"), spaces::refusal);
+  REQUIRE(all.run(5min, [&] { return second.core->stats().ready; }));
+  CHECK(second.core->is_moved("a"));
+}
+
 TEST_CASE_METHOD(with_list, "a new follower is ready only when its disk has the spaces") {
   all.disk_time = GENERATE(2ms, 500ms);
   server_machine& second = add_follower();

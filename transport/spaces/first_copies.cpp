@@ -19,6 +19,12 @@ bool has_spaces(store& disk, const std::string& prefix) {
 
 }  // namespace
 
+bool may_have(store& disk, const std::string& space) try {
+  return disk.find(space).has_value();
+} catch (const std::exception&) {  // loading reports the cause
+  return true;
+}
+
 first_copies::first_copies(const server_options& options, store& disk, server_stats& stats)
     : disk_(disk), stats_(stats) {
   // Without the option, the operator has decided to go on with what is here.
@@ -97,7 +103,10 @@ bool first_copies::lacks(std::string_view spaces) const {
   return std::ranges::any_of(copies_, [&](const auto& each) {
     const auto& [prefix, its] = each;
     if (is_pattern) return spaces.starts_with(prefix) || (!stats_.ready && prefix.starts_with(spaces));
-    return spaces.starts_with(prefix) && ((!its.listed && spaces > its.last) || its.lacking.contains(spaces));
+    if (!spaces.starts_with(prefix)) return false;
+    // A space that the list has skipped may have moved, which a later page says.
+    return its.lacking.contains(spaces) ||
+           (!its.listed && (spaces > its.last || !may_have(disk_, std::string(spaces))));
   });
 }
 

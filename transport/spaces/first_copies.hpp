@@ -53,6 +53,9 @@ class first_copies {
   std::map<std::string, copy> copies_;  // by their prefixes
 };
 
+/// False if the store is known to lack a space.
+bool may_have(store& disk, const std::string& space);
+
 /// Why a server sends a client on.
 inline refusal not_copied() {
   return refusal("this server is new, and has not copied that from the one that it follows yet",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/spaces/moved_spaces.hpp"
 
+#include "transport/spaces/first_copies.hpp"
 #include "transport/spaces/message.hpp"
 
 namespace hearsay::spaces {
@@ -10,12 +11,6 @@ namespace {
 constexpr std::string_view moved_mark = "hearsay.moved/";
 
 std::string mark_of(const std::string& space) { return std::string(moved_mark) + space; }
-
-bool may_have(store& disk, const std::string& space) try {
-  return disk.find(space).has_value();
-} catch (const std::exception&) {  // loading reports the cause
-  return true;
-}
 
 }  // namespace
 
