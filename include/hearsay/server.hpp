@@ -92,11 +92,12 @@ class sync_server {
   std::exception_ptr error() const;
 
   /// The objects of a space as they are on the disk: an array of `{"name", "type", "kind", "value"}`. The
-  /// last two are null for a type that is no `kind`. Nothing if the space was never written, or is deleted.
+  /// last two are null for a type that is no `kind`. Nothing if the space was never written, or is gone.
   /// Throws `std::runtime_error` if it is damaged, or if this server has yet to copy it.
   std::optional<nlohmann::json> contents(const std::string& space) const;
   /// Deletes a space on its servers and clients, and refuses its name for ever. Returns when that is on the
-  /// disk. Throws `std::invalid_argument` for a wrong name, and `storage_error` if the disk takes over 30 s.
+  /// disk. Throws `std::invalid_argument` for a wrong name or a space that has moved, and `storage_error` if
+  /// the disk takes over 30 s.
   void erase(const std::string& space);
   /// A text that stands for the updates of a space on the disk, for `erase_moved` on another server. Returns
   /// nothing and throws like `contents`.
@@ -104,7 +105,7 @@ class sync_server {
   /// Erases a space on this server only, if it has the `checksum` that its new server has given. Its clients
   /// keep their copies, and try their next server. If the checksum differs, it returns false, and sends the
   /// clients on for only 30 s, in which you can try again. Throws like `erase` and `checksum`, also for an
-  /// unknown space or its own checksum.
+  /// unknown space, and unless the server that has given the checksum follows this one now.
   bool erase_moved(const std::string& space, const std::string& checksum);
   /// Ends the channels of a user on all servers, and refuses the tokens that were issued until now. Returns
   /// and throws like `erase`.

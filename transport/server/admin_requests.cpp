@@ -107,8 +107,8 @@ json route(server_thread& server, const websocket::request& asked) {
     const std::string& checksum = to.query["checksum"];
     if (!erase_moved_space(server, space, checksum))
       throw http_error(
-          409, fmt::format("'{}' has other updates here than at the checksum {:?}, so it stays. Check that "
-                           "the new server follows this one, and repeat the request with a new checksum",
+          409, fmt::format("'{}' has other updates here than at the checksum {:?}, so it stays. Repeat "
+                           "the request with a new checksum",
                            space, checksum));
     return {{"moved", space}};
   }

@@ -32,6 +32,9 @@ nlohmann::json describe_object(const gossip::object_table& objects, const gossip
   return made;
 }
 
+// The end of a checksum, which says which server has made it.
+std::string signature_of(std::uint64_t process) { return fmt::format("-{:016x}", process); }
+
 }  // namespace
 
 std::optional<space_reading> read_from_disk(server_thread& server, const std::string& space) {
@@ -54,7 +57,8 @@ std::optional<space_reading> read_from_disk(server_thread& server, const std::st
   }
   // An incomplete object lacks updates that the version vector lists.
   const std::uint64_t hash = copy->versions().hash() + copy->objects().incomplete().size();
-  return space_reading{std::move(all), fmt::format("{:016x}-{:08x}", hash, server.instance)};
+  const auto process = server.call([](const spaces::server& of, auto) { return of.process(); });
+  return space_reading{std::move(all), fmt::format("{:016x}{}", hash, signature_of(process))};
 }
 
 void erase_space(server_thread& server, const std::string& space) {
@@ -62,19 +66,24 @@ void erase_space(server_thread& server, const std::string& space) {
 }
 
 bool erase_moved_space(server_thread& server, const std::string& space, const std::string& checksum) {
-  const std::size_t dash = checksum.find('-');
-  if (dash == std::string::npos || checksum.substr(dash + 1) == fmt::format("{:08x}", server.instance))
-    throw std::invalid_argument(
-        fmt::format("{:?} is no checksum of another server: pass the one that the new server gives for '{}'",
-                    checksum, space));
-  // From now on, each update that this server has confirmed is on its disk.
+  const std::size_t dash = std::min(checksum.find('-'), checksum.size());
   const gossip::instant held = server.call([&](spaces::server& of, gossip::instant now) {
+    // Any other checksum could stand for the very copy that is about to be erased.
+    const auto has_made_it = [&](std::uint64_t each) { return checksum.substr(dash) == signature_of(each); };
+    if (std::ranges::none_of(of.followers_of(space), has_made_it))
+      throw std::invalid_argument(fmt::format(
+          "the checksum {:?} is from no server that follows this one for '{}': let the new server follow "
+          "this one, and read the checksum there again",
+          checksum, space));
+    // From now on, each update that this server has confirmed is on its disk.
     of.hold(space, now);
     return now;
   });
   const auto here = read_from_disk(server, space);
   if (!here && !server.call([&](const spaces::server& of, auto) { return of.is_moved(space); }))
-    throw std::invalid_argument(fmt::format("this server has no space '{}': check the name", space));
+    throw std::invalid_argument(fmt::format(
+        "this server has no space '{}': check the name, or wait until it has the copy of its follower",
+        space));
   if (here && !here->checksum.starts_with(checksum.substr(0, dash + 1))) return false;
   server.await(server.call([&](spaces::server& of, gossip::instant now) {
     if (now >= held + spaces::server::hold_time)

@@ -5,7 +5,6 @@
 #include <future>
 #include <map>
 #include <mutex>
-#include <random>
 #include <thread>
 
 #include <hearsay/server.hpp>
@@ -53,9 +52,6 @@ class server_thread final : websocket::hub::owner, spaces::server::host {
   std::vector<std::string> follow_problems() {
     return call([this](auto&&...) { return following_.problems(); });
   }
-
-  /// Tells the checksums of this server from those of others.
-  const std::uint32_t instance = std::random_device()();
 
  private:
   using connection = websocket::connection;

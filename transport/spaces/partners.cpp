@@ -27,9 +27,17 @@ void partners::on_dialled(server::connection to, const std::string& prefix, cons
 
 // A new server would take its own empty list for its first copy.
 void partners::on(server::connection from, caller_id body, instant now) {
-  if (body.process != process_) return;
+  if (body.process != process_) return void(callers_[from] = body.process);
   with_.outages.on_following_itself(now);
   with_.out.stuck.push_back(from);
+}
+
+std::vector<std::uint64_t> partners::followers_of(const std::string& space) const {
+  std::vector<std::uint64_t> found;
+  for (const auto& [which, its_process] : callers_) {
+    if (has(which) && space.starts_with(all_.at(which).prefix)) found.push_back(its_process);
+  }
+  return found;
 }
 
 // True for a follower of all spaces that has no other connection. One with a prefix leaves after its move.
@@ -192,6 +200,7 @@ void partners::drop(server::connection which, instant now) {
     if (is_only_link(gone) && !gone.revoked) with_.outages.on_lost_follower(gone.allowed->user, now);
   }
   all_.erase(which);
+  callers_.erase(which);
   with_.table.remove_partner(which, now);
 }
 

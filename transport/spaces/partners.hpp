@@ -66,6 +66,9 @@ class partners {
   void pass_on(const registry_entries& added, instant now);
   /// True if a connection belongs to a partner that has been admitted.
   bool has(server::connection which) const;
+  /// See `server::process` and `server::followers_of`.
+  std::uint64_t process() const { return process_; }
+  std::vector<std::uint64_t> followers_of(const std::string& space) const;
   /// The number of partners whose lists this server has not read to the end, or that have missed a probe.
   std::size_t unknown() const;
   /// True if a partner has sent nothing for this time.
@@ -104,6 +107,7 @@ class partners {
   const needs with_;
   const std::uint64_t process_ = with_.random();
   std::map<server::connection, partner> all_;
+  std::map<server::connection, std::uint64_t> callers_;  // their `caller_id`
 };
 
 }  // namespace hearsay::spaces

@@ -211,7 +211,17 @@ void server::check(const grant& allowed) const { parts_->registry.check(allowed)
 
 std::uint64_t server::erase(const std::string& space, instant now) {
   if (parts_->stopping) throw std::logic_error("the server is stopping");
+  // The operator may only want to tidy up, but the deletion would reach the new server.
+  if (is_moved(space))
+    throw std::invalid_argument(
+        fmt::format("the space '{}' has moved: to delete it for all its users, ask its new server", space));
   return parts_->registry.erase(space, now);
+}
+
+std::uint64_t server::process() const { return parts_->partners.process(); }
+
+std::vector<std::uint64_t> server::followers_of(const std::string& space) const {
+  return parts_->partners.followers_of(space);
 }
 
 bool server::is_erased(const std::string& space) const { return parts_->registry.is_erased(space); }

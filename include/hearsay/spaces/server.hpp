@@ -130,6 +130,10 @@ class server {
   void on_close(connection which, instant now);
   /// Whether a connection is one to a server that shares spaces with this one.
   bool is_partner(connection which) const;
+  /// A random number by which this run of the server identifies itself to the servers that it follows.
+  std::uint64_t process() const;
+  /// These numbers of the connected followers that share a space.
+  std::vector<std::uint64_t> followers_of(const std::string& space) const;
   /// Reports that the store has confirmed writes.
   void stored(instant now);
   /// Does work that is due, for a short time.
@@ -140,7 +144,7 @@ class server {
   /// Throws `refusal` if a token has expired, or its user was revoked since it was issued.
   void check(const grant& allowed) const;
   /// Deletes a space on its servers and clients, and refuses its name for ever. Returns the number of the
-  /// write after which that survives a crash.
+  /// write after which that survives a crash. Throws `std::invalid_argument` for a space that has moved.
   std::uint64_t erase(const std::string& space, instant now);
   /// Whether that has happened.
   bool is_erased(const std::string& space) const;

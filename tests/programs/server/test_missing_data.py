@@ -40,16 +40,21 @@ def test_a_moved_space_is_not_shown_as_empty_and_can_return(site):
         return "/moved/list/1?checksum=" + new.ask("GET", "/spaces/list/1")[1]["checksum"]
 
     early = move()
-    assert [new.ask("POST", early)[0], old.ask("POST", early.replace("list/1", "typo"))[0]] == [400, 400]
-    new.stop()
+    own = "/moved/list/1?checksum=" + old.ask("GET", "/spaces/list/1")[1]["checksum"]
+    for wrong in own, own[:-1], own + "%0A", early[:-1], early.replace("list/1", "typo"):
+        assert old.ask("POST", wrong)[0] == 400
     writer = site.client(old)
     writer.map("notes")["second"] = "bread"
     writer.sync(2, PATIENCE)
     assert [old.ask("POST", early, site.token())[0], old.ask("POST", "/moved/list/1")[0], old.ask("POST", early)[0]] == [403, 400, 409]
     until(lambda: "has moved" in problems(writer))
     writer.close()
+    before_restart = move()
+    new.stop()
+    until(lambda: old.ask("POST", before_restart)[0], 400)
     new.start()
     until(lambda: old.ask("POST", move()), (200, {"moved": "list/1"}))
+    assert old.ask("DELETE", "/spaces/list/1")[0] == 400
     new.stop()
     old.kill()
     assert old.start().ask("GET", "/spaces/list/1")[0] == 421
