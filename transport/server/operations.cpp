@@ -62,7 +62,10 @@ std::optional<space_reading> read_from_disk(server_thread& server, const std::st
 }
 
 void erase_space(server_thread& server, const std::string& space) {
-  server.await(server.call([&](spaces::server& of, gossip::instant now) { return of.erase(space, now); }));
+  server.await(server.call([&](spaces::server& of, gossip::instant now) {
+    of.require_copied(space);  // until then, this server cannot know whether the space has moved
+    return of.erase(space, now);
+  }));
 }
 
 bool erase_moved_space(server_thread& server, const std::string& space, const std::string& checksum) {
@@ -73,7 +76,7 @@ bool erase_moved_space(server_thread& server, const std::string& space, const st
     if (std::ranges::none_of(of.followers_of(space), has_made_it))
       throw std::invalid_argument(fmt::format(
           "the checksum {:?} is from no server that follows this one for '{}': let the new server follow "
-          "this one, and read the checksum there again",
+          "this one, and not the reverse, and read the checksum there again",
           checksum, space));
     // From now on, each update that this server has confirmed is on its disk.
     of.hold(space, now);

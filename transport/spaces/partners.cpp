@@ -27,16 +27,24 @@ void partners::on_dialled(server::connection to, const std::string& prefix, cons
 
 // A new server would take its own empty list for its first copy.
 void partners::on(server::connection from, caller_id body, instant now) {
-  if (body.process != process_) return void(callers_[from] = body.process);
+  if (body.process != process_) {
+    const bool dialled = all_.contains(from) && all_.at(from).dialled;
+    if (processes_.emplace(from, body.process).second && !dialled)
+      with_.out.send({from}, caller_id{process_});
+    return;
+  }
   with_.outages.on_following_itself(now);
   with_.out.stuck.push_back(from);
 }
 
 std::vector<std::uint64_t> partners::followers_of(const std::string& space) const {
-  std::vector<std::uint64_t> found;
-  for (const auto& [which, its_process] : callers_) {
-    if (has(which) && space.starts_with(all_.at(which).prefix)) found.push_back(its_process);
+  std::vector<std::uint64_t> found, followed;
+  for (const auto& [which, its_process] : processes_) {
+    if (has(which) && space.starts_with(all_.at(which).prefix))
+      (all_.at(which).dialled ? followed : found).push_back(its_process);
   }
+  // Two servers that follow each other could each erase a space with the checksum of the other one.
+  std::erase_if(found, [&](std::uint64_t each) { return std::ranges::count(followed, each) != 0; });
   return found;
 }
 
@@ -200,7 +208,7 @@ void partners::drop(server::connection which, instant now) {
     if (is_only_link(gone) && !gone.revoked) with_.outages.on_lost_follower(gone.allowed->user, now);
   }
   all_.erase(which);
-  callers_.erase(which);
+  processes_.erase(which);
   with_.table.remove_partner(which, now);
 }
 

@@ -107,7 +107,7 @@ class partners {
   const needs with_;
   const std::uint64_t process_ = with_.random();
   std::map<server::connection, partner> all_;
-  std::map<server::connection, std::uint64_t> callers_;  // their `caller_id`
+  std::map<server::connection, std::uint64_t> processes_;  // their `caller_id`
 };
 
 }  // namespace hearsay::spaces

@@ -25,6 +25,7 @@ def test_a_new_follower_is_not_ready_before_it_has_copied(site):
     second = site.server("--follow", first.url, "--token-file", token, "--metrics", port, name="second")
     assert [get(port, each)[0] for each in ("/ready", "/health")] == [503, 200]
     assert [second.ask("GET", each)[0] for each in ("/spaces", "/spaces/list/1")] == [503, 503]
+    assert second.ask("DELETE", "/spaces/list/1")[0] == 503  # the space may have moved
     first.start()
     until(lambda: get(port, "/ready")[0], 200)
     assert "first" in second.value("list/1", "notes")
@@ -64,6 +65,19 @@ def test_a_moved_space_is_not_shown_as_empty_and_can_return(site):
     assert not late.catch_up(0.2)
     new.start()
     until(lambda: sorted(new.value("list/1", "notes") or []), ["first", "late", "second"])
+
+
+def test_two_servers_that_follow_each_other_do_not_both_erase_a_space(site):
+    first = stopped_with_notes(site).start()
+    token = site.file("admin.jwt", site.token("second", "*", "admin"))
+    second = site.server("--follow", first.url, "--token-file", token, name="second")
+    until(lambda: second.value("list/1", "notes") is not None)
+    first.stop()
+    first.options += ["--follow", second.url, "--token-file", token]
+    first.start()
+    until(lambda: [each.status()["partners"] for each in (first, second)], [2, 2])
+    for old, new in (first, second), (second, first):
+        assert old.ask("POST", "/moved/list/1?checksum=" + new.ask("GET", "/spaces/list/1")[1]["checksum"])[0] == 400
 
 
 def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
