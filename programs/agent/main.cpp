@@ -272,9 +272,9 @@ int main(int argc, char** argv) {
       return program::exit_done;
     }
     if (given.mode == arguments::join) {
-      program::print_key(
-          hearsay::settings::key_folder(settings.keys).join(settings.invitation, settings.machine_name()),
-          given.client.json);
+      program::print_key(hearsay::settings::key_folder(settings.keys)
+                             .join(settings.invitation, settings.machine_name(), settings.node.cluster),
+                         given.client.json);
       return program::exit_done;
     }
     given.client.timeout = std::chrono::milliseconds(static_cast<int>(given.seconds * 1000));

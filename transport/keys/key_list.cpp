@@ -258,8 +258,17 @@ bool key_list::only_replaces(const public_key& by) const {
   return size() == 1 && statements_.begin()->what == kind::replace && statements_.begin()->by == raw(by);
 }
 
-bool key_list::mentions(const public_key& key) const {
-  return std::ranges::any_of(statements_, [&](const key_statement& each) { return each.key == raw(key); });
+bool key_list::covers(const public_key& cluster, const public_key& key) const {
+  const std::string decides = raw(cluster);
+  std::vector<std::string> chain{raw(key)};
+  for (std::size_t at = 0; at != chain.size(); ++at) {
+    for (const key_statement& each : statements_) {
+      if (each.key != chain[at]) continue;
+      if (each.by == decides) return true;
+      if (each.what == kind::replace && std::ranges::count(chain, each.by) == 0) chain.push_back(each.by);
+    }
+  }
+  return false;
 }
 
 }  // namespace hearsay

@@ -12,7 +12,6 @@
 namespace hearsay::transport {
 namespace {
 
-constexpr const char* list_name = "hearsay.keys";
 constexpr std::size_t longest_registration = 1024;  // so that no frame takes long to verify
 
 std::set<public_key> keys_of(const std::vector<std::string>& endpoints) {
@@ -30,11 +29,11 @@ admission::admission(gossip::engine& engine, security& keys, const node_options&
       keys_(keys),
       cluster_(*options.cluster_key),
       seeds_(keys_of(options.seeds)),
-      introduced_(options.trusted),
-      list_(engine.open<key_list, detail::object_mutex>(list_name, now)),
+      list_(engine.open<key_list, detail::object_mutex>(detail::key_list_name, now)),
       listener_(list_->on_change([this](const key_list&) { changed_ = true; }, {.local = true})) {
   const auto start = [&](key_list& list, replica& by) {
     key_list changes = list.absorb(options.keys);
+    if (list.is_bottom()) sources_ = seeds_;
     for (const listed_key& each : list.keys(cluster_, by.time().wall())) {
       if (each.successor == options.key->id()) changes.merge(list.revoke(by, *options.key, each.key));
     }
@@ -50,7 +49,7 @@ bool admission::update(instant now) {
   std::vector<listed_key> all;
   const auto read = [&](const key_list& list) {
     all = list.keys(cluster_, wall);
-    std::erase_if(introduced_, [&](const public_key& each) { return list.mentions(each); });
+    std::erase_if(sources_, [&](const public_key& each) { return list.covers(cluster_, each); });
   };
   if (!list_->try_read(read)) {
     next_ = now + std::chrono::milliseconds(10);  // the program uses the list
@@ -66,10 +65,11 @@ bool admission::update(instant now) {
     next_ =
         std::min(next_, now + std::chrono::milliseconds(std::min<std::uint64_t>(each.until - wall, 60'000)));
   }
-  if (trusted.empty()) trusted = seeds_;
-  // An old list lacks the keys that the members have got since, and only these members can send a newer one.
-  trusted.insert(introduced_.begin(), introduced_.end());
-  return keys_.set_trusted(std::move(trusted), invited);
+  // The list arrives in parts. The first ones may lack the keys of the seeds, which have to send the rest.
+  if (engine_.caught_up()) sources_.clear();
+  if (!sources_.empty()) next_ = std::min<instant>(next_, now + std::chrono::seconds(1));
+  if (!trusted.empty()) trusted.insert(sources_.begin(), sources_.end());
+  return keys_.set_trusted(trusted.empty() ? seeds_ : std::move(trusted), invited);
 }
 
 bool admission::enrol(std::span<const std::byte> frame, const public_key& invited, instant now) {

@@ -39,8 +39,8 @@ class admission {
   gossip::engine& engine_;
   security& keys_;
   const public_key cluster_;
-  std::set<public_key> seeds_;       // the keys that are trusted while the list is empty
-  std::set<public_key> introduced_;  // `node_options::trusted`, until the list names them
+  std::set<public_key> seeds_;    // the keys that are trusted while the list is empty
+  std::set<public_key> sources_;  // those of them from which the first copy of the list may still arrive
   std::shared_ptr<list_object> list_;
   std::atomic<bool> changed_ = true;
   decltype(list_->on_change({})) listener_;

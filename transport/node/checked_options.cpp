@@ -188,8 +188,9 @@ node_options checked_options(node_options options) {
           phrase::option("allow_insecure_network") + " has no effect with " + phrase::option("key"));
   require("trusted", options.key || options.trusted.empty(),
           phrase::option("trusted") + " has no effect without " + phrase::option("key"));
-  require("cluster_key", !options.cluster_key || options.key,
-          phrase::option("cluster_key") + " has no effect without " + phrase::option("key"));
+  require("cluster_key", !options.cluster_key || (options.key && options.trusted.empty()),
+          phrase::option("cluster_key") + " needs " + phrase::option("key") + ", and replaces " +
+              phrase::option("trusted"));
   check_endpoints(options);
   check_kind_of_folder(options);
   return options;

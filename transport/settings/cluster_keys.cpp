@@ -43,7 +43,6 @@ cluster_keys::cluster_keys(hearsay::node& node, key_folder folder, const hearsay
       cluster_(*options.cluster_key),
       log_(options.log ? options.log
                        : [](std::string_view line) { fmt::print(stderr, "hearsay: {}\n", line); }),
-      introduced_(options.trusted),
       saved_keys_(options.keys),
       saved_seeds_(options.seeds) {
   std::erase_if(saved_seeds_, std::not_fn(can_be_saved));
@@ -150,14 +149,13 @@ void cluster_keys::write() {
     if (id != node_.id() && seeds.size() < most_seeds && !member.is_leaf() && can_be_saved(endpoint))
       seeds.push_back(endpoint);
   }
-  // The next start trusts the seeds that the list lacks. Only those of an invitation may be among them, and
-  // these have to stay, since the other members that this node has met may have an equally old list.
-  const auto is_new = [&](const std::string& seed) { return !keys.mentions(key_in(seed)); };
-  std::erase_if(seeds, is_new);
-  const bool is_alone = seeds.empty();
-  std::ranges::copy_if(saved_seeds_, std::back_inserter(seeds), [&](const std::string& each) {
-    return is_new(each) ? introduced_.contains(key_in(each)) : is_alone;
+  // After an absence, the members from the data folder can have keys that have ended.
+  const std::vector<listed_key> all = keys.keys(cluster_, hearsay::system_milliseconds());
+  std::erase_if(seeds, [&](const std::string& seed) {
+    const auto its = std::ranges::find(all, key_in(seed), &listed_key::key);
+    return its == all.end() || !its->accepted();
   });
+  if (seeds.empty()) seeds = saved_seeds_;
   if (keys == saved_keys_ && seeds == saved_seeds_) return;
   folder_.save(cluster_, keys, seeds);
   saved_keys_ = std::move(keys);

@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <mutex>
-#include <set>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -48,7 +47,6 @@ class cluster_keys {
   const hearsay::key_pair own_;
   const hearsay::public_key cluster_;
   const std::function<void(std::string_view)> log_;
-  const std::set<hearsay::public_key> introduced_;  // by an invitation
   std::mutex saving_;
   bool failing_ = false;
   hearsay::key_list saved_keys_;

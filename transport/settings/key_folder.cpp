@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "transport/settings/host.hpp"
+#include "transport/settings/newer_keys.hpp"
 
 namespace hearsay::settings {
 namespace {
@@ -108,44 +109,49 @@ bool key_folder::belongs_to(const hearsay::public_key& cluster) const {
   throw std::runtime_error(fmt::format("this machine belongs to another cluster: see {}", path_.string()));
 }
 
-std::string key_folder::join(const std::string& line, const std::string& name) const {
-  const hearsay::invitation invited(line);
-  if (!belongs_to(invited.cluster) || !hearsay::is_trusted(invited, own_key())) {
-    create_private_folder(path_, "--keys");
-    // A rotation that has not ended leaves a key, which the cluster has revoked together with the old one.
-    if (used() && load(path_ / "cluster").keys.mentions(next_key().id()))
-      std::filesystem::remove(path_ / "key.next");
-    // Until the cluster has accepted it, the key is not that of this machine.
-    hearsay::join_cluster(invited, next_key(), name);
-    use_next_key();
-    write_file(path_ / "name", name);
-  }
-  add_seeds(invited);
-  return own_key().id().text();
+void key_folder::register_new_key(const hearsay::invitation& invited, const std::string& name) const {
+  create_private_folder(path_, "--keys");
+  // Until the cluster has accepted it, the key is not that of this machine. A member must not use the key of
+  // an unfinished rotation, which the cluster may have revoked, nor lose it if the invitation does not work.
+  const auto fresh = path_ / (used() ? "key.invited" : "key.next");
+  hearsay::join_cluster(invited, load_or_create(fresh), name);
+  std::filesystem::rename(fresh, path_ / "key.next");
+  use_next_key();
+  write_file(path_ / "name", name);
 }
 
-// A machine that is still trusted needs these, too, if the members have new keys or addresses.
-void key_folder::add_seeds(const hearsay::invitation& invited) const {
+// A machine that is still trusted needs this, too, if the members have new keys or addresses.
+void key_folder::learn_members(const hearsay::invitation& invited, const std::string& cluster) const {
   saved last = used() ? load(path_ / "cluster") : saved();
+  if (!last.keys.is_bottom()) last.keys = newer_keys(last.keys, invited, own_key(), cluster);
   std::erase_if(last.seeds, [&](const auto& each) { return std::ranges::count(invited.seeds, each) != 0; });
   last.seeds.insert(last.seeds.begin(), invited.seeds.begin(), invited.seeds.end());
   save(invited.cluster, last.keys, last.seeds);
 }
 
-void key_folder::join_at_start(const std::string& line, const std::string& name) const {
+std::string key_folder::join(const std::string& line, const std::string& name,
+                             const std::string& cluster) const {
   const hearsay::invitation invited(line);
-  if (belongs_to(invited.cluster)) {
-    try {
-      add_seeds(invited);
-    } catch (const std::runtime_error&) {  // a read-only folder is allowed, and `cluster_keys` logs it
-    }
-    try {
-      if (hearsay::is_trusted(invited, own_key(), std::chrono::seconds(1))) return;
-    } catch (const hearsay::no_answer&) {
-      return;
-    }
+  if (!belongs_to(invited.cluster) || !hearsay::is_trusted(invited, own_key()))
+    register_new_key(invited, name);
+  learn_members(invited, cluster);
+  return own_key().id().text();
+}
+
+void key_folder::join_at_start(const std::string& line, const std::string& name,
+                               const std::string& cluster) const {
+  const hearsay::invitation invited(line);
+  bool trusted = false;
+  try {
+    trusted = belongs_to(invited.cluster) && hearsay::is_trusted(invited, own_key(), std::chrono::seconds(1));
+  } catch (const hearsay::no_answer&) {
+    return;
   }
-  join(line, name);
+  if (!trusted) return void(join(line, name, cluster));
+  try {
+    learn_members(invited, cluster);
+  } catch (const std::runtime_error&) {  // a member also starts alone, and with a read-only folder
+  }
 }
 
 void key_folder::apply(hearsay::node_options& node) const {
@@ -157,7 +163,6 @@ void key_folder::apply(hearsay::node_options& node) const {
   for (const std::string& seed : last.seeds) {
     if (!can_be_saved(seed)) continue;
     node.seeds.push_back(seed);
-    if (!last.keys.mentions(key_in(seed))) node.trusted.insert(key_in(seed));  // of an invitation
     // That member may have restarted with its new key while this machine was down.
     const auto its = std::ranges::find(listed, key_in(seed), &listed_key::key);
     if (its != listed.end() && its->successor)

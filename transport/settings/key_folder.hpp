@@ -32,11 +32,12 @@ class key_folder {
   /// this machine.
   std::string create(const std::string& name) const;
   /// Joins the cluster of an invitation. Returns the public key of this machine, which is a new one if the
-  /// cluster has revoked the last.
-  std::string join(const std::string& invitation, const std::string& name) const;
+  /// cluster has revoked the last. `cluster` is `node_options::cluster`.
+  std::string join(const std::string& invitation, const std::string& name, const std::string& cluster) const;
   /// The same for an agent that starts, perhaps again and before all other machines. If it has joined before,
   /// and nobody answers, it is still a member.
-  void join_at_start(const std::string& invitation, const std::string& name) const;
+  void join_at_start(const std::string& invitation, const std::string& name,
+                     const std::string& cluster) const;
 
   /// Completes the options of a node with what is in the folder. Leaves out endpoints that nobody can use.
   void apply(hearsay::node_options& node) const;
@@ -57,7 +58,8 @@ class key_folder {
 
  private:
   bool belongs_to(const hearsay::public_key& cluster) const;
-  void add_seeds(const hearsay::invitation& invited) const;
+  void register_new_key(const hearsay::invitation& invited, const std::string& name) const;
+  void learn_members(const hearsay::invitation& invited, const std::string& cluster) const;
 
   std::filesystem::path path_;
 };
@@ -66,7 +68,7 @@ class key_folder {
 /// cannot start with any other.
 bool can_be_saved(const std::string& endpoint);
 
-/// The key of such an endpoint.
+/// The key at the end of an endpoint. Throws `std::invalid_argument` if there is none.
 hearsay::public_key key_in(const std::string& endpoint);
 
 /// The default folder, in $XDG_CONFIG_HOME or in the home of the user.

@@ -209,7 +209,7 @@ void node_settings::use_invitations() {
   if (keys.empty()) return;
   keys = std::filesystem::absolute(keys);
   const key_folder folder(keys);
-  if (!invitation.empty()) folder.join_at_start(invitation, machine_name());
+  if (!invitation.empty()) folder.join_at_start(invitation, machine_name(), node.cluster);
   if (folder.used()) return folder.apply(node);
   if (folder.has_next_key())
     throw std::runtime_error(fmt::format(

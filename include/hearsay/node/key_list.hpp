@@ -19,6 +19,9 @@ namespace hearsay {
 
 namespace detail {
 
+/// The name of the object that the nodes of a cluster share.
+inline constexpr const char* key_list_name = "hearsay.keys";
+
 /// A signed statement about a key. Keys and signatures are raw bytes.
 struct key_statement {
   static constexpr std::string_view crdt_name = "key_statement";
@@ -105,8 +108,9 @@ class key_list {
   /// The keys that the owner of `cluster` trusts, has invited or has revoked, at a time in milliseconds since
   /// the Unix epoch. O(n log n).
   std::vector<listed_key> keys(const public_key& cluster, std::uint64_t now) const;
-  /// Whether any statement is about this key. Unlike `keys`, this also finds a key that has ended. O(n).
-  bool mentions(const public_key& key) const;
+  /// Whether the owner of `cluster` has decided about this key, or about one that it replaces. Unlike `keys`,
+  /// this also finds a key that has ended. O(n) for each of these keys.
+  bool covers(const public_key& cluster, const public_key& key) const;
   /// Whether this is one statement, which replaces the key `by`. O(1).
   bool only_replaces(const public_key& by) const;
 

@@ -40,8 +40,9 @@ struct node_options {
   std::optional<key_pair> key{};
   /// The public keys of the nodes that may connect. Nobody else can; see also `node::set_trusted`.
   std::set<public_key> trusted{};
-  /// Its owner controls a list of keys that all nodes share; see `node::keys`. A key in `trusted` then counts
-  /// until the list names it. A node that has no list yet trusts the keys of its `seeds`.
+  /// Replaces `trusted` by a list that all nodes share, and that the owner of this key can change; see
+  /// `node::keys`. A node that has no list yet trusts the keys of its `seeds`, until the list covers them or
+  /// the node has caught up.
   std::optional<public_key> cluster_key{};
   /// The shared list, as it was when this node last ran.
   key_list keys{};

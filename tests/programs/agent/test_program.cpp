@@ -13,6 +13,8 @@
 #include <optional>
 #include <thread>
 
+#include <hearsay/node.hpp>
+
 #include "programs/agent/channel.hpp"
 #include "programs/agent/protocol.hpp"
 #include "tests/catch.hpp"
@@ -568,7 +570,12 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
   }
   SECTION("one is away meanwhile") {
     rotate_ann();
-    if (GENERATE(false, true)) std::filesystem::remove_all(keys_of("bob"));
+    if (GENERATE(false, true)) {
+      std::filesystem::remove_all(keys_of("bob"));
+      invite("bob");
+      start("bob");  // it takes the old list from its data folder
+      all["bob"].reset();
+    }
     invite("bob");
     start("bob");  // a first start that is killed at once must not use up the invitation
     start("bob");
@@ -578,6 +585,20 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
     rotate_ann();
     start("bob", {"--join", invitation()});
     CHECK(all_count("4\n"));
+  }
+  SECTION("a stranger is the seed of a forged invitation") {
+    const hearsay::key_pair key;
+    const hearsay::node stranger(
+        {.key = key, .trusted = {hearsay::key_pair::load(keys_of("bob") + "/key").id()}});
+    hearsay::invitation forged(invitation());
+    forged.seeds = {stranger.endpoint()};
+    all["bob"].reset();
+    const auto joined = run(home.path("bob"), {"--keys", keys_of("bob"), "keys", "join", forged.text()});
+    CHECK(joined.code == 1);
+    CHECK(joined.text.find("none of the members") != std::string::npos);
+    start("bob", {"--join", forged.text(), "--seed", stranger.endpoint()});
+    CHECK(all_count("4\n"));
+    CHECK(stranger.objects().empty());
   }
   SECTION("it first meets another one that has been away") {
     invite("cat");
@@ -605,6 +626,12 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
     REQUIRE(all_count("4\n"));
     REQUIRE((*all["ann"])({"keys", "revoke", "bob"}).code == 0);
     all["bob"].reset();
+    const hearsay::public_key next = hearsay::key_pair::load(keys_of("bob") + "/key.next").id();
+    hearsay::invitation unknown(invitation());
+    unknown.key = hearsay::key_pair();
+    unknown.seeds.resize(1);  // the command would wait for bob
+    CHECK(run(home.path("bob"), {"--keys", keys_of("bob"), "keys", "join", unknown.text()}).code == 1);
+    CHECK(hearsay::key_pair::load(keys_of("bob") + "/key.next").id() == next);
     invite("bob");
     start("bob");
     CHECK(all_count("6\n"));

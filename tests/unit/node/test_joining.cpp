@@ -71,6 +71,32 @@ TEST_CASE("an invited node joins a cluster, and its invitation ends", "[joining]
   CHECK(second.keys().value() == all.first.node.keys().value());
 }
 
+TEST_CASE("a new node trusts its seed while the list arrives in parts", "[joining]") {
+  const key_pair cluster, oldest, older, present, own;
+  hearsay::replica me;
+  key_list whole;
+  const std::vector<key_list> parts{
+      whole.trust(me, cluster, own.id(), "fresh"), whole.trust(me, cluster, oldest.id(), "seed"),
+      whole.replace(me, older, present, "seed"), whole.replace(me, oldest, older, "seed")};
+  auto options = quick_options();
+  options.key = present;
+  options.trusted = {own.id()};
+  hearsay::node seed(options);
+  auto sent = seed.open<key_list>(hearsay::detail::key_list_name);
+  auto filling = seed.open<hearsay::or_set<std::string>>("between the parts");
+  for (const key_list& part : parts) {
+    sent.update([&](key_list& list, auto&) { list.merge(part); });
+    for (int count = 0; count != 100; ++count)
+      filling.update(
+          [&](auto& set, auto& by) { set.add(by, std::to_string(set.size()) + std::string(5000, 'x')); });
+  }
+  options = quick_options({seed.endpoint()});
+  options.key = own;
+  options.cluster_key = cluster.id();
+  hearsay::node fresh(options);
+  CHECK(fresh.wait_for(deadline, [&] { return fresh.keys().value() == whole; }));
+}
+
 TEST_CASE("a node joins with an invitation that reaches the member after it", "[joining]") {
   closed_cluster all;
   const key_pair guest, own;
@@ -162,8 +188,8 @@ TEST_CASE("a node replaces its key, and the cluster survives a restart of all", 
   const auto listed = first.keys().value().keys(all.key.id(), 0);
   CHECK(listed.size() == 2);
   for (const hearsay::listed_key& each : listed) CHECK(each.standing == hearsay::listed_key::status::trusted);
-  CHECK(first.keys().value().mentions(old_key));
-  CHECK_FALSE(first.keys().value().mentions(key_pair().id()));
+  CHECK(first.keys().value().covers(all.key.id(), old_key));
+  CHECK_FALSE(first.keys().value().covers(all.key.id(), key_pair().id()));
 }
 
 }  // namespace joining_test

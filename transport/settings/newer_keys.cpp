@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/settings/newer_keys.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <stdexcept>
+
+#include "transport/settings/key_folder.hpp"
+
+namespace hearsay::settings {
+namespace {
+
+constexpr std::chrono::seconds quiet{5};
+constexpr std::chrono::minutes longest_copy{10};  // the list can be at the end of the member's log
+
+void copy_from(const std::string& seed, hearsay::key_list& to, const hearsay::public_key& signer,
+               const hearsay::key_pair& own, const std::string& cluster) {
+  hearsay::node copier({.key = own, .trusted = {key_in(seed)}, .seeds = {seed}, .cluster = cluster});
+  const auto list = copier.open<hearsay::key_list>(detail::key_list_name);
+  const auto ended = std::make_shared<std::atomic<bool>>(false);  // the callback can outlive the node
+  copier.catch_up(quiet, longest_copy, [ended](bool) { *ended = true; });
+  copier.wait_for(longest_copy, [&] {
+    const bool is_last = *ended;
+    to.merge(list.value());
+    return is_last || to.covers(signer, key_in(seed));
+  });
+}
+
+}  // namespace
+
+hearsay::key_list newer_keys(hearsay::key_list list, const hearsay::invitation& invited,
+                             const hearsay::key_pair& own, const std::string& cluster) {
+  const auto is_covered = [&](const std::string& seed) { return list.covers(invited.cluster, key_in(seed)); };
+  for (const std::string& seed : invited.seeds) {
+    if (!is_covered(seed)) copy_from(seed, list, invited.cluster, own, cluster);
+  }
+  if (std::ranges::any_of(invited.seeds, is_covered)) return list;
+  throw std::runtime_error(fmt::format(
+      "this machine knows none of the members in the invitation, and none has sent a list of keys "
+      "that proves it to be one. Check that the cluster is called {:?}, and join again",
+      cluster));
+}
+
+}  // namespace hearsay::settings
