@@ -132,6 +132,8 @@ void add_keys(CLI::App& app, arguments& given) {
   join.add_option("INVITATION", given.agent.settings.invitation)->required();
   join.add_option("--name", given.agent.settings.node.name,
                   "Name of this machine in the list; default: its host name");
+  join.add_option("--cluster", given.agent.settings.node.cluster,
+                  "Name of the cluster, if its agents have this option");
   add_command(keys, given, "list", operation::keys, "List the machines that the cluster trusts");
   add_command(keys, given, "revoke", operation::revoke, "Shut a machine out for ever")
       .add_option("NAME", given.wanted.name, "Its name or key")

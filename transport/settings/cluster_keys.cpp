@@ -149,13 +149,18 @@ void cluster_keys::write() {
     if (id != node_.id() && seeds.size() < most_seeds && !member.is_leaf() && can_be_saved(endpoint))
       seeds.push_back(endpoint);
   }
-  // After an absence, the members from the data folder can have keys that have ended.
+  // After an absence, the members from the data folder can have keys that have ended. The saved seeds may
+  // then be the only good ones.
   const std::vector<listed_key> all = keys.keys(cluster_, hearsay::system_milliseconds());
-  std::erase_if(seeds, [&](const std::string& seed) {
+  const auto outdated = std::erase_if(seeds, [&](const std::string& seed) {
     const auto its = std::ranges::find(all, key_in(seed), &listed_key::key);
     return its == all.end() || !its->accepted();
   });
-  if (seeds.empty()) seeds = saved_seeds_;
+  if (seeds.empty() || outdated != 0) {
+    for (const std::string& each : saved_seeds_) {
+      if (seeds.size() < most_seeds && std::ranges::count(seeds, each) == 0) seeds.push_back(each);
+    }
+  }
   if (keys == saved_keys_ && seeds == saved_seeds_) return;
   folder_.save(cluster_, keys, seeds);
   saved_keys_ = std::move(keys);

@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <stdexcept>
 
@@ -38,10 +38,15 @@ hearsay::key_list newer_keys(hearsay::key_list list, const hearsay::invitation& 
   for (const std::string& seed : invited.seeds) {
     if (!is_covered(seed)) copy_from(seed, list, invited.cluster, own, cluster);
   }
-  if (std::ranges::any_of(invited.seeds, is_covered)) return list;
+  hearsay::invitation known = invited;
+  if (std::erase_if(known.seeds, std::not_fn(is_covered)) == 0) return list;
+  try {
+    if (hearsay::is_trusted(known, own)) return list;  // that member will send the rest
+  } catch (const hearsay::no_answer&) {
+  }
   throw std::runtime_error(fmt::format(
-      "this machine knows none of the members in the invitation, and none has sent a list of keys "
-      "that proves it to be one. Check that the cluster is called {:?}, and join again",
+      "none of the members that this machine knows answers, and no other one has sent its list of keys. If "
+      "the cluster is not called {:?}, add the option --cluster. Then join again",
       cluster));
 }
 

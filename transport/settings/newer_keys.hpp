@@ -8,8 +8,8 @@
 namespace hearsay::settings {
 
 /// Completes an old `list` with the keys that the members in an invitation have got since, from the lists of
-/// these members. `cluster` is `node_options::cluster`. Throws `std::runtime_error` if the result still
-/// covers none of them.
+/// these members. `cluster` is `node_options::cluster`. Throws `std::runtime_error` if that fails for one of
+/// them, unless a member that the result covers accepts `own`.
 ///
 /// An invitation is not signed, so it must not give anybody access to the data of this machine. The list is
 /// copied by a node that has no data and only one peer, and each statement in it is signed.

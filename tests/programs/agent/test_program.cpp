@@ -528,8 +528,9 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
   std::map<std::string, std::optional<agent>> all;
   std::map<std::string, std::string> addresses;
   const auto start = [&](const std::string& name, words options = {}) {
-    options.insert(options.end(), {"--keys", keys_of(name), "--data-dir", home.path("data of " + name),
-                                   "--listen", addresses.emplace(name, "tcp://127.0.0.1:*").first->second});
+    options.insert(options.end(),
+                   {"--cluster", "own", "--keys", keys_of(name), "--data-dir", home.path("data of " + name),
+                    "--listen", addresses.emplace(name, "tcp://127.0.0.1:*").first->second});
     const std::string endpoint = all[name].emplace(home.path(name), options).endpoint();
     addresses[name] = endpoint.substr(0, endpoint.rfind('/'));
   };
@@ -537,9 +538,9 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
     return all["ann"]->ask({"keys", "invite"}).at("invitation");
   };
   const auto invite = [&](const std::string& name) {
-    REQUIRE(
-        run(home.path(name), {"--keys", keys_of(name), "keys", "join", invitation(), "--name", name}).code ==
-        0);
+    REQUIRE(run(home.path(name),
+                {"--keys", keys_of(name), "keys", "join", invitation(), "--name", name, "--cluster", "own"})
+                .code == 0);
   };
   const auto rotate_ann = [&] {
     for (const auto& [name, each] : all) REQUIRE((name == "ann" || (*each)({"leave"}).code == 0));
@@ -583,17 +584,20 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
   }
   SECTION("it gets the invitation as an option") {
     rotate_ann();
+    CHECK(run(home.path("bob"), {"--keys", keys_of("bob"), "keys", "join", invitation()})
+              .text.find("--cluster") != std::string::npos);
     start("bob", {"--join", invitation()});
     CHECK(all_count("4\n"));
   }
   SECTION("a stranger is the seed of a forged invitation") {
     const hearsay::key_pair key;
     const hearsay::node stranger(
-        {.key = key, .trusted = {hearsay::key_pair::load(keys_of("bob") + "/key").id()}});
+        {.key = key, .trusted = {hearsay::key_pair::load(keys_of("bob") + "/key").id()}, .cluster = "own"});
     hearsay::invitation forged(invitation());
     forged.seeds = {stranger.endpoint()};
     all["bob"].reset();
-    const auto joined = run(home.path("bob"), {"--keys", keys_of("bob"), "keys", "join", forged.text()});
+    const auto joined =
+        run(home.path("bob"), {"--keys", keys_of("bob"), "keys", "join", forged.text(), "--cluster", "own"});
     CHECK(joined.code == 1);
     CHECK(joined.text.find("none of the members") != std::string::npos);
     start("bob", {"--join", forged.text(), "--seed", stranger.endpoint()});
