@@ -96,8 +96,8 @@ class sync_server {
   /// Throws `std::runtime_error` if it is damaged, or if this server has yet to copy it.
   std::optional<nlohmann::json> contents(const std::string& space) const;
   /// Deletes a space on its servers and clients, and refuses its name for ever. Returns when that is on the
-  /// disk. Throws `std::invalid_argument` for a wrong name or a space that has moved, and `storage_error` if
-  /// the disk takes over 30 s.
+  /// disk. Throws `std::invalid_argument` for a wrong name or a space that has moved, `storage_error` if the
+  /// disk takes over 30 s, and `std::runtime_error` if this server has yet to copy the space.
   void erase(const std::string& space);
   /// A text that stands for the updates of a space on the disk, for `erase_moved` on another server. Returns
   /// nothing and throws like `contents`.
