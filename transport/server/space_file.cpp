@@ -71,6 +71,12 @@ std::optional<std::uint64_t> records_in(std::span<const std::byte> about) try {
 
 bool is_reserved(const std::string& space) { return space.starts_with("hearsay."); }
 
+// With the time in it, a cursor stays valid after the server was restored from a backup.
+std::int64_t next_change(std::int64_t last) {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return std::max<std::int64_t>(last + 1, now / std::chrono::microseconds(1));
+}
+
 void check_format(sqlite3* db, const std::string& path) {
   if (number(db, "PRAGMA application_id") != spaces_application)
     throw std::runtime_error(fmt::format("{} is no file of a sync server", path));
@@ -253,9 +259,7 @@ void space_file::apply(const spaces::space_write& change) {
   }
   const bytes about = change.erases ? bytes() : wire::encode(counted_space(change.space, records));
   if (!change.erases && change.changes.records.empty()) return void(run(sql.describe, about));
-  // With the time in it, a cursor stays valid after the server was restored from a backup.
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  last_change_ = std::max<std::int64_t>(last_change_ + 1, now / std::chrono::microseconds(1));
+  last_change_ = next_change(last_change_);
   sql.touch.bind_number(3, last_change_);
   run(sql.touch, about);
 }
@@ -288,8 +292,12 @@ bool space_file::is_intact(const std::string& path) try {
 void space_file::copy(const std::string& from, const std::string& to) {
   namespace fs = std::filesystem;
   if (!fs::exists(from)) throw std::runtime_error(fmt::format("there is no file {}", from));
-  if (fs::exists(to) || fs::exists(to + "-wal"))
-    throw std::runtime_error(fmt::format("{} exists already: move it away, or name another place", to));
+  for (const std::string& each : {to, to + "-wal"}) {
+    if (fs::exists(each))
+      throw std::runtime_error(fmt::format(
+          "{} exists already: move all files away whose names begin with {}, or name another place", each,
+          fs::path(to).filename().string()));
+  }
   const std::string draft = fs::absolute(draft_for(to));
   fs::remove(draft);
   try {
@@ -302,6 +310,10 @@ void space_file::copy(const std::string& from, const std::string& to) {
     sql_statement vacuum(db.get(), "VACUUM INTO ?");
     vacuum.bind_text(1, draft);
     vacuum.next();
+    // Whoever has a cursor of the original may have seen a newer state of any space.
+    execute(open_database(draft, SQLITE_OPEN_READWRITE).get(),
+            fmt::format("PRAGMA journal_mode = OFF; UPDATE spaces SET change = {} + id WHERE change != 0",
+                        next_change(0)));
     open_file::for_appending(draft).sync();
     fs::rename(draft, to);
     sync_names(fs::path(draft).parent_path());

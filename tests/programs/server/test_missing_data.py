@@ -80,6 +80,22 @@ def test_two_servers_that_follow_each_other_do_not_both_erase_a_space(site):
         assert old.ask("POST", "/moved/list/1?checksum=" + new.ask("GET", "/spaces/list/1")[1]["checksum"])[0] == 400
 
 
+def test_a_restore_after_a_crash_names_the_log_and_lists_the_spaces_as_changed(site):
+    server = stopped_with_notes(site)
+    assert server.command("backup", site.folder / "monday").returncode == 0
+    writer = site.client(server.start())
+    writer.map("notes")["second"] = "bread"
+    writer.sync(2, PATIENCE)
+    writer.close()
+    cursor = server.ask("GET", "/spaces")[1]["cursor"]
+    server.kill()
+    (server.folder / "spaces.sqlite").unlink()
+    assert "spaces.sqlite-wal exists" in server.command("restore", site.folder / "monday").stderr
+    (server.folder / "spaces.sqlite-wal").unlink()
+    assert server.command("restore", site.folder / "monday").returncode == 0
+    assert [each["name"] for each in server.start().ask("GET", "/spaces?since=" + cursor)[1]["spaces"]] == ["list/1"]
+
+
 def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
     server = stopped_with_notes(site)
     with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file, file:
