@@ -38,7 +38,7 @@ class access_error : public std::runtime_error {
     if (cause == write_ban::other_user)
       return "the data of this node belong to another user than its token: give each user a folder of their "
              "own";
-    return "this node may only read its space: get a token with the access 'write'";
+    return "this node may only read its space, unless that was deleted: get a token with the access 'write'";
   }
 };
 
