@@ -371,6 +371,10 @@ class agent {
       case operation::revoke:
         made.changed = keys().revoke(wanted.name);
         if (!made.changed) made.result = result::missing;
+        if (made.changed && !keys().is_shared())
+          made.text =
+              "no other member has confirmed the revocation yet. Until one has it, the others still trust "
+              "that key, and this machine must keep its data";
         break;
       case operation::rotate:
         keys().rotate();

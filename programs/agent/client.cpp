@@ -45,6 +45,9 @@ void print(const request& wanted, const reply& answer, bool json) {
       return print_status(answer.text, wanted.all, json);
     case operation::forget:
       return print_done(json);
+    case operation::revoke:
+      if (!answer.text.empty()) print_warning(answer.text, json);
+      return print_written(wanted, answer, json);
     case operation::rotate:
       return print_rotated(json);
     case operation::leave:

@@ -180,7 +180,7 @@ struct objects {
 struct reply {
   std::uint8_t version = protocol_version;
   program::result result = program::result::done;
-  std::string text;  ///< of an error, the invitation, or why an object of the name is not in `found`
+  std::string text;  ///< of an error or a warning, the invitation, or why `found` lacks an object
   bool changed = false;
   std::vector<member_row> members;
   std::vector<name_row> names;

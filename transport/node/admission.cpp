@@ -29,7 +29,7 @@ admission::admission(gossip::engine& engine, security& keys, const node_options&
       keys_(keys),
       cluster_(*options.cluster_key),
       seeds_(keys_of(options.seeds)),
-      list_(engine.open<key_list, detail::object_mutex>(detail::key_list_name, now)),
+      list_(engine.open<key_list, detail::object_mutex>(gossip::key_list_name, now)),
       listener_(list_->on_change([this](const key_list&) { changed_ = true; }, {.local = true})) {
   const auto start = [&](key_list& list, replica& by) {
     key_list changes = list.absorb(options.keys);

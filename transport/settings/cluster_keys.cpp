@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t most_seeds = 16;
 constexpr std::chrono::milliseconds save_pause{500};  // between two looks at the members
-constexpr std::chrono::seconds save_timeout{8};
+constexpr std::chrono::seconds save_timeout{8}, share_timeout{2};
 
 std::string_view to_string(listed_key::status status) {
   switch (status) {
@@ -103,6 +103,10 @@ bool cluster_keys::revoke(const std::string& name) const {
         "{} is revoked, but that is not on this disk yet: check hearsay keys list after the next start",
         name));
   return true;
+}
+
+bool cluster_keys::is_shared() const {
+  return node_.unacknowledged().empty() || node_.sync(2, share_timeout).enough;
 }
 
 void cluster_keys::rotate() const {

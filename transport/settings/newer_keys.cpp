@@ -20,7 +20,7 @@ constexpr std::chrono::minutes longest_copy{10};  // the list can be at the end 
 void copy_from(const std::string& seed, hearsay::key_list& to, const hearsay::public_key& signer,
                const hearsay::key_pair& own, const std::string& cluster) {
   hearsay::node copier({.key = own, .trusted = {key_in(seed)}, .seeds = {seed}, .cluster = cluster});
-  const auto list = copier.open<hearsay::key_list>(detail::key_list_name);
+  const auto list = copier.open<hearsay::key_list>(gossip::key_list_name);
   const auto ended = std::make_shared<std::atomic<bool>>(false);  // the callback can outlive the node
   copier.catch_up(quiet, longest_copy, [ended](bool) { *ended = true; });
   copier.wait_for(longest_copy, [&] {

@@ -32,6 +32,8 @@ struct object_key {
 
 /// The prefix of the names of the library's own objects. Nobody can erase them.
 inline constexpr std::string_view reserved_names = "hearsay.";
+/// The one of them that an operator writes: the list of trusted keys.
+inline constexpr const char* key_list_name = "hearsay.keys";
 
 /// Returns the era that begins when the objects with this name are erased. `era` is their current era, and
 /// `now` is the time in milliseconds. The lowest 16 bits are a checksum, so that a bug of a peer does not

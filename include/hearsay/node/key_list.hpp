@@ -19,9 +19,6 @@ namespace hearsay {
 
 namespace detail {
 
-/// The name of the object that the nodes of a cluster share.
-inline constexpr const char* key_list_name = "hearsay.keys";
-
 /// A signed statement about a key. Keys and signatures are raw bytes.
 struct key_statement {
   static constexpr std::string_view crdt_name = "key_statement";

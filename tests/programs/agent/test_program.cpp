@@ -664,6 +664,36 @@ TEST_CASE("an invitation and a revocation outlive a SIGKILL right after their co
   }
 }
 
+TEST_CASE("a machine says that it alone has a revocation") {
+  const testing::folder home;
+  const auto with_keys = [&](const std::string& name) {
+    return words{
+        "--keys",   home.path("keys of " + name), "--data-dir", home.path("data of " + name), "--name", name,
+        "--listen", "tcp://127.0.0.1:*"};
+  };
+  REQUIRE(run(home.path("a"), {"--keys", home.path("keys of ann"), "keys", "init", "--name", "ann"}).code ==
+          0);
+  agent a(home.path("a"), with_keys("ann"));
+  const auto join = [&](const std::string& name) {
+    const std::string line = a.ask({"keys", "invite"}).at("invitation");
+    REQUIRE(
+        run(home.path(name), {"--keys", home.path("keys of " + name), "keys", "join", line, "--name", name})
+            .code == 0);
+  };
+  join("bob");
+  join("cat");
+  const auto is_safe = [&] { return json::parse(a({"--json", "status"}).text).at("safe_to_stop") == true; };
+  agent b(home.path("b"), with_keys("bob"));
+  REQUIRE(in_time(60s, is_safe));
+  b.process().send_signal(SIGSTOP);
+  const auto revoked = a({"keys", "revoke", "cat"});
+  CHECK(revoked.code == 0);
+  CHECK(revoked.text.find("no other member has confirmed") != std::string::npos);
+  CHECK_FALSE(is_safe());
+  b.process().send_signal(SIGCONT);
+  CHECK(in_time(60s, is_safe));
+}
+
 TEST_CASE("a start without keys neither opens the data of a closed cluster, nor prevents later starts") {
   const testing::folder home;
   const auto keys = home.path("keys"), data = home.path("data");

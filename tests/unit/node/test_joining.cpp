@@ -82,7 +82,7 @@ TEST_CASE("a new node trusts its seed while the list arrives in parts", "[joinin
   options.key = present;
   options.trusted = {own.id()};
   hearsay::node seed(options);
-  auto sent = seed.open<key_list>(hearsay::detail::key_list_name);
+  auto sent = seed.open<key_list>(hearsay::gossip::key_list_name);
   auto filling = seed.open<hearsay::or_set<std::string>>("between the parts");
   for (const key_list& part : parts) {
     sent.update([&](key_list& list, auto&) { list.merge(part); });

@@ -164,8 +164,8 @@ void usage_meter::report(engine_status& to, instant shared_until, instant now) c
   for (const object_table::row& each : objects_.all()) {
     const usage_record& usage = each.second.usage;
     const std::uint64_t size = is_of_program(each.first) ? size_of(usage, now) : 0;
-    const bool unshared =
-        (size != 0 || each.first.type == 0) && std::max(usage.changed, each.second.since) >= shared_until;
+    const bool matters = size != 0 || each.first.type == 0 || each.first.name == key_list_name;
+    const bool unshared = matters && std::max(usage.changed, each.second.since) >= shared_until;
     if (unshared && ++to.objects_only_here <= engine_status::most_listed)
       to.names_only_here.push_back(each.first.name);
     if (size == 0) continue;
