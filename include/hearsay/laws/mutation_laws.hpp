@@ -97,8 +97,9 @@ void delta_order(trial<T>& t) {
 }
 
 /// No dot is issued twice. A mutation issues the dots that its delta contains and its writer had not seen. A
-/// delta may contain seen dots only to remove their items. If such a dot changes nothing, it was issued
-/// again. The first content of a document is exempt, because equal content has equal dots.
+/// delta may contain seen dots only to remove their items. It may repeat a removal, as a tree does. If any
+/// other such dot changes nothing, it was issued again. The first content of a document is exempt, because
+/// equal content has equal dots.
 template <has_context T>
 void unique_dots(trial<T>& t) {
   causal_context issued;
@@ -121,7 +122,13 @@ void unique_dots(trial<T>& t) {
     issued.merge(fresh);
     if constexpr (absorbing<T>) {
       T x = made.before;
-      const auto stale = made.delta.context().minus(x.absorb(made.delta).context());
+      auto stale = made.delta.context().minus(x.absorb(made.delta).context());
+      if (stale.empty()) continue;
+      const causal_context with_items = T(made.delta).absorb(made.before).context();
+      for (const auto& other : t.past.operations()) {
+        const causal_context changed = T(other.delta).absorb(made.delta).context();
+        stale = stale.minus(changed.intersection(other.delta.context()).minus(with_items));  // only removed
+      }
       if (stale.empty()) continue;
       t.fail("every dot in a delta changes the writer's state",
              fmt::format("the delta of step {} contains {}", made.step, stale),
