@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t most_seeds = 16;
 constexpr std::chrono::milliseconds save_pause{500};  // between two looks at the members
-constexpr std::chrono::seconds save_timeout{8}, share_timeout{2};
+constexpr std::chrono::seconds save_timeout{8};
 
 std::string_view to_string(listed_key::status status) {
   switch (status) {
@@ -105,8 +105,9 @@ bool cluster_keys::revoke(const std::string& name) const {
   return true;
 }
 
-bool cluster_keys::is_shared() const {
-  return node_.unacknowledged().empty() || node_.sync(2, share_timeout).enough;
+bool cluster_keys::is_shared(std::chrono::seconds patience) const {
+  const bool alone = node_.unacknowledged().empty();
+  return node_.sync(alone ? 1 : 2, patience).enough;
 }
 
 void cluster_keys::rotate() const {
@@ -121,8 +122,7 @@ void cluster_keys::rotate() const {
     node_.keys().update([&](key_list& keys, auto& me) { keys.replace(me, own_, fresh, name); });
   }
   // If nobody else knew the new key, nobody would accept this machine after a restart.
-  const bool alone = node_.unacknowledged().empty();
-  if (!node_.sync(alone ? 1 : 2, save_timeout).enough)
+  if (!is_shared(save_timeout))
     throw std::runtime_error(
         "no other member has the new key yet, so the old one stays in use: try again later");
   folder_.use_next_key();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <mutex>
 #include <stop_token>
@@ -33,8 +34,8 @@ class cluster_keys {
   /// Ends the trust in a node, given its name or key, or in an invitation, given its key. Returns false if
   /// there is none.
   bool revoke(const std::string& name) const;
-  /// Waits a moment until another member has the changes of this machine. True if there is no other one.
-  bool is_shared() const;
+  /// Waits until this machine has saved its changes, and another member has them, if there is any.
+  bool is_shared(std::chrono::seconds patience = std::chrono::seconds(2)) const;
   /// Gives this machine a new key, which it uses from its next start on.
   void rotate() const;
   /// Saves the list and the endpoints of members, if they have changed.
