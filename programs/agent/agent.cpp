@@ -31,6 +31,7 @@
 #include "common/end_signals.hpp"
 #include "common/error_text.hpp"
 #include "data.hpp"
+#include "key_service.hpp"
 #include "monitor_server.hpp"
 #include "output.hpp"
 #include "problem_watch.hpp"
@@ -38,12 +39,12 @@
 #include "shared_files.hpp"
 #include "transport/settings/cluster_keys.hpp"
 #include "transport/settings/default_port.hpp"
+#include "write_wait.hpp"
 
 namespace program {
 namespace {
 
 constexpr std::chrono::milliseconds forever{-1};
-constexpr std::chrono::seconds majority_timeout{8};  // for clients before version 0.4
 
 class agent {
  public:
@@ -172,7 +173,7 @@ class agent {
       if (is_for_backups(wanted.command)) return serve_backups(client, wanted, answer);
       if (is_for_files(wanted.command)) return serve_files(client, wanted, answer);
       if (wanted.command != operation::watch)
-        return answer(with_copies(wanted, [&] { return reply_to(wanted); }));
+        return answer(with_copies(node_, wanted, [&] { return reply_to(wanted); }));
       watch(client, wanted, answer);
       return false;
     } catch (const timed_out&) {
@@ -205,10 +206,10 @@ class agent {
     std::optional<reply> last;
     try {
       if (wanted.command == operation::put_file)
-        last = with_copies(wanted, [&] { return files_.put(wanted, client, answer); });
+        last = with_copies(node_, wanted, [&] { return files_.put(wanted, client, answer); });
       if (wanted.command == operation::get_file) last = files_.get(wanted, client, answer);
       if (wanted.command == operation::erase_file)
-        last = with_copies(wanted, [&] { return files_.erase(wanted); });
+        last = with_copies(node_, wanted, [&] { return files_.erase(wanted); });
       if (wanted.command == operation::list_files) last = files_.list(wanted, client, answer);
     } catch (const std::exception& error) {
       last = refusal(error_text(error));
@@ -278,52 +279,6 @@ class agent {
     }
   }
 
-  /// How long the client waits for a majority.
-  static std::chrono::milliseconds patience_for(const request& wanted) {
-    if (wanted.command == operation::put_file) return std::chrono::milliseconds(wanted.amount);
-    const auto told = wanted.tags.find(request::wait_tag);
-    if (told == wanted.tags.end() || !told->second) return majority_timeout;
-    return std::chrono::milliseconds(std::strtoll(told->second->c_str(), nullptr, 10));
-  }
-
-  /// Calls `write`, and waits until what it has written is where `wanted` asks for it.
-  reply with_copies(const request& wanted, const std::function<reply()>& write) const {
-    if (wanted.wait == copies::none) return write();
-    const std::uint64_t mark = hearsay::detail::discard_mark(node_, wanted.name);
-    reply made = write();
-    if (made.result != result::done) return made;
-    const std::string failure = wait_for_copies(wanted);
-    // The node reports a discard once, and the wait of another client may have got that report.
-    if (hearsay::detail::discard_mark(node_, wanted.name) != mark) {
-      return refusal(
-          fmt::format("updates of '{}' are discarded, because another node has erased or restored it "
-                      "meanwhile. Read it, and repeat this command if its update is missing",
-                      wanted.name));
-    }
-    if (failure.empty()) return made;
-    made.result = result::late;
-    made.text = "the command is carried out, but " + failure;
-    return made;
-  }
-
-  /// Returns why the wait has failed, or nothing.
-  std::string wait_for_copies(const request& wanted) const try {
-    // A file that few members have must not fail the commands of other clients.
-    const bool has_files = wanted.command == operation::put_file;
-    const auto scope = has_files ? hearsay::sync_scope::everything : hearsay::sync_scope::without_files;
-    if (wanted.wait == copies::disk) {
-      node_.sync();
-      return {};
-    }
-    const auto found = node_.sync(hearsay::node::majority, patience_for(wanted), scope);
-    return found.enough ? "" : fmt::format("so far only {} members have it on their disks", found.members);
-  } catch (const hearsay::gossip::discarded_error& error) {
-    return fmt::format("other {}", error.what());
-  } catch (const hearsay::gossip::storage_error& error) {
-    if (wanted.wait != copies::disk) throw;
-    return error.what();
-  }
-
   reply reply_to(const request& wanted) {
     reply made;
     const std::string key = wanted.key.value_or("");
@@ -363,22 +318,10 @@ class agent {
         made = data_.write(wanted);
         break;
       case operation::keys:
-        made.keys = keys().list();
-        break;
       case operation::invite:
-        made.text = keys().invite();
-        break;
       case operation::revoke:
-        made.changed = keys().revoke(wanted.name);
-        if (!made.changed) made.result = result::missing;
-        if (made.changed && !keys().is_shared())
-          made.text =
-              "no other member has confirmed the revocation yet. Until one has it, the others still trust "
-              "that key, and this machine must keep its data";
-        break;
       case operation::rotate:
-        keys().rotate();
-        break;
+        return serve_keys(keys(), wanted);
       case operation::export_to:
         node_.export_to(wanted.name);
         break;
@@ -414,8 +357,7 @@ class agent {
         if (made.found == objects{} && made.text.empty()) made.result = result::missing;
         break;
     }
-    if (made.result == result::missing && wanted.command != operation::revoke)
-      made.text = data_.other_types(wanted.name);
+    if (made.result == result::missing) made.text = data_.other_types(wanted.name);
     return made;
   }
 
