@@ -15,15 +15,16 @@
 namespace program_test {
 namespace {
 
+using listed = std::multimap<std::string, std::string>;
+
 /// The status of each key that an agent lists, by the name of the machine.
-std::multimap<std::string, std::string> statuses(const agent& one) {
-  std::multimap<std::string, std::string> all;
+listed statuses(const agent& one) {
+  listed all;
   for (const auto& each : one.ask({"keys", "list"})) all.emplace(each.at("name"), each.at("status"));
   return all;
 }
 
 TEST_CASE("machines join a closed cluster by invitation, and leave it when they are revoked") {
-  using listed = std::multimap<std::string, std::string>;
   const testing::folder home;
   const auto with_keys = [&](const std::string& name, words more) {
     more.insert(more.end(), {"--keys", home.path("keys of " + name), "--listen", "tcp://127.0.0.1:*"});
@@ -252,7 +253,14 @@ TEST_CASE("a machine says that it alone has a revocation") {
   CHECK(revoked.text.find("no other member has confirmed") != std::string::npos);
   CHECK_FALSE(is_safe());
   b.process().send_signal(SIGCONT);
-  CHECK(in_time(60s, is_safe));
+  REQUIRE(in_time(60s, is_safe));
+
+  a.process().send_signal(SIGKILL);  // for good, as the status has allowed
+  a.process().wait();
+  b.process().send_signal(SIGKILL);
+  b.process().wait();
+  const agent restarted(home.path("b"), with_keys("bob"));
+  CHECK(statuses(restarted) == listed{{"ann", "trusted"}, {"bob", "trusted"}, {"cat", "revoked"}});
 }
 
 TEST_CASE("a start without keys neither opens the data of a closed cluster, nor prevents later starts") {

@@ -211,6 +211,7 @@ class Operating(Case):
         subprocess.run([os.environ["HEARSAY"], "--keys", folder, "keys", "init"], check=True, capture_output=True)
         a = self.server("keys", folder)
         b = self.server("keys", "keys", "name", "beta", "join", a("HEARSAY.KEYS INVITE"))
+        c = self.server("keys", "keys", "name", "gamma", "join", a("HEARSAY.KEYS INVITE"))
         b("SET k 1")
         until(lambda: a("GET k"), "1")
 
@@ -218,6 +219,8 @@ class Operating(Case):
             return {name: status for name, _, status in a("HEARSAY.MEMBERS")}.get("beta")
         until(status, "alive")
         self.assertEqual(a("HEARSAY.KEYS REVOKE beta"), 1)
+        self.assertEqual(a("HEARSAY.SYNC 2 100000"), 2)
+        self.assertEqual({name: status for name, _, status in c("HEARSAY.KEYS LIST")}["beta"], "revoked")
         until(status, "dead")
 
     def test_the_demo(self):
