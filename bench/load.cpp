@@ -3,7 +3,6 @@
 //
 //     bench_load [RUN...]      makes only the runs with these numbers, from 1
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include <atomic>
 #include <chrono>
@@ -112,15 +111,10 @@ void five_writers() {
   for (const auto& each : sets) {
     while (each.size() < added && stopwatch::now() < start + 2min) std::this_thread::sleep_for(1ms);
   }
-  rusage used{};
-  getrusage(RUSAGE_SELF, &used);
   row(load, "added by all, a second", static_cast<double>(added) / 10, "");
   row("", "time until one is everywhere, median", lags.quantile(0.5), "ms");
   row("", "the slowest one", lags.most(), "ms");
   row("", "time until the last one is everywhere", milliseconds_since(start), "ms");
-  double beside = static_cast<double>(used.ru_maxrss) * 1024;
-  for (const auto& each : sets) beside -= static_cast<double>(each.read(hearsay::metrics_of<numbers>).bytes);
-  row("", "memory of a node beside its set, at most", beside / 5 / (1 << 20), "MiB");
 }
 
 void decisions() {
