@@ -77,6 +77,11 @@ std::int64_t next_change(std::int64_t last) {
   return std::max<std::int64_t>(last + 1, now / std::chrono::microseconds(1));
 }
 
+std::int64_t last_change(sqlite3* db) {
+  sql_statement last(db, "SELECT max(change) FROM spaces");
+  return last.next() ? last.large_number(0) : 0;
+}
+
 void check_format(sqlite3* db, const std::string& path) {
   if (number(db, "PRAGMA application_id") != spaces_application)
     throw std::runtime_error(fmt::format("{} is no file of a sync server", path));
@@ -97,6 +102,14 @@ void create_tables(sqlite3* db) {
       PRAGMA user_version = {};
       COMMIT)",
                           spaces_application, spaces_format));
+}
+
+// Whoever has a cursor of the original of a copy may have seen a newer state of any space.
+void mark_all_as_changed(const std::string& copy) {
+  const sqlite_connection db = open_database(copy, SQLITE_OPEN_READWRITE);
+  execute(db.get(), "PRAGMA journal_mode = OFF; REINDEX by_change");  // the copy has any damage of the index
+  execute(db.get(), fmt::format("UPDATE spaces SET change = {} + id WHERE change != 0",
+                                next_change(last_change(db.get()))));
 }
 
 /// Ends a statement at the end of a scope, so that it holds no snapshot.
@@ -138,8 +151,7 @@ space_file::space_file(std::string path, bool writes) : path_(std::move(path)) {
     execute(db,
             "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON; "
             "PRAGMA journal_size_limit = 16777216");
-    sql_statement last(db, "SELECT max(change) FROM spaces");
-    if (last.next()) last_change_ = last.large_number(0);
+    last_change_ = last_change(db);
   }
   prepared_.reset(new statements{db});
 }
@@ -186,6 +198,8 @@ void space_file::load(const std::string& space, const gossip::storage::reader& t
 }
 
 changed_spaces space_file::changes(std::int64_t cursor, const std::string& prefix, std::size_t most) {
+  // This file has not issued such a cursor. It is from before a restore, and one of the clocks was wrong.
+  if (cursor > last_change(db_.get())) cursor = 0;
   sql_statement rows(db_.get(), "SELECT name, about, change FROM spaces WHERE change > ? ORDER BY change");
   rows.bind_number(1, cursor);
   changed_spaces found{.page = {}, .cursor = cursor};
@@ -310,10 +324,7 @@ void space_file::copy(const std::string& from, const std::string& to) {
     sql_statement vacuum(db.get(), "VACUUM INTO ?");
     vacuum.bind_text(1, draft);
     vacuum.next();
-    // Whoever has a cursor of the original may have seen a newer state of any space.
-    execute(open_database(draft, SQLITE_OPEN_READWRITE).get(),
-            fmt::format("PRAGMA journal_mode = OFF; UPDATE spaces SET change = {} + id WHERE change != 0",
-                        next_change(0)));
+    mark_all_as_changed(draft);
     open_file::for_appending(draft).sync();
     fs::rename(draft, to);
     sync_names(fs::path(draft).parent_path());

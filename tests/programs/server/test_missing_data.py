@@ -96,6 +96,40 @@ def test_a_restore_after_a_crash_names_the_log_and_lists_the_spaces_as_changed(s
     assert [each["name"] for each in server.start().ask("GET", "/spaces?since=" + cursor)[1]["spaces"]] == ["list/1"]
 
 
+def test_a_cursor_from_a_clock_that_was_ahead_misses_nothing_after_a_restore(site):
+    server = stopped_with_notes(site)
+    assert server.command("backup", site.folder / "before").returncode == 0
+    with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file, file:
+        file.execute("UPDATE spaces SET change = change + 86400e6 WHERE change != 0")
+    assert server.command("backup", site.folder / "after").returncode == 0
+    cursor = server.start().ask("GET", "/spaces")[1]["cursor"]
+    for backup in "before", "after":
+        server.stop()
+        for each in server.folder.glob("spaces.sqlite*"):
+            each.unlink()
+        assert server.command("restore", site.folder / backup).returncode == 0
+        answer = server.start().ask("GET", "/spaces?since=" + cursor)[1]
+        assert [each["name"] for each in answer["spaces"]] == ["list/1"]
+        assert server.ask("GET", "/spaces?since=" + answer["cursor"])[1]["spaces"] == []
+
+
+def test_a_damaged_index_does_not_prevent_a_restore(site):
+    database = stopped_with_notes(site).folder / "spaces.sqlite"
+    with contextlib.closing(sqlite3.connect(database)) as file:
+        (page,) = file.execute("SELECT rootpage FROM sqlite_master WHERE name = 'by_change'").fetchone()
+        (size,) = file.execute("PRAGMA page_size").fetchone()
+        (change,) = file.execute("SELECT change FROM spaces WHERE name = 'list/1'").fetchone()
+    content = bytearray(database.read_bytes())
+    content[content.index(change.to_bytes(8, "big"), (page - 1) * size, page * size) + 7] ^= 1
+    database.write_bytes(content)
+    other = site.server(name="other")
+    other.stop()
+    for each in other.folder.glob("spaces.sqlite*"):
+        each.unlink()
+    assert other.command("restore", database).returncode == 1
+    assert other.start().value("list/1", "notes") == {"first": "milk" * 100}
+
+
 def test_a_flipped_bit_is_reported_until_the_operator_accepts_it(site):
     server = stopped_with_notes(site)
     with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file, file:
