@@ -106,8 +106,11 @@ bool cluster_keys::revoke(const std::string& name) const {
 }
 
 bool cluster_keys::is_shared(std::chrono::seconds patience) const {
-  const bool alone = node_.unacknowledged().empty();
-  return node_.sync(alone ? 1 : 2, patience).enough;
+  const bool has_others = std::ranges::any_of(
+      listed(), [this](const listed_key& each) { return each.key != own_.id() && each.accepted(); });
+  if (!has_others) return node_.sync(1, patience).enough;
+  // A majority also counts members that are down, so only the last member of a cluster is one by itself.
+  return node_.sync(node_.unacknowledged().empty() ? hearsay::node::majority : 2, patience).enough;
 }
 
 void cluster_keys::rotate() const {

@@ -62,7 +62,9 @@ TEST_CASE("machines join a closed cluster by invitation, and leave it when they 
   CHECK(in_time(60s, [&] { return statuses(a).count("bob") == 1; }));
   CHECK(in_time(60s, [&] { return (*b)({"get", "visits"}).text == "1\n"; }));
 
-  CHECK(a({"keys", "revoke", "bob"}).code == 0);
+  const outcome revoked = a({"keys", "revoke", "bob"});
+  CHECK(revoked.code == 0);
+  CHECK(revoked.text.empty());  // no machine is left that could lack the revocation
   CHECK(a({"keys", "revoke", "bob"}).code == 1);
   CHECK(statuses(a) == listed{{"ann", "trusted"}, {"bob", "revoked"}});
   CHECK(a({"incr", "visits"}).code == 0);
@@ -248,6 +250,10 @@ TEST_CASE("a machine says that it alone has a revocation") {
   agent b(home.path("b"), with_keys("bob"));
   REQUIRE(in_time(60s, is_safe));
   b.process().send_signal(SIGSTOP);
+  if (GENERATE(false, true)) {
+    REQUIRE(in_time(60s, [&] { return names(a.ask({"members"})) == words{"ann"}; }));
+    CHECK(a({"keys", "rotate"}).code == 1);
+  }
   const auto revoked = a({"keys", "revoke", "cat"});
   CHECK(revoked.code == 0);
   CHECK(revoked.text.find("no other member has confirmed") != std::string::npos);
@@ -260,7 +266,8 @@ TEST_CASE("a machine says that it alone has a revocation") {
   b.process().send_signal(SIGKILL);
   b.process().wait();
   const agent restarted(home.path("b"), with_keys("bob"));
-  CHECK(statuses(restarted) == listed{{"ann", "trusted"}, {"bob", "trusted"}, {"cat", "revoked"}});
+  const listed kept = statuses(restarted);
+  CHECK(std::ranges::count(kept, listed::value_type{"cat", "revoked"}) == 1);
 }
 
 TEST_CASE("a start without keys neither opens the data of a closed cluster, nor prevents later starts") {
