@@ -86,6 +86,28 @@ TEST_CASE_METHOD(one_server, "a clock that goes back admits no token that was va
     CHECK_THROWS_AS(server.core->check({"eve", right::write, now - age, now - age + 12min}), spaces::refusal);
 }
 
+TEST_CASE_METHOD(clocks, "a revocation by a clock that was set back shuts its user out") {
+  ann.fixed_token = all.token_for(ann.token);
+  restart();
+  server.clock_error = GENERATE(-minute / 2, -day);
+  server.core->revoke("ann", all.now), server.serve();
+  CHECK(stats().channels == 0);
+  server.clock_error = 0;
+  all.run(5min);
+  CHECK(stats().channels == 0);
+  ann.fixed_token = all.token_for(ann.token);
+  restart();
+}
+
+TEST_CASE_METHOD(one_server, "a new token of an administrator dates a revocation at a slow server") {
+  const std::chrono::system_clock::time_point now{std::chrono::milliseconds(all.wall())};
+  server.clock_error = -minute / 2;
+  server.core->check({"backend", right::admin, now, now + 1h});
+  server.core->revoke("eve", all.now);
+  CHECK_THROWS_AS(server.core->check({"eve", right::write, now, now + 1h}), spaces::refusal);
+  CHECK_NOTHROW(server.core->check({"eve", right::write, now + 1s, now + 1h}));
+}
+
 TEST_CASE_METHOD(one_server, "the tokens of one user do not move the revocation of another one") {
   const auto token = [&](const std::string& user, duration ahead) {
     const std::chrono::system_clock::time_point now{std::chrono::milliseconds(all.wall())};

@@ -8,24 +8,35 @@
 
 namespace hearsay::spaces {
 
-/// Estimates by how many milliseconds the clock of the backend is ahead of the server's, from the tokens of
-/// the last hour. A revocation has to use that clock.
+/// Estimates the time of the backend's clock from its tokens. A revocation has to use that clock. Times are
+/// in milliseconds.
 ///
-/// > The tokens of a single user count only for that user.
+/// > That the tokens of a single user are ahead of the server counts only for that user, unless it is an
+/// > administrator, who could revoke anyone.
 class backend_clock {
  public:
   static constexpr std::uint64_t most_lead = 60'000;
 
-  void on_token(const std::string& user, std::uint64_t issued, std::uint64_t now) {
+  void on_token(const std::string& user, bool is_admin, std::uint64_t issued, std::uint64_t now) {
+    passed_ = std::max(passed_, std::min(issued, now));
     if (issued <= now) return;
     if (first_.at(now) < second_.at(now)) std::swap(first_, second_);
-    sample& known = user == first_.user ? first_ : second_;
+    sample& of_users = user == first_.user ? first_ : second_;
+    sample& known = is_admin ? admin_ : of_users;
     if (issued - now >= known.at(now)) known = {user, std::min(issued - now, most_lead), now + memory};
   }
 
+  /// By how much the backend is ahead of the server, according to the tokens of the last hour.
   std::uint64_t lead_for(const std::string& user, std::uint64_t now) const {
-    if (user == first_.user) return first_.at(now);
-    return user == second_.user ? second_.at(now) : std::min(first_.at(now), second_.at(now));
+    std::uint64_t lead = std::min(first_.at(now), second_.at(now));
+    if (user == first_.user) lead = first_.at(now);
+    if (user == second_.user) lead = second_.at(now);
+    return std::max(lead, admin_.at(now));
+  }
+
+  /// A time that no token of this user is known to be after, even if the server's clock has been set back.
+  std::uint64_t latest_for(const std::string& user, std::uint64_t now) const {
+    return std::max(now, passed_) + lead_for(user, now);
   }
 
  private:
@@ -39,6 +50,8 @@ class backend_clock {
   };
 
   sample first_, second_;  // of the two users with the largest leads
+  sample admin_;
+  std::uint64_t passed_ = 0;  // the latest time that both clocks have reached
 };
 
 }  // namespace hearsay::spaces

@@ -25,7 +25,7 @@ void registry::check(const grant& allowed) const {
   if (allowed.user.empty() || allowed.user.size() > max_name_bytes)
     throw refusal(fmt::format("the name of a user must have 1 to {} bytes", max_name_bytes));
   if (milliseconds_of(allowed.expires) <= now) throw refusal("it has expired", reason::expired);
-  backend_.on_token(allowed.user, issued, now);
+  backend_.on_token(allowed.user, allowed.access == right::admin, issued, now);
   if (is_revoked(allowed)) throw refusal("its user was revoked after it was issued");
 }
 
@@ -51,10 +51,9 @@ std::uint64_t registry::erase(const std::string& space, instant now) {
 std::uint64_t registry::revoke(const std::string& user, instant now) {
   if (user.empty() || user.size() > max_name_bytes)
     throw std::invalid_argument(fmt::format("the name of a user must have 1 to {} bytes", max_name_bytes));
-  const std::uint64_t wall = options_.time();
   // Only a later time is an update, and the last one may be in the future.
   const std::uint64_t time =
-      std::max(wall + backend_.lead_for(user, wall), lists_.revoked_since(user).value_or(0) + 1);
+      std::max(backend_.latest_for(user, options_.time()), lists_.revoked_since(user).value_or(0) + 1);
   return add({.revoked = {{user, time}}}, {}, now);
 }
 
